@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace troupe::config {
@@ -124,6 +125,18 @@ struct node_options {
   std::string log_level = "info";
   /// "text" or "json".
   std::string log_format = "text";
+
+  /// The user gave offsets_topic_replication_factor. An explicit factor is honoured; the default grows as brokers join.
+  bool offsets_topic_replication_factor_is_set = false;
+  /// Host names that the admin listener accepts besides IP addresses and localhost, on routes other than /metrics and
+  /// /health; "*" accepts any. After parsing: lower case, separated by commas, without spaces or ports.
+  std::string admin_allowed_hosts;
+  bool delete_topic_enable = true;
+  /// The largest random time that is subtracted from log_roll_ms for a segment.
+  std::int64_t log_roll_jitter_ms = 0;
+  /// Kafka's broker configs that were given and have no member of their own, such as {"log.retention.hours", "24"}.
+  /// Where a member has the same setting in another unit, parsing has converted the value into it as well.
+  std::vector<std::pair<std::string, std::string>> broker_configs;
 
   bool is_controller() const { return roles != "broker"; }
   bool is_broker() const { return roles != "controller"; }

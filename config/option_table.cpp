@@ -46,6 +46,9 @@ constexpr std::array node_rows{
         {},
         "Where health, metrics and the dashboard are served over HTTP: auto (127.0.0.1:9644 if that is free), off, "
         "or HOST:PORT[,insecure]."},
+    node_row{"admin_allowed_hosts", text, &node_options::admin_allowed_hosts, 0, 0, "",
+             "Host names that the admin listener accepts besides IP addresses and localhost, as a list or separated by "
+             "commas; * accepts any. /metrics and /health accept every name."},
     node_row{"peer_listener",
              text,
              &node_options::peer_listener,
