@@ -44,6 +44,11 @@ image_ptr metadata_image::empty() {
   return nothing;
 }
 
+metadata_level metadata_image::level() const {
+  auto found = features_.find(std::string{metadata_version_feature});
+  return found == features_.end() ? metadata_level::initial : metadata_level{found->second};
+}
+
 const topic* metadata_image::find_topic(std::string_view name) const {
   auto* found = by_name_.find(name);
   return found ? found->get() : nullptr;

@@ -2,6 +2,7 @@
 // image that shares with the old one all that did not change, and a delta that names what did.
 #pragma once
 
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/persistent_map.hpp"
 #include "runtime/metadata/records.hpp"
 
@@ -85,6 +86,8 @@ public:
   /// The first producer id that has not been given away.
   producer_id next_producer_id() const { return next_producer_id_; }
   const std::map<std::string, std::int16_t>& features() const { return features_; }
+  /// The finalized metadata.version. It never decreases; `metadata_delta::cluster` is set when it changes.
+  metadata_level level() const;
   /// The largest epoch that any broker ever had.
   broker_epoch last_broker_epoch() const { return last_broker_epoch_; }
 

@@ -1,0 +1,22 @@
+// The levels of the feature metadata.version, which decides the formats that a cluster may use on disk and between
+// nodes. Not to be confused with the type metadata_version (records.hpp), a position in the metadata log.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+namespace troupe::metadata {
+
+constexpr std::string_view metadata_version_feature = "metadata.version";
+
+/// The numbers are consecutive and start at 7, the lowest that Kafka 4's tools can name. Their meaning is Troupe's own.
+enum class metadata_level : std::int16_t {
+  initial = 7,       ///< the first release; a metadata log without a feature level record is at this level
+  large_batches = 8, ///< batches up to the request limit, and config values that the first release rejects
+  latest = large_batches,
+};
+
+/// Ends the error message for anything that needs a higher level than the cluster's.
+constexpr std::string_view finalize_upgrade_hint = "upgrade every node, then run 'troupe cluster upgrade'";
+
+} // namespace troupe::metadata
