@@ -16,6 +16,7 @@
 #include <vector>
 
 #include <caf/all.hpp>
+#include <functional>
 
 namespace troupe {
 
@@ -48,7 +49,7 @@ struct fetch_reply {
   errc code = errc::none;
   offset high_watermark = no_offset;
   offset log_start = no_offset;
-  std::vector<bytes> batches; ///< whole batches, in order, the first one holding the offset asked for
+  std::vector<bytes> batches; ///< whole batches, in order, from the offset asked for; compaction leaves gaps
   std::size_t size_bytes = 0;
   bool from_disk = false; ///< memory of its own, that nobody else holds
   bool has_more = false;  ///< there may be more to read at once
@@ -151,6 +152,9 @@ struct fetch_request {
   disk_allowance from_disk = nullptr; ///< null: whatever is asked for
   /// Where the reader stands. With it, a leader on another node may name a replica (fetch_reply::nearest).
   std::string client_rack = {};
+  /// Called on the reader's thread. While it returns true, no large batch is loaded from disk: the reply is empty and
+  /// the client retries. May be null.
+  std::function<bool()> is_memory_tight = nullptr;
 };
 
 /// What a timestamp stands for in list_offset_request, beside a time in milliseconds.

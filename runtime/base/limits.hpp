@@ -21,11 +21,14 @@ constexpr std::size_t journal_files_max = 8;
 constexpr std::size_t journal_group_max_bytes = 8 * mib;
 
 // --- records ---
-/// The largest record batch that any topic may allow (Kafka's max.message.bytes is 1 MiB + 12 by default).
+/// The largest record batch, whatever max.message.bytes allows, and what it may decompress to.
+constexpr std::size_t large_batch_max_bytes = 100 * mib;
+constexpr std::size_t decompressed_large_batch_max_bytes = 128 * mib;
+/// The largest record batch at the initial metadata.version. A batch above this size is called large.
 constexpr std::size_t batch_max_bytes = 8 * mib - 64 * kib;
 /// What one request may decompress to, all its batches together.
 constexpr std::size_t decompressed_request_max_bytes = 256 * mib;
-/// What one batch may decompress to.
+/// What one batch may decompress to at the initial metadata.version.
 constexpr std::size_t decompressed_batch_max_bytes = 64 * mib;
 /// The header of a record batch v2.
 constexpr std::size_t batch_header_size_bytes = 61;
@@ -35,6 +38,8 @@ constexpr std::size_t producer_batches_remembered = 16;
 
 // --- the Kafka listener ---
 constexpr std::size_t frame_max_bytes = 100 * mib;
+/// The largest response that our clients read: the largest batch plus the fields of all other partitions.
+constexpr std::size_t response_max_bytes = 128 * mib;
 /// A frame up to this size gets its memory as soon as its size is known; a larger one as its bytes arrive.
 constexpr std::size_t frame_eager_bytes = 1 * mib;
 /// The same for a connection that has sent a frame of that size before.
@@ -62,7 +67,9 @@ static_assert(journal_group_max_bytes % block_size_bytes == 0);
 static_assert(journal_file_size_bytes % block_size_bytes == 0);
 static_assert(journal_group_max_bytes * 4 <= journal_file_size_bytes, "a file holds several groups");
 static_assert(batch_max_bytes + block_size_bytes <= journal_group_max_bytes, "a batch fits into one group");
-static_assert(decompressed_batch_max_bytes <= decompressed_request_max_bytes);
+static_assert(decompressed_batch_max_bytes <= decompressed_large_batch_max_bytes);
+static_assert(decompressed_large_batch_max_bytes <= decompressed_request_max_bytes);
+static_assert(frame_max_bytes <= large_batch_max_bytes && large_batch_max_bytes < response_max_bytes);
 static_assert(batch_max_bytes < frame_max_bytes, "a batch fits into a frame");
 static_assert(frame_max_bytes <= connection_inflight_max_bytes, "a connection can hold one whole frame");
 static_assert(connection_inflight_max_bytes <= inflight_max_bytes);

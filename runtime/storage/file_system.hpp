@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
+#include "runtime/base/types.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -77,6 +78,8 @@ public:
   /// Excludes other processes (and other holders in this one): errc::in_use if somebody has it.
   virtual result<std::unique_ptr<file_lock>> lock(const std::string& path) = 0;
   virtual result<std::uint64_t> free_bytes(const std::string& path) const = 0;
+  /// When the file was last written; no_timestamp if that is not known.
+  virtual timestamp_ms modified_at(const std::string& /*path*/) const { return no_timestamp; }
 };
 
 /// The machine's file system. Lives as long as the process.
