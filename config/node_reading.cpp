@@ -245,10 +245,6 @@ void node_reading::check() {
     found.push_back({where("data_directory"), "'data_directory' is empty", "name a directory"});
   if (auto admin = parse_admin_listener(options.admin_listener, where("admin_listener")); !admin)
     append(found, std::move(admin.error()));
-  if (options.message_max_bytes > options.socket_request_max_bytes)
-    found.push_back(
-        {where("message_max_bytes"), "'message_max_bytes' is larger than a request may be",
-         "it must be at most 'socket_request_max_bytes', which is " + format_size(options.socket_request_max_bytes)});
   if (options.journal_file_bytes % static_cast<std::int64_t>(limits::block_size_bytes) != 0)
     found.push_back({where("journal_file_bytes"), "'journal_file_bytes' is no multiple of a disk block",
                      "it must be a multiple of 4KiB"});

@@ -17,7 +17,6 @@ constexpr std::int64_t int32_max = INT32_MAX;
 constexpr std::int64_t int64_max = INT64_MAX;
 constexpr auto kib = static_cast<std::int64_t>(limits::kib);
 constexpr auto gib = static_cast<std::int64_t>(limits::gib);
-constexpr std::int64_t batch_max = limits::batch_max_bytes;
 constexpr std::int64_t journal_file_min = 4 * limits::journal_group_max_bytes;
 
 constexpr std::array node_rows{
@@ -121,6 +120,8 @@ constexpr std::array node_rows{
              0,
              {},
              "Make a topic when a client asks for one that is not there."},
+    node_row{"delete_topic_enable", boolean, &node_options::delete_topic_enable, 0, 0, "",
+             "Whether topics can be deleted; the active controller's value counts."},
     node_row{"num_partitions",
              integer,
              &node_options::num_partitions,
@@ -170,6 +171,8 @@ constexpr std::array node_rows{
              int64_max,
              {},
              "A segment file that is older is closed, so that retention can delete it."},
+    node_row{"log_roll_jitter_ms", duration, &node_options::log_roll_jitter_ms, 0, int64_max, "",
+             "The largest random time subtracted from log_roll_ms, so that partitions do not roll together."},
     node_row{"log_index_interval_bytes",
              size,
              &node_options::log_index_interval_bytes,
@@ -181,7 +184,7 @@ constexpr std::array node_rows{
              size,
              &node_options::message_max_bytes,
              0,
-             batch_max,
+             int32_max,
              {},
              "The largest record batch that a topic takes, after compression."},
     node_row{"log_message_timestamp_type", choice, &node_options::log_message_timestamp_type, 0, 0,
@@ -262,7 +265,8 @@ constexpr std::array node_rows{
              1,
              int32_max,
              {},
-             "Committed offsets of a group that has had no members for so many minutes are forgotten."},
+             "Committed offsets expire this many minutes after their group became empty or, for a topic that it no "
+             "longer subscribes to, after the commit."},
     node_row{"offsets_retention_check_interval_ms",
              duration,
              &node_options::offsets_retention_check_interval_ms,
@@ -283,21 +287,22 @@ constexpr std::array node_rows{
              1,
              32767,
              {},
-             "Replicas of the topic that keeps committed offsets; no more than there are brokers when it is made."},
+             "Replicas of the topic that keeps committed offsets; unless it is set, the topic starts with the brokers "
+             "there are and grows to the default as others join."},
     node_row{"connections_max",
              integer,
              &node_options::connections_max,
              1,
-             1'000'000,
+             int32_max,
              {},
              "Client connections at a time; further ones are closed."},
     node_row{"connections_max_idle_ms",
              duration,
              &node_options::connections_max_idle_ms,
-             1,
+             -1,
              int64_max,
              {},
-             "A connection that is silent for so long is closed."},
+             "A connection that is silent for so long is closed; -1: never."},
     node_row{"socket_request_max_bytes",
              size,
              &node_options::socket_request_max_bytes,

@@ -66,6 +66,7 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.add_for_topics("log.retention.bytes", &o::log_retention_bytes);
   maker.add_for_topics("log.segment.bytes", &o::log_segment_bytes);
   maker.add_for_topics("log.roll.ms", &o::log_roll_ms);
+  maker.add_for_topics("log.roll.jitter.ms", &o::log_roll_jitter_ms);
   maker.add_for_topics("log.index.interval.bytes", &o::log_index_interval_bytes);
   maker.add_for_topics("message.max.bytes", &o::message_max_bytes);
   maker.add_for_topics("log.message.timestamp.before.max.ms", &o::log_message_timestamp_before_max_ms);
@@ -74,6 +75,10 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.add_for_topics("min.insync.replicas", &o::min_insync_replicas);
   maker.add("auto.create.topics.enable", &o::auto_create_topics_enable);
   maker.add("auto.leader.rebalance.enable", &o::auto_leader_rebalance_enable);
+  maker.add("delete.topic.enable", &o::delete_topic_enable);
+  maker.add("broker.heartbeat.interval.ms", &o::broker_heartbeat_interval_ms);
+  maker.add("broker.session.timeout.ms", &o::broker_session_timeout_ms);
+  maker.add("replica.lag.time.max.ms", &o::replica_lag_time_max_ms);
   maker.add("num.partitions", &o::num_partitions);
   maker.add("default.replication.factor", &o::default_replication_factor);
   maker.add("log.retention.check.interval.ms", &o::log_retention_check_interval_ms);
@@ -108,6 +113,8 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.set("log.dirs", options.data_directory);
   maker.set("listeners", listeners_text(options, false));
   maker.set("advertised.listeners", listeners_text(options, true));
+  maker.set("process.roles", options.is_broker() && options.is_controller() ? "broker,controller" : options.roles);
+  maker.made.set.insert(options.broker_configs.begin(), options.broker_configs.end());
   return maker.made;
 }
 

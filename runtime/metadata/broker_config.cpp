@@ -1,5 +1,7 @@
 #include "runtime/metadata/broker_config.hpp"
 
+#include "runtime/metadata/topic_config.hpp"
+
 #include <algorithm>
 
 namespace troupe::metadata {
@@ -34,17 +36,23 @@ effective_config describe_one(const broker_option& option, const broker_settings
 
 } // namespace
 
-error unknown_broker_option(std::string_view name, bool with_hint) {
+error unknown_broker_option(std::string_view name, bool with_hint, std::string_view value) {
   std::vector<std::string_view> names;
   for (auto& option : broker_options_table()) {
     if (option.topic && option.topic->name == name)
       return {errc::invalid_config, "there is no broker option " + std::string{name}
                                         + ": brokers set it for all topics as " + std::string{option.is.name}};
-    if (with_hint)
-      names.push_back(option.is.name);
+    if (!with_hint)
+      continue;
+    // Dynamic options come first and win a tie: log.retention.ms can be altered, log.retention.hours cannot.
+    names.insert(option.dynamic ? names.begin() : names.end(), option.is.name);
+    if (option.topic)
+      names.push_back(option.topic->name);
   }
-  return {errc::invalid_config,
-          "there is no broker option " + std::string{name.substr(0, 200)} + near_option(name, names)};
+  auto hint = suggest_option(name, value, names);
+  if (auto* topic = find_topic_option(hint.name))
+    hint.name = find_default_of(*topic)->is.name;
+  return {errc::invalid_config, "there is no broker option " + std::string{name.substr(0, 200)} + hint_suffix(hint)};
 }
 
 broker_overrides no_broker_overrides() {

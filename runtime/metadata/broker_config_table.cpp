@@ -64,6 +64,12 @@ constexpr config_option throttle(std::string_view name, option_effect effect, st
   return {name, int64, "9223372036854775807", 0, most64, "", effect, documentation};
 }
 
+/// A time in hours or minutes. The node converts it to the option in milliseconds when it starts.
+constexpr config_option coarse_time(std::string_view name, std::string_view value, std::int64_t least,
+                                    std::string_view documentation) {
+  return {name, int32, value, least, most32, "", option_effect::full, documentation};
+}
+
 /// Their values are the node's to tell: see broker_settings.
 constexpr config_option own_options[] = {
     own_words("advertised.listeners", text, "", "The addresses that clients are told to connect to."),
@@ -71,11 +77,15 @@ constexpr config_option own_options[] = {
               "Make a topic when a client asks for one that is not there."),
     own_words("auto.leader.rebalance.enable", boolean, "true,false",
               "Make preferred replicas leaders again without being asked; the active controller's value counts."),
+    own_number("broker.heartbeat.interval.ms", int32, 1, "The time between a broker's heartbeats to the controller."),
     own_number("broker.id", int32, 0, "The number of this node in its cluster, under its older name."),
     own_words("broker.rack", text, "", "Where this node stands: replicas are put into different racks."),
+    own_number("broker.session.timeout.ms", int32, 1, "A broker that sends no heartbeat for this long is fenced."),
     own_number("cache.bytes", int64, 0, "Memory for records; 0 lets the node choose."),
-    own_number("connections.max.idle.ms", int64, 1, "A connection that is silent for so long is closed."),
+    own_number("connections.max.idle.ms", int64, -1, "A connection that is silent for so long is closed; -1: never."),
     own_number("default.replication.factor", int32, 1, "Replicas of a new topic that does not say how many."),
+    own_words("delete.topic.enable", boolean, "true,false",
+              "Whether topics can be deleted; the active controller's value counts."),
     own_number("fetch.max.bytes", int32, 1024, "What a fetch returns at the most, whatever the client asks for."),
     throttle("follower.replication.throttled.rate", option_effect::full,
              "Bytes a second that throttled replicas of this node fetch, all together; 0 counts as 1."),
@@ -97,6 +107,10 @@ constexpr config_option own_options[] = {
     own_words("log.format", text, "text,json", "How a log line is written."),
     own_words("log.level", text, "trace,debug,info,warning,error", "The least important lines that are logged."),
     own_number("log.retention.check.interval.ms", int64, 1, "How often the node looks for records to delete."),
+    coarse_time("log.retention.hours", "168", -1, "The retention time, unless it is set in minutes or milliseconds."),
+    coarse_time("log.retention.minutes", "", -1, "The retention time, unless log.retention.ms is set."),
+    coarse_time("log.roll.hours", "168", 1, "The age at which a segment is rolled, unless log.roll.ms is set."),
+    coarse_time("log.roll.jitter.hours", "0", 0, "The largest roll jitter, unless log.roll.jitter.ms is set."),
     own_number("max.connections", int32, 1, "Client connections of a listener at a time; further ones are closed."),
     own_number("max.incremental.fetch.session.cache.slots", int32, 0,
                "Fetch sessions that are remembered at the most; 0: none are begun."),
@@ -104,17 +118,21 @@ constexpr config_option own_options[] = {
     own_number("num.partitions", int32, 1, "Partitions of a new topic that does not say how many."),
     own_number("offset.metadata.max.bytes", int32, 0, "What a consumer may write beside an offset that it commits."),
     own_number("offsets.retention.minutes", int32, 1,
-               "Committed offsets of a group that has had no members for so many minutes are forgotten."),
+               "Committed offsets expire this many minutes after their group became empty or, for a topic that it no "
+               "longer subscribes to, after the commit."),
     own_number("offsets.retention.check.interval.ms", int64, 1,
                "How often the node looks for committed offsets to forget."),
     own_number("offsets.topic.num.partitions", int32, 1,
                "Partitions of the topic that keeps committed offsets; cannot change once it is there."),
     own_number("offsets.topic.replication.factor", int32, 1,
-               "Replicas of the topic that keeps committed offsets; no more than there are brokers when it is made."),
+               "Replicas of the topic that keeps committed offsets; unless it is set, the topic starts with the "
+               "brokers there are and grows to the default as others join."),
+    own_words("process.roles", list, "broker,controller", "The roles that this node was started with."),
     own_number("producer.id.expiration.ms", int64, 1,
                "An idempotent producer that is silent for so long is forgotten."),
     throttle("replica.alter.log.dirs.io.max.bytes.per.second", option_effect::none,
              "Bytes a second at which replicas move between directories; a broker has only one."),
+    own_number("replica.lag.time.max.ms", int64, 1, "A follower that lags for this long leaves the in-sync replicas."),
     own_words(
         "replica.selector.class", text, "",
         "How consumers that say their rack find the replica to read from: the nearest one, where nodes have racks."),

@@ -1,7 +1,5 @@
 #include "runtime/metadata/config_option.hpp"
 
-#include "runtime/base/near_word.hpp"
-
 #include <algorithm>
 #include <charconv>
 #include <limits>
@@ -47,7 +45,7 @@ bool is_list(const config_option& option, std::string_view value) {
   auto parts = split_list(value);
   if (option.choices.empty())
     return std::none_of(parts.begin(), parts.end(), [](auto part) { return part.empty(); });
-  return !parts.empty() && std::all_of(parts.begin(), parts.end(), [&](auto part) { return is_choice(option, part); });
+  return std::all_of(parts.begin(), parts.end(), [&](auto part) { return is_choice(option, part); });
 }
 
 bool is_valid(const config_option& option, std::string_view value) {
@@ -115,7 +113,7 @@ std::string allowed_values(const config_option& option) {
   case option_type::text:
     return option.choices.empty() ? "any text" : "one of " + std::string{option.choices};
   case option_type::list:
-    return option.choices.empty() ? "a comma-separated list" : "one or more of " + std::string{option.choices};
+    return option.choices.empty() ? "a comma-separated list" : "zero or more of " + std::string{option.choices};
   }
   return {};
 }
@@ -128,8 +126,9 @@ result<void> validate_value(const config_option& option, std::string_view value)
 }
 
 std::string near_option(std::string_view wanted, const std::vector<std::string_view>& names) {
-  auto near = near_word(wanted, names);
-  return near.empty() ? std::string{} : ", did you mean " + std::string{near} + "?";
+  return hint_suffix(suggest_option(wanted, {}, names));
 }
+
+std::string hint_suffix(const option_hint& hint) { return hint.name.empty() ? std::string{} : ", " + hint.question(); }
 
 } // namespace troupe::metadata

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
+#include "runtime/base/near_word.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -51,5 +52,7 @@ bool to_flag(std::string_view text);
 
 /// What is said of an option that nobody knows: ", did you mean retention.ms?" or nothing.
 std::string near_option(std::string_view wanted, const std::vector<std::string_view>& names);
+/// The same for a hint that was already found.
+std::string hint_suffix(const option_hint& hint);
 
 } // namespace troupe::metadata

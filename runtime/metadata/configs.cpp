@@ -19,7 +19,7 @@ struct option_owner {
   config_overrides current;
   std::vector<effective_config> effective;
   const config_option* (*find)(std::string_view name);
-  error (*unknown)(std::string_view name, bool with_hint);
+  error (*unknown)(std::string_view name, bool with_hint, std::string_view value);
   bool with_hint; // unknown names are answered with the one that was probably meant
 };
 
@@ -54,7 +54,7 @@ std::string changed_list(const std::string& list, std::string_view parts, bool a
 error apply_change(const option_owner& owner, const config_change& change, config_overrides& to) {
   auto* option = owner.find(change.key);
   if (!option && !(change.operation == config_operation::remove && to.contains(change.key)))
-    return owner.unknown(change.key, owner.with_hint);
+    return owner.unknown(change.key, owner.with_hint, change.value.value_or(""));
   if (change.operation == config_operation::remove) {
     to.erase(change.key);
     return {};
@@ -103,6 +103,14 @@ void for_each_difference(const config_overrides& before, const config_overrides&
       f(key, std::optional{value});
 }
 
+/// Offers the same setting in milliseconds where that is dynamic, as log.retention.ms is for log.retention.hours.
+error not_dynamic(const std::string& key, std::string_view value) {
+  auto text = key + " is not dynamic: it is read from the node's configuration when it starts";
+  if (auto* in_ms = find_broker_option(key.substr(0, key.rfind('.')) + ".ms"); in_ms && in_ms->dynamic)
+    text += hint_suffix(suggest_option(key, value, {in_ms->is.name}));
+  return {errc::invalid_request, std::move(text)};
+}
+
 error check_broker_change(node_id node, const std::string& key, const std::optional<std::string>& value) {
   auto* option = find_broker_option(key);
   if (!value)
@@ -111,7 +119,7 @@ error check_broker_change(node_id node, const std::string& key, const std::optio
   if (node != every_broker && key == "min.insync.replicas")
     return {errc::invalid_config, key + " cannot be set for one broker: set it for all of them, or for topics"};
   if (!option->dynamic)
-    return {errc::invalid_request, key + " is not dynamic: it is read from the node's configuration when it starts"};
+    return not_dynamic(key, *value);
   if (auto valid = validate_value(option->is, *value); !valid)
     return std::move(valid).error();
   return {};
@@ -147,6 +155,8 @@ error controller_core::alter_topic(const altered_resource& wanted, decision& int
     return std::move(after).error();
   if (auto valid = validate_topic_options(*after, hints_left_ > 0); !valid)
     return std::move(valid).error();
+  if (auto storable = check_config_level(*after, tentative_->level()); !storable)
+    return std::move(storable).error();
   std::vector<record> records;
   for_each_difference(known->configs, *after, [&](auto& key, auto value) {
     records.push_back(topic_config_record{known->id, key, std::move(value)});
@@ -173,6 +183,8 @@ error controller_core::alter_broker(const altered_resource& wanted, decision& in
       wrong = check_broker_change(*node, key, value);
     records.push_back(broker_config_record{*node, key, std::move(value)});
   });
+  if (auto storable = check_config_level(*after, tentative_->level()); wrong.code == errc::none && !storable)
+    return std::move(storable).error();
   if (wrong.code == errc::none && !records.empty())
     draft(into, std::move(records));
   return wrong;

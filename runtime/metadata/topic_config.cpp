@@ -1,6 +1,7 @@
 #include "runtime/metadata/topic_config.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/base/limits.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -92,16 +93,21 @@ result<void> validate_replica_list(const config_option& option, std::string_view
 
 } // namespace
 
-error unknown_topic_option(std::string_view name, bool with_hint) {
+error unknown_topic_option(std::string_view name, bool with_hint, std::string_view value) {
   if (auto* broker = find_broker_option(name); broker && broker->topic)
     return {errc::invalid_config, "there is no topic option " + std::string{name} + ": topics have it as "
                                       + std::string{broker->topic->name}};
   std::vector<std::string_view> names;
   if (with_hint)
-    for (auto& option : topic_options_table())
+    for (auto& option : topic_options_table()) {
       names.push_back(option.name);
-  return {errc::invalid_config,
-          "there is no topic option " + std::string{name.substr(0, 200)} + near_option(name, names)};
+      if (auto* broker = find_default_of(option))
+        names.push_back(broker->is.name);
+    }
+  auto hint = suggest_option(name, value, names);
+  if (auto* broker = find_broker_option(hint.name))
+    hint.name = broker->topic->name;
+  return {errc::invalid_config, "there is no topic option " + std::string{name.substr(0, 200)} + hint_suffix(hint)};
 }
 
 bool lists_replica(std::string_view throttled, partition_id partition, node_id broker) {
@@ -115,7 +121,7 @@ result<void> validate_topic_option(std::string_view key, std::string_view value,
     auto valid = validate_value(*option, value);
     return valid && is_replica_list(*option) ? validate_replica_list(*option, value) : valid;
   }
-  return tl::unexpected<error>(unknown_topic_option(key, with_hint));
+  return tl::unexpected<error>(unknown_topic_option(key, with_hint, value));
 }
 
 result<void> validate_topic_options(const config_overrides& overrides, bool with_hint) {
@@ -131,6 +137,24 @@ result<void> validate_topic_options(const config_overrides& overrides, bool with
   return {};
 }
 
+result<void> check_config_level(const config_overrides& overrides, metadata_level level) {
+  constexpr std::int64_t initial_message_max_bytes = limits::batch_max_bytes;
+  if (level >= metadata_level::large_batches)
+    return {};
+  auto refuse = [](const std::string& what) {
+    return fail(errc::invalid_config, what + " needs a newer metadata.version: " + std::string{finalize_upgrade_hint});
+  };
+  for (auto& [key, value] : overrides) {
+    auto* broker = find_broker_option(key);
+    auto name = broker && broker->topic ? broker->topic->name : std::string_view{key};
+    if (name == "max.message.bytes" && to_int64(value) > initial_message_max_bytes)
+      return refuse(key + " above " + std::to_string(initial_message_max_bytes));
+    if (name == "cleanup.policy" && trimmed(value).empty())
+      return refuse("an empty " + key);
+  }
+  return {};
+}
+
 std::int32_t effective_min_insync(const topic_options& options, std::int32_t replication_factor) {
   return options.min_insync_replicas == 0 ? replication_factor / 2 + 1
                                           : std::min(options.min_insync_replicas, replication_factor);
@@ -140,13 +164,18 @@ result<topic_defaults> topic_defaults::make(broker_settings node) {
   for (auto& [key, value] : node.set) {
     auto* option = find_broker_option(key);
     if (!option)
-      return tl::unexpected<error>(unknown_broker_option(key));
+      return tl::unexpected<error>(unknown_broker_option(key, true, value));
     if (auto valid = validate_value(option->is, value); !valid)
       return fail(std::move(valid));
   }
   topic_defaults made;
   made.node_ = std::move(node);
   return made;
+}
+
+bool topic_defaults::allows_topic_deletion() const {
+  auto found = node_.set.find("delete.topic.enable");
+  return found == node_.set.end() || to_flag(found->second);
 }
 
 topic_options topic_defaults::resolve(const config_overrides& topic, broker_overrides dynamic) const {
@@ -156,6 +185,7 @@ topic_options topic_defaults::resolve(const config_overrides& topic, broker_over
   o.retention_bytes = from.number("retention.bytes");
   o.segment_bytes = from.number32("segment.bytes");
   o.segment_ms = from.number("segment.ms");
+  o.segment_jitter_ms = from.number("segment.jitter.ms");
   o.index_interval_bytes = from.number32("index.interval.bytes");
   o.max_message_bytes = from.number32("max.message.bytes");
   o.message_timestamp_type = trimmed(from.text("message.timestamp.type")) == "LogAppendTime"

@@ -5,6 +5,7 @@
 #include "runtime/metadata/broker_config.hpp"
 #include "runtime/metadata/config_option.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/replica_rules.hpp"
 
 #include <cstdint>
@@ -22,12 +23,15 @@ std::span<const config_option> topic_options_table();
 const config_option* find_topic_option(std::string_view name);
 /// invalid_config, with the name that was probably meant. Finding that one takes some 100 us: whoever answers
 /// strangers does so a few times for each request.
-error unknown_topic_option(std::string_view name, bool with_hint = true);
+error unknown_topic_option(std::string_view name, bool with_hint = true, std::string_view value = {});
 
 /// Error invalid_config with a sentence that names key, value and what is allowed.
 result<void> validate_topic_option(std::string_view key, std::string_view value, bool with_hint = true);
 /// All of a topic's overrides, and that they fit together.
 result<void> validate_topic_options(const config_overrides& overrides, bool with_hint = true);
+/// Error invalid_config if a node of a cluster at `level` might not understand one of these valid topic or broker
+/// configs. Such a node would fall back to the default, and delete or reject records that the others keep.
+result<void> check_config_level(const config_overrides& overrides, metadata_level level);
 
 enum class timestamp_type : std::uint8_t { create_time, log_append_time };
 /// `producer`: keep what the producer chose.
@@ -59,6 +63,7 @@ struct topic_options {
   std::string follower_throttled_replicas;
   /// The broker's, if it was set while it runs: how long an idempotent producer is remembered.
   std::optional<std::int64_t> producer_id_expiration_ms;
+  std::int64_t segment_jitter_ms = 0;
 
   friend bool operator==(const topic_options&, const topic_options&) = default;
 };
@@ -78,6 +83,8 @@ public:
   static result<topic_defaults> make(broker_settings node);
 
   const broker_settings& node() const { return node_; }
+  /// The node's delete.topic.enable.
+  bool allows_topic_deletion() const;
 
   /// What holds for a topic that overrides `topic`, on a broker with these overrides. Values that aren't
   /// valid (written by another version) are ignored.

@@ -1,5 +1,4 @@
 // The table of all options. Sorted by name.
-#include "runtime/base/limits.hpp"
 #include "runtime/metadata/topic_config.hpp"
 
 #include <algorithm>
@@ -34,7 +33,7 @@ constexpr config_option words(std::string_view name, option_type type, std::stri
 constexpr std::array topic_table{
     words("cleanup.policy", list, "delete", "compact,delete", full,
           "What happens to old records: delete removes whole segments by age and size; compact keeps the "
-          "last record of each key, and takes no records without one."),
+          "last record of each key, and takes no records without one. An empty list keeps every record."),
     number("compression.gzip.level", int32, "-1", -1, 9, full,
            "How hard batches are compressed anew if compression.type is gzip; -1: the codec's own choice."),
     number("compression.lz4.level", int32, "9", 1, 17, full,
@@ -64,8 +63,9 @@ constexpr std::array topic_table{
     number("local.retention.ms", int64, "-2", -2, any64, none, "Concerns tiered storage, which there is none of."),
     number("max.compaction.lag.ms", int64, "9223372036854775807", 1, any64, full,
            "The age at which a record is compacted, however little there is to be gained."),
-    number("max.message.bytes", int32, "1048588", 0, static_cast<std::int64_t>(limits::batch_max_bytes), full,
-           "The largest record batch that is accepted, as it is on the wire."),
+    number("max.message.bytes", int32, "1048588", 0, any32, full,
+           "The largest record batch that is accepted, as it is on the wire. A batch must also fit into a request "
+           "(socket.request.max.bytes)."),
     number("message.timestamp.after.max.ms", int64, "3600000", 0, any64, full,
            "How far a record's timestamp may lie ahead of the broker's clock."),
     number("message.timestamp.before.max.ms", int64, "9223372036854775807", 0, any64, full,
@@ -89,7 +89,8 @@ constexpr std::array topic_table{
     number("segment.bytes", int32, "1073741824", 1024 * 1024, any32, full, "The size at which a new segment is begun."),
     number("segment.index.bytes", int32, "10485760", 4, any32, none,
            "The largest index of a segment: indexes grow as they have to."),
-    number("segment.jitter.ms", int64, "0", 0, any64, none, "Spreads the time at which new segments are begun."),
+    number("segment.jitter.ms", int64, "0", 0, any64, full,
+           "The largest random time subtracted from segment.ms, so that partitions do not roll together."),
     number("segment.ms", int64, "604800000", 1, any64, full, "The age at which a new segment is begun."),
     flag("unclean.leader.election.enable", "false", full,
          "Whether a replica that may lack records is made leader when no other is left."),
