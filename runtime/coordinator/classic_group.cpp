@@ -172,6 +172,27 @@ const bytes& classic_group::metadata_of(const member& one) const {
   return none;
 }
 
+/// Nothing for the metadata of other protocols, such as Kafka Connect's, which is opaque.
+std::optional<std::set<std::string>> classic_group::subscription_of(const member& one) const {
+  auto topics = protocol_type_ == "consumer" ? subscribed_topics(metadata_of(one).view()) : std::nullopt;
+  if (!topics)
+    return std::nullopt;
+  return std::set<std::string>(topics->begin(), topics->end());
+}
+
+std::optional<std::set<std::string>> classic_group::topics_in_use() const {
+  if (!is_deserted() && state_ != group_state::stable)
+    return std::nullopt;
+  std::set<std::string> all;
+  for (auto& [id, one] : members_) {
+    auto topics = subscription_of(one);
+    if (!topics)
+      return std::nullopt;
+    all.merge(*topics);
+  }
+  return all;
+}
+
 bool classic_group::reads(const std::string& topic) const {
   return std::any_of(members_.begin(), members_.end(), [&](auto& entry) {
     auto topics = subscribed_topics(metadata_of(entry.second).view());

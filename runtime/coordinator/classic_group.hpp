@@ -15,10 +15,12 @@
 #include "runtime/coordinator/group_records.hpp"
 #include "runtime/coordinator/group_settings.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +40,12 @@ struct moment {
   std::int64_t ms = 0;
   timestamp_ms wall;
 };
+
+/// Adds a delay chosen by a client or an operator without overflow. A negative delay counts as none.
+constexpr std::int64_t time_after(std::int64_t time_ms, std::int64_t delay_ms) {
+  constexpr std::int64_t century_ms = 100LL * 365 * 24 * 60 * 60 * 1000;
+  return time_ms + std::clamp<std::int64_t>(delay_ms, 0, century_ms);
+}
 
 /// What is to be done, in this order.
 struct group_output {
@@ -83,6 +91,9 @@ public:
   bool is_deserted() const noexcept { return state_ == group_state::empty && announced_.empty(); }
   /// Whether a member reads the topic, as far as the members say.
   bool reads(const std::string& topic) const;
+  /// The topics whose offsets must not expire. Nothing if they are not known: during a rebalance, or if the members
+  /// are not consumers.
+  std::optional<std::set<std::string>> topics_in_use() const;
   describe_group_reply describe() const;
 
 private:
@@ -110,7 +121,7 @@ private:
   void replace_static(ticket who, join_group& what, std::string id, moment now, group_output& out);
   void join_again(ticket who, member& known, join_group& what, moment now, group_output& out);
   void take_wishes(member& known, join_group& what);
-  bool goes_on_with(const member& replaced, const std::optional<std::vector<std::string>>& topics) const;
+  bool goes_on_with(const member& replaced, const std::optional<std::set<std::string>>& topics) const;
   join_group_reply reply_to(const member& who) const;
 
   // classic_group_rebalance.cpp
@@ -130,6 +141,7 @@ private:
   errc check(const member_name& who) const;
   errc check(const member_name& who, std::int32_t generation) const;
   const bytes& metadata_of(const member& one) const;
+  std::optional<std::set<std::string>> subscription_of(const member& one) const;
   void sign_of_life(member& from, moment now) { from.expires_ms = now.ms + from.session_timeout_ms; }
   void wake_at(std::int64_t ms) { due_ms_ = due_ms_ < ms ? due_ms_ : ms; }
 

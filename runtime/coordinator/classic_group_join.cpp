@@ -114,6 +114,7 @@ void classic_group::join_again(ticket who, member& known, join_group& what, mome
     return;
   }
   sign_of_life(known, now);
+  wake_at(known.expires_ms);
   out.answers.push_back({who, errc::none, reply_to(known)});
 }
 
@@ -143,13 +144,14 @@ void classic_group::replace_static(ticket who, join_group& what, std::string id,
   auto led = leader_ == before;
   if (led)
     leader_ = id;
-  auto topics = subscribed_topics(metadata_of(one).view());
+  auto topics = subscription_of(one);
   take_wishes(one, what);
   if (state_ != group_state::stable || !goes_on_with(one, topics)) {
     wait_to_join(who, one, now, out);
     return;
   }
   sign_of_life(one, now);
+  wake_at(one.expires_ms); // the new session timeout may be shorter
   auto reply = reply_to(one);
   if (led && what.can_skip_assignment) {
     reply.skip_assignment = true;
@@ -161,8 +163,8 @@ void classic_group::replace_static(ticket who, join_group& what, std::string id,
 }
 
 /// What is assigned still fits: the members agree on the same protocol, and it reads the same topics.
-bool classic_group::goes_on_with(const member& replaced, const std::optional<std::vector<std::string>>& topics) const {
-  return vote() == protocol_ && subscribed_topics(metadata_of(replaced).view()) == topics;
+bool classic_group::goes_on_with(const member& replaced, const std::optional<std::set<std::string>>& topics) const {
+  return vote() == protocol_ && subscription_of(replaced) == topics;
 }
 
 join_group_reply classic_group::reply_to(const member& who) const {

@@ -117,6 +117,7 @@ struct commit_offsets {
   member_name who; ///< an empty id and generation -1: no member of a group at all
   std::int32_t generation = -1;
   std::vector<committed_offset> offsets;
+  std::int64_t retention_ms = -1; ///< OffsetCommit 2 to 4; -1 uses offsets.retention.minutes
 };
 /// One for each offset, in that order: none, offset_metadata_too_large.
 struct commit_offsets_reply {

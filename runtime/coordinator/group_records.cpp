@@ -16,6 +16,8 @@ constexpr std::int16_t generation_key = 2;
 constexpr std::int16_t offset_version = 4;
 constexpr std::int16_t generation_version = 3;
 constexpr std::uint32_t topic_id_tag = 0;
+/// Kafka stores an expiry time in version 1 of the value, which has no room for the topic id.
+constexpr std::uint32_t expiry_tag = 10'000;
 
 class record_writer {
 public:
@@ -82,13 +84,14 @@ std::vector<char> encode_value(const stored_offset& what) {
   record_writer to{offset_version};
   to.number(what.at.value()).number(what.epoch.value()).short_text(what.metadata).number(what.committed_at.value());
   auto& id = what.topic.bytes;
-  if (what.topic.is_zero())
-    to.uvarint(0);
-  else
-    to.uvarint(1)
-        .uvarint(topic_id_tag)
+  auto expires = what.expires_at != no_timestamp;
+  to.uvarint((what.topic.is_zero() ? 0U : 1U) + (expires ? 1U : 0U));
+  if (!what.topic.is_zero())
+    to.uvarint(topic_id_tag)
         .uvarint(static_cast<std::uint32_t>(id.size()))
         .raw({reinterpret_cast<const char*>(id.data()), id.size()});
+  if (expires)
+    to.uvarint(expiry_tag).uvarint(sizeof(std::int64_t)).number(what.expires_at.value());
   return std::move(to.out);
 }
 
@@ -115,15 +118,16 @@ std::string read_short_text(read_cursor& from) {
   return std::string{from.take(size == 0 ? 0 : size - 1)};
 }
 
-topic_id read_topic_id(read_cursor& from) {
-  topic_id id;
+void read_offset_tags(read_cursor& from, stored_offset& into) {
+  auto& id = into.topic;
   for (auto left = from.uvarint(); left > 0 && from.ok(); --left) {
     auto tag = from.uvarint();
     auto value = from.take(from.uvarint());
     if (tag == topic_id_tag && value.size() == id.bytes.size())
       std::copy(value.begin(), value.end(), id.bytes.begin());
+    else if (tag == expiry_tag && value.size() == sizeof(std::int64_t))
+      into.expires_at = timestamp_ms{read_cursor{value}.number<std::int64_t>()};
   }
-  return id;
 }
 
 stored_offset read_offset(read_cursor& from, std::int16_t version) {
@@ -134,9 +138,9 @@ stored_offset read_offset(read_cursor& from, std::int16_t version) {
   what.metadata = version >= 4 ? read_short_text(from) : read_text(from);
   what.committed_at = timestamp_ms{from.number<std::int64_t>()};
   if (version == 1)
-    from.number<std::int64_t>(); // a moment of expiry of its own, which nobody sets any more
+    what.expires_at = timestamp_ms{from.number<std::int64_t>()};
   if (version >= 4)
-    what.topic = read_topic_id(from);
+    read_offset_tags(from, what);
   return what;
 }
 

@@ -4,7 +4,7 @@
 //     key     version:int16 = 1, group:string topic:string partition:int32      an offset
 //             version:int16 = 2, group:string                                   a generation of a group
 //     value   offset      version:int16 = 4, offset:int64 leader_epoch:int32 metadata:short_text committed_at:int64
-//                         tags: that of the topic id alone, if any
+//                         tags: 0 topic_id:uuid; 10000 expires_at:int64 (Troupe's own, other readers skip it)
 //             generation  version:int16 = 3, protocol_type:string generation:int32 protocol:string? leader:string?
 //                         since:int64 count:int32 member*
 //     member  id:string instance:string? client_id:string client_host:string rebalance_timeout:int32
@@ -31,7 +31,8 @@ struct stored_offset {
   leader_epoch epoch = no_leader_epoch;
   std::string metadata;
   timestamp_ms committed_at = no_timestamp;
-  topic_id topic = {}; ///< zero: not known, as older versions did not store it
+  topic_id topic = {};                    ///< zero: not known, as older versions did not store it
+  timestamp_ms expires_at = no_timestamp; ///< set if the commit gave its own retention time
   friend bool operator==(const stored_offset&, const stored_offset&) = default;
 };
 

@@ -48,7 +48,7 @@ void group_shard::replay_one(const generation_record& what) {
 
 void group_shard::loaded(moment now) {
   is_loaded_ = true;
-  next_expiry_ms_ = now.ms + settings_.offsets_retention_check_interval_ms;
+  next_expiry_ms_ = time_after(now.ms, settings_.offsets_retention_check_interval_ms);
   for (auto of = groups_.begin(); of != groups_.end(); ++of) {
     of->second.members.begin(now);
     schedule(of);
@@ -152,7 +152,7 @@ shard_output group_shard::tick(moment now) {
     take(of, std::move(made), out);
   }
   if (next_expiry_ms_ <= now.ms) {
-    next_expiry_ms_ = now.ms + settings_.offsets_retention_check_interval_ms;
+    next_expiry_ms_ = time_after(now.ms, settings_.offsets_retention_check_interval_ms);
     expire_offsets(now, out);
   }
   return out;
@@ -160,21 +160,30 @@ shard_output group_shard::tick(moment now) {
 
 /// Counts from when the group lost its last member, but for offsets that somebody has committed since.
 bool group_shard::has_expired(const group& of, const stored_offset& one, moment now) const {
+  if (one.expires_at != no_timestamp)
+    return now.wall >= one.expires_at;
   auto since = std::max(one.committed_at, of.members.empty_since().value_or(no_timestamp));
   return now.wall.value() - since.value() >= settings_.offsets_retention_ms;
 }
 
 void group_shard::expire_offsets(moment now, shard_output& out) {
+  // A tombstone would land after these and undo them. Skipping their whole group would starve one that commits often.
+  std::set<std::pair<std::string, partition_name>> in_flight;
+  for (auto& [number, pending] : writes_)
+    for (auto& record : pending.records)
+      if (auto* one = std::get_if<offset_record>(&record))
+        in_flight.emplace(one->group, one->of);
   for (auto next = groups_.begin(); next != groups_.end();) {
     auto of = next++;
     auto& [id, known] = *of;
-    if (!known.members.is_deserted() || known.writing > 0)
+    auto in_use = known.members.topics_in_use();
+    if (!in_use)
       continue;
     std::vector<group_record> gone;
     for (auto& [name, value] : known.offsets)
-      if (has_expired(known, value, now))
+      if (!in_use->contains(name.topic) && has_expired(known, value, now) && !in_flight.contains({id, name}))
         gone.emplace_back(offset_record{id, name, {}});
-    if (gone.size() == known.offsets.size() && known.is_stored)
+    if (gone.size() == known.offsets.size() && known.is_stored && known.members.is_deserted() && known.writing == 0)
       gone.emplace_back(generation_record{id, {}});
     write(id, std::move(gone), {}, out);
   }

@@ -27,6 +27,10 @@ errc check_join(const join_group& what, const group_settings& settings) {
 /// What concerns members needs a group with a name; offsets may be under none, as they once could.
 bool needs_name(const group_command& what) { return what.index() <= group_command{leave_group{}}.index(); }
 
+timestamp_ms expiry_of(const commit_offsets& what, moment now) {
+  return what.retention_ms == -1 ? no_timestamp : timestamp_ms{time_after(now.wall.value(), what.retention_ms)};
+}
+
 } // namespace
 
 shard_output group_shard::ask(ticket who, const std::string& group, group_command& what, moment now) {
@@ -102,7 +106,8 @@ void group_shard::on(ticket who, const std::string& id, commit_offsets& what, mo
       reply.offsets.push_back(fits ? errc::none : errc::offset_metadata_too_large);
       if (fits)
         records.emplace_back(offset_record{
-            id, std::move(one.of), stored_offset{one.at, one.epoch, std::move(one.metadata), now.wall, one.topic}});
+            id, std::move(one.of),
+            stored_offset{one.at, one.epoch, std::move(one.metadata), now.wall, one.topic, expiry_of(what, now)}});
     }
   given_answer then{who, code, std::move(reply)};
   if (records.empty())
