@@ -54,6 +54,8 @@ struct directory_meta {
   std::array<std::uint8_t, 16> directory_id{};
   /// Of the broker's last registration from here: an older copy of the directory has an older one. 0: not known.
   std::int64_t broker_epoch = 0;
+  /// The cluster's metadata.version, once it is above the first release's; 0 until then.
+  std::int16_t metadata_level = 0;
 
   friend bool operator==(const directory_meta&, const directory_meta&) = default;
 };
@@ -68,6 +70,9 @@ result<directory_meta> read_meta(file_system& fs, const std::string& directory);
 /// durably. errc::wrong_format: it is another cluster's.
 result<void> join_cluster(file_system& fs, const std::string& directory, const std::string& cluster_id,
                           std::int64_t broker_epoch = 0);
+
+/// Durably raises directory_meta::metadata_level, so that older releases refuse the directory before they recover it.
+result<void> raise_metadata_level(file_system& fs, const std::string& directory, std::int16_t level);
 
 struct recovery_report {
   std::vector<std::string> damage; ///< sentences for a person, each with file and position

@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::string_view meta_title = "troupe data directory\n";
 constexpr std::uint32_t meta_format = 1;
+/// Format 2 has the level in its format line, which the first release prints when it refuses the directory.
+constexpr std::string_view leveled_format = "2 metadata.version=";
 constexpr std::size_t meta_max_bytes = 64 * limits::kib;
 
 std::string meta_checksum_line(std::string_view lines) {
@@ -47,7 +49,9 @@ std::map<std::string_view, std::string_view> meta_fields(std::string_view lines)
 
 std::string encode_meta(const directory_meta& meta) {
   std::string lines{meta_title};
-  lines += "format " + std::to_string(meta_format) + "\n";
+  auto format = meta.metadata_level == 0 ? std::to_string(meta_format)
+                                         : std::string{leveled_format} + std::to_string(meta.metadata_level);
+  lines += "format " + format + "\n";
   lines += "cluster " + meta.cluster_id + "\n";
   lines += "node " + std::to_string(meta.node.value()) + "\n";
   lines += "directory " + topic_id{meta.directory_id}.to_string() + "\n";
@@ -63,7 +67,10 @@ result<directory_meta> decode_meta(std::string_view file) {
     return fail(errc::corrupt, "its checksum is wrong");
   auto fields = meta_fields(file.substr(meta_title.size(), last - meta_title.size()));
   auto format = meta_number<std::uint32_t>(fields["format"]);
-  if (format != meta_format)
+  std::int16_t level = 0;
+  if (fields["format"].starts_with(leveled_format))
+    level = meta_number<std::int16_t>(fields["format"].substr(leveled_format.size())).value_or(0);
+  if (format != meta_format && level <= 0)
     return fail(errc::wrong_format, "the directory has format " + std::string{fields["format"]}
                                         + ", this program knows " + std::to_string(meta_format));
   auto node = meta_number<std::int32_t>(fields["node"]);
@@ -71,7 +78,7 @@ result<directory_meta> decode_meta(std::string_view file) {
   if (!node || !id)
     return fail(errc::corrupt, "its content is impossible");
   auto epoch = meta_number<std::int64_t>(fields["epoch"]).value_or(0); // files of before have none
-  return directory_meta{std::string{fields["cluster"]}, node_id{*node}, id->bytes, epoch};
+  return directory_meta{std::string{fields["cluster"]}, node_id{*node}, id->bytes, epoch, level};
 }
 
 result<directory_meta> read_meta(file_system& fs, const std::string& directory) {
@@ -98,6 +105,16 @@ result<void> join_cluster(file_system& fs, const std::string& directory, const s
   if (broker_epoch != 0)
     meta.broker_epoch = broker_epoch;
   return meta == *before ? result<void>{} : write_file_atomically(fs, directory + "/meta", encode_meta(meta));
+}
+
+result<void> raise_metadata_level(file_system& fs, const std::string& directory, std::int16_t level) {
+  auto meta = read_meta(fs, directory);
+  if (!meta)
+    return fail(std::move(meta));
+  if (meta->metadata_level >= level)
+    return {};
+  meta->metadata_level = level;
+  return write_file_atomically(fs, directory + "/meta", encode_meta(*meta));
 }
 
 } // namespace troupe::storage
