@@ -31,7 +31,6 @@ function(troupe_library room)
   set(target troupe_${name})
   add_library(${target} STATIC ${arg_SOURCES})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} UNITY_BUILD ${TROUPE_UNITY} UNITY_BUILD_BATCH_SIZE 16)
-  target_compile_options(${target} PRIVATE -ffunction-sections) # for actors/node/hot_path.ld
   target_link_libraries(${target} PUBLIC troupe_flags ${arg_LINK})
   foreach(other ${arg_DEPENDS})
     string(REPLACE "/" "_" other "troupe_${other}")

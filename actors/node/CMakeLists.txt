@@ -6,17 +6,6 @@ troupe_library(actors/node
   LINK CAF::io spdlog::spdlog nlohmann_json::nlohmann_json)
 target_compile_definitions(troupe_actors_node PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")
 
-# Whoever links a node, in this project or outside, gets the hot path in one piece, if his linker can do it.
-include(CheckLinkerFlag)
-set(hot_path ${CMAKE_CURRENT_SOURCE_DIR}/hot_path.ld)
-check_linker_flag(CXX "-Wl,-T,${hot_path}" TROUPE_LINKER_TAKES_HOT_PATH)
-if(TROUPE_LINKER_TAKES_HOT_PATH)
-  target_link_options(troupe_actors_node INTERFACE $<BUILD_INTERFACE:-Wl,-T,${hot_path}>
-    $<INSTALL_INTERFACE:-Wl,-T,$<INSTALL_PREFIX>/${CMAKE_INSTALL_DATADIR}/troupe/hot_path.ld>)
-  set_property(TARGET troupe_actors_node PROPERTY INTERFACE_LINK_DEPENDS $<BUILD_INTERFACE:${hot_path}>)
-  install(FILES hot_path.ld DESTINATION ${CMAKE_INSTALL_DATADIR}/troupe)
-endif()
-
 add_subdirectory(command)
 add_executable(troupe main.cpp)
 target_link_libraries(troupe PRIVATE troupe_actors_node_command troupe_actors_node)

@@ -13,9 +13,3 @@ house_test(tidy-self-test tidy_check.py --self-test)
 house_test(tidy tidy_check.py ${PROJECT_SOURCE_DIR})
 house_test(docs-self-test docs_check.py --self-test)
 house_test(docs docs_check.py ${PROJECT_SOURCE_DIR})
-
-# Only of what is shipped: otherwise other functions are inlined.
-if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT TROUPE_SANITIZE AND NOT TROUPE_FUZZ)
-  add_test(NAME house/hot-path
-           COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/scripts/hot_path.py --check $<TARGET_FILE:compare-native-load>)
-endif()
