@@ -14,6 +14,8 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
+find_package(CAF 0.17.6 REQUIRED COMPONENTS core io)
+find_package(spdlog REQUIRED)
 include(troupe)
 
 enable_testing()

@@ -1,5 +1,3 @@
-find_package(CAF 0.17.6 REQUIRED COMPONENTS core io)
-find_package(spdlog REQUIRED)
 foreach(room interface scheduler simulated peer controller partition coordinator kafka client remote admin node testing)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})

@@ -9,5 +9,8 @@ target_compile_definitions(troupe_actors_node PRIVATE TROUPE_VERSION="${PROJECT_
 add_subdirectory(command)
 add_executable(troupe main.cpp)
 target_link_libraries(troupe PRIVATE troupe_actors_node_command troupe_actors_node)
+troupe_precompile(troupe optimized)
+# Commands spend their time in the libraries below them, and -O1 compiles a third faster.
+target_compile_options(troupe_actors_node_command PRIVATE $<$<CONFIG:Release>:-O1>)
 set_target_properties(troupe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 install(TARGETS troupe RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

@@ -6,7 +6,6 @@ troupe_test(command
           option_listing.cpp record_output.cpp start_points.cpp status.cpp topic_settings.cpp run_node.cpp
   ROOMS actors/node/command config runtime/metadata runtime/record runtime/wire
   LINK nlohmann_json::nlohmann_json)
-target_compile_definitions(test-command PRIVATE TROUPE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 if(TARGET troupe)
   add_test(NAME command/node COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/cli_test.py)

@@ -6,6 +6,7 @@
 
 #include "config/option_table.hpp"
 #include "tests/command/run_node.hpp"
+#include "tests/support_cpp/paths.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -94,7 +95,7 @@ std::vector<refusals> all_refusals() {
       {{"node", "--check"}, "--listen", {"", "9092", "host:x", "127.0.0.1:1,secure", "127.0.0.1:1,advertised=x"}},
       {{"node", "--check"}, "--set", {"", "=", "node_id", "nonsense=1"}},
       {{"node", "--check"}, "--name", {"nobody"}},
-      {{"up", TROUPE_SOURCE_DIR "/config/topologies/three-nodes.toml"}, "--nodes", {"nobody", "n1,nobody"}},
+      {{"up", troupe::test::source_path("config/topologies/three-nodes.toml")}, "--nodes", {"nobody", "n1,nobody"}},
   };
   for (auto kind : {"produce", "consume", "latency"})
     all.push_back({{"bench", kind}, "--seconds", {"", "0", "-1", "x", "1e300", "nan"}});

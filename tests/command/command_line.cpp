@@ -3,6 +3,7 @@
 #include "actors/node/command/command_line.hpp"
 
 #include "tests/command/run_node.hpp"
+#include "tests/support_cpp/paths.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -165,7 +166,7 @@ CAF_TEST(node runs with what it was told and gives its exit code) {
 }
 
 CAF_TEST(node runs the one of a cluster that is named) {
-  const std::string file = TROUPE_SOURCE_DIR "/config/topologies/three-nodes.toml";
+  const std::string file = troupe::test::source_path("config/topologies/three-nodes.toml");
   latest_node_options.reset();
   CAF_CHECK_EQUAL(run({"node", file, "--name", "n2", "--data", "/tmp/d"}).code, 7);
   CAF_REQUIRE(latest_node_options.has_value());
@@ -184,7 +185,7 @@ CAF_TEST(node runs the one of a cluster that is named) {
 }
 
 CAF_TEST(up refuses what it cannot run) {
-  const std::string file = TROUPE_SOURCE_DIR "/config/topologies/three-nodes.toml";
+  const std::string file = troupe::test::source_path("config/topologies/three-nodes.toml");
   auto nobody = run({"up", file, "--nodes", "n1,n4"});
   CAF_CHECK_EQUAL(nobody.code, 2);
   CAF_CHECK_EQUAL(nobody.err, "troupe: there is no node 'n4' in the file: there are n1, n2 and n3\n");

@@ -5,6 +5,7 @@
 #include "config/option_table.hpp"
 #include "runtime/metadata/broker_config.hpp"
 #include "runtime/metadata/topic_config.hpp"
+#include "tests/support_cpp/paths.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -30,7 +31,7 @@ std::size_t dynamic_options() {
 } // namespace
 
 CAF_TEST(the page of options is what the program says) {
-  std::ifstream file{std::filesystem::path{TROUPE_SOURCE_DIR} / "docs/options.md"};
+  std::ifstream file{troupe::test::source_path("docs/options.md")};
   CAF_REQUIRE(file.good());
   std::ostringstream page;
   page << file.rdbuf();

@@ -1,2 +1,1 @@
 troupe_test(config SOURCES admin_listener.cpp bad_values.cpp listeners.cpp mistakes.cpp options.cpp quantity.cpp topology.cpp ROOMS config)
-target_compile_definitions(test-config PRIVATE TROUPE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

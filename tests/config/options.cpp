@@ -2,6 +2,7 @@
 
 #include "config/load.hpp"
 #include "config/option_table.hpp"
+#include "tests/support_cpp/paths.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -31,7 +32,7 @@ CAF_TEST(without a configuration everything has its default) {
 }
 
 CAF_TEST(the topology of one node is the default) {
-  auto loaded = load_node_options(TROUPE_SOURCE_DIR "/config/topologies/single.toml");
+  auto loaded = load_node_options(troupe::test::source_path("config/topologies/single.toml"));
   if (!loaded)
     CAF_FAIL("refused: " << loaded.error().front().message());
   CAF_CHECK(*loaded == node_options{});

@@ -5,6 +5,7 @@
 #include "config/listener.hpp"
 
 #include "runtime/base/random.hpp"
+#include "tests/support_cpp/paths.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -425,7 +426,7 @@ CAF_TEST(whatever is written the answer is a cluster or mistakes with a place) {
   troupe::random_source random{7};
   std::vector<std::string> lines;
   for (auto name : {"three-nodes", "controllers-apart", "racks"}) {
-    std::ifstream file{std::string{TROUPE_SOURCE_DIR "/config/topologies/"} + name + ".toml"};
+    std::ifstream file{troupe::test::source_path("config/topologies/") + name + ".toml"};
     for (std::string line; std::getline(file, line);)
       if (!line.starts_with('#'))
         lines.push_back(line);
@@ -463,14 +464,14 @@ CAF_TEST(the topologies that come along are good) {
                                      {"racks", 6u, 3u},
                                      {"one-more", 1u, 0u}}) {
     CAF_MESSAGE(name);
-    auto loaded = load_topology(std::string{TROUPE_SOURCE_DIR "/config/topologies/"} + name + ".toml");
+    auto loaded = load_topology(troupe::test::source_path("config/topologies/") + name + ".toml");
     if (!loaded)
       CAF_FAIL("refused: " << loaded.error().front().message());
     CAF_CHECK(loaded->warnings.empty());
     CAF_CHECK_EQUAL(loaded->nodes.size(), nodes);
     CAF_CHECK_EQUAL(loaded->nodes[0].voters.size(), voters);
   }
-  auto racks = load_topology(TROUPE_SOURCE_DIR "/config/topologies/racks.toml");
+  auto racks = load_topology(troupe::test::source_path("config/topologies/racks.toml"));
   CAF_REQUIRE(racks.has_value());
   CAF_CHECK_EQUAL(racks->nodes[3].rack, racks->nodes[0].rack);
   CAF_CHECK(racks->nodes[1].rack != racks->nodes[0].rack);

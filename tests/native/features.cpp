@@ -4,6 +4,7 @@
 #include "actors/client/consumer.hpp"
 #include "actors/client/producer.hpp"
 #include "tests/native/places.hpp"
+#include "tests/native/position_wanted.hpp"
 
 #include <algorithm>
 #include <mutex>
@@ -11,17 +12,6 @@
 #include <string>
 
 using namespace troupe;
-
-namespace troupe::test {
-
-struct position_wanted {
-  client::consumer_actor of;
-  client::get_position what;
-};
-
-} // namespace troupe::test
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::test::position_wanted)
 
 namespace {
 

@@ -7,5 +7,5 @@ troupe_test(peer
 # A node as a process, to be stopped and killed.
 add_executable(peer-child child.cpp)
 target_link_libraries(peer-child PRIVATE troupe_actors_peer)
+troupe_precompile(peer-child unoptimized)
 add_dependencies(test-peer peer-child)
-target_compile_definitions(test-peer PRIVATE PEER_CHILD="$<TARGET_FILE:peer-child>")

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/interface/peer_messages.hpp"
+#include "tests/support_cpp/paths.hpp"
 
 #include <charconv>
 #include <csignal>
@@ -27,9 +28,9 @@ public:
     ::posix_spawn_file_actions_init(&actions);
     ::posix_spawn_file_actions_adddup2(&actions, in[0], STDIN_FILENO);
     ::posix_spawn_file_actions_adddup2(&actions, out[1], STDOUT_FILENO);
-    std::string words[] = {PEER_CHILD, std::to_string(node), std::to_string(port)};
+    std::string words[] = {troupe::test::build_path("tests/peer/peer-child"), std::to_string(node), std::to_string(port)};
     char* arguments[] = {words[0].data(), words[1].data(), words[2].data(), nullptr};
-    ::posix_spawn(&pid_, PEER_CHILD, &actions, nullptr, arguments, environ);
+    ::posix_spawn(&pid_, words[0].c_str(), &actions, nullptr, arguments, environ);
     ::posix_spawn_file_actions_destroy(&actions);
     ::close(in[0]);
     ::close(out[1]);

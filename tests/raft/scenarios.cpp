@@ -2,6 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "tests/raft/scenario_player.hpp"
+#include "tests/support_cpp/paths.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -16,7 +17,7 @@ namespace {
 
 std::vector<std::filesystem::path> scenario_files() {
   std::vector<std::filesystem::path> files;
-  for (auto& file : std::filesystem::directory_iterator{TROUPE_SCENARIOS})
+  for (auto& file : std::filesystem::directory_iterator{troupe::test::source_path("tests/raft/scenarios")})
     if (file.path().extension() == ".txt")
       files.push_back(file.path());
   std::sort(files.begin(), files.end());

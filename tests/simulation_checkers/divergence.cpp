@@ -13,7 +13,7 @@ struct fixture {
   history report{false};
   play_disks disks;
   play_metadata metadata;
-  checker_ptr checks = make_divergence_checker(report, disks);
+  cluster::checker_ptr checks = make_divergence_checker(report, disks);
   const place where = play_metadata::where;
 
   fixture() {

@@ -13,7 +13,7 @@ struct fixture {
   history report{false};
   play_disks disks;
   play_metadata metadata;
-  checker_ptr checks = make_durable_checker(report, disks);
+  cluster::checker_ptr checks = make_durable_checker(report, disks);
   const place where = play_metadata::where;
 
   void synced(std::initializer_list<std::int32_t> nodes, std::int64_t base) {

@@ -12,7 +12,7 @@ namespace {
 struct fixture {
   history report{false};
   play_disks disks;
-  checker_ptr checks = make_epoch_end_checker(report, disks);
+  cluster::checker_ptr checks = make_epoch_end_checker(report, disks);
   const place where = play_metadata::where;
 
   fixture() { read({{0, 1, "", {}, 3}, {1, 2, "", {}, 3}, {2, 3, "", {}, 5}}); }

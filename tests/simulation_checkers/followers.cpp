@@ -12,7 +12,7 @@ namespace {
 struct fixture {
   history report{false};
   play_disks disks;
-  checker_ptr checks = make_follower_checker(report, disks);
+  cluster::checker_ptr checks = make_follower_checker(report, disks);
   const place where = play_metadata::where;
 
   fixture() { checks->on(high_watermark_known{node_id{1}, where, 5, true}); }

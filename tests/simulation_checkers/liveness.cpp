@@ -12,7 +12,7 @@ namespace {
 struct fixture {
   history report{false};
   play_disks disks;
-  checker_ptr checks = make_liveness_checker(report, disks);
+  cluster::checker_ptr checks = make_liveness_checker(report, disks);
   const place where = play_metadata::where;
 
   bool may_take(std::int64_t ms) {

@@ -14,7 +14,7 @@ struct fixture {
   history report{false};
   play_disks disks;
   play_metadata metadata;
-  checker_ptr checks = make_minimum_checker(report, disks);
+  cluster::checker_ptr checks = make_minimum_checker(report, disks);
   const place where = play_metadata::where;
 
   fixture() { checks->on(metadata.seen()); }

@@ -1,2 +1,3 @@
+# Replaces operator new, which must not be inlined into the tests.
+set_source_files_properties(allocations.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_test(wire SOURCES allocations.cpp errors.cpp frames.cpp golden.cpp headers.cpp hostile.cpp messages.cpp ROOMS runtime/wire)
-target_compile_definitions(test-wire PRIVATE TROUPE_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")

@@ -4,6 +4,7 @@
 #include "tests/wire/all_messages.hpp"
 
 #include "runtime/wire/header.hpp"
+#include "tests/support_cpp/paths.hpp"
 
 #include <algorithm>
 #include <fstream>
@@ -31,7 +32,7 @@ bytes from_hex(std::string_view hex) {
 }
 
 std::vector<golden_frame> golden_frames(std::string_view api) {
-  std::ifstream file{std::string{TROUPE_GOLDEN_DIR} + "/" + std::string{api} + ".txt"};
+  std::ifstream file{troupe::test::source_path("tests/wire/golden/") + std::string{api} + ".txt"};
   CAF_REQUIRE(file.is_open());
   std::vector<golden_frame> frames;
   for (std::string line; std::getline(file, line);) {
