@@ -30,7 +30,7 @@ namespace troupe::record {
 class decompression_budget {
 public:
   explicit decompression_budget(std::size_t request_max_bytes = limits::decompressed_request_max_bytes,
-                                std::size_t batch_max_bytes = limits::decompressed_batch_max_bytes) noexcept
+                                std::size_t batch_max_bytes = limits::decompressed_large_batch_max_bytes) noexcept
       : left_(request_max_bytes), batch_max_(batch_max_bytes) {}
 
   /// What is left for all further batches together.

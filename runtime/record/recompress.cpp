@@ -18,7 +18,7 @@ result<growing_buffer> plain_records(const batch_view& batch, decompression_budg
 } // namespace
 
 result<bytes> recompress(const batch_view& batch, compression to, std::optional<int> level,
-                         decompression_budget& budget) {
+                         decompression_budget& budget, std::size_t max_bytes) {
   auto unpacked = plain_records(batch, budget);
   if (!unpacked)
     return fail(std::move(unpacked));
@@ -26,9 +26,9 @@ result<bytes> recompress(const batch_view& batch, compression to, std::optional<
   auto header = batch.data().substr(0, position::records);
   std::vector<char> out(header.begin(), header.end());
   compress(to, records, out, level);
-  if (out.size() > limits::batch_max_bytes)
+  if (out.size() > max_bytes)
     return fail(errc::too_large, "with " + std::string{name(to)} + " the batch has " + std::to_string(out.size())
-                                     + " bytes where " + std::to_string(limits::batch_max_bytes) + " are possible");
+                                     + " bytes where " + std::to_string(max_bytes) + " are possible");
   auto attributes =
       static_cast<std::int16_t>((batch.attributes() & ~attribute::compression_mask) | static_cast<std::int16_t>(to));
   store_be(out.data() + position::length, static_cast<std::int32_t>(out.size() - length_prefix_bytes));

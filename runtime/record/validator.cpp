@@ -113,9 +113,14 @@ public:
 
 private:
   bool is_time_ok(std::int64_t time) const noexcept {
-    if (time < 0)
-      return time == no_timestamp.value();
-    return time <= now_ ? now_ - time <= before_ : time - now_ <= after_;
+    if (time == no_timestamp.value())
+      return true;
+    if (time > now_)
+      return time - now_ <= after_;
+    std::int64_t age = 0;
+    if (__builtin_sub_overflow(now_, time, &age))
+      age = std::numeric_limits<std::int64_t>::max();
+    return age <= before_;
   }
 
   void refuse(std::int32_t index, errc code) {
@@ -146,6 +151,10 @@ private:
   std::int32_t max_index_ = 0;
   std::vector<record_error>* errors_;
 };
+
+/// As in Kafka, the header's maximum is at least -1, so the log treats a batch from before 1970 as one without
+/// timestamps.
+timestamp_ms header_timestamp(const batch_info& info) noexcept { return std::max(info.max_timestamp, no_timestamp); }
 
 batch_info info_of(const batch_view& batch) noexcept {
   batch_info info;
@@ -190,7 +199,7 @@ result<batch_info> validate_batch(std::string_view data, const validation_rules&
   } else {
     info.max_timestamp = checks.max_time();
     info.max_timestamp_offset_delta = checks.max_index();
-    info.needs_timestamp = info.max_timestamp != batch->max_timestamp();
+    info.needs_timestamp = header_timestamp(info) != batch->max_timestamp();
   }
   return info;
 }
@@ -202,7 +211,7 @@ void settle_timestamps(bytes& batch, const batch_info& info, timestamp_type time
   if (timestamps == timestamp_type::log_append_time)
     assign_log_append_time(batch, info.max_timestamp);
   else
-    assign_max_timestamp(batch.mutable_data(), info.max_timestamp);
+    assign_max_timestamp(batch.mutable_data(), header_timestamp(info));
 }
 
 } // namespace troupe::record

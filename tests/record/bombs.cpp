@@ -106,7 +106,7 @@ std::string lz4_bomb() {
 std::string snappy_bomb() {
   std::vector<char> out;
   write_cursor w{out};
-  constexpr std::size_t copies = 2'000'000;
+  constexpr std::size_t copies = 4'000'000;
   w.uvarint(static_cast<std::uint32_t>(1 + copies * 64));
   w.put(std::string_view{"\0\0", 2}); // a literal of one byte, 0
   for (std::size_t i = 0; i < copies; ++i)

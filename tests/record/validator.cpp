@@ -310,4 +310,14 @@ CAF_TEST(records larger than the window of the walk are checked as well) {
   }
 }
 
+CAF_TEST(timestamps before 1970 are bounded only by the topic) {
+  constexpr auto earliest = std::numeric_limits<std::int64_t>::min();
+  CAF_CHECK_EQUAL(code(batch_at({-86'400'000, now_ms})), "none");
+  CAF_CHECK_EQUAL(code(batch_at({earliest})), "none");
+  rules.timestamp_before_max_ms = now_ms + 5;
+  CAF_CHECK_EQUAL(code(batch_at({-5})), "none");
+  CAF_CHECK_EQUAL(code(batch_at({-6})), "invalid_timestamp");
+  CAF_CHECK_EQUAL(code(batch_at({earliest})), "invalid_timestamp");
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
