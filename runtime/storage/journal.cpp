@@ -138,6 +138,8 @@ result<void> journal::begin(const journal_scan& found) {
 // --- groups ---
 
 void journal::begin_group() {
+  if (group_.size() > limits::journal_group_max_bytes) // frees the copy of a large batch
+    group_ = aligned_buffer{};
   group_.clear();
   group_.extend(journal_group_header_size_bytes);
   group_crc_ = 0;
@@ -145,6 +147,8 @@ void journal::begin_group() {
 }
 
 bool journal::fits(std::size_t batch_size) const noexcept {
+  if (notes_.empty() && batch_size <= limits::large_batch_max_bytes)
+    return true;
   auto size = whole_blocks(group_.size() + journal_entry_header_size_bytes + batch_size);
   return size <= (notes_.empty() ? options_.file_size_bytes - reserved_bytes : options_.group_max_bytes);
 }

@@ -95,7 +95,7 @@ public:
   ~journal();
 
   /// Whether a batch of this size still goes into the pending group. An empty group takes every batch up to
-  /// limits::batch_max_bytes.
+  /// limits::large_batch_max_bytes: a file that is too small for it grows until it is recycled.
   bool fits(std::size_t batch_size) const noexcept;
   /// Copies the batch into the pending group, which it must fit into. `next_offset`: of its last record, plus 1.
   void append(const topic_partition& partition, offset base_offset, offset next_offset, std::string_view batch);
@@ -190,6 +190,7 @@ private:
   static result<void> settle(journal_file& adopted);
   void begin_group();
   result<void> ensure_room(std::size_t size, std::size_t kept);
+  result<void> grow_for(std::size_t size);
   std::size_t kept_for_cuts() const noexcept;
   result<void> make_next_file();
   result<void> enter_next_file();

@@ -96,10 +96,28 @@ std::size_t journal::kept_for_cuts() const noexcept {
 result<void> journal::ensure_room(std::size_t size, std::size_t kept) {
   if (position_ + size + kept <= current_.size_bytes)
     return {};
-  CHECK(size + block_size_bytes <= options_.file_size_bytes, "a group fits into an empty file");
+  if (size > limits::journal_group_max_bytes + block_size_bytes || size + block_size_bytes > options_.file_size_bytes)
+    return grow_for(size + kept);
   if (auto made = make_next_file(); !made) // all are in use, or the disk is full: `kept` stays
     return made;
   return position_ + size <= current_.size_bytes ? result<void>{} : enter_next_file();
+}
+
+/// Makes room for a large batch by extending a file that has no entries yet, so that no file grows twice. The file
+/// header is not rewritten: recovery uses the file's real size.
+result<void> journal::grow_for(std::size_t size) {
+  if (has_entries_ || position_ >= options_.file_size_bytes)
+    if (auto entered = enter_next_file(); !entered)
+      return entered;
+  auto end = position_ + size;
+  if (end <= current_.size_bytes)
+    return {};
+  auto grown = check_room(fs_, options_.directory, end - current_.size_bytes, options_.disk_reserve_bytes)
+                   .and_then([&] { return current_.handle->allocate(end); })
+                   .and_then([&] { return current_.handle->sync(); });
+  if (grown)
+    current_.size_bytes = end;
+  return grown;
 }
 
 result<void> journal::make_next_file() {
@@ -192,6 +210,12 @@ result<void> journal::recycle(journal_file_number& which) {
   auto spare = adopt_file(path_of(which), which, false);
   if (!spare)
     return fail(std::move(spare));
+  if (spare->size_bytes > options_.file_size_bytes) {
+    spare->size_bytes = spare->written_bytes = options_.file_size_bytes;
+    if (auto shrunk = spare->handle->truncate(spare->size_bytes).and_then([&] { return write_header(*spare); });
+        !shrunk)
+      return shrunk;
+  }
   if (left)
     spare->written_bytes = left.mapped();
   spares_.push_back(std::move(*spare));

@@ -101,7 +101,8 @@ CAF_TEST(a single small batch costs one block) {
 
 CAF_TEST(a group takes batches up to its limit and an empty one a larger batch) {
   CAF_CHECK(log->fits(18 * block_size_bytes - 108));
-  CAF_CHECK(!log->fits(18 * block_size_bytes - 107));
+  CAF_CHECK(log->fits(limits::large_batch_max_bytes));
+  CAF_CHECK(!log->fits(limits::large_batch_max_bytes + 1));
   test::append(*log, make(10));
   CAF_CHECK(log->fits(8 * block_size_bytes - 64 - 54 - 44));
   CAF_CHECK(!log->fits(8 * block_size_bytes - 64 - 54 - 43));

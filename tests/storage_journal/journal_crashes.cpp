@@ -17,7 +17,8 @@ namespace {
 /// Drives a journal at random and knows what it must still have.
 class workload {
 public:
-  explicit workload(std::uint64_t seed) : random_(seed), fs_(seed ^ 0x5eed) {}
+  explicit workload(std::uint64_t seed, std::size_t batch_max_blocks = 7)
+      : random_(seed), fs_(seed ^ 0x5eed), batch_max_blocks_(batch_max_blocks) {}
 
   simulated_file_system& fs() { return fs_; }
   random_source& random() { return random_; }
@@ -78,7 +79,7 @@ private:
     auto batches = 1 + random_.below(4);
     for (std::uint64_t i = 0; i < batches; ++i) {
       auto p = static_cast<int>(random_.below(3));
-      auto size = random_.one_in(8) ? random_.below(7 * block_size_bytes) : random_.below(1500);
+      auto size = random_.one_in(8) ? random_.below(batch_max_blocks_ * block_size_bytes) : random_.below(1500);
       // No batch is like another.
       appended a{p, ends_[p], ends_[p] + 1, std::to_string(++number_) + ":"};
       a.batch.append(size, static_cast<char>(number_));
@@ -144,6 +145,7 @@ public:
 private:
   random_source random_;
   simulated_file_system fs_;
+  std::size_t batch_max_blocks_;
   journal_options options_ = test::small_journal(24, 3);
   std::unique_ptr<journal> log_;
   std::vector<appended> pending_;
@@ -244,4 +246,30 @@ CAF_TEST(the same seed gives the same run) {
   };
   CAF_CHECK_EQUAL(run(1), run(1));
   CAF_CHECK(run(1) != run(2));
+}
+
+CAF_TEST(batches that are larger than the whole journal survive crashes and a full disk) {
+  for (std::uint64_t seed = 1; seed <= 60; ++seed) {
+    workload w{seed, 100};
+    for (int life = 0; life < 12; ++life) {
+      w.fs().set_capacity(life % 4 == 3 ? w.fs().used_bytes() + 30 * block_size_bytes : ~std::uint64_t{0});
+      run_once(w, w.random().below(300), 150, w.random().one_in(2));
+    }
+    CAF_REQUIRE(w.open());
+    CAF_CHECK(w.commits() > 50);
+  }
+}
+
+CAF_TEST(a file that grew for a large batch shrinks when it is recycled) {
+  simulated_file_system fs;
+  auto options = test::small_journal(20, 2);
+  auto log = journal::open(fs, options, [](const journal_entry&) {}).value().log;
+  std::int64_t end = 0;
+  for (std::size_t blocks : {100, 100, 100, 17, 17}) {
+    test::append(*log, {0, end, end + 1, std::string(blocks * block_size_bytes, 'x')});
+    CAF_REQUIRE(log->commit());
+    log->checkpointed(test::journal_partition(0), offset{++end});
+    CAF_REQUIRE(log->release());
+  }
+  CAF_CHECK_EQUAL(fs.used_bytes(), 2 * options.file_size_bytes + block_size_bytes);
 }
