@@ -42,6 +42,7 @@ public:
   result<void> sync_all(const std::string& path) override;
   result<std::unique_ptr<storage::file_lock>> lock(const std::string& path) override;
   result<std::uint64_t> free_bytes(const std::string& path) const override;
+  timestamp_ms modified_at(const std::string&) const override { return modified_at_; }
 
   // --- the machine ---
   /// The power goes: each unsynced sector is kept, lost or torn, and each unsynced change of a directory kept or
@@ -65,6 +66,8 @@ public:
   /// Every operation of a kind ("write", "sync", "read", "open" ...) on paths that contain `part` fails, until cleared.
   void fail_always(std::string kind, std::string part, errc code);
   void clear_failures();
+  /// The modification time of every file.
+  void set_modified_at(timestamp_ms time) { modified_at_ = time; }
   /// ENOSPC beyond so many bytes of file content.
   void set_capacity(std::uint64_t size_bytes) { capacity_ = size_bytes; }
   std::uint64_t used_bytes() const noexcept { return used_; }
@@ -138,6 +141,7 @@ private:
   mutable std::uint64_t trace_ = 0xcbf29ce484222325ull;
   mutable bool off_ = false;
   bool direct_ = true;
+  timestamp_ms modified_at_ = no_timestamp;
 };
 
 } // namespace troupe::test

@@ -188,6 +188,7 @@ result<void> compaction_run::add(const std::vector<bytes>& batches) {
       segment.first_timestamp = view->max_timestamp();
     if (view->max_timestamp() > segment.max_timestamp.timestamp)
       segment.max_timestamp = {view->max_timestamp(), view->base_offset()};
+    out_->made.has_records |= view->record_count() > 0;
     segment.size_bytes += data.size();
     out_->index_gap += data.size();
     for (auto rest = data.view(); !rest.empty();) {

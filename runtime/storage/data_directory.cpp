@@ -282,6 +282,7 @@ private:
     for (auto& [name, to] : out_.partitions) {
       if (auto missing = partitions_.at(name).tail.complete(name, to))
         report(std::move(*missing));
+      read_append_times(fs_, options_.path, name, to.checkpoint);
       out_.report.replayed_batches += to.tail.size();
       report_gaps(name, to);
       out_.journal->checkpointed(name, to.checkpoint.flushed_end);

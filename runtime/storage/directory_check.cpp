@@ -231,7 +231,7 @@ private:
   void finish() {
     if (!segment_.is_described || is_damaged_ || segment_.info.size_bytes == 0)
       return;
-    if (newest_ != segment_.info.max_timestamp)
+    if (newest_ != segment_.info.max_timestamp && segment_.info.max_timestamp != unknown_max_timestamp)
       report_({"checkpoint", 0, "the largest timestamp of " + name_ + " is not what the checkpoint says"});
     if (reached_ != segment_.end)
       report_({name_, segment_.info.size_bytes,

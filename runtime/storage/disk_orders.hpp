@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/log_types.hpp"
 
@@ -106,6 +107,9 @@ struct segment_read {
   bool at_least_one = false;            ///< the first batch whatever its size
   std::vector<segment_extent> segments; ///< the one that contains `from` and some that follow it
   std::vector<epoch_start> epochs;      ///< to check the batches' epochs, which their CRC does not cover
+  /// Set in a read for a consumer, which leaves out empty batches: see is_hidden_from_consumer().
+  std::optional<offset> high_watermark = {};
+  std::size_t first_batch_max_bytes = limits::large_batch_max_bytes; ///< bounds `at_least_one`
 };
 
 /// The first batch that ends behind `from` and has a timestamp of at least `timestamp`, in the segments given.
@@ -140,6 +144,7 @@ struct compacted_segment {
   std::vector<segment_name> replaced; ///< in order
   segment_info segment;
   offset compacted_end = no_offset; ///< set in the last one of an order: below it no key comes twice now
+  bool has_records = false;
 };
 
 /// What was read: each element holds one or more whole batches, in order.

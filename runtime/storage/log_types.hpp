@@ -22,6 +22,11 @@ struct timestamp_position {
   friend bool operator==(const timestamp_position&, const timestamp_position&) = default;
 };
 
+/// Of batches that rotted: a search by time may not step over them.
+constexpr timestamp_ms unknown_timestamp{std::numeric_limits<std::int64_t>::max()};
+/// The maximum of a segment that was corrupt when it was scanned. Finding the real one takes a read of the segment.
+constexpr timestamp_position unknown_max_timestamp{unknown_timestamp, no_offset};
+
 /// Names a segment's file. Compaction writes anew what segments hold, into a file of the next revision.
 struct segment_name {
   offset base; ///< of its first batch
@@ -38,9 +43,21 @@ struct segment_info {
   timestamp_ms first_timestamp = no_timestamp; ///< the first batch's max timestamp
   timestamp_position max_timestamp;
   std::uint32_t revision = 0;
+  /// When the last batch was appended. Not in the checkpoint: recovery uses the file's modification time.
+  timestamp_ms appended_at = no_timestamp;
 
   segment_name name() const noexcept { return {base, revision}; }
-  friend bool operator==(const segment_info&, const segment_info&) = default;
+  bool has_max_timestamp() const noexcept {
+    return max_timestamp.timestamp > no_timestamp && max_timestamp != unknown_max_timestamp;
+  }
+  /// The time that retention.ms and min.compaction.lag.ms count from; no_timestamp if it is not known.
+  timestamp_ms newest_time() const noexcept { return has_max_timestamp() ? max_timestamp.timestamp : appended_at; }
+
+  /// Compares the fields that the checkpoint stores.
+  friend bool operator==(const segment_info& a, const segment_info& b) {
+    return a.name() == b.name() && a.size_bytes == b.size_bytes && a.first_timestamp == b.first_timestamp
+           && a.max_timestamp == b.max_timestamp;
+  }
 };
 
 /// Where a partition's segments end: the last one, and how long it is.
@@ -93,9 +110,6 @@ struct recovered_partition {
   /// Nothing is left of it, and the checkpoint says that it starts elsewhere: it has to begin anew there first.
   std::optional<offset> begins_at = {};
 };
-
-/// Of batches that rotted: a search by time may not step over them.
-constexpr timestamp_ms unknown_timestamp{std::numeric_limits<std::int64_t>::max()};
 
 /// One entry of a segment's index: every batch before `position` has a smaller offset than `base`.
 struct index_entry {

@@ -96,6 +96,16 @@ void partition_log::mark_durable(offset end) {
 }
 
 result<read_plan> partition_log::read(offset from, offset limit, std::size_t max_bytes, bool at_least_one) const {
+  return plan_read(from, limit, max_bytes, at_least_one, false);
+}
+
+result<read_plan> partition_log::read_for_consumer(offset from, offset high_watermark, std::size_t max_bytes,
+                                                   bool at_least_one) const {
+  return plan_read(from, high_watermark, max_bytes, at_least_one, true);
+}
+
+result<read_plan> partition_log::plan_read(offset from, offset limit, std::size_t max_bytes, bool at_least_one,
+                                           bool for_consumer) const {
   if (from < log_start_ || from > log_end_)
     return fail(errc::offset_out_of_range, name_.to_string() + " has " + std::to_string(log_start_.value()) + " to "
                                                + std::to_string(log_end_.value()) + ", asked for "
@@ -106,10 +116,15 @@ result<read_plan> partition_log::read(offset from, offset limit, std::size_t max
     return plan;
   if (from < tail_.begin()) {
     plan.segment = order_read(from, limit, max_bytes, at_least_one);
+    if (for_consumer)
+      plan.segment->high_watermark = limit;
     return plan;
   }
   for (auto i = tail_.find(from); i < tail_.size() && tail_[i].facts.end() <= limit; ++i) {
     auto size = tail_[i].data.size();
+    if (for_consumer && size == limits::batch_header_size_bytes
+        && is_hidden_from_consumer(*record::batch_view::parse(tail_[i].data.view()), limit, plan.batches.empty()))
+      continue;
     auto fits = plan.size_bytes + size <= max_bytes;
     plan.is_cut = !fits && !(at_least_one && plan.batches.empty());
     if (plan.is_cut)
@@ -162,9 +177,15 @@ max_timestamp_plan partition_log::max_timestamp(offset limit) const {
   timestamp_position newest;
   for (std::size_t i = 0; i < segments_.size(); ++i) {
     auto& s = segments_[i];
-    if (s.base < log_start_ && s.max_timestamp.batch < log_start_) {
-      if (segment_end(i) > log_start_)
-        plan.cut_segment = order_read(log_start_, segment_end(i), 0, true);
+    auto is_unknown = s.max_timestamp == unknown_max_timestamp;
+    if (is_unknown || (s.base < log_start_ && s.max_timestamp.batch < log_start_)) {
+      auto from = plan.cut_segment ? plan.cut_segment->from : std::max(s.base, log_start_);
+      auto end = is_unknown ? std::min(segment_end(i), limit) : segment_end(i);
+      if (end <= from)
+        continue;
+      plan.cut_segment = order_read(from, end, 0, true);
+      for (auto more = segment_of(from) + plan.cut_segment->segments.size(); more <= i; ++more)
+        plan.cut_segment->segments.push_back(extent(more));
     } else if (s.max_timestamp.timestamp > newest.timestamp) {
       newest = s.max_timestamp;
     }

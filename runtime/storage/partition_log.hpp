@@ -45,6 +45,7 @@ struct log_options {
   std::int64_t compaction_lag_min_ms = 0; ///< ... which no record is before it is that old
   std::int64_t compaction_lag_max_ms = std::numeric_limits<std::int64_t>::max(); ///< ... but when one is that old
   std::int64_t delete_retention_ms = 24 * 3600 * std::int64_t{1000}; ///< tombstones stay so long, once compacted
+  std::int64_t segment_jitter_ms = 0; ///< each segment rolls up to this much before segment_ms
 };
 
 /// What to do to answer a read: either batches from memory, or an order for the reader.
@@ -63,7 +64,7 @@ struct max_timestamp_plan {
   /// `known` or as large.
   std::optional<bytes> cut_batch;
   /// Segments of which only the end is at or above log_start, and that have lost their largest one: their batches count
-  /// from `from` on, in the same way.
+  /// from `from` on, in the same way. Also segments with unknown_max_timestamp.
   std::optional<segment_read> cut_segment;
 };
 
@@ -145,6 +146,10 @@ public:
   /// below `limit`. Up to `max_bytes`; with `at_least_one`, one batch in any case. errc::offset_out_of_range if
   /// `from` is below log_start or above log_end. Nothing at all if there is nothing below the limit.
   result<read_plan> read(offset from, offset limit, std::size_t max_bytes, bool at_least_one) const;
+  /// Like read(), without the batches that compaction has emptied. If the segment read finds only those, plan again
+  /// from its `next`.
+  result<read_plan> read_for_consumer(offset from, offset high_watermark, std::size_t max_bytes,
+                                      bool at_least_one) const;
   /// `from`: usually log_start; offsets below it do not count. Only batches that end at or below `limit`.
   time_plan find_by_time(timestamp_ms timestamp, offset from, offset limit) const;
   /// Of what is durable; of what is not in segments, only batches that end at or below `limit`.
@@ -165,7 +170,9 @@ public:
   /// gathered that the journal was not given, all of them.
   std::optional<flush_request> next_flush(timestamp_ms now, bool force);
   /// However young it is, and however little.
-  void make_flush_due() noexcept { unflushed_since_ = no_timestamp; }
+  void make_flush_due() noexcept;
+  /// Whether the oldest unflushed batch is past retention.ms. Retention removes only what is in segments.
+  bool has_expired_unflushed(timestamp_ms now) const noexcept;
   /// With nothing that can be flushed: has the flusher say once more what is, for a journal that heard of it too early.
   std::optional<flush_request> repeat_flushed();
   /// What to remove by retention.ms, retention.bytes or `delete_records_before`, never at or above
@@ -227,6 +234,9 @@ private:
     timestamp_ms ended_at = no_timestamp;
   };
 
+  result<read_plan> plan_read(offset from, offset limit, std::size_t max_bytes, bool at_least_one,
+                              bool for_consumer) const;
+  void date_segments(timestamp_ms now) noexcept;
   bool flush_is_due(timestamp_ms now) const noexcept;
   void hand_over_all() noexcept;
   bool must_roll(const segment_info& segment, const batch_facts& next, std::size_t size) const noexcept;

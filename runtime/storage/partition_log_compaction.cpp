@@ -21,6 +21,7 @@ std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now,
   auto is_busy = compaction_ || is_cutting_ || (outstanding_ && outstanding_->replaced_end > offset{0});
   if (!options_.compacts || is_busy || now < compaction_rests_until_)
     return std::nullopt;
+  date_segments(now);
   compaction_order order;
   order.dirty_from = std::max(compacted_end(), segments_.empty() ? offset{0} : segments_.front().base);
   std::uint64_t clean_bytes = 0;
@@ -30,7 +31,7 @@ std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now,
     auto& segment = segments_[i];
     auto is_dirty = segment_end(i) > order.dirty_from;
     auto lag_min_ms = options_.compaction_lag_min_ms;
-    if (is_dirty && lag_min_ms > 0 && now - segment.max_timestamp.timestamp < lag_min_ms)
+    if (is_dirty && lag_min_ms > 0 && now - segment.newest_time() < lag_min_ms)
       break;
     (is_dirty ? dirty_bytes : clean_bytes) += segment.size_bytes;
     is_late |= is_dirty && segment.first_timestamp != no_timestamp
@@ -85,6 +86,10 @@ std::optional<flush_request> partition_log::next_replacement() {
     return std::nullopt;
   }
   auto behind = first + part.replaced.size();
+  for (auto i = first; i < behind; ++i) // compaction does not make records younger
+    part.segment.appended_at = std::max(part.segment.appended_at, segments_[i].newest_time());
+  if (part.has_records && !part.segment.has_max_timestamp()) // tells it from a segment without records
+    part.segment.first_timestamp = part.segment.appended_at;
   flush_request order;
   order.removed = part.replaced;
   order.compacted = part.segment.name();

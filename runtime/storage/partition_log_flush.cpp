@@ -1,10 +1,24 @@
 // The part of the partition log that gives orders to the flusher: flush, roll, retention.
 #include "runtime/base/check.hpp"
+#include "runtime/base/random.hpp"
 #include "runtime/storage/partition_log.hpp"
 
 #include <algorithm>
 
 namespace troupe::storage {
+
+namespace {
+
+/// Derived from the segment's identity, so that it is the same for every batch and after a restart.
+std::int64_t roll_jitter_ms(const log_options& options, const topic_partition& partition, offset base) noexcept {
+  auto bound = std::min(options.segment_jitter_ms, options.segment_ms);
+  if (bound <= 0)
+    return 0;
+  auto seed = random_source{std::hash<topic_partition>{}(partition)}.next() + static_cast<std::uint64_t>(base.value());
+  return static_cast<std::int64_t>(random_source{seed}.below(static_cast<std::uint64_t>(bound)));
+}
+
+} // namespace
 
 std::optional<flush_request> partition_log::next_flush(timestamp_ms now, bool force) {
   auto straight = goes_straight();
@@ -31,11 +45,32 @@ std::optional<flush_request> partition_log::next_flush(timestamp_ms now, bool fo
     if (!order.batches.empty() && (full || must_roll(target, batch.facts, batch.data.size())))
       break;
     take_batch(order, batch, index_gap);
+    target.appended_at = batch.facts.came_at == no_timestamp ? now : batch.facts.came_at;
   }
   order.checkpoint.flushed_end = tail_[i - 1].facts.end();
   auto placed = place_order(std::move(order), log_start_, index_gap, now);
   outstanding_->is_straight = straight;
+  if (!straight && i < tail_.size() && tail_[i].facts.end() <= limit) // what did not fit stays due
+    make_flush_due();
   return placed;
+}
+
+void partition_log::make_flush_due() noexcept {
+  unflushed_since_ = no_timestamp;
+  if (outstanding_)
+    outstanding_->since = no_timestamp;
+}
+
+bool partition_log::has_expired_unflushed(timestamp_ms now) const noexcept {
+  return options_.retention_ms >= 0 && tail_.unflushed_bytes() > 0
+         && now - tail_[tail_.flushed_count()].facts.time() > options_.retention_ms;
+}
+
+/// A segment whose age is not known ages from now on.
+void partition_log::date_segments(timestamp_ms now) noexcept {
+  for (auto& segment : segments_)
+    if (segment.newest_time() == no_timestamp)
+      segment.appended_at = now;
 }
 
 bool partition_log::flush_is_due(timestamp_ms now) const noexcept {
@@ -53,7 +88,7 @@ bool partition_log::must_roll(const segment_info& segment, const batch_facts& ne
     return true;
   if (segment.first_timestamp == no_timestamp) // of before a crash: nobody knows how old it is
     return next.time() != no_timestamp;
-  return next.time() - segment.first_timestamp > options_.segment_ms;
+  return next.time() - segment.first_timestamp > options_.segment_ms - roll_jitter_ms(options_, name_, segment.base);
 }
 
 // Where the log starts within its first batch, that takes the place of whatever lay below.
@@ -151,6 +186,7 @@ std::optional<flush_request> partition_log::repeat_flushed() {
 }
 
 std::optional<flush_request> partition_log::expire(timestamp_ms now, offset high_watermark) {
+  date_segments(now);
   return flush_outstanding() ? std::nullopt : order_removal(removable_segments(now, high_watermark));
 }
 
@@ -199,8 +235,8 @@ std::size_t partition_log::removable_segments(timestamp_ms now, offset high_wate
       break;
     auto goes = segment_end(i) <= log_start || is_expired(segment, log_size, now);
     // Where compaction has left no record there is no time either: that goes together with what follows it.
-    auto is_empty = segment.max_timestamp.timestamp == no_timestamp
-                    && (segment.revision > 0 || segment.first_timestamp == no_timestamp);
+    auto is_empty = segment.max_timestamp.timestamp == no_timestamp && segment.first_timestamp == no_timestamp
+                    && (segment.revision > 0 || segment.size_bytes == 0);
     if (segment_end(i) > high_watermark || !(goes || is_empty))
       break;
     count = goes ? i + 1 : count;
@@ -212,12 +248,7 @@ std::size_t partition_log::removable_segments(timestamp_ms now, offset high_wate
 bool partition_log::is_expired(const segment_info& segment, std::uint64_t log_size, timestamp_ms now) const noexcept {
   if (now == no_timestamp)
     return false;
-  // Where no record carries a time, the last one came within segment.ms of the first.
-  auto has_time = segment.max_timestamp.timestamp != no_timestamp;
-  auto since = has_time ? segment.max_timestamp.timestamp : segment.first_timestamp;
-  auto age_ms = now - since;
-  if (options_.retention_ms >= 0 && since != no_timestamp && age_ms > options_.retention_ms
-      && (has_time || age_ms - options_.retention_ms > options_.segment_ms))
+  if (options_.retention_ms >= 0 && now - segment.newest_time() > options_.retention_ms)
     return true;
   return options_.retention_bytes >= 0
          && log_size >= static_cast<std::uint64_t>(options_.retention_bytes) + segment.size_bytes;

@@ -2,6 +2,7 @@
 
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/journal_replay.hpp"
+#include "runtime/storage/segment_scan.hpp"
 
 namespace troupe::storage {
 
@@ -16,6 +17,7 @@ result<recovered_partition> recover_partition(file_system& fs, const std::string
   recovered_partition found;
   if (auto state = known->partitions.find(name); state != known->partitions.end())
     found.checkpoint = std::move(state->second);
+  read_append_times(fs, directory, name, found.checkpoint);
   // What was flushed is in the checkpoint: nothing in the journal says more of it.
   journal_tail tail;
   auto scanned = journal::inspect(fs, options, [&](const journal_entry& entry) {

@@ -313,6 +313,13 @@ public:
     return static_cast<std::uint64_t>(info.f_bavail) * info.f_frsize;
   }
 
+  timestamp_ms modified_at(const std::string& path) const override {
+    struct stat info;
+    if (::stat(path.c_str(), &info) != 0)
+      return no_timestamp;
+    return timestamp_ms{std::int64_t{info.st_mtim.tv_sec} * 1000 + info.st_mtim.tv_nsec / 1'000'000};
+  }
+
 private:
   static int open_file(const std::string& path, int flags) {
     return uninterrupted([&] { return ::open(path.c_str(), flags, 0666); });

@@ -17,14 +17,33 @@ constexpr std::size_t index_max_bytes = 1 * limits::gib;
 /// How many chunks a segment may have between two index entries.
 constexpr std::uint64_t gap_chunks_max = 32;
 
-std::uint64_t largest_gap(const std::vector<index_entry>& entries, std::uint64_t segment_size) {
-  std::uint64_t largest = 0;
-  std::uint64_t before = 0;
-  for (auto& entry : entries) {
-    largest = std::max(largest, entry.position - before);
-    before = entry.position;
+/// Whether a batch in [begin, end) begins too far from `begin`. One large batch needs no entries inside it.
+bool is_gap_too_long(chunk_source& source, std::uint64_t begin, std::uint64_t end) {
+  auto reach = begin + gap_chunks_max * source.chunk_size();
+  if (end <= reach)
+    return false;
+  while (begin <= reach) {
+    auto size = source.batch_size_at(begin);
+    if (size == 0)
+      return true;
+    begin += size;
   }
-  return std::max(largest, segment_size - before);
+  return begin < end;
+}
+
+bool lacks_entries(chunk_source& source, const std::vector<index_entry>& entries) {
+  std::uint64_t before = 0;
+  for (auto& entry : entries)
+    if (is_gap_too_long(source, std::exchange(before, entry.position), entry.position))
+      return true;
+  return is_gap_too_long(source, before, source.size());
+}
+
+/// How large the next batch of a read may be.
+std::size_t room_for_next(const segment_read& order, const segment_batches& out) {
+  if (out.size_bytes == 0 && order.at_least_one)
+    return std::max(order.max_bytes, order.first_batch_max_bytes);
+  return order.max_bytes - std::min(order.max_bytes, out.size_bytes);
 }
 
 std::vector<index_entry> thinned(const std::vector<index_entry>& entries) {
@@ -119,7 +138,8 @@ result<void> segment_reader::load_index(open_segment& segment, const segment_ext
   for (auto& damage : decoded.damage)
     report(path + " at " + std::to_string(damage.position) + ": " + damage.sentence + "; the index is rebuilt");
   // Entries that were not synced may be missing after a crash; if they are many, walking over the gap takes too long.
-  auto is_short = largest_gap(decoded.entries, extent.size_bytes) > gap_chunks_max * options_.chunk_size_bytes;
+  sequential_source headers{*segment.log, options_.chunk_size_bytes, extent.size_bytes};
+  auto is_short = lacks_entries(headers, decoded.entries);
   if (!file)
     report(path + " is missing; the index is rebuilt");
   else if (is_short && decoded.damage.empty())
@@ -219,6 +239,11 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
       out.batches.push_back(std::exchange(run, {}));
   };
   while (out.next < order.limit) {
+    auto room = room_for_next(order, out);
+    // A large batch is not loaded only to find that it does not fit.
+    if (walk.expected() >= out.next && from.size() > limits::batch_max_bytes
+        && from.batch_size_at(walk.position()) > std::max(room, limits::batch_max_bytes))
+      break;
     auto batch = walk.next();
     if (!batch) {
       flush_run();
@@ -236,13 +261,14 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
     auto& found = **batch;
     if (found.view.last_offset() < out.next)
       continue;
-    auto size = found.data.size();
-    auto is_first = out.size_bytes == 0;
-    if (found.view.next_offset() > order.limit
-        || (out.size_bytes + size > order.max_bytes && !(is_first && order.at_least_one)))
+    auto is_hidden =
+        order.high_watermark && is_hidden_from_consumer(found.view, *order.high_watermark, out.size_bytes == 0);
+    if (found.view.next_offset() > order.limit || (!is_hidden && found.data.size() > room))
       break;
-    out.size_bytes += size;
     out.next = found.view.next_offset();
+    if (is_hidden)
+      continue;
+    out.size_bytes += found.data.size();
     if (!run.extend(found.data)) {
       flush_run();
       run = std::move(found.data);

@@ -30,13 +30,15 @@ struct scanned_log {
   offset producers_end{0};        // what they know already
   epoch_cache producers_epochs{}; // and of which history
 
-  void add(const batch_facts& facts, std::uint64_t end_position) {
+  void add(const batch_facts& facts, const segment_walk& walk) {
     auto& segment = state.segments.back();
+    if (walk.damaged()) // a repair may bring back a larger one
+      segment.max_timestamp = unknown_max_timestamp;
     if (segment.size_bytes == 0)
       segment.first_timestamp = facts.max_timestamp;
     if (facts.max_timestamp > segment.max_timestamp.timestamp)
       segment.max_timestamp = {facts.max_timestamp, facts.base};
-    segment.size_bytes = end_position;
+    segment.size_bytes = walk.position();
     state.flushed_end = facts.end();
     epochs.add(facts.epoch, facts.base);
     auto known_epoch = producers_epochs.epoch_at(facts.base);
@@ -111,7 +113,7 @@ private:
         report_(path + " at " + std::to_string(damage->position) + ": " + damage->sentence);
       if (!*batch || (*batch)->view.next_offset() > stop)
         break;
-      log_.add(facts_of((*batch)->view), walk.position());
+      log_.add(facts_of((*batch)->view), walk);
     }
     return {};
   }
@@ -269,7 +271,7 @@ private:
       // What an older leader wrote there, before the log was cut, or what the journal has.
       if (facts.epoch < log_.epochs.last() || is_in_journal(facts.base))
         break;
-      log_.add(facts, walk.position());
+      log_.add(facts, walk);
     }
     return false;
   }
@@ -321,6 +323,13 @@ result<std::vector<segment_name>> list_segments(file_system& fs, const std::stri
       found.push_back(*segment);
   std::sort(found.begin(), found.end());
   return found;
+}
+
+void read_append_times(const file_system& fs, const std::string& directory, const topic_partition& partition,
+                       partition_checkpoint& state) {
+  for (auto& segment : state.segments)
+    if (segment.size_bytes > 0 && !segment.has_max_timestamp())
+      segment.appended_at = fs.modified_at(segment_path(directory, partition, segment.name()));
 }
 
 result<void> extend_partition(file_system& fs, const std::string& directory, const topic_partition& partition,

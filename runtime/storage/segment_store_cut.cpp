@@ -64,7 +64,7 @@ result<offset> segment_store::cut_last(const segment_cut& request, segment_info&
   auto log = fs_.open(path, {});
   if (!log)
     return fail(std::move(log));
-  segment_info kept{last.base, 0, last.first_timestamp, {}, last.revision};
+  segment_info kept{last.base, 0, last.first_timestamp, {}, last.revision, last.appended_at};
   sequential_source from{**log, cut_chunk_bytes, last.size_bytes};
   segment_walk walk{from, request.checkpoint.epochs, 0, last.base, last_end};
   auto end = last.base;
@@ -77,6 +77,7 @@ result<offset> segment_store::cut_last(const segment_cut& request, segment_info&
       if (reached > request.end)
         break;
       kept.size_bytes = damage->end;
+      kept.max_timestamp = unknown_max_timestamp;
       end = reached;
     }
     if (!*next || (*next)->view.next_offset() > request.end)

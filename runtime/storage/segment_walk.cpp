@@ -13,6 +13,18 @@ namespace {
 /// What is looked at in one go when a good batch is searched for.
 constexpr std::size_t search_window_bytes = 64 * limits::kib;
 
+/// No damaged range spans more offsets. This rules out nearly all random bytes as a header, each of which would cost a
+/// read of up to the largest batch.
+constexpr std::int64_t lost_offsets_max = std::int64_t{1} << 48;
+
+/// The batch size in a header; 0 if it is impossible with `left_bytes` to the end of the segment.
+std::size_t claimed_size(const char* header, std::uint64_t left_bytes) noexcept {
+  auto length = load_be<std::int32_t>(header + record::position::length);
+  auto size = static_cast<std::size_t>(std::max(length, 0)) + record::length_prefix_bytes;
+  return size >= limits::batch_header_size_bytes && size <= limits::large_batch_max_bytes && size <= left_bytes ? size
+                                                                                                                : 0;
+}
+
 leader_epoch epoch_by(const std::vector<epoch_start>& epochs, offset o) {
   auto above = std::partition_point(epochs.begin(), epochs.end(), [&](const epoch_start& e) { return e.start <= o; });
   return above == epochs.begin() ? no_leader_epoch : std::prev(above)->epoch;
@@ -44,6 +56,13 @@ result<bytes> chunk_source::range(std::uint64_t position, std::size_t size) {
     part = std::move(*following);
     start = 0;
   }
+}
+
+std::size_t chunk_source::batch_size_at(std::uint64_t position) {
+  if (position + limits::batch_header_size_bytes > size_)
+    return 0;
+  auto header = range(position, record::length_prefix_bytes);
+  return header ? claimed_size(header->data(), size_ - position) : 0;
 }
 
 result<bytes> read_chunk(const file& from, std::uint64_t number, std::size_t chunk_size, std::uint64_t size) {
@@ -114,11 +133,10 @@ result<segment_walk::checked> segment_walk::check_at(std::uint64_t position, boo
   auto header = source_.range(position, limits::batch_header_size_bytes);
   if (!header)
     return fail(std::move(header));
-  auto length = load_be<std::int32_t>(header->data() + record::position::length);
-  auto size = static_cast<std::uint64_t>(std::max(length, 0)) + record::length_prefix_bytes;
-  if (size < limits::batch_header_size_bytes || size > left)
+  auto size = claimed_size(header->data(), left);
+  if (size == 0)
     return checked{std::nullopt, "the batch's length is impossible"};
-  auto data = source_.range(position, static_cast<std::size_t>(size));
+  auto data = source_.range(position, size);
   if (!data)
     return fail(std::move(data));
   auto view = record::batch_view::parse(data->view());
@@ -188,11 +206,9 @@ result<std::optional<segment_walk::batch>> segment_walk::search(std::uint64_t po
 
 bool segment_walk::is_plausible(const char* header, std::uint64_t position) const noexcept {
   auto base = offset{load_be<std::int64_t>(header)};
-  auto length = load_be<std::int32_t>(header + record::position::length);
-  if (base < expected_ || (end_ != no_offset && base >= end_))
+  if (base < expected_ || base - expected_ > lost_offsets_max || (end_ != no_offset && base >= end_))
     return false;
-  auto size = static_cast<std::uint64_t>(std::max(length, 0)) + record::length_prefix_bytes;
-  return size >= limits::batch_header_size_bytes && size <= source_.size() - position;
+  return claimed_size(header, source_.size() - position) > 0;
 }
 
 result<bool> segment_walk::is_all_zero_from(std::uint64_t position) {

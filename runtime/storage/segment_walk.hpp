@@ -32,6 +32,8 @@ public:
   /// `size` bytes from `position`, which must lie within; shares the chunk if they lie in one. errc::corrupt if the
   /// file is shorter than it should be.
   result<bytes> range(std::uint64_t position, std::size_t size);
+  /// The size that the batch header at `position` claims, without reading the batch; 0 if unreadable or impossible.
+  std::size_t batch_size_at(std::uint64_t position);
 
 protected:
   /// The chunk with this number; shorter only at the end.

@@ -181,3 +181,22 @@ CAF_TEST(segments that retention removed meanwhile do not come back) {
   CAF_CHECK(!f.log.next_replacement());
   CAF_CHECK_EQUAL(f.due(), "6 dirty from 6");
 }
+
+CAF_TEST(records without a timestamp keep their append time through compaction) {
+  auto options = compacting();
+  options.retention_ms = 1'000;
+  options.compaction_lag_min_ms = 500;
+  compacted_log f{options};
+  for (auto timestamp : {-1, -1, -1, 1})
+    f.append({.timestamp = timestamp});
+  f.fill(0);
+  CAF_CHECK_EQUAL(f.due(), "");
+  f.now = f.now + 500;
+  CAF_CHECK_EQUAL(f.due(), "0 dirty from 0");
+  f.log.add_compacted(
+      {f.log.name(), f.last.round, {offset{0}}, {offset{0}, batch_bytes, no_timestamp, {}, 1}, offset{3}, true}, f.now);
+  CAF_REQUIRE(f.log.next_replacement());
+  f.log.on_flushed(flush_result{f.log.name(), offset{4}});
+  CAF_CHECK(!f.log.expire(f.now + 500, everything));
+  CAF_CHECK(f.log.expire(f.now + 501, everything));
+}

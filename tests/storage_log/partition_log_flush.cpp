@@ -3,6 +3,8 @@
 
 #include "tests/storage_log/partition_log_workshop.hpp"
 
+#include <set>
+
 using namespace troupe;
 using namespace troupe::storage;
 using namespace troupe::test;
@@ -158,4 +160,26 @@ CAF_TEST(a checkpoint holds no epoch and no producer batch beyond what is flushe
   auto duplicate = f.log.check_producer(facts({.base = 2, .producer = 9, .producer_epoch = 0, .sequence = 1}));
   CAF_REQUIRE(duplicate && *duplicate);
   CAF_CHECK_EQUAL((*duplicate)->base.value(), 1);
+}
+
+CAF_TEST(jitter rolls each segment earlier by its own amount) {
+  log_fixture f{{.segment_ms = 20, .segment_jitter_ms = 10}};
+  for (int time = 0; time < 2'000; ++time)
+    f.append({.timestamp = time});
+  std::set<std::size_t> spans_ms;
+  for (auto order = f.flush(); f.log.unflushed_bytes() > 0; order = f.flush())
+    spans_ms.insert(order->batches.size() - 1);
+  CAF_CHECK_EQUAL(spans_ms, (std::set<std::size_t>{11, 12, 13, 14, 15, 16, 17, 18, 19, 20}));
+}
+
+CAF_TEST(a due flush continues across segments) {
+  log_fixture f{{.segment_bytes = batch_bytes}};
+  for (int i = 0; i < 5; ++i)
+    f.append({});
+  f.now = f.now + f.log.options().flush_ms;
+  while (f.flush(false)) {
+  }
+  CAF_CHECK_EQUAL(f.log.flushed_end().value(), 5);
+  f.append({});
+  CAF_CHECK(!f.flush(false));
 }

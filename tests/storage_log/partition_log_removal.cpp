@@ -55,7 +55,7 @@ CAF_TEST(records without a time expire by when they came) {
   CAF_CHECK(!f.log.expire(timestamp_ms{13'000}, everything));
   CAF_CHECK_EQUAL(f.log.expire(timestamp_ms{14'001}, everything)->checkpoint.log_start.value(), 3);
   f.log.on_flushed(fail(errc::io_error));
-  // The last of the second segment may have come a second after the first.
+  // The last of the second segment came a second after the first.
   CAF_CHECK_EQUAL(f.log.expire(timestamp_ms{14'002}, everything)->checkpoint.log_start.value(), 5);
 }
 

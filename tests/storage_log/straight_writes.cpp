@@ -5,6 +5,7 @@
 #include "runtime/storage/directory_check.hpp"
 #include "runtime/storage/index_file.hpp"
 #include "runtime/storage/segment_files.hpp"
+#include "runtime/storage/segment_reader.hpp"
 #include "tests/storage_log/partition_log_workshop.hpp"
 
 #include <algorithm>
@@ -335,4 +336,39 @@ CAF_TEST(a truncation after it counts) {
   auto d = node.open();
   CAF_CHECK(d->report.damage.empty());
   CAF_CHECK_EQUAL(d->partitions[log_partition(1)].checkpoint.flushed_end.value(), 0);
+}
+
+CAF_TEST(after a restart a segment without timestamps is as old as its file) {
+  interrupted node;
+  auto d = node.open();
+  log_fixture f;
+  f.log = partition_log{log_partition(1), {}, {}};
+  f.append({.timestamp = -1});
+  interrupted::flush(*d, f.log);
+  CAF_REQUIRE(d->segments->write_checkpoint());
+  d.reset();
+  node.disk.set_modified_at(timestamp_ms{50'000});
+  partition_log log{log_partition(1), {.retention_ms = 1'000}, node.open()->partitions.at(log_partition(1))};
+  CAF_CHECK(!log.expire(timestamp_ms{51'000}, everything));
+  CAF_CHECK(log.expire(timestamp_ms{51'001}, everything));
+}
+
+CAF_TEST(a large batch is neither a gap in the index nor read when it does not fit) {
+  interrupted node;
+  auto d = node.open();
+  log_fixture f;
+  f.log = partition_log{log_partition(1), {}, {}};
+  f.append({});
+  f.append({.payload_bytes = limits::batch_max_bytes});
+  interrupted::flush(*d, f.log);
+  f.log.evict(f.log.cached_bytes());
+  segment_reader reader{node.disk,
+                        {.directory = "data", .chunk_size_bytes = block_size_bytes},
+                        [](const std::string& damage) { CAF_FAIL(damage); }};
+  auto read = [&](offset from) {
+    return reader.read(*f.log.read(from, everything, 1'000, true)->segment).value().next.value();
+  };
+  CAF_CHECK_EQUAL(read(offset{0}), 1);
+  CAF_CHECK_EQUAL(reader.read_bytes(), block_size_bytes);
+  CAF_CHECK_EQUAL(read(offset{1}), 2);
 }
