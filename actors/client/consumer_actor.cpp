@@ -301,15 +301,20 @@ void consumer_state::send_questions() {
       self_->send(*leader,
                   list_offset_request{
                       {order.number, order.lane}, order.timestamp, core_->reader(order.lane).current_epoch(), self_});
-  for (auto& order : core_->take_fetch_orders())
-    ask_for_records(order);
+  auto orders = core_->take_fetch_orders();
+  disk_allowance from_disk; // each fetch may return one batch that is far larger than was asked for
+  if (orders.size() > 1)
+    from_disk = std::make_shared<std::atomic<std::int64_t>>(static_cast<std::int64_t>(options_.buffer_memory_bytes));
+  for (auto& order : orders)
+    ask_for_records(order, from_disk);
 }
 
-void consumer_state::ask_for_records(const consumer_core::fetch_order& order) {
+void consumer_state::ask_for_records(const consumer_core::fetch_order& order, const disk_allowance& from_disk) {
   auto& reader = core_->reader(order.lane);
   auto& plan = order.plan;
   fetch_request request{{order.number, order.lane}, plan.from, reader.current_epoch(),   plan.max_bytes, true,
                         plan.wake_below_bytes,      self_,     plan.replica.has_value(), plan.last_epoch};
+  request.from_disk = from_disk;
   if (plan.says_rack)
     request.client_rack = options_.client_rack;
   auto replica = plan.replica ? view_->readers.find(*plan.replica) : view_->readers.end();

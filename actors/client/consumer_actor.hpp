@@ -75,7 +75,7 @@ private:
   void follow_replica(lane_id which);
   const partition_actor* leader_of(lane_id which) const;
   void send_questions();
-  void ask_for_records(const consumer_core::fetch_order& order);
+  void ask_for_records(const consumer_core::fetch_order& order, const disk_allowance& from_disk);
   void hand_out();
   void handler_ended(const std::string& why);
   void set_alarm();

@@ -342,7 +342,7 @@ void producer_core::expire(std::int64_t now_ms) {
   }
   if (!waiting_.empty())
     consider_due(waiting_.front().taken_ms + options_.max_block_ms);
-  std::erase_if(active_, [this](lane* which) {
+  std::erase_if(active_, [](lane* which) {
     which->is_active = which->open.builder || !which->queue.empty() || which->queue.has_outcomes();
     return !which->is_active;
   });

@@ -47,8 +47,8 @@ result<void> check(const producer_options& o) {
     all.add(fail(errc::invalid_argument, "acks: must be all, none or leader"));
   all.add(check_compression(o));
   all.add(in_range("linger_ms", o.linger_ms, 0, hour_ms));
-  all.add(in_range("batch_size_bytes", o.batch_size_bytes, 1, limits::batch_max_bytes));
-  all.add(in_range("max_request_size_bytes", o.max_request_size_bytes, 1, limits::batch_max_bytes));
+  all.add(in_range("batch_size_bytes", o.batch_size_bytes, 1, limits::large_batch_max_bytes));
+  all.add(in_range("max_request_size_bytes", o.max_request_size_bytes, 1, limits::large_batch_max_bytes));
   all.add(in_range("max_in_flight_requests_per_partition", o.max_in_flight_requests_per_partition, 1,
                    limits::producer_batches_remembered));
   all.add(in_range("delivery_timeout_ms", o.delivery_timeout_ms, 1, day_ms));

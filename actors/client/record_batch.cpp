@@ -91,7 +91,7 @@ opened_batches open_batches(const std::string& topic, partition_id partition, of
                             bool check_crcs) {
   opened_batches done;
   std::shared_ptr<content> open;
-  record::decompression_budget budget{limits::decompressed_batch_max_bytes};
+  record::decompression_budget budget{limits::decompressed_large_batch_max_bytes};
   auto finish = [&] {
     if (open && open->next != no_offset)
       done.batches.emplace_back(std::exchange(open, nullptr));

@@ -19,6 +19,10 @@ pipeline::pipeline(pipeline_options options, std::int64_t now_ns)
 
 void pipeline::submit(call_ptr call) {
   auto size = call->what().size_bytes();
+  if (size > limits::frame_max_bytes) { // the broker would close the connection
+    call->refuse(errc::too_large);
+    return;
+  }
   if (held_bytes_ > 0 && held_bytes_ + size > options_.buffer_memory_bytes) {
     call->refuse(errc::busy);
     return;

@@ -76,7 +76,7 @@ private:
   std::deque<expected_answer> expected_; ///< a null call: the answer to ApiVersions
   std::size_t held_bytes_ = 0;           ///< of both
   std::int32_t next_correlation_id_ = 0;
-  wire::frame_reader frames_;
+  wire::frame_reader frames_{limits::response_max_bytes};
 };
 
 } // namespace troupe::remote

@@ -177,7 +177,7 @@ CAF_TEST(rot is given time to be repaired) {
 
 CAF_TEST(records that need more memory than one batch may take come in several fetches) {
   cluster.create("t", 1);
-  constexpr std::size_t large_bytes = 24 * limits::mib;
+  constexpr std::size_t large_bytes = limits::decompressed_large_batch_max_bytes / 8 * 3;
   for (int i = 0; i < 3; ++i)
     cluster.log("t").append_direct({std::string(large_bytes, 'x')}, record::compression::zstd);
   box->keeps_values = false;

@@ -213,4 +213,9 @@ CAF_TEST(garbage ends the connection) {
   CAF_CHECK(!line->receive(std::string_view{"\xff\xff\xff\xff", 4}, now));
 }
 
+CAF_TEST(a call beyond the request limit is refused without being sent) {
+  line->submit(question(1, limits::frame_max_bytes + 1));
+  CAF_CHECK_EQUAL(settled, outcomes{"1:too_large"});
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -90,7 +90,7 @@ private:
   config::address peer_;
   std::string client_id_;
   kafka_socket socket_;
-  wire::frame_reader frames_;
+  wire::frame_reader frames_{limits::response_max_bytes};
   std::vector<char> incoming_;
   std::vector<char> outgoing_;
   std::size_t sent_ = 0; // of outgoing_

@@ -20,6 +20,19 @@ constexpr std::int64_t retry_interval_us = 20'000;
 /// The connection of an answer that is overdue goes first, then what was sent on it is taken for lost.
 constexpr std::int64_t connection_grace_ms = 100;
 
+/// What fits into a request beside its header and the longest topic name.
+constexpr std::size_t sendable_max_bytes = limits::frame_max_bytes - 512;
+
+/// Refused here, because a broker closes the connection on such a request without giving a reason.
+client::delivery_queue::answer too_large_to_send(std::uint64_t number, std::size_t size_bytes) {
+  client::delivery_queue::answer refusal;
+  refusal.number = number;
+  refusal.what = {errc::too_large, "a batch of " + std::to_string(size_bytes)
+                                       + " bytes does not fit the request limit of "
+                                       + std::to_string(limits::frame_max_bytes)};
+  return refusal;
+}
+
 bool is_about_leader(std::int16_t code) {
   switch (static_cast<wire::error_code>(code)) {
   case wire::error_code::unknown_topic_or_partition:
@@ -143,7 +156,9 @@ bool producer::send_request(std::int32_t leader, std::int64_t now_ms) {
   topic.name = options_.topic;
   sent_request sent{{}, now_ms + options_.request_timeout_ms + connection_grace_ms};
   std::size_t size = 0;
-  for (std::size_t i = 0; i < partitions_.size() && size < options_.request_max_bytes; ++i) {
+  // One batch per request while several together could exceed the request limit.
+  auto enough_bytes = queued_bytes_ > limits::frame_max_bytes - limits::mib ? 1 : options_.request_max_bytes;
+  for (std::size_t i = 0; i < partitions_.size() && size < enough_bytes; ++i) {
     auto index = (first_partition_ + i) % partitions_.size();
     auto& partition = partitions_[index];
     if (partition.leader != leader)
@@ -151,6 +166,10 @@ bool producer::send_request(std::int32_t leader, std::int64_t now_ms) {
     auto order = partition.delivery.next(now_ms);
     if (!order)
       continue;
+    if (order->data.size() > sendable_max_bytes) {
+      partition.delivery.answered(too_large_to_send(order->number, order->data.size()), now_ms);
+      continue;
+    }
     size += order->data.size();
     topic.partition_data.push_back({static_cast<std::int32_t>(index), std::move(order->data)});
     sent.batches.push_back({static_cast<std::int32_t>(index), order->number});
