@@ -37,6 +37,9 @@ public:
   ~fetch_operation() override { hold(0); }
 
   void start(const operation_context& context) {
+    request_.max_bytes = static_cast<std::int32_t>(
+        std::min<std::int64_t>(request_.max_bytes, context.environment.options->fetch_max_bytes));
+    request_.min_bytes = std::min(request_.min_bytes, request_.max_bytes); // KIP-541
     memory_ = context.environment.budget;
     sessions_ = context.environment.fetch_sessions;
     if (session_.session_id != 0)
@@ -150,8 +153,7 @@ private:
     if (std::exchange(part.asked, (*partition)->id()) == 0)
       ++asked_;
     part.nearest = nearest(context, topic, part.wanted->partition);
-    auto max_bytes = std::min({request_.max_bytes, part.wanted->partition_max_bytes,
-                               static_cast<std::int32_t>(context.environment.options->fetch_max_bytes)});
+    auto max_bytes = std::min(request_.max_bytes, part.wanted->partition_max_bytes);
     if (memory_->is_tight())
       max_bytes = std::min(max_bytes, static_cast<std::int32_t>(fetch_tight_bytes));
     if (part.nearest)
@@ -161,7 +163,8 @@ private:
                                            leader_epoch{part.wanted->current_leader_epoch},
                                            static_cast<std::uint32_t>(std::max(max_bytes, 0)), !part.nearest,
                                            part.nearest ? 0 : wake_below(), context.environment.self, says_rack(),
-                                           leader_epoch{part.wanted->last_fetched_epoch}, from_disk_});
+                                           leader_epoch{part.wanted->last_fetched_epoch}, from_disk_, std::string{},
+                                           [memory = memory_] { return memory->is_tight(); }});
   }
 
   /// Only clients that say their rack know that a follower may answer.

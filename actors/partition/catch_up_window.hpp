@@ -19,7 +19,24 @@ public:
   /// What one partition has on its way to one node; given back when the last copy goes.
   using share = std::shared_ptr<void>;
 
-  explicit catch_up_window(std::int64_t size_bytes = 64 * limits::mib) : size_bytes_(size_bytes) {}
+  /// Accounts for one response by its real size. A share is taken before the read, and a single batch may be a hundred
+  /// times as large.
+  struct charge {
+    std::shared_ptr<std::atomic<std::int64_t>> allowance; ///< of the node; no records are read while it is used up
+    std::atomic<std::int64_t> spent_bytes{0}; ///< taken from `allowance`, and returned with the last reference
+    share window;
+
+    ~charge() { *allowance += spent_bytes; }
+  };
+
+  explicit catch_up_window(std::int64_t size_bytes = 64 * limits::mib, std::int64_t allowance_bytes = 256 * limits::mib)
+      : size_bytes_(size_bytes), allowance_bytes_(allowance_bytes) {}
+
+  std::shared_ptr<charge> open_charge(node_id to) {
+    auto made = std::make_shared<charge>();
+    made->allowance = counter_in(allowances_, to, allowance_bytes_);
+    return made;
+  }
 
   std::int64_t on_its_way(node_id to) { return *of(to); }
   bool is_full(node_id to) { return on_its_way(to) >= size_bytes_; }
@@ -35,17 +52,21 @@ public:
 private:
   using counter = std::shared_ptr<std::atomic<std::int64_t>>;
 
-  counter of(node_id node) {
+  counter of(node_id node) { return counter_in(counters_, node, 0); }
+
+  counter counter_in(std::map<node_id, counter>& all, node_id node, std::int64_t initial) {
     std::lock_guard lock{mutex_};
-    auto& known = counters_[node];
+    auto& known = all[node];
     if (!known)
-      known = std::make_shared<std::atomic<std::int64_t>>(0);
+      known = std::make_shared<std::atomic<std::int64_t>>(initial);
     return known;
   }
 
   const std::int64_t size_bytes_;
+  const std::int64_t allowance_bytes_;
   std::mutex mutex_;
   std::map<node_id, counter> counters_;
+  std::map<node_id, counter> allowances_;
 };
 
 } // namespace troupe

@@ -278,6 +278,8 @@ struct read_order {
   metrics::partition_counters_ptr counters = nullptr; ///< of the partition: what was read is added
   partition_internal owner = {};                      ///< hears of rot
   disk_allowance allowance = nullptr;                 ///< of the request; used up: nothing is read
+  /// The consumer's request. It goes back to `owner`, with a later offset, if the segments held only empty batches.
+  std::optional<fetch_request> fetch = {};
 };
 
 /// Finds the first record with a timestamp of at least that; answers the client, or the partition with search_missed.

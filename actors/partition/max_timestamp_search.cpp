@@ -55,7 +55,7 @@ void max_timestamp_search_state::look_at(fetch_reply& piece) {
   }
 }
 
-// What is found here comes before all that is known: of equals, the one found here counts.
+// Of equal timestamps, the one at the lowest offset counts.
 result<void> max_timestamp_search_state::compare(const record::batch_view& batch, const bytes& data) {
   auto largest = batch.max_timestamp();
   if (batch.base_offset() < begin_) {
@@ -66,7 +66,8 @@ result<void> max_timestamp_search_state::compare(const record::batch_view& batch
     largest = *found ? (*found)->timestamp : no_timestamp;
   }
   auto& known = known_.known.timestamp;
-  if (largest > known || (largest == known && best_.empty() && largest > no_timestamp)) {
+  auto is_earlier = best_.empty() && batch.base_offset() < known_.known.batch;
+  if (largest > known || (largest == known && is_earlier && largest > no_timestamp)) {
     known = largest;
     best_ = data;
   }

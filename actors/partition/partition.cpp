@@ -22,6 +22,7 @@ storage::log_options log_options_of(const metadata::topic_options& topic, storag
   // What is written to is not compacted: a record that has to be soon enough needs a new segment behind it.
   options.segment_ms =
       topic.cleanup_compact ? std::min(topic.segment_ms, topic.max_compaction_lag_ms) : topic.segment_ms;
+  options.segment_jitter_ms = topic.segment_jitter_ms;
   // Without "delete" in cleanup.policy nothing expires.
   options.retention_ms = topic.cleanup_delete ? topic.retention_ms : -1;
   options.retention_bytes = topic.cleanup_delete ? topic.retention_bytes : -1;
@@ -145,6 +146,8 @@ void partition_state::send_order(std::optional<storage::flush_request> order) {
 }
 
 void partition_state::flushed(flush_done& message) {
+  if (retention_ == retention_check::removing)
+    retention_ = message.outcome ? retention_check::idle : retention_check::failed;
   auto log_start = log_->log_start();
   if (log_->on_flushed(message.outcome)) // no file stays open that is to go
     self_->send(environment_.reader, partitions_forgotten{{log_->name()}});
@@ -161,6 +164,7 @@ void partition_state::flushed(flush_done& message) {
       fail_to_cut(message.outcome.error());
     return;
   }
+  expire_if_due(); // also after a failed flush: it may free the space
   // After a failure the order is given again by keep_house or when the journal asks, not at once: the disk is full.
   if (message.outcome) {
     send_order(log_->next_deletion(high_watermark()));
@@ -171,8 +175,11 @@ void partition_state::flushed(flush_done& message) {
 }
 
 void partition_state::flush_wanted(flush_now how) {
-  if (cutting_) // it takes every answer of the flusher for its own
+  if (cutting_) { // it takes every answer of the flusher for its own
+    if (!deferred_flush_ || !how.spares_unsettled)
+      deferred_flush_ = how;
     return;
+  }
   if (how.spares_unsettled)
     log_->make_flush_due();
   else
@@ -182,18 +189,35 @@ void partition_state::flush_wanted(flush_now how) {
 }
 
 void partition_state::keep_house(const housekeep& message) {
-  if (cutting_)
-    return;
-  // Followers go by the leader's log start; one whose disk is full hears of none before there is room.
-  if (message.expire && (leader_ || !has_room_))
-    send_order(log_->expire(environment_.clock->wall(), high_watermark()));
-  else
-    send_order(log_->next_deletion(high_watermark()));
   if (message.expire)
     log_->expire_producers(environment_.clock->wall());
+  if (retention_ == retention_check::failed || (message.expire && retention_ != retention_check::flushing))
+    retention_ = retention_check::due;
+  if (cutting_)
+    return;
+  expire_if_due();
+  send_order(log_->next_deletion(high_watermark()));
   compact_if_due();
   flush_if_due(false);
   account_for_memory();
+}
+
+void partition_state::expire_if_due() {
+  auto is_due = retention_ == retention_check::due || retention_ == retention_check::flushing;
+  // Followers go by the leader's log start; one whose disk is full hears of none before there is room.
+  if (!is_due || log_->flush_outstanding() || (!leader_ && has_room_))
+    return;
+  auto now = environment_.clock->wall();
+  if (retention_ == retention_check::due && log_->has_expired_unflushed(now)) {
+    retention_ = retention_check::flushing;
+    log_->make_flush_due();
+    flush_if_due(false);
+    if (log_->flush_outstanding())
+      return;
+  }
+  auto order = log_->expire(now, high_watermark());
+  retention_ = order ? retention_check::removing : retention_check::idle;
+  send_order(std::move(order));
 }
 
 // Every partition pays into one account; when it is overdrawn, whoever was not used for longest gives back. A

@@ -46,6 +46,8 @@ struct partition_environment {
   std::shared_ptr<const broker_lease> lease; ///< null: nobody else could lead what it leads
   std::int64_t lag_max_ms = 30'000;          ///< replica.lag.time.max.ms
   storage::log_options log; ///< what no topic says for itself: when to flush, how long producers are remembered
+  /// Whether metadata.version allows producing large batches. Set by the partition manager.
+  std::shared_ptr<std::atomic<bool>> large_batches = std::make_shared<std::atomic<bool>>(false);
 };
 
 /// What it is made from.
@@ -130,6 +132,7 @@ private:
   bool may_be_deposed() const;
   bool skips_some(const storage::batch_facts& batch) const;
   errc reason_to_wait(const storage::batch_facts& batch, const producer_verdict& verdict) const;
+
   errc recompress(bytes& batch, record::compression to, append_reply& reply);
   void append_valid(append_request& request, append_reply reply);
   void acknowledge_duplicate(append_request& request, append_reply reply, const storage::remembered_batch& original);
@@ -194,6 +197,7 @@ private:
   void show_followers() const;
   void touch();
   errc check_epoch(leader_epoch asked) const;
+  void expire_if_due();
 
   // partition_compaction.cpp
   void compact_if_due();
@@ -267,6 +271,15 @@ private:
   caf::actor_addr manager_;
   cache_budget::share_ptr memory_; ///< in environment_.cache
   offset flush_until_;             ///< flushing goes on, whatever is due, until here
+  /// A retention check stays due until the flusher is free for it.
+  enum class retention_check : std::uint8_t {
+    idle,
+    due,
+    flushing, ///< expired batches are moved to a segment first
+    removing,
+    failed, ///< due again at the next housekeeping
+  } retention_ = retention_check::idle;
+  std::optional<flush_now> deferred_flush_; ///< requested while the log was being truncated
 };
 
 partition_internal::behavior_type partition(partition_internal::stateful_pointer<partition_state> self,

@@ -17,7 +17,7 @@ void partition_state::delete_records(const delete_records_request& request) {
   reply.tag = request.tag;
   if (!leader_)
     reply.code = errc::not_leader;
-  else if (!options_.cleanup_delete)
+  else if (options_.cleanup_compact && !options_.cleanup_delete)
     reply.code = errc::policy_violation;
   else if (auto possible = log_->delete_records_before(before, end); !possible)
     reply.code = possible.error().code;

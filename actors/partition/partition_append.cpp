@@ -3,6 +3,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/record/recompress.hpp"
 
 #include <spdlog/spdlog.h>
@@ -56,6 +57,27 @@ std::optional<int> level_of(const metadata::topic_options& topic, record::compre
   default:
     return std::nullopt;
   }
+}
+
+/// The limits that hold whatever max.message.bytes says.
+struct batch_limits {
+  std::size_t stored_bytes;
+  std::size_t decompressed_bytes;
+};
+
+batch_limits batch_limits_of(const partition_environment& environment) {
+  if (*environment.large_batches)
+    return {limits::large_batch_max_bytes, limits::decompressed_large_batch_max_bytes};
+  return {limits::batch_max_bytes, limits::decompressed_batch_max_bytes};
+}
+
+/// Ends the error message for a batch beyond those limits.
+std::string explain(const batch_limits& most) {
+  auto text = "; a batch may have " + std::to_string(most.stored_bytes) + " bytes and decompress to "
+              + std::to_string(most.decompressed_bytes);
+  if (most.stored_bytes < limits::large_batch_max_bytes)
+    text += " at this cluster's metadata.version: " + std::string{metadata::finalize_upgrade_hint};
+  return text;
 }
 
 record::validation_rules rules_of(const metadata::topic_options& topic, const append_request& request,
@@ -129,11 +151,16 @@ errc partition_state::validate(append_request& request, append_reply& reply) {
   if (auto code = leader_->admit(acks_of(request)); code != errc::none)
     return code;
   auto rules = rules_of(options_, request, environment_.clock->wall());
-  record::decompression_budget budget;
+  auto most = batch_limits_of(environment_);
+  auto topic_allows = request.batch.size() <= rules.max_message_bytes;
+  rules.max_message_bytes = std::min(rules.max_message_bytes, most.stored_bytes);
+  record::decompression_budget budget{most.decompressed_bytes};
   std::vector<record::record_error> refused;
   auto valid = record::validate_batch(request.batch.view(), rules, budget, &refused);
   if (!valid) {
     reply.message = valid.error().message();
+    if (valid.error() == errc::too_large && topic_allows)
+      reply.message += explain(most);
     for (auto& record : refused)
       reply.refused.push_back({record.index, std::string{reason(record.code)}});
     return valid.error().code;
@@ -154,9 +181,12 @@ errc partition_state::recompress(bytes& batch, record::compression to, append_re
   auto view = record::batch_view::parse(batch.view());
   CHECK(view.has_value(), "a batch that was validated can be read");
   record::decompression_budget budget;
-  auto packed = record::recompress(*view, to, level_of(options_, to), budget);
+  auto most = batch_limits_of(environment_);
+  auto packed = record::recompress(*view, to, level_of(options_, to), budget, most.stored_bytes);
   if (!packed) {
     reply.message = packed.error().message();
+    if (packed.error() == errc::too_large)
+      reply.message += explain(most);
     return packed.error().code;
   }
   if (packed->size() > static_cast<std::size_t>(options_.max_message_bytes)) {

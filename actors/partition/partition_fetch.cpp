@@ -29,7 +29,7 @@ void partition_state::fetch(const fetch_request& request) {
     self_->send(request.reply_to, std::move(reply));
     return;
   }
-  auto plan = log_->read(request.from, high_watermark(), request.max_bytes, request.at_least_one);
+  auto plan = log_->read_for_consumer(request.from, high_watermark(), request.max_bytes, request.at_least_one);
   if (!plan) {
     reply.code = plan.error().code;
     self_->send(request.reply_to, std::move(reply));
@@ -37,7 +37,7 @@ void partition_state::fetch(const fetch_request& request) {
   }
   if (plan->segment) {
     self_->send(environment_.reader, read_order{std::move(*plan->segment), std::move(reply), request.reply_to,
-                                                counters_, self_, request.from_disk});
+                                                counters_, self_, request.from_disk, request});
     return;
   }
   reply.batches = std::move(plan->batches);

@@ -227,6 +227,8 @@ void partition_state::end_cut() {
   if (cutting_->anew) // what it never had has not expired here
     counters_->log_start.set(log_->log_start().value());
   cutting_.reset();
+  if (auto how = std::exchange(deferred_flush_, std::nullopt))
+    self_->send(self_, *how);
   account_for_memory();
   auto next = std::exchange(next_role_, std::nullopt);
   if (next && !is_same_part(*next)) {

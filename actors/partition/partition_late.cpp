@@ -32,7 +32,8 @@ bool partition_state::may_pass_on(const append_request& request) const {
     return false;
   auto since = now_ms() - *led_until_ms_;
   return since >= refused_for_ms && since < passed_on_for_ms && passed_.size() < passed_max && request.acks != 0
-         && request.current_epoch == no_leader_epoch && is_idempotent(request.batch);
+         && request.current_epoch == no_leader_epoch && request.batch.size() <= limits::batch_max_bytes
+         && is_idempotent(request.batch);
 }
 
 void partition_state::pass_on(append_request& request) {

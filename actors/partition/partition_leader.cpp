@@ -69,17 +69,27 @@ void partition_state::answer_replica(const replication::follower_answer& answer)
     arm(leader_->next_tick_ms()); // it may never ask again
     auto max_bytes = is_behind ? replication::catch_up_max_bytes : replication::records_max_bytes;
     auto plan = log_->read(answer.from, answer.until, max_bytes, true);
+    std::shared_ptr<catch_up_window::charge> charge;
+    if (plan && (is_behind || plan->segment || plan->size_bytes > max_bytes))
+      on_their_way_[answer.to] = charge = way_to(answer.to).open_charge(answer.to);
     if (is_behind && plan)
-      on_their_way_[answer.to] = way_to(answer.to).take(answer.to, plan->segment ? max_bytes : plan->size_bytes);
+      charge->window = way_to(answer.to).take(answer.to, plan->segment ? max_bytes : plan->size_bytes);
     if (!plan) {
       spdlog::error("partition {}: a follower is told of a failure: {}", log_->name().to_string(),
                     plan.error().message());
       message.code = replication::replica_code::failed;
+    } else if (charge && *charge->allowance <= 0) {
+      on_their_way_.erase(answer.to);
+      message.code = replication::replica_code::failed; // the follower backs off and retries
     } else if (plan->segment) {
-      self_->spawn(replica_read, environment_, std::move(*plan->segment), answer.to, message, pays,
-                   partition_internal{self_});
+      self_->spawn(charged_replica_read, environment_, std::move(*plan->segment), answer.to, message, pays,
+                   partition_internal{self_}, charge);
       return;
     } else {
+      if (charge) {
+        charge->spent_bytes = static_cast<std::int64_t>(plan->size_bytes);
+        *charge->allowance -= charge->spent_bytes;
+      }
       records = std::move(plan->batches);
       message.batches = static_cast<std::uint32_t>(records.size());
       message.size_bytes = static_cast<std::uint32_t>(plan->size_bytes);

@@ -9,7 +9,12 @@ namespace troupe {
 
 namespace {
 
-constexpr auto tick_interval = std::chrono::seconds{5};
+constexpr std::int64_t tick_min_ms = 100;
+constexpr std::int64_t tick_max_ms = 5'000;
+
+std::chrono::milliseconds tick_delay(std::int64_t until_retention_check_ms) {
+  return std::chrono::milliseconds{std::clamp(until_retention_check_ms, tick_min_ms, tick_max_ms)};
+}
 
 bool holds_replica(const metadata::partition& partition, node_id node) {
   return std::find(partition.replicas.begin(), partition.replicas.end(), node) != partition.replicas.end();
@@ -29,13 +34,14 @@ void partition_manager_state::start(partition_manager_settings settings,
   last_expiry_ns_ = settings_.environment.clock->monotonic_ns();
   if (settings_.environment.gate)
     self_->send(settings_.environment.gate, peer_subscription{peer_service::replication, self_});
-  self_->delayed_send(self_, tick_interval, housekeeping_tick{});
+  self_->delayed_send(self_, tick_delay(settings_.retention_check_interval_ms), housekeeping_tick{});
 }
 
 void partition_manager_state::update(const metadata_update& update) {
   if (update.image->version() < settings_.plays_from)
     return;
   auto before = std::exchange(next_.image, update.image);
+  *settings_.environment.large_batches = update.image->level() >= metadata::metadata_level::large_batches;
   if (!plays_ || update.delta->everything || update.delta->broker_configs)
     set_quotas();
   if (!std::exchange(plays_, true) || update.delta->everything)
@@ -195,13 +201,14 @@ void partition_manager_state::subscribe(const view_subscription& subscription) {
 
 void partition_manager_state::tick() {
   auto now = settings_.environment.clock->monotonic_ns();
-  auto expire = now - last_expiry_ns_ >= settings_.retention_check_interval_ms * ns_per_ms;
+  auto expire = (now - last_expiry_ns_) / ns_per_ms >= settings_.retention_check_interval_ms;
   if (expire)
     last_expiry_ns_ = now;
   for (auto& [name, child] : children_)
     if (child)
       self_->send(child, housekeep{expire});
-  self_->delayed_send(self_, tick_interval, housekeeping_tick{});
+  auto left_ms = settings_.retention_check_interval_ms - (now - last_expiry_ns_) / ns_per_ms;
+  self_->delayed_send(self_, tick_delay(left_ms), housekeeping_tick{});
 }
 
 /// The log cleaner has a thread of its own, which a node without compacted topics does not need.

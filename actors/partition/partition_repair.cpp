@@ -51,8 +51,7 @@ void partition_state::ask_for_lost(const replication::repair_core::question& que
   fetch.max_bytes =
       static_cast<std::uint32_t>(std::min<std::uint64_t>(lost.size_bytes, replication::records_max_bytes));
   self_->send(environment_.gate, peer_send{question->to, peer_service::replication, replication::encode(fetch), {}});
-  self_->delayed_send(self_, std::chrono::milliseconds{replication::repair_core::answer_max_ms},
-                      repair_late{question->round});
+  self_->delayed_send(self_, std::chrono::milliseconds{repair_.timeout_ms()}, repair_late{question->round});
 }
 
 /// Another replica asks. Any one may answer: who asked compares epochs.

@@ -15,6 +15,8 @@ namespace {
 /// For so long a producer may wait for an answer of the leader of before, and have sent on what comes behind.
 constexpr std::int64_t young_ms = 10'000;
 
+/// A century: a deadline that far ahead still fits into a count of nanoseconds.
+constexpr std::int64_t longest_lag_ms = std::int64_t{100} * 365 * 24 * 3600 * 1000;
 constexpr offset no_limit{std::numeric_limits<std::int64_t>::max()};
 
 replication::partition_state state_of(const metadata::partition& p) {
@@ -102,7 +104,7 @@ void partition_state::lead() {
   start.high_watermark = is_replicated() ? std::max(known_high_watermark_, log_->log_start()) : log_->durable_end();
   start.self_epoch = role_.self_epoch;
   start.now_ms = now_ms();
-  start.lag_max_ms = environment_.lag_max_ms;
+  start.lag_max_ms = std::min(environment_.lag_max_ms, longest_lag_ms);
   start.resumes = std::exchange(resumes_, false);
   start.first_attempt = static_cast<std::uint64_t>(environment_.clock->monotonic_ns());
   leader_.emplace(std::move(start));

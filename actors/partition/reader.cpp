@@ -50,9 +50,17 @@ void reader_state::read(read_order& order) {
     return;
   }
   metrics_->segment_reads.add_alone();
+  auto is_tight = order.fetch && order.fetch->is_memory_tight && order.fetch->is_memory_tight();
+  if (is_tight)
+    order.read.first_batch_max_bytes = limits::batch_max_bytes;
   auto found = segments_->read(order.read);
   tell_of_rot(order.owner);
+  if (found && found->batches.empty() && found->next > order.read.from && order.fetch) {
+    resume_fetch(order, found->next);
+    return;
+  }
   if (found) {
+    order.reply.has_more = !is_tight || !found->batches.empty(); // otherwise the fetch waits before it is retried
     if (order.allowance)
       order.allowance->fetch_sub(static_cast<std::int64_t>(found->size_bytes), std::memory_order_relaxed);
     order.reply.batches = std::move(found->batches);
@@ -66,6 +74,14 @@ void reader_state::read(read_order& order) {
     order.reply.message = found.error().message();
   }
   self_->send(order.reply_to, std::move(order.reply));
+}
+
+void reader_state::resume_fetch(read_order& order, offset from) {
+  auto& fetch = *order.fetch;
+  fetch.from = from;
+  fetch.last_epoch = no_leader_epoch; // already checked, against the original offset
+  fetch.wake_below_bytes = 0;         // must not replace a newer fetch of this client that is waiting
+  self_->send(order.owner, std::move(fetch));
 }
 
 void reader_state::search(search_order& order) {

@@ -27,6 +27,7 @@ public:
 private:
   /// Logs it, but not too often; what the client is told.
   errc refuse(const error& what);
+  void resume_fetch(read_order& order, offset from);
   void tell_of_rot(const partition_internal& owner);
 
   reader_actor::pointer self_;

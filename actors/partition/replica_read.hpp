@@ -15,5 +15,11 @@ using batches_answer = std::variant<replication::replica_records, replication::r
 partition_client::behavior_type replica_read(partition_client::pointer self, const partition_environment& environment,
                                              storage::segment_read read, node_id to, batches_answer answer, bool pays,
                                              partition_internal owner);
+/// The same within the allowance of `charge`, which may be null. If that is used up, the follower is told to retry.
+partition_client::behavior_type charged_replica_read(partition_client::pointer self,
+                                                     const partition_environment& environment,
+                                                     storage::segment_read read, node_id to, batches_answer answer,
+                                                     bool pays, partition_internal owner,
+                                                     std::shared_ptr<catch_up_window::charge> charge);
 
 } // namespace troupe

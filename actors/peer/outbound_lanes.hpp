@@ -18,7 +18,7 @@ constexpr lane lane_of(peer_service service) noexcept {
 }
 
 /// A message: head and body.
-constexpr std::size_t message_max_bytes = 64 * limits::mib;
+constexpr std::size_t message_max_bytes = limits::large_batch_max_bytes + limits::mib;
 /// What a piece costs besides its bytes, so that a window also bounds how many there are.
 constexpr std::size_t piece_cost_bytes = 256;
 /// Small messages share a piece up to this size: what passes a link costs more than what is in it. Behind the first one

@@ -1,4 +1,5 @@
 #include "runtime/replication/repair_core.hpp"
+#include "runtime/base/limits.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -23,6 +24,12 @@ repair_core::question repair_core::ask_next(std::int64_t now_ms) {
   asked_ = whom_.back();
   whom_.pop_back();
   return repair_question{asked_, ++round_};
+}
+
+std::int64_t repair_core::timeout_ms() const {
+  constexpr std::int64_t ms_per_mib = 250;
+  auto size_bytes = std::min<std::uint64_t>(range_.size_bytes, limits::large_batch_max_bytes);
+  return answer_max_ms + static_cast<std::int64_t>(size_bytes / limits::mib) * ms_per_mib;
 }
 
 void repair_core::rest(std::int64_t now_ms) {

@@ -30,7 +30,7 @@ struct lost_range {
   std::uint64_t size_bytes = 0;
 };
 
-/// To be sent; `late` is to be called answer_max_ms from now.
+/// To be sent; `late` is to be called timeout_ms() from now.
 struct repair_question {
   node_id to;
   std::uint64_t round = 0;
@@ -59,6 +59,8 @@ public:
   /// The log is another one.
   void forget() { state_ = state::idle; }
 
+  /// How long to wait for a response: answer_max_ms, plus the time to transfer a large batch.
+  std::int64_t timeout_ms() const;
   const lost_range& range() const { return range_; }
   std::uint64_t round() const { return round_; }
 

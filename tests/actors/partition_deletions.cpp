@@ -212,4 +212,86 @@ CAF_TEST(a search through segments ends with the one who asked) {
   CAF_CHECK(box.reads.empty());
 }
 
+CAF_TEST(a retention check during a flush runs before the next flush) {
+  options.retention_bytes = 0;
+  environment.log.flush_bytes = 1;
+  start();
+  write({});
+  write({});
+  check_retention();
+  CAF_REQUIRE_EQUAL(box.flushes.size(), 1u);
+  flushed();
+  CAF_CHECK_EQUAL(box.flushes.at(0).request.removed.size(), 1u);
+  flushed();
+  CAF_CHECK_EQUAL(box.flushes.at(0).request.batches.size(), 1u);
+  flushed();
+  CAF_CHECK(box.flushes.empty());
+}
+
+CAF_TEST(a retention check survives a failed flush and its own failure) {
+  options.retention_bytes = 0;
+  environment.log.flush_bytes = 1;
+  start();
+  write({});
+  flushed();
+  write({});
+  check_retention();
+  auto fail_order = [&] {
+    box.flushes.clear();
+    caf::anon_send(one, flush_done{fail(errc::no_space)});
+    run();
+  };
+  fail_order();
+  CAF_CHECK_EQUAL(box.flushes.at(0).request.removed.size(), 1u);
+  fail_order();
+  CAF_CHECK(box.flushes.empty());
+  caf::anon_send(one, housekeep{false});
+  run();
+  CAF_CHECK_EQUAL(box.flushes.at(0).request.removed.size(), 1u);
+}
+
+CAF_TEST(a flush that is requested during another one follows it) {
+  start();
+  for (int i = 0; i < 2; ++i) {
+    write({});
+    caf::anon_send(one, flush_now{.spares_unsettled = true});
+    run();
+  }
+  flushed();
+  CAF_CHECK_EQUAL(box.flushes.at(0).request.checkpoint.flushed_end.value(), 2);
+}
+
+CAF_TEST(records from before 1970 or without a timestamp expire by their append time) {
+  options.retention_ms = 3'000;
+  start();
+  write({.times = {-1}});
+  write({.times = {-86'400'000, -5}});
+  CAF_CHECK_EQUAL(code_of(box.appended.back()), "none");
+  CAF_CHECK_EQUAL(stored().base_timestamp().value(), -86'400'000);
+  CAF_CHECK_EQUAL(stored().max_timestamp().value(), -1);
+  CAF_CHECK_EQUAL(find(0).found.value(), -1);
+  CAF_CHECK_EQUAL(find(list_offset::max_timestamp).found.value(), -1);
+  clock.now = clock.now + 3'000;
+  check_retention();
+  CAF_CHECK(box.flushes.empty());
+  ++clock.now;
+  check_retention();
+  CAF_REQUIRE_EQUAL(box.flushes.at(0).request.batches.size(), 2u);
+  flushed();
+  CAF_CHECK_EQUAL(box.flushes.at(0).request.checkpoint.log_start.value(), 3);
+}
+
+CAF_TEST(an empty cleanup policy deletes only on request) {
+  options.cleanup_delete = options.cleanup_compact = false;
+  options.retention_ms = options.retention_bytes = 0;
+  environment.log.flush_bytes = 1;
+  start();
+  write({.times = {1}, .with_key = false});
+  flushed();
+  check_retention();
+  CAF_CHECK(box.flushes.empty());
+  remove_before(1);
+  CAF_CHECK_EQUAL(box.flushes.at(0).request.checkpoint.log_start.value(), 1);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -115,6 +115,7 @@ struct partition_workshop : test_coordinator_fixture<> {
     from->name.topic.bytes[0] = 1;
     from->role = role(3);
     from->options = options;
+    from->recovered = recovered;
     one = sys.spawn(partition, environment, from);
     run();
   }
@@ -181,6 +182,11 @@ struct partition_workshop : test_coordinator_fixture<> {
     run();
   }
 
+  void check_retention() {
+    caf::anon_send(one, housekeep{true});
+    run();
+  }
+
   void remove_before(std::int64_t before) {
     caf::anon_send(caf::actor_cast<partition_admin_actor>(one), delete_records_request{{}, offset{before}, client});
     run();
@@ -221,6 +227,7 @@ struct partition_workshop : test_coordinator_fixture<> {
   mail box;
   partition_environment environment;
   metadata::topic_options options;
+  storage::recovered_partition recovered;
   test_client client;
   partition_internal one;
 };

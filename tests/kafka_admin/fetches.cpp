@@ -28,16 +28,17 @@ struct fixture : kafka_node {
   ~fixture() { anon_send_exit(partition, caf::exit_reason::user_shutdown); }
 
   /// What so many partitions are asked for a client that would wait for `min_bytes`.
-  std::vector<::troupe::fetch_request> fetch(std::int32_t partitions, std::int32_t min_bytes) {
+  std::vector<::troupe::fetch_request> fetch(std::int32_t partitions, std::int32_t min_bytes,
+                                             std::int32_t max_bytes = 1'500) {
     wire::fetch_request request;
     auto& topic = request.topics.emplace_back();
     topic.topic = "t";
     for (std::int32_t i = 0; i < partitions; ++i) {
       auto& wanted = topic.partitions.emplace_back();
       wanted.partition = i;
-      wanted.partition_max_bytes = 1'000;
+      wanted.partition_max_bytes = max_bytes / 3 * 2;
     }
-    request.max_bytes = 1'500;
+    request.max_bytes = max_bytes;
     request.max_wait_ms = 1'000;
     request.min_bytes = min_bytes;
     asked_->clear();
@@ -103,6 +104,25 @@ CAF_TEST(clients that do not know why an offset is not available are told what t
                   wire::number(wire::error_code::leader_not_available));
   CAF_CHECK_EQUAL(latest_refused_with(errc::offset_not_available, 5),
                   wire::number(wire::error_code::offset_not_available));
+}
+
+CAF_TEST(the limit of the broker bounds the whole response and the minimum) {
+  constexpr auto unlimited = std::numeric_limits<std::int32_t>::max();
+  auto batch = bytes::copy_of(std::string(limits::fetch_max_bytes / 2 + 1, 'x'));
+  store_be(batch.mutable_data() + 8, static_cast<std::int32_t>(batch.size() - 12));
+  for (auto& request : fetch(2, unlimited, unlimited)) {
+    fetch_reply large;
+    large.tag = request.tag;
+    large.batches = {batch};
+    large.size_bytes = batch.size();
+    session->on(large);
+  }
+  auto response = take<wire::fetch_response>();
+  std::size_t sent_bytes = 0;
+  for (auto& one : response.responses.at(0).partitions)
+    for (auto& slice : one.records->slices)
+      sent_bytes += slice.size();
+  CAF_CHECK_EQUAL(sent_bytes, batch.size());
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -109,7 +109,7 @@ public:
   }
   void create(std::int32_t partitions) {
     metadata::create_topics wanted;
-    wanted.topics.push_back({topic_, partitions, -1, {}, {}});
+    wanted.topics.push_back({topic_, partitions, -1, {}, {{"max.message.bytes", "2147483647"}}});
     decide(wanted);
   }
   void remove() { decide(metadata::delete_topics{{{topic_, {}}}}); }
@@ -208,6 +208,19 @@ void compression(place& where) {
   }
 }
 
+void large_records(place& where) {
+  const std::string value(limits::decompressed_batch_max_bytes + 1, 'x'); // also beyond every default buffer size
+  for (auto type : {record::compression::none, record::compression::lz4}) {
+    session s{where,
+              "large-" + std::string{record::name(type)},
+              1,
+              {.compression_type = type, .max_request_size_bytes = limits::large_batch_max_bytes}};
+    s.write({client::make_record(value)});
+    CAF_REQUIRE(s.comes_true([](facts& f) { return !f.values.empty(); }));
+    CAF_CHECK(s.look([&](facts& f) { return f.values[0].ends_with(value); }));
+  }
+}
+
 void pause_and_seek(place& where) {
   session s{where, "paused", 2};
   s.write({in_partition(0, "a"), in_partition(0, "b"), in_partition(0, "c")});
@@ -248,6 +261,7 @@ struct feature {
 constexpr feature features[] = {{"headers", headers},
                                 {"acks=leader", acks_of_the_leader},
                                 {"compression", compression},
+                                {"large records", large_records},
                                 {"pause, seek and position", pause_and_seek},
                                 {"a topic made again", made_again}};
 

@@ -105,3 +105,13 @@ CAF_TEST(a deleted key does not come back) {
   w.write_some();
   CAF_CHECK(!is_there("not yet") && !is_there(""));
 }
+
+CAF_TEST(a fetch from any replica begins with records) {
+  compacted_topic w;
+  w.write_some();
+  for (int id : {1, 2, 3}) {
+    w.fetch_any(id, 0);
+    auto first = record::batch_view::parse(w.mail(id).fetched.back().batches.at(0).view()).value();
+    CAF_CHECK(first.base_offset() > offset{0} && first.record_count() > 0);
+  }
+}

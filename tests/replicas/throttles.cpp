@@ -15,7 +15,6 @@ namespace {
 struct workshop : replica_workshop {
   explicit workshop(int nodes) : replica_workshop(nodes) { spdlog::set_level(spdlog::level::off); }
 
-  using replica_workshop::make_topic;
   void make_topic(std::vector<int> replicas) {
     if (throttled.empty())
       replica_workshop::make_topic(std::move(replicas));
@@ -125,4 +124,19 @@ CAF_TEST(without the throttle the copy goes on at once) {
   CAF_CHECK_EQUAL(w.isr(), "1");
   w.set_option("leader.replication.throttled.replicas", "");
   CAF_CHECK(w.pass_until([&] { return w.isr() == "1 2"; }, 1s));
+}
+
+CAF_TEST(a large response waits for the allowance of the follower and returns it) {
+  replica_workshop w{2};
+  w.make_topic({1, 2}, {{"max.message.bytes", "8000000"}});
+  CAF_REQUIRE_EQUAL(w.write("small"), 0);
+  auto others = w.catching_up->open_charge(node_id{2});
+  auto allowance = others->allowance;
+  auto whole = allowance->exchange(0);
+  others->spent_bytes = whole;
+  CAF_REQUIRE_EQUAL(w.write(std::string(replication::records_max_bytes, 'x'), 1), 1);
+  w.pass(std::chrono::milliseconds{500});
+  CAF_CHECK_EQUAL(w.counters(2).log_end.value(), 1);
+  others.reset();
+  CAF_CHECK(w.pass_until([&] { return w.counters(2).log_end.value() == 2 && *allowance == whole; }));
 }

@@ -100,3 +100,10 @@ CAF_TEST(nothing is expected once the log was cut) {
   CAF_CHECK(!f.core.expects(node_id{2}, f.asked->round));
   CAF_CHECK(f.core.found(f.lost, {node_id{2}}, now));
 }
+
+CAF_TEST(a large range gets time for the transfer of one batch) {
+  CAF_CHECK_EQUAL(repair_fixture{}.core.timeout_ms(), repair_core::answer_max_ms);
+  repair_core core;
+  CAF_REQUIRE(core.found({offset{0}, offset{9}, std::uint64_t{1} << 30}, {node_id{2}}, now));
+  CAF_CHECK_EQUAL(core.timeout_ms(), 27'000);
+}
