@@ -238,6 +238,11 @@ void controller_state::on_election_due() {
     due.resize(elections_max);
   if (!due.empty())
     decide_unasked(metadata::elect_leaders{metadata::election_kind::preferred, std::move(due)});
+  if (auto growth = core_->growth_due(); !growth.partitions.empty()) {
+    growth.partitions.resize(std::min(growth.partitions.size(), elections_max));
+    spdlog::info("controller: adding replicas to {} partitions of internal topics", growth.partitions.size());
+    decide_unasked(growth);
+  }
   arm_election();
 }
 

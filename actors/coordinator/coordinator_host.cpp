@@ -2,6 +2,7 @@
 
 #include "actors/coordinator/group_listing.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -12,7 +13,7 @@ namespace troupe {
 
 namespace {
 
-const std::string topic_name = "__consumer_offsets";
+const std::string topic_name{metadata::offsets_topic_name};
 
 std::string label_of(std::int32_t partition) { return "group_coordinator " + std::to_string(partition); }
 
@@ -166,10 +167,17 @@ void coordinator_host_state::list(const group_request& request) {
 // --- the topic ---
 
 void coordinator_host_state::create_topic() {
+  auto brokers = static_cast<std::int32_t>(view_->image->broker_count());
+  if (settings_.requires_all_replicas && brokers < settings_.topic_replicas) {
+    if (std::exchange(warned_at_brokers_, brokers) != brokers)
+      spdlog::warn(
+          "coordinator_host: consumer groups are unavailable: offsets_topic_replication_factor is {}, but only "
+          "{} broker(s) are registered; start more brokers or lower the option",
+          settings_.topic_replicas, brokers);
+    return;
+  }
   if (std::exchange(is_creating_, true))
     return;
-  std::int32_t brokers = 0;
-  view_->image->for_each_broker([&](auto&) { ++brokers; });
   metadata::new_topic wanted;
   wanted.name = topic_name;
   wanted.partitions = settings_.topic_partitions;

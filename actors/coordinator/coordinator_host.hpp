@@ -33,12 +33,14 @@ struct coordinator_host_settings {
   metadata_cache_actor cache;
   coordinator::group_settings groups;
   std::int32_t topic_partitions = 50;
-  std::int32_t topic_replicas = 3; ///< no more than there are brokers
+  std::int32_t topic_replicas = 3; ///< with fewer brokers it starts with fewer, and the controller adds the rest
   std::uint64_t seed = 0;
   const clock_port* clock = nullptr;
   std::shared_ptr<const broker_lease> lease; ///< null: no other node could lead
   coordinator_metrics_ptr metrics;
   supervision_log_ptr supervision;
+  /// The topic is not created until `topic_replicas` brokers have registered (KIP-115).
+  bool requires_all_replicas = false;
 };
 
 class coordinator_host_state {
@@ -83,6 +85,7 @@ private:
   metadata::image_ptr newest_; ///< may be ahead of the view: what it lacks, nobody tells a coordinator that begins
   shard_map shards_;
   bool is_creating_ = false;
+  std::int32_t warned_at_brokers_ = -1; ///< the broker count that was last logged as too low
 };
 
 coordinator_host_actor::behavior_type

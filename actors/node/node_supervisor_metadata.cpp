@@ -5,6 +5,7 @@
 #include "actors/node/node_supervisor.hpp"
 #include "actors/node/peer_directory.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -25,6 +26,7 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.seed = parts.ports.seed;
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;
   config.auto_leader_rebalance_enable = parts.options.auto_leader_rebalance_enable;
+  config.internal_topics.emplace(metadata::offsets_topic_name, parts.options.offsets_topic_replication_factor);
   return config;
 }
 

@@ -112,7 +112,9 @@ void controller_core::fence(const broker& known, decision& into) {
   std::vector<record> records{fence_broker_record{node, known.epoch}};
   append_records(records, change_partitions(
                               *tentative_, standing, [this](const topic& t) { return rules_of(t); },
-                              [node](const partition& p) { return p.leader == node || contains(p.isr, node); },
+                              [node](const partition& p) {
+                                return p.leader == node || contains(p.isr, node) || p.is_reassigned();
+                              },
                               [node](partition_change& change) { change.leave(node); }));
   draft(into, std::move(records));
 }

@@ -15,6 +15,7 @@
 #include "runtime/metadata/broker_watch.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/internal_topic_growth.hpp"
 #include "runtime/metadata/partition_change.hpp"
 #include "runtime/metadata/topic_config.hpp"
 
@@ -40,6 +41,7 @@ struct controller_config {
   /// try again (librdkafka's reconnect.backoff.max.ms is 10 s).
   std::int64_t settled_after_ms = 10'000;
   bool auto_leader_rebalance_enable = true; // false: only when somebody asks for an election
+  internal_topic_factors internal_topics = {};
 };
 
 struct decision {
@@ -78,6 +80,8 @@ public:
   std::optional<std::int64_t> next_due_ms() const { return watch_.next_deadline_ms(*tentative_); }
   /// Partitions that are to go back to their preferred leaders.
   std::vector<named_partition> elections_due(std::int64_t now_ms) const;
+  /// Reassignments that bring internal topics closer to their configured replication factor.
+  alter_reassignments growth_due() const { return growth_.due(*tentative_); }
 
   /// A committed batch. The delta leads from the image before to the image after. Error corrupt: see apply().
   result<metadata_delta> replay(std::span<const record> records, metadata_version version);
@@ -144,6 +148,7 @@ private:
   std::size_t pending_ = 0;    // decisions with records that have not come back through replay()
   std::int64_t now_ms_ = 0;    // of the command that is being decided
   broker_watch watch_;
+  internal_topic_growth growth_;
   /// Of brokers in the image: the version at which they registered, and at which they began to shut down.
   std::map<node_id, metadata_version> registered_at_;
   struct shutdown {

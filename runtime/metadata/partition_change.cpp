@@ -108,11 +108,22 @@ result<void> partition_change::cancel_reassignment() {
   return {};
 }
 
+/// An offline replica that the partition merely keeps does not hold up a move, provided the ISR stays large enough.
+bool partition_change::can_complete_without(const std::vector<node_id>& missing,
+                                            const std::vector<node_id>& target) const {
+  auto is_kept_offline = [this](node_id node) { return !contains(after_.adding, node) && !brokers_.serves(node); };
+  auto is_usable = [this](node_id node) { return contains(after_.isr, node) && brokers_.is_ready(node); };
+  partition completed;
+  completed.replicas = target;
+  return after_.adding.size() >= after_.removing.size() && std::all_of(missing.begin(), missing.end(), is_kept_offline)
+         && std::count_if(target.begin(), target.end(), is_usable) >= min_insync_of(rules_, completed);
+}
+
 void partition_change::complete_reassignment() {
   if (!after_.is_reassigned())
     return;
   auto target = without(after_.replicas, after_.removing);
-  if (!without(target, after_.isr).empty())
+  if (auto missing = without(target, after_.isr); !missing.empty() && !can_complete_without(missing, target))
     return;
   after_.isr = without(after_.isr, after_.removing);
   after_.replicas = std::move(target);

@@ -85,6 +85,7 @@ public:
 private:
   result<void> drop(const std::vector<node_id>& nodes);
   void complete_reassignment();
+  bool can_complete_without(const std::vector<node_id>& missing, const std::vector<node_id>& target) const;
   bool holds_everything(node_id node) const;
   void choose_leader();
   void lead_alone(node_id node);

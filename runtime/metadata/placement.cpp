@@ -1,5 +1,7 @@
 #include "runtime/metadata/placement.hpp"
 
+#include "runtime/metadata/node_list.hpp"
+
 #include <algorithm>
 #include <map>
 
@@ -38,7 +40,10 @@ std::vector<candidate> interleaved(const std::map<std::string, std::vector<node_
 
 class replica_choice {
 public:
-  replica_choice(const candidate& leader, std::size_t wanted) : wanted_(wanted) { take(leader); }
+  replica_choice(const std::vector<candidate>& chosen, std::size_t wanted) : wanted_(wanted) {
+    for (auto& c : chosen)
+      take(c);
+  }
 
   /// Goes round the ring from `start`: first those on racks that have no replica yet, then anybody.
   void fill(const std::vector<candidate>& ring, std::size_t start) {
@@ -75,27 +80,44 @@ std::string too_few(std::int32_t wanted, std::int32_t ready, std::size_t registe
 
 result<std::vector<std::vector<node_id>>> place(const metadata_image& image, std::int32_t partitions,
                                                 std::int32_t replication_factor, random_source& random) {
-  std::map<std::string, std::vector<node_id>> ready;
+  std::map<std::string, std::vector<node_id>> ready, offline;
   std::int32_t ready_count = 0;
   image.for_each_broker([&](const broker& b) {
-    if (b.fenced || b.shutting_down)
-      return;
-    ready[b.rack.value_or("")].push_back(b.node);
-    ++ready_count;
+    auto serves = !b.fenced && !b.shutting_down;
+    (serves ? ready : offline)[b.rack.value_or("")].push_back(b.node);
+    ready_count += serves ? 1 : 0;
   });
-  if (replication_factor > ready_count)
+  if (ready_count == 0 || replication_factor > static_cast<std::int32_t>(image.broker_count()))
     return fail(errc::invalid_replication_factor, too_few(replication_factor, ready_count, image.broker_count()));
   auto leaders = interleaved(ready, random);
+  auto reserve = interleaved(offline, random);
   std::vector<std::vector<node_id>> placed;
   for (std::size_t i = 0; i < static_cast<std::size_t>(partitions); ++i) {
     auto at = i % leaders.size();
     auto round = i / leaders.size(); // shifts the followers, so that a broker's followers are spread as well
-    replica_choice choice{leaders[at], static_cast<std::size_t>(replication_factor)};
+    replica_choice choice{{leaders[at]}, static_cast<std::size_t>(replication_factor)};
     auto shift = leaders.size() > 1 ? round % (leaders.size() - 1) : 0;
     choice.fill(leaders, at + 1 + shift);
+    choice.fill(reserve, i);
     placed.push_back(std::move(choice.nodes));
   }
   return placed;
+}
+
+std::vector<node_id> add_replicas(const metadata_image& image, const std::vector<node_id>& replicas,
+                                  const std::vector<node_id>& candidates, std::size_t replication_factor,
+                                  std::size_t turn) {
+  auto with_racks = [&image](const std::vector<node_id>& nodes) {
+    std::vector<candidate> all;
+    for (auto node : nodes) {
+      auto* known = image.find_broker(node);
+      all.push_back({node, known ? known->rack.value_or("") : ""});
+    }
+    return all;
+  };
+  replica_choice choice{with_racks(replicas), replication_factor};
+  choice.fill(with_racks(without(candidates, replicas)), turn);
+  return std::move(choice.nodes);
 }
 
 } // namespace troupe::metadata

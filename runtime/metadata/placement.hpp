@@ -11,8 +11,15 @@
 namespace troupe::metadata {
 
 /// The replicas of each of `partitions` new partitions, the preferred leader first.
-/// Only brokers that serve get any. Error invalid_replication_factor: there are not enough of them.
+/// Leaders are brokers that serve. Fenced or stopping brokers become followers only if too few others exist.
+/// Error invalid_replication_factor: too few brokers are registered, or none serves.
 result<std::vector<std::vector<node_id>>> place(const metadata_image& image, std::int32_t partitions,
                                                 std::int32_t replication_factor, random_source& random);
+
+/// `replicas` followed by more, up to `replication_factor`, from `candidates` (registered brokers), on other racks
+/// where possible. Consecutive values of `turn` spread the additions over the candidates.
+std::vector<node_id> add_replicas(const metadata_image& image, const std::vector<node_id>& replicas,
+                                  const std::vector<node_id>& candidates, std::size_t replication_factor,
+                                  std::size_t turn);
 
 } // namespace troupe::metadata

@@ -7,6 +7,8 @@
 
 namespace troupe::metadata {
 
+constexpr std::string_view offsets_topic_name = "__consumer_offsets";
+
 /// invalid_topic with a sentence, or none.
 error check_topic_name(std::string_view name);
 

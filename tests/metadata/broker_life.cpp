@@ -327,7 +327,8 @@ CAF_TEST(who shuts down gets neither leaderships nor new partitions nor into in 
   CAF_CHECK(first("a").isr == nodes({1, 2}));
   heartbeat(3, true);
   CAF_CHECK(alter("a", {1, 2, 3}).what.code == errc::ineligible_replica);
-  CAF_CHECK(create("b", 1, 3).what.code == errc::invalid_replication_factor);
+  CAF_REQUIRE(create("b", 1, 3).what.code == errc::none);
+  CAF_CHECK(first("b").isr == nodes({1, 2}) || first("b").isr == nodes({2, 1}));
   heartbeat(2, true);
   fence(1);
   CAF_CHECK(first("a").leader == no_leader);

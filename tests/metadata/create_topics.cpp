@@ -271,4 +271,18 @@ CAF_TEST(the default minimum of replicas in sync is a majority) {
   CAF_CHECK_EQUAL(value_of(create("c", 1, 1), "min.insync.replicas"), "1");
 }
 
+CAF_TEST(topics are created and extended while one of three brokers is fenced) {
+  fence(3);
+  CAF_REQUIRE(create("t", 2, 3).what.code == errc::none);
+  CAF_CHECK(run<create_partitions_reply>(create_partitions{{{"t", 6, {}}}}).topics.at(0).what == errc::none);
+  CAF_CHECK_EQUAL(image().find_topic("t")->partitions.size(), 6u);
+  for (auto& p : image().find_topic("t")->partitions) {
+    CAF_CHECK_EQUAL(p.replicas.size(), 3u);
+    CAF_CHECK(p.isr == nodes({1, 2}) || p.isr == nodes({2, 1}));
+    CAF_CHECK(p.leader == p.replicas.front());
+  }
+  CAF_REQUIRE(spread("manual", {3, 2, 1}).what == errc::none);
+  CAF_CHECK(first("manual").leader == node_id{2} && first("manual").isr == nodes({2, 1}));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

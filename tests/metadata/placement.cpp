@@ -94,7 +94,7 @@ CAF_TEST(topics of one partition do not all go to one broker) {
     CAF_CHECK(n > 60 && n < 140);
 }
 
-CAF_TEST(only brokers that serve get replicas) {
+CAF_TEST(fenced brokers become followers only when too few brokers serve) {
   controller_fixture c;
   c.add_broker(1);
   c.add_broker(2);
@@ -102,7 +102,9 @@ CAF_TEST(only brokers that serve get replicas) {
   random_source random{8};
   for (auto& replicas : placed(c, 20, 2, random))
     CAF_CHECK_EQUAL(std::count(replicas.begin(), replicas.end(), node_id{3}), 0);
-  auto refused = place(c.image(), 1, 3, random);
+  for (auto& replicas : placed(c, 20, 3, random))
+    CAF_CHECK(replicas == nodes({1, 2, 3}) || replicas == nodes({2, 1, 3}));
+  auto refused = place(c.image(), 1, 4, random);
   CAF_CHECK(refused.error().code == errc::invalid_replication_factor);
-  CAF_CHECK_EQUAL(refused.error().detail, "3 replicas are wanted, and 2 brokers are ready of 3 that are registered");
+  CAF_CHECK_EQUAL(refused.error().detail, "4 replicas are wanted, and 2 brokers are ready of 3 that are registered");
 }

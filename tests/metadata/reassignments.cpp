@@ -179,4 +179,29 @@ CAF_TEST(options that throttle replicas are taken) {
     CAF_CHECK_EQUAL(item.what.message(), "no error");
 }
 
+CAF_TEST(an offline replica that stays does not hold up a move) {
+  fence(3);
+  reassign(std::vector{4, 2, 3});
+  alter("t", {1, 4});
+  CAF_CHECK(p().is_reassigned());
+  alter("t", {1, 2, 4});
+  CAF_CHECK(p().replicas == nodes({4, 2, 3}) && p().isr == nodes({2, 4}) && !p().is_reassigned());
+}
+
+CAF_TEST(a move completes when the lagging replica that it waits for is fenced) {
+  reassign(std::vector{4, 2, 3});
+  alter("t", {1, 2, 4});
+  CAF_CHECK(p().is_reassigned());
+  fence(3);
+  CAF_CHECK(!p().is_reassigned());
+}
+
+CAF_TEST(a move waits rather than leave too few replicas in sync) {
+  fence(2);
+  fence(3);
+  reassign(std::vector{4, 2, 3});
+  alter("t", {1, 4});
+  CAF_CHECK(p().removing == nodes({1}));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
