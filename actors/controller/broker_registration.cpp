@@ -131,7 +131,8 @@ void broker_registration_state::release() {
 void broker_registration_state::on_reply(const controller_reply& reply) {
   auto* heartbeat = std::get_if<metadata::broker_heartbeat_reply>(&reply.what);
   if (reply.code == errc::none && heartbeat && (phase_ == phase::serving || phase_ == phase::leaving)) {
-    on_heartbeat(*heartbeat, reply.tag.request, reply.version); // a late one is as good
+    if (reply.tag.request > registered_round_)
+      on_heartbeat(*heartbeat, reply.tag.request, reply.version); // a late one is as good
     return;
   }
   if (reply.tag.request != round_ || phase_ == phase::ended)
@@ -180,6 +181,7 @@ void broker_registration_state::on_registered(const metadata::register_broker_re
     spdlog::warn("broker_registration: the data directory is an older copy, this broker has served from a newer one: "
                  "others bring it up to date; what no other broker has whole waits for an unclean election");
   epoch_ = reply.epoch;
+  registered_round_ = round_;
   can_serve_ = false;
   self_->send(settings_.owner, broker_registered{epoch_, version, settings_.broker.cluster_id});
   phase_ = phase::serving;
@@ -253,7 +255,9 @@ void broker_registration_state::on_metadata(const metadata_update& update) {
     speak();
 }
 
-void broker_registration_state::can_serve() {
+void broker_registration_state::can_serve(metadata::broker_epoch epoch) {
+  if (epoch != metadata::broker_epoch{} && epoch != epoch_)
+    return;
   settings_.broker.last_epoch = epoch_; // it is on disk by now
   if (!std::exchange(can_serve_, true) && phase_ == phase::serving && is_watched())
     speak();
@@ -281,7 +285,7 @@ broker_registration(broker_registration_actor::stateful_pointer<broker_registrat
   return {
       [state](const controller_reply& m) { state->on_reply(m); },
       [state](const metadata_update& m) { state->on_metadata(m); },
-      [state](broker_can_serve) { state->can_serve(); },
+      [state](broker_can_serve m) { state->can_serve(m.epoch); },
       [state](leave_cluster) { state->leave(); },
       [state](registration_due m) { state->on_due(m); },
   };

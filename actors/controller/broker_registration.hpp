@@ -34,7 +34,10 @@ using registration_owner = caf::typed_actor<caf::reacts_to<broker_registered>, c
                                             caf::reacts_to<broker_released>>;
 
 /// The broker can serve: until then it is to be led past. To be said again after each broker_registered.
-struct broker_can_serve {};
+struct broker_can_serve {
+  /// The registration whose epoch is on disk; it does not unfence a later one. 0: the current registration.
+  metadata::broker_epoch epoch = {};
+};
 
 /// The broker is about to stop. Where nobody else could take over, it is released at once.
 struct leave_cluster {};
@@ -77,7 +80,7 @@ public:
   void on_reply(const controller_reply& reply);
   void on_metadata(const metadata_update& update);
   void on_due(registration_due message);
-  void can_serve();
+  void can_serve(metadata::broker_epoch epoch = {});
   void leave();
 
 private:
@@ -112,6 +115,7 @@ private:
   std::int64_t heard_ns_ = 0; ///< the last answer to a heartbeat
   std::uint64_t round_ = 0;   ///< of questions: answers to older ones mean nothing
   std::uint64_t alarm_ = 0;
+  std::uint64_t registered_round_ = 0;             ///< heartbeats of earlier rounds belong to an earlier registration
   std::chrono::milliseconds pause_{};              ///< before the next attempt
   std::map<std::uint64_t, std::int64_t> beats_ns_; ///< by round: when the newest heartbeats were sent
   /// Until when each lasts, by the metadata that the controller had: it begins once this node has them, too.

@@ -177,7 +177,7 @@ void node_supervisor_state::announce_when_ready() {
   announced_ = true;
   parts_->watch.phase->store(admin::node_phase::ready);
   if (registration_)
-    self_->send(registration_, broker_can_serve{});
+    self_->send(registration_, broker_can_serve{stored_epoch_});
   events_.ready(manager_ ? node_access{manager_, view_, session_environment(session_options())} : node_access{});
 }
 

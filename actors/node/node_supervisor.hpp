@@ -196,9 +196,10 @@ private:
   std::shared_ptr<kafka::fetch_session_cache> fetch_sessions_;
   peer_incarnation incarnation_; ///< of this life
   metadata::metadata_version registered_at_;
-  caf::weak_actor_ptr admin_; ///< the listener of now
-  view_ptr view_;             ///< the newest; the first one has every partition that the node had when it started
-  std::size_t opening_ = 0;   ///< listeners whose answer is due
+  metadata::broker_epoch stored_epoch_; ///< of the last registration that is on disk
+  caf::weak_actor_ptr admin_;           ///< the listener of now
+  view_ptr view_;           ///< the newest; the first one has every partition that the node had when it started
+  std::size_t opening_ = 0; ///< listeners whose answer is due
   bool listening_ = false;
   bool awaits_vote_ = false; ///< whoever replaces disks one by one must not take the next one yet
   bool announced_ = false;

@@ -148,10 +148,11 @@ void node_supervisor_state::on_registered(const broker_registered& message) {
     return;
   }
   registered_at_ = message.version;
+  stored_epoch_ = message.epoch;
   if (!manager_)
     start_storage();
   else if (announced_)
-    self_->send(registration_, broker_can_serve{});
+    self_->send(registration_, broker_can_serve{stored_epoch_});
 }
 
 void node_supervisor_state::on_refused(const broker_refused& message) { fail(message.why); }

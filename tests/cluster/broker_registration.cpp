@@ -358,4 +358,20 @@ CAF_TEST(who leaves does not wait for others that are gone) {
   CAF_CHECK_EQUAL(box.released, 1);
 }
 
+CAF_TEST(messages about an earlier registration do not affect the current one) {
+  start();
+  says.heartbeat = {errc::stale_broker_epoch, ""};
+  pass(std::chrono::milliseconds{250});
+  metadata::broker_heartbeat_reply late{std::exchange(says.heartbeat, {})};
+  pass(std::chrono::milliseconds{100});
+  caf::anon_send(one, broker_can_serve{box.registered.at(0).epoch});
+  pass(std::chrono::milliseconds{500});
+  CAF_CHECK(says.heartbeats.back().wants_fence);
+  caf::anon_send(one, controller_reply{{3, 0}, errc::none, late, {}}); // to the first heartbeat
+  caf::anon_send(one, broker_can_serve{box.registered.at(1).epoch});
+  pass(std::chrono::milliseconds{500});
+  CAF_CHECK_EQUAL(box.registered.size(), 2u);
+  CAF_CHECK(!says.heartbeats.back().wants_fence);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
