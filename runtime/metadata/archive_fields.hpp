@@ -9,6 +9,7 @@
 #include "runtime/base/types.hpp"
 
 #include <boost/archive/archive_exception.hpp>
+#include <boost/archive/basic_archive.hpp>
 #include <boost/serialization/level.hpp>
 #include <boost/serialization/tracking.hpp>
 #include <boost/serialization/version.hpp>
@@ -36,6 +37,27 @@ constexpr std::string_view archive_signature{"\x16\0\0\0\0\0\0\0serialization::a
 struct refused_archive {
   errc why;
 };
+
+/// Troupe writes the archive header itself, so that the bytes do not depend on the Boost release. After the signature
+/// come a library version, always 18 and ignored on reading, and the sizes and byte order of numbers.
+constexpr std::string_view archive_library_version{"\x12\0", 2};
+constexpr std::string_view archive_number_layout{"\4\x08\4\x08\1\0\0\0", 8};
+constexpr unsigned archive_flags = boost::archive::no_header | boost::archive::no_codecvt;
+
+inline void append_archive_header(std::string& to) {
+  to.append(archive_signature).append(archive_library_version).append(archive_number_layout);
+}
+
+/// What follows the header. Throws refused_archive.
+inline std::string_view archive_body(std::string_view archive) {
+  constexpr auto layout_at = archive_signature.size() + archive_library_version.size();
+  constexpr auto body_at = layout_at + archive_number_layout.size();
+  if (archive.size() < body_at || !archive.starts_with(archive_signature))
+    throw refused_archive{errc::malformed};
+  if (!archive.substr(layout_at).starts_with(archive_number_layout))
+    throw refused_archive{errc::wrong_format};
+  return archive.substr(body_at);
+}
 
 class archive_sink : public std::streambuf {
 public:

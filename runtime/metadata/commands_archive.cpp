@@ -52,7 +52,8 @@ private:
 
 template <class Variant>
 void save_alternative(archive_sink& sink, const Variant& what) {
-  boost::archive::binary_oarchive archive{sink, boost::archive::no_codecvt};
+  append_archive_header(sink.data);
+  boost::archive::binary_oarchive archive{sink, archive_flags};
   const auto tag = static_cast<std::uint8_t>(what.index());
   archive << tag;
   std::visit([&archive](const auto& concrete) { archive << concrete; }, what);
@@ -60,10 +61,8 @@ void save_alternative(archive_sink& sink, const Variant& what) {
 
 template <class Variant>
 Variant load_alternative(std::string_view data) {
-  if (!data.starts_with(archive_signature))
-    throw refused_archive{errc::malformed};
-  archive_source source{data};
-  boost::archive::binary_iarchive archive{source, boost::archive::no_codecvt};
+  archive_source source{archive_body(data)};
+  boost::archive::binary_iarchive archive{source, archive_flags};
   std::uint8_t tag = 0;
   archive& tag;
   if (tag >= std::variant_size_v<Variant>)

@@ -50,9 +50,8 @@ record load_record(record_archive& archive, std::size_t tag, std::index_sequence
 }
 
 std::vector<record> load_records(std::string_view data, std::uint32_t count) {
-  constexpr auto flags = boost::archive::no_codecvt;
-  archive_source source{data};
-  record_archive archive{source, flags};
+  archive_source source{archive_body(data)};
+  record_archive archive{source, archive_flags};
   std::vector<record> records;
   for (std::uint32_t i = 0; i < count; ++i) {
     std::uint8_t tag = 0;
@@ -68,8 +67,9 @@ std::vector<record> load_records(std::string_view data, std::uint32_t count) {
 
 std::string save_records(std::span<const record> records) {
   archive_sink sink;
+  append_archive_header(sink.data);
   try {
-    boost::archive::binary_oarchive archive{sink, boost::archive::no_codecvt};
+    boost::archive::binary_oarchive archive{sink, archive_flags};
     for (const auto& r : records) {
       const auto tag = static_cast<std::uint8_t>(r.index());
       archive << tag;

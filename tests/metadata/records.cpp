@@ -205,9 +205,18 @@ CAF_TEST(a newer format or record version or kind is refused by its name) {
   overwrite<std::uint32_t>(no_class_version, record_at + 2, 0);
   CAF_CHECK(code_of(sealed(no_class_version)) == errc::malformed);
 
-  auto newer_boost = frame;
-  overwrite<std::uint16_t>(newer_boost, archive_at + 30, 999);
-  CAF_CHECK(code_of(sealed(newer_boost)) == errc::wrong_format);
+  auto other_long_size = frame;
+  other_long_size[archive_at + 33] = 4;
+  CAF_CHECK(code_of(sealed(other_long_size)) == errc::wrong_format);
+}
+
+CAF_TEST(the Boost release is no part of the format) {
+  using namespace std::string_literals;
+  auto frame = encoded({cluster_record{"c"}});
+  auto header = "\x16\0\0\0\0\0\0\0serialization::archive\x12\0\4\x08\4\x08\1\0\0\0"s;
+  CAF_CHECK(frame.substr(archive_at) == header + "\0\0\1\0\0\0\1\0\0\0c"s);
+  overwrite<std::uint16_t>(frame, archive_at + 30, 999);
+  CAF_CHECK(decode(sealed(frame)) == std::vector<record>{cluster_record{"c"}});
 }
 
 CAF_TEST(a snapshot is no batch and a batch no snapshot) {
