@@ -45,9 +45,9 @@ result<operation_ptr> handle_describe_cluster(const operation_context& context, 
   if (!request)
     return fail(std::move(request));
   wire::describe_cluster_response response;
-  response.endpoint_type = request->endpoint_type;
   if (request->endpoint_type != 1) {
-    response.error_code = wire::number(wire::error_code::unsupported_endpoint_type);
+    response.error_code = wire::number(request->endpoint_type == 2 ? wire::error_code::mismatched_endpoint_type
+                                                                   : wire::error_code::unsupported_endpoint_type);
     response.error_message = "only brokers are listed here";
     return answer(std::move(response));
   }

@@ -46,6 +46,8 @@ private:
       answer.topic_id = topic.id;
       answer.error_code = controller_error_number(topic.what.code);
       answer.error_message = message_of(topic.what);
+      if (topic.what == errc::topic_already_exists) // applications match on this text
+        answer.error_message = "Topic '" + topic.name + "' already exists.";
       answer.num_partitions = topic.partitions;
       answer.replication_factor = topic.replication_factor;
       if (topic.what.code != errc::none)

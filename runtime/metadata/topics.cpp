@@ -152,6 +152,8 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
     return refuse(std::move(wrong));
   if (repeated)
     return refuse({errc::invalid_request, "the request names the topic " + wanted.name + " more than once"});
+  if (wanted.name == "__cluster_metadata")
+    return refuse({errc::invalid_request, "the name " + wanted.name + " is reserved for the metadata log"});
   if (tentative_->find_topic(wanted.name))
     return refuse({errc::topic_already_exists, wanted.name});
   if (auto* other = tentative_->find_lookalike(wanted.name))
@@ -209,7 +211,7 @@ decision controller_core::on(const delete_topics& what) {
     auto by_id = !wanted.id.is_zero();
     auto* known = by_id ? tentative_->find_topic(wanted.id) : tentative_->find_topic(wanted.name);
     auto& item = answer.topics.emplace_back(deleted_topic{wanted.name, wanted.id, {}});
-    if (by_id && !wanted.name.empty())
+    if (by_id != wanted.name.empty())
       item.what = {errc::invalid_request, "a topic is named either by its name or by its id"};
     else if (repeated.contains(key(wanted)))
       item.what = {errc::invalid_request, "the request names the topic more than once"};
@@ -234,7 +236,7 @@ error controller_core::extend_one(const more_partitions& wanted, decision& into)
     return {errc::unknown_topic_or_partition, wanted.topic.substr(0, limits::topic_name_max_bytes)};
   auto present = static_cast<std::int32_t>(known->partitions.size());
   if (wanted.total <= present)
-    return {errc::invalid_partitions, "the topic has " + std::to_string(present) + " partitions already, and "
+    return {errc::invalid_partitions, "Topic already has " + std::to_string(present) + " partition(s), and "
                                           + std::to_string(wanted.total) + " were asked for"};
   auto added = wanted.total - present;
   if (auto wrong = check_partition_count(*tentative_, added, wanted.total); wrong.code != errc::none)

@@ -2,6 +2,9 @@
 #include "tests/kafka_admin/kafka_node.hpp"
 
 #include "actors/kafka/voter_directory.hpp"
+#include "runtime/wire/create_partitions.hpp"
+#include "runtime/wire/create_topics.hpp"
+#include "runtime/wire/delete_topics.hpp"
 #include "runtime/wire/describe_cluster.hpp"
 #include "runtime/wire/describe_quorum.hpp"
 #include "runtime/wire/describe_topic_partitions.hpp"
@@ -290,6 +293,29 @@ CAF_TEST(a change of the quorum asks for what the request says) {
   auto late = take<add_raft_voter_response>();
   CAF_CHECK_EQUAL(late.error_code, number(error_code::request_timed_out));
   CAF_CHECK(late.error_message->find("why") != std::string::npos);
+}
+
+CAF_TEST(topic requests fail with the codes and phrases that applications match on) {
+  create_topics_request creation;
+  creation.topics = {{"t", 1, 1, {}, {}}, {"__cluster_metadata", 1, 1, {}, {}}};
+  auto created = call<create_topics_response>(creation, 7).topics;
+  CAF_CHECK_EQUAL(created.at(0).error_message.value(), "Topic 't' already exists.");
+  CAF_CHECK_EQUAL(created.at(1).error_code, number(error_code::invalid_request));
+  create_partitions_request extension;
+  extension.topics = {{"t", 1, {}}};
+  auto message = call<create_partitions_response>(extension, 3).results.at(0).error_message.value();
+  CAF_CHECK(message.find("Topic already has 1 partition(s)") != std::string::npos);
+  delete_topics_request unnamed;
+  unnamed.topics.emplace_back();
+  CAF_CHECK_EQUAL(first_code(call<delete_topics_response>(unnamed, 6).responses), number(error_code::invalid_request));
+}
+
+CAF_TEST(DescribeCluster tells a controller endpoint from an unknown type) {
+  auto code = [this](std::int8_t type) {
+    return call<describe_cluster_response>(describe_cluster_request{false, type}, 1).error_code;
+  };
+  CAF_CHECK_EQUAL(code(2), number(error_code::mismatched_endpoint_type));
+  CAF_CHECK_EQUAL(code(3), number(error_code::unsupported_endpoint_type));
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
