@@ -74,6 +74,8 @@ void controller_state::restore(const raft_snapshot& message) {
   }
   snapshot_bytes_ = message.snapshot.state.size();
   core_->restore(image);
+  if (!accept_levels())
+    return;
   auto delta = std::make_shared<metadata::metadata_delta>();
   delta->everything = true;
   delta->to = image->version();
@@ -81,9 +83,12 @@ void controller_state::restore(const raft_snapshot& message) {
 }
 
 void controller_state::replay(const raft_committed& message) {
+  core_->features().set_voters(message.voters);
   for (auto& entry : message.entries)
-    replay(entry);
-  take_snapshot_if_due();
+    if (!failed_)
+      replay(entry);
+  if (!failed_)
+    take_snapshot_if_due();
 }
 
 void controller_state::replay(const raft::entry& entry) {
@@ -101,9 +106,23 @@ void controller_state::replay(const raft::entry& entry) {
     die(delta.error());
     return;
   }
+  if (delta->cluster && !accept_levels())
+    return;
   self_->send(settings_.cache,
               metadata_update{core_->image(), std::make_shared<metadata::metadata_delta>(std::move(*delta))});
   release_replies();
+}
+
+/// False, and the actor ends, if the log has finalized a level that this release does not support.
+bool controller_state::accept_levels() {
+  auto& levels = core_->image()->features();
+  if (auto mismatch = metadata::feature_mismatch(settings_.config.self, metadata::supported_features(), levels)) {
+    die({errc::wrong_format, std::move(*mismatch)});
+    return false;
+  }
+  for (auto& [feature, level] : levels)
+    spdlog::info("controller: {} is {}", feature, level);
+  return true;
 }
 
 // While this node leads, entries come through in the order of its proposals, and nobody else's are among them.
@@ -171,6 +190,7 @@ void controller_state::on_process_ended(const process_ended& message) {
 /// Who fell silent with the leader of before: its time began then, not when this node began to lead.
 void controller_state::on_heard(const node_heard& message) {
   if (message.connected) {
+    core_->features().connected(message.node, message.features);
     silent_since_ms_.erase(message.node);
     // Whoever is there now may be registered before this node leads, or was only out of reach for a moment.
     auto ended = ended_.find(message.node);
@@ -178,6 +198,7 @@ void controller_state::on_heard(const node_heard& message) {
       ended_.erase(ended);
     return;
   }
+  core_->features().disconnected(message.node);
   auto since_ms = now_ms() - message.silent_ms;
   silent_since_ms_[message.node] = since_ms;
   if (!leading_)
@@ -248,6 +269,7 @@ void controller_state::on_election_due() {
 
 void controller_state::die(const error& why) {
   spdlog::critical("controller: the metadata log cannot be applied: {}", why.message());
+  failed_ = true;
   self_->quit(caf::exit_reason::unhandled_exception);
 }
 

@@ -43,6 +43,7 @@ private:
   };
 
   void replay(const raft::entry& entry);
+  bool accept_levels();
   void release_replies();
   void refuse_parked(errc why);
   void take_snapshot_if_due();
@@ -65,6 +66,7 @@ private:
   bool leading_ = false;
   std::uint64_t turn_ = 0; ///< see raft_leadership
   bool told_ = false;
+  bool failed_ = false; ///< nothing more is replayed
   /// The last process of each node that was seen to end; nothing: whichever there was before this node's time.
   std::map<node_id, std::optional<metadata::broker_incarnation>> ended_;
   std::map<node_id, std::int64_t> silent_since_ms_; ///< nodes whose connection was lost

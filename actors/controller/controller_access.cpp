@@ -51,23 +51,40 @@ void controller_access_state::ask(controller_request& request) {
   question.request = std::move(request);
   question.give_up_ns = give_up_ns;
   dispatch(id, question);
-  refuse_too_large();
+  refuse_unsendable();
   arm();
 }
 
 // What cannot be sent today cannot be sent tomorrow.
-void controller_access_state::refuse_too_large() {
-  for (auto id : std::exchange(too_large_, {}))
-    answer(id, {{}, errc::too_large, {}, {}});
+void controller_access_state::refuse_unsendable() {
+  for (auto& [id, reply] : std::exchange(unsendable_, {}))
+    answer(id, std::move(reply));
+}
+
+/// A leader of an older release would drop a newer command without a reply.
+bool controller_access_state::leader_understands(std::uint64_t id, question& of) {
+  if (leader_ == settings_.self || !std::holds_alternative<metadata::update_features>(of.request.what))
+    return true;
+  auto shared = protocols_.find(leader_);
+  if (shared == protocols_.end())
+    of.asked = raft::no_node;
+  else if (shared->second >= peer_protocol::features)
+    return true;
+  else
+    unsendable_[id].what = metadata::update_features_reply{
+        {errc::invalid_argument,
+         "node " + std::to_string(leader_.value())
+             + ", the active controller, does not support feature updates: run a newer release on it"}};
+  return false;
 }
 
 void controller_access_state::dispatch(std::uint64_t id, question& of) {
   of.asked = leader_;
-  if (leader_ == raft::no_node)
+  if (leader_ == raft::no_node || !leader_understands(id, of))
     return;
   auto message = metadata::encode(metadata::command_message{id, of.request.what});
   if (!message) // what it leads to would not fit through the quorum either
-    too_large_.push_back(id);
+    unsendable_[id].code = errc::too_large;
   else if (leader_ == settings_.self)
     self_->send(settings_.local, controller_request{{id, 0}, of.request.what, self_});
   else
@@ -113,7 +130,7 @@ void controller_access_state::on_leader(const quorum_leader& message) {
     if (question.asked != leader_ && leader_ != raft::no_node && !waits)
       dispatch(id, question);
   }
-  refuse_too_large();
+  refuse_unsendable();
   wait_ = first_wait;
   armed_ = false;
   arm();
@@ -135,7 +152,7 @@ void controller_access_state::look_again(look_at_questions message) {
   for (auto& [id, question] : questions_)
     if (question.asked == raft::no_node)
       dispatch(id, question);
-  refuse_too_large();
+  refuse_unsendable();
   arm();
 }
 
@@ -175,10 +192,12 @@ void controller_access_state::answer_peer(const foreign_question& to, const cont
 // Answers that were under way from there do not come any more.
 void controller_access_state::on_peer_status(const peer_status& status) {
   if (status.connected) {
+    protocols_[status.node] = status.protocol;
     last_seen_[status.node] = status.incarnation;
-    self_->send(settings_.local, node_heard{status.node, true, 0, status.incarnation.value()});
+    self_->send(settings_.local, node_heard{status.node, true, 0, status.incarnation.value(), status.features});
     return;
   }
+  protocols_.erase(status.node);
   if (status.silent_ms >= 0)
     self_->send(settings_.local, node_heard{status.node, false, status.silent_ms});
   // Where nobody listens any more, the process that did is dead: its broker need not miss heartbeats first.

@@ -62,11 +62,12 @@ private:
   };
 
   void dispatch(std::uint64_t id, question& of);
+  bool leader_understands(std::uint64_t id, question& of);
   void answer(std::uint64_t id, controller_reply reply);
   void answer_peer(const foreign_question& to, const controller_reply& reply);
   void on_question(const peer_received& message, std::uint64_t correlation, metadata::command what);
   void on_answer(node_id from, std::uint64_t id, controller_reply reply);
-  void refuse_too_large();
+  void refuse_unsendable();
   void arm();
 
   controller_access_actor::pointer self_;
@@ -74,8 +75,9 @@ private:
   node_id leader_ = raft::no_node;
   std::map<std::uint64_t, question> questions_; ///< by id, and so by age
   std::map<std::uint64_t, foreign_question> foreign_;
-  std::map<node_id, peer_incarnation> last_seen_; ///< of each node that was ever connected
-  std::vector<std::uint64_t> too_large_;          ///< of questions_
+  std::map<node_id, peer_incarnation> last_seen_;        ///< of each node that was ever connected
+  std::map<node_id, std::int16_t> protocols_;            ///< shared with each connected node
+  std::map<std::uint64_t, controller_reply> unsendable_; ///< the replies to those of questions_
   std::uint64_t next_id_ = 1;
   std::uint64_t alarm_ = 0;
   bool armed_ = false;

@@ -325,7 +325,10 @@ void raft_driver_state::pass_on(std::vector<raft::entry> committed) {
   for (auto& entry : committed)
     if (entry.kind == raft::entry_kind::members)
       entry.payload = {}; // nothing for the state machine
-  self_->send(controller_, raft_committed{std::move(committed)});
+  auto voters = core_->members().awaited;
+  for (auto& voter : core_->members().voters)
+    voters.push_back(voter.node);
+  self_->send(controller_, raft_committed{std::move(committed), std::move(voters)});
 }
 
 // A controller that leads takes what comes for its own proposals. So it hears of the end of its turn behind the last

@@ -23,6 +23,7 @@ struct raft_proposal {
 /// What the log says, in order. The first one a controller gets is the newest snapshot, or an empty one.
 struct raft_committed {
   std::vector<raft::entry> entries;
+  std::vector<node_id> voters = {}; ///< as of now, with those that wait to vote again
 };
 struct raft_snapshot {
   raft::snapshot snapshot; ///< index 0: there is none
@@ -104,7 +105,8 @@ struct node_heard {
   node_id node;
   bool connected = false;
   std::int64_t silent_ms = 0;
-  std::uint64_t incarnation = 0; ///< of the process that is connected
+  std::uint64_t incarnation = 0;          ///< of the process that is connected
+  metadata::feature_ranges features = {}; ///< that it supports
 };
 
 /// INTERNAL: a broker may have been silent for too long; leaders may be better placed.

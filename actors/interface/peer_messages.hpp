@@ -5,6 +5,7 @@
 // that is not connected is dropped: senders have their own deadlines, and hear of lost and new connections.
 #pragma once
 
+#include "actors/interface/peer_versions.hpp"
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
@@ -60,6 +61,9 @@ struct peer_status {
   std::string why; ///< one sentence, when not connected
   /// When a connection was lost: for how long nothing had been heard then; -1: there was none.
   std::int64_t silent_ms = -1;
+  /// When connected: the highest protocol version that both nodes speak, and the features of the other one.
+  std::int16_t protocol = peer_protocol::latest;
+  metadata::feature_ranges features = metadata::supported_features();
 };
 
 /// The receiving side of whoever talks to other nodes.
@@ -95,6 +99,8 @@ struct peers_wanted {
   std::vector<peer_address> peers;
   /// To be connected with whoever is there: one of them after the other until a list comes without.
   std::vector<seed_address> seeds = {};
+  /// Nodes that do not support these levels are refused and disconnected.
+  metadata::feature_levels finalized = {};
 
   friend bool operator==(const peers_wanted&, const peers_wanted&) = default;
 };

@@ -1,6 +1,7 @@
 // ApiVersions and DescribeCluster: what a client asks before it begins.
 #include "actors/kafka/cluster_facts.hpp"
 #include "actors/kafka/handlers.hpp"
+#include "runtime/metadata/features.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/describe_cluster.hpp"
 #include "runtime/wire/error_code.hpp"
@@ -16,6 +17,17 @@ wire::api_versions_response supported_versions() {
   return response;
 }
 
+void add_features(const metadata::metadata_image& image, wire::api_version version, wire::api_versions_response& to) {
+  constexpr wire::api_version level_zero_since = 4; // older Java clients reject a range that starts at 0
+  to.finalized_features_epoch = static_cast<std::int64_t>(image.version().value());
+  for (auto& [feature, range] : metadata::supported_features()) {
+    if (range.min > 0 || version >= level_zero_since)
+      to.supported_features.push_back({feature, range.min, range.max});
+    if (auto level = metadata::level_of(image.features(), feature); level > 0)
+      to.finalized_features.push_back({feature, level, level});
+  }
+}
+
 /// Answers in version 0, which every client can read (KIP-511).
 class version_refusal final : public operation {
 public:
@@ -29,14 +41,16 @@ public:
 
 } // namespace
 
-result<operation_ptr> handle_api_versions(const operation_context&, const wire::request_header& header,
+result<operation_ptr> handle_api_versions(const operation_context& context, const wire::request_header& header,
                                           const bytes& body) {
   if (!wire::info(header.key).knows(header.version))
     return std::make_unique<version_refusal>();
   auto request = wire::decode<wire::api_versions_request>(body, header.version);
   if (!request)
     return fail(std::move(request));
-  return answer(supported_versions());
+  auto response = supported_versions();
+  add_features(*context.view.image, header.version, response);
+  return answer(std::move(response));
 }
 
 result<operation_ptr> handle_describe_cluster(const operation_context& context, const wire::request_header& header,

@@ -41,6 +41,7 @@ constexpr std::pair<api_key, handler> handlers[] = {
     {api_key::list_partition_reassignments, handle_list_partition_reassignments},
     {api_key::offset_delete, handle_offset_delete},
     {api_key::describe_quorum, handle_describe_quorum},
+    {api_key::update_features, handle_update_features},
     {api_key::describe_cluster, handle_describe_cluster},
     {api_key::describe_producers, handle_describe_producers},
     {api_key::unregister_broker, handle_unregister_broker},

@@ -97,6 +97,11 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   auto before = storage::read_meta(*ports.files, options.data_directory);
   if (!before && before.error() != errc::not_found) // once more: a disk that fails once has lost nothing
     before = storage::read_meta(*ports.files, options.data_directory);
+  if (before && before->metadata_level != 0)
+    if (auto mismatch =
+            metadata::feature_mismatch(node_id{options.node_id}, metadata::supported_features(),
+                                       {{std::string{metadata::metadata_version_feature}, before->metadata_level}}))
+      return fail(errc::wrong_format, options.data_directory + ": " + *mismatch);
   // The disk takes its time for each of them, but not longer for both at once.
   std::future<result<raft_start>> opened_raft;
   auto wanted = directory_options(options, ports);

@@ -121,6 +121,7 @@ void node_supervisor_state::on_view(const view_update& update) {
   if (stopping_ || update.view->image->version() < registered_at_)
     return;
   view_ = update.view;
+  store_level(view_->image->level());
   if (std::exchange(listening_, true))
     return;
   stages_.emplace_back();

@@ -152,6 +152,7 @@ private:
   void say_what_is_awaited();
   void start_metadata();
   void register_broker();
+  void store_level(metadata::metadata_level level);
   bool join(const std::string& cluster_id, metadata::broker_epoch epoch = {});
   void be_only_a_controller();
 
@@ -197,7 +198,8 @@ private:
   peer_incarnation incarnation_; ///< of this life
   metadata::metadata_version registered_at_;
   metadata::broker_epoch stored_epoch_; ///< of the last registration that is on disk
-  caf::weak_actor_ptr admin_;           ///< the listener of now
+  metadata::metadata_level stored_level_ = metadata::metadata_level::initial; ///< in the directory's meta file
+  caf::weak_actor_ptr admin_;                                                 ///< the listener of now
   view_ptr view_;           ///< the newest; the first one has every partition that the node had when it started
   std::size_t opening_ = 0; ///< listeners whose answer is due
   bool listening_ = false;

@@ -176,6 +176,17 @@ bool node_supervisor_state::join(const std::string& cluster_id, metadata::broker
   return true;
 }
 
+/// From then on older releases refuse the directory. A write that fails is retried at the next metadata change.
+void node_supervisor_state::store_level(metadata::metadata_level level) {
+  if (level <= stored_level_)
+    return;
+  auto number = static_cast<std::int16_t>(level);
+  if (auto stored = storage::raise_metadata_level(*parts_->ports.files, parts_->options.data_directory, number))
+    stored_level_ = level;
+  else
+    spdlog::warn("node: cannot record metadata.version {} in the data directory: {}", number, stored.error().message());
+}
+
 void node_supervisor_state::be_only_a_controller() {
   self_->send(cache_, metadata_subscription{self_});
   view_ = std::make_shared<broker_view>();
@@ -195,6 +206,7 @@ void node_supervisor_state::on_metadata(const metadata_update& update) {
     return;
   if (parts_->cluster_id.empty() && !update.image->cluster_id().empty())
     join(update.image->cluster_id());
+  store_level(update.image->level());
   auto view = std::make_shared<broker_view>();
   view->image = update.image;
   view_ = std::move(view);

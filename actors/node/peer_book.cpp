@@ -58,6 +58,7 @@ peer_book::peer_book(peer_address own, std::vector<peer_address> configured, std
 }
 
 void peer_book::on_image(const metadata::metadata_image& image) {
+  finalized_ = image.features();
   registered_.clear();
   image.for_each_broker([this](const metadata::broker& one) {
     auto* at = one.find_endpoint(metadata::peer_listener);
@@ -91,6 +92,7 @@ peers_wanted peer_book::wanted() const {
     if (auto& addresses = all[node]; addresses.empty())
       addresses.push_back(word.where);
   peers_wanted wanted;
+  wanted.finalized = finalized_;
   for (auto& [node, addresses] : all)
     wanted.peers.insert(wanted.peers.end(), addresses.begin(), addresses.end());
   if (connected_.empty())

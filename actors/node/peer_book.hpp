@@ -57,6 +57,7 @@ private:
   std::map<node_id, peer_address> registered_;
   std::map<node_id, hearsay> heard_;
   std::set<node_id> connected_;
+  metadata::feature_levels finalized_;
 };
 
 } // namespace troupe

@@ -20,7 +20,7 @@ void peer_directory_state::tell_gate() {
 }
 
 void peer_directory_state::on_metadata(const metadata_update& update) {
-  if (!update.delta->everything && update.delta->brokers.empty())
+  if (!update.delta->everything && !update.delta->cluster && update.delta->brokers.empty())
     return;
   book_->on_image(*update.image);
   tell_gate();

@@ -183,6 +183,10 @@ void door::set_cluster_id(std::string cluster_id) {
   post([this, cluster_id = std::move(cluster_id)]() mutable { settings_.self.cluster_id = std::move(cluster_id); });
 }
 
+void door::set_finalized(metadata::feature_levels levels) {
+  post([this, levels = std::move(levels)]() mutable { finalized_ = std::move(levels); });
+}
+
 // --- connections come and go ---
 
 void door::accept_some() {
@@ -254,7 +258,8 @@ void door::start_dial(attempt_id id, node_id to, std::vector<socket_address> add
                          std::move(addresses),
                          false,
                          false,
-                         to == any_node});
+                         to == any_node,
+                         where});
     return;
   }
   tell_({door_event::kind::failed, id, to, {}, nullptr, refused, false, std::move(why), false, to == any_node});
@@ -302,6 +307,8 @@ void door::on_secured(attempt& one) {
   auto mine = settings_.self;
   mine.wanted = one.node;
   mine.session = one.session;
+  if (one.omits_versions)
+    mine.versions = {};
   one.shake.send(encode(mine));
 }
 
@@ -325,72 +332,6 @@ void door::on_received(attempt& one) {
   } else {
     on_greeting(one);
   }
-}
-
-void door::on_greeting(attempt& one) {
-  auto who = decode_greeting(one.shake.body());
-  if (!who) {
-    say(one, verdict_code::refused, who.error().detail);
-    return;
-  }
-  one.who = std::move(*who);
-  one.node = one.who.node;
-  auto objection = objection_to(one, one.who);
-  if (objection.empty() && one.who.wanted.value() >= 0 && one.who.wanted != settings_.self.node)
-    objection = "this is node " + std::to_string(settings_.self.node.value()) + ", not node "
-                + std::to_string(one.who.wanted.value());
-  if (!objection.empty()) {
-    say(one, verdict_code::refused, std::move(objection));
-  } else if (own_dial_goes_first(one.node)) {
-    say(one, verdict_code::later, "the two nodes dialed each other; the other connection goes first");
-  } else {
-    one.at = phase::deciding;
-    tell_({door_event::kind::greeted, one.id, one.node, one.who, nullptr, false, false, {}, false});
-  }
-}
-
-void door::on_verdict(attempt& one) {
-  auto said = decode_verdict(one.shake.body());
-  if (!said) {
-    end(one, said.error().detail);
-  } else if (said->code == verdict_code::refused) {
-    one.turned_away = true;
-    end(one, "it refuses this node: " + said->sentence);
-  } else if (said->code == verdict_code::later) {
-    end(one, said->sentence, true);
-  } else if (!one.by_seed && said->mine.node != one.node) {
-    end(one, "node " + std::to_string(said->mine.node.value()) + " answers there");
-  } else if (auto objection = objection_to(one, said->mine); !objection.empty()) {
-    one.turned_away = true;
-    end(one, std::move(objection));
-  } else {
-    one.who = std::move(said->mine);
-    one.who.session = one.session;
-    one.node = one.who.node;
-    one.at = phase::deciding;
-    tell_({door_event::kind::welcomed, one.id, one.node, one.who, nullptr, false, false, {}, false, one.by_seed});
-  }
-}
-
-/// Why this node cannot be one of the same cluster; empty: it can.
-std::string door::objection_to(const attempt& one, const greeting& who) const {
-  auto& self = settings_.self;
-  auto name = "node " + std::to_string(who.node.value());
-  if (settings_.tls)
-    if (auto proved = certified_node(one.shake.connection()->ssl()); proved != who.node)
-      return "it calls itself " + name + ", and its certificate is for "
-             + (proved ? "node " + std::to_string(proved->value()) : "no node");
-  if (who.node == self.node)
-    return who.incarnation == self.incarnation
-               ? "it is " + name + " itself that answers at the address of another node"
-               : "two processes run as " + name + ": every node of a cluster needs an id of its own";
-  if (!who.cluster_id.empty() && !self.cluster_id.empty() && who.cluster_id != self.cluster_id)
-    return name + " belongs to the cluster " + who.cluster_id + ", node " + std::to_string(self.node.value())
-           + " to the cluster " + self.cluster_id;
-  if (who.machine_id == self.machine_id)
-    return "CAF takes both processes for the same one (they share a network card and a process id): give the containers"
-           " network cards or process ids of their own";
-  return {};
 }
 
 bool door::own_dial_goes_first(node_id node) const {
@@ -426,6 +367,8 @@ void door::say(attempt& one, verdict_code code, std::string sentence) {
   }
   auto mine = settings_.self;
   mine.session = one.who.session;
+  if (!one.who.versions.are_announced())
+    mine.versions = {};
   one.shake.send(encode(verdict{code, std::move(sentence), std::move(mine)}));
   advance(one);
 }

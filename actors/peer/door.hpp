@@ -79,6 +79,8 @@ public:
   void commit(attempt_id attempt);
   void drop(attempt_id attempt);
   void set_cluster_id(std::string cluster_id);
+  /// Nodes that do not support these levels are refused from now on.
+  void set_finalized(metadata::feature_levels levels);
 
 private:
   enum class phase : std::uint8_t { connecting, greeting, deciding, committing, refusing };
@@ -96,6 +98,8 @@ private:
     bool over = false;
     bool turned_away = false;
     bool by_seed = false;
+    socket_address dialed = {};
+    bool omits_versions = false; ///< outgoing: the other node runs the first release
   };
   using attempt_list = std::list<attempt>;
 
@@ -121,6 +125,8 @@ private:
   void give_way(const attempt& to);
   bool own_dial_goes_first(node_id node) const;
   std::string objection_to(const attempt& one, const greeting& who) const;
+  std::string version_conflict(node_id node, const peer_versions& versions) const;
+  void redial_without_versions(attempt& one);
   void log_refusal(const attempt& one, const std::string& why);
   attempt* find(attempt_id id);
   std::int64_t now_ns() const;
@@ -139,6 +145,7 @@ private:
   // The thread's own.
   attempt_list attempts_;
   refusal_log said_;
+  metadata::feature_levels finalized_;
   std::int64_t accept_again_ns_ = 0; ///< no descriptors were left
 };
 

@@ -38,6 +38,38 @@ std::string take_text(read_cursor& in) {
   return text;
 }
 
+void put_range(write_cursor& out, metadata::version_range range) {
+  out.number(range.min);
+  out.number(range.max);
+}
+
+metadata::version_range take_range(read_cursor& in) {
+  metadata::version_range range{in.number<std::int16_t>(), in.number<std::int16_t>()};
+  if (range.min < 0 || range.min > range.max)
+    in.fail();
+  return range;
+}
+
+void put_versions(write_cursor& out, const peer_versions& versions) {
+  put_range(out, versions.protocol);
+  out.number(static_cast<std::uint8_t>(versions.features.size()));
+  for (auto& [feature, range] : versions.features) {
+    put_text(out, feature);
+    put_range(out, range);
+  }
+}
+
+peer_versions take_versions(read_cursor& in) {
+  peer_versions versions{take_range(in), {}};
+  for (auto left = in.number<std::uint8_t>(); left > 0 && in.ok(); --left) {
+    auto feature = take_text(in);
+    versions.features[feature] = take_range(in);
+  }
+  if (!versions.are_announced())
+    in.fail();
+  return versions;
+}
+
 void put_greeting(write_cursor& out, const greeting& from) {
   out.number(from.node.value());
   out.number(from.wanted.value());
@@ -45,9 +77,11 @@ void put_greeting(write_cursor& out, const greeting& from) {
   out.number(from.session);
   put_text(out, from.cluster_id);
   put_text(out, from.machine_id);
+  if (from.versions.are_announced())
+    put_versions(out, from.versions);
 }
 
-greeting take_greeting(read_cursor& in) {
+greeting take_greeting(read_cursor& in, std::uint16_t version) {
   greeting from;
   from.node = node_id{in.number<std::int32_t>()};
   from.wanted = node_id{in.number<std::int32_t>()};
@@ -55,16 +89,18 @@ greeting take_greeting(read_cursor& in) {
   from.session = in.number<std::uint64_t>();
   from.cluster_id = take_text(in);
   from.machine_id = take_bytes(in);
+  if (version == ranged_greeting_version)
+    from.versions = take_versions(in);
   return from;
 }
 
 /// An empty frame of this kind, to be finished with `seal`.
-std::vector<char> begin_frame(frame_kind kind) {
+std::vector<char> begin_frame(frame_kind kind, const peer_versions& versions = {}) {
   std::vector<char> frame;
   write_cursor out{frame};
   out.number(std::uint32_t{0});
   out.number(greeting_magic);
-  out.number(greeting_version);
+  out.number(versions.are_announced() ? ranged_greeting_version : greeting_version);
   out.number(static_cast<std::uint8_t>(kind));
   return frame;
 }
@@ -89,14 +125,11 @@ result<frame_start> take_start(read_cursor& in) {
   start.kind = static_cast<frame_kind>(in.number<std::uint8_t>());
   if (!in.ok())
     return fail(errc::malformed, "the greeting is cut short");
+  if (start.version != greeting_version && start.version != ranged_greeting_version)
+    return fail(errc::unsupported_version,
+                "it speaks version " + std::to_string(start.version) + " of the handshake, this node versions "
+                    + std::to_string(greeting_version) + "-" + std::to_string(ranged_greeting_version));
   return start;
-}
-
-tl::unexpected<error> other_version(std::uint16_t version) {
-  return fail(errc::unsupported_version, "it speaks version " + std::to_string(version)
-                                             + " of the protocol between nodes, this node speaks version "
-                                             + std::to_string(greeting_version)
-                                             + ": they connect once both run the same release");
 }
 
 tl::unexpected<error> unexpected_frame() {
@@ -110,14 +143,14 @@ bool well_formed(const read_cursor& in, const greeting& from) {
 } // namespace
 
 std::vector<char> encode(const greeting& from) {
-  auto frame = begin_frame(frame_kind::greeting);
+  auto frame = begin_frame(frame_kind::greeting, from.versions);
   write_cursor out{frame};
   put_greeting(out, from);
   return seal(std::move(frame));
 }
 
 std::vector<char> encode(const verdict& from) {
-  auto frame = begin_frame(frame_kind::verdict);
+  auto frame = begin_frame(frame_kind::verdict, from.mine.versions);
   write_cursor out{frame};
   out.number(static_cast<std::uint8_t>(from.code));
   put_text(out, from.sentence);
@@ -144,11 +177,9 @@ result<greeting> decode_greeting(std::string_view body) {
   auto start = take_start(in);
   if (!start)
     return fail(std::move(start));
-  if (start->version != greeting_version)
-    return other_version(start->version);
   if (start->kind != frame_kind::greeting)
     return unexpected_frame();
-  auto from = take_greeting(in);
+  auto from = take_greeting(in, start->version);
   if (!well_formed(in, from))
     return fail(errc::malformed, "the greeting is damaged");
   return from;
@@ -159,17 +190,15 @@ result<verdict> decode_verdict(std::string_view body) {
   auto start = take_start(in);
   if (!start)
     return fail(std::move(start));
-  if (start->version != greeting_version)
-    return other_version(start->version);
   if (start->kind != frame_kind::verdict)
     return unexpected_frame();
   verdict said;
   auto code = in.number<std::uint8_t>();
   said.code = static_cast<verdict_code>(std::min(code, static_cast<std::uint8_t>(verdict_code::refused)));
   said.sentence = take_text(in);
-  if (in.ok() && said.code == verdict_code::refused)
+  if (in.ok() && said.code == verdict_code::refused && start->version == greeting_version)
     return said;
-  said.mine = take_greeting(in);
+  said.mine = take_greeting(in, start->version);
   if (!well_formed(in, said.mine))
     return fail(errc::malformed, "the answer to the greeting is damaged");
   return said;
@@ -180,8 +209,6 @@ result<void> decode_commit(std::string_view body) {
   auto start = take_start(in);
   if (!start)
     return fail(std::move(start));
-  if (start->version != greeting_version)
-    return other_version(start->version);
   if (start->kind != frame_kind::commit || in.remaining() != 0)
     return unexpected_frame();
   return {};

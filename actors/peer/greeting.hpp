@@ -3,7 +3,9 @@
 //
 //   frame    = size:u32 body               size <= greeting_max_bytes
 //   body     = magic:u32 version:u16 kind:u8 rest
-//   greeting = (kind 1) node:i32 wanted:i32 incarnation:u64 session:u64 cluster_id:text machine_id:text
+//   greeting = (kind 1) node:i32 wanted:i32 incarnation:u64 session:u64 cluster_id:text machine_id:text [versions]
+//   versions = protocol:range count:u8 (feature:text range)*          in frames of version 5
+//   range    = min:i16 max:i16
 //   verdict  = (kind 2) code:u8 sentence:text greeting's rest
 //   commit   = (kind 3)
 //   text     = size:u16 bytes
@@ -12,8 +14,9 @@
 //   dialer <- acceptor  verdict            refused or later: both close
 //   dialer -> acceptor  commit             from here on both speak BASP, the acceptor as its server
 //
-// Numbers are big-endian. Magic and version stay the same in all versions: nodes of different ones refuse each other,
-// and dial on until both run the same release.
+// Numbers are big-endian. The frame's version is only its layout, 4 or 5; later releases raise the protocol range
+// instead. A verdict has the version of the greeting, a commit always 4. The first release reads only version 4: a
+// dialer that is refused in version 4 redials at once with such a frame.
 #pragma once
 
 #include "actors/interface/peer_messages.hpp"
@@ -24,9 +27,9 @@
 
 namespace troupe::peer {
 
-/// Of everything that nodes say to each other: it goes up whenever any message between them changes, so that nodes that
-/// would half understand each other refuse the connection and say why.
-constexpr std::uint16_t greeting_version = 4;
+/// The frame layouts without and with `versions`.
+constexpr std::uint16_t greeting_version = peer_protocol::initial;
+constexpr std::uint16_t ranged_greeting_version = peer_protocol::features;
 constexpr std::size_t greeting_max_bytes = 1024;
 constexpr std::size_t greeting_frame_header_bytes = 4;
 
@@ -34,9 +37,10 @@ struct greeting {
   node_id node;       ///< who speaks
   node_id wanted{-1}; ///< whom the dialer expects to find; -1: whoever it is
   peer_incarnation incarnation;
-  std::uint64_t session = 0; ///< the dialer's choice, at random: names the connection
-  std::string cluster_id;    ///< empty: does not know yet
-  std::string machine_id;    ///< CAF's name of the process, as bytes
+  std::uint64_t session = 0;   ///< the dialer's choice, at random: names the connection
+  std::string cluster_id;      ///< empty: does not know yet
+  std::string machine_id;      ///< CAF's name of the process, as bytes
+  peer_versions versions = {}; ///< also decides the version of the frame
 
   friend bool operator==(const greeting&, const greeting&) = default;
 };

@@ -59,14 +59,17 @@ void peer_gate_state::subscribe(const peer_subscription& subscription) {
 void peer_gate_state::want(const peers_wanted& wanted) {
   if (stopping_)
     return;
+  environment_->entrance->set_finalized(wanted.finalized);
   std::map<node_id, link_target> targets;
   for (auto& [node, link] : links_)
     targets[node];
   for (auto& one : wanted.peers)
     if (one.node != environment_->self.node)
       targets[one.node].where.push_back(one);
-  for (auto& [node, target] : targets)
+  for (auto& [node, target] : targets) {
+    target.finalized = wanted.finalized;
     self_->send(link_with(node), target);
+  }
   if (!wanted.seeds.empty() && !seeds_) {
     seeds_ = self_->spawn(seed_dialer, environment_);
     self_->link_to(seeds_);

@@ -67,6 +67,7 @@ peer_link_state::~peer_link_state() {
 }
 
 void peer_link_state::aim(const link_target& target) {
+  finalized_ = target.finalized;
   if (targets_ == target.where)
     return;
   targets_ = target.where;
@@ -88,6 +89,14 @@ void peer_link_state::subscribe(const peer_subscription& subscription) {
 void peer_link_state::on_cluster(const cluster_known& known) {
   if (connection_ && !connection_->who.cluster_id.empty() && connection_->who.cluster_id != known.cluster_id)
     lose("it belongs to the cluster " + connection_->who.cluster_id);
+}
+
+/// The handshake checks this too, but a level may be finalized during or after it.
+void peer_link_state::disconnect_if_outdated() {
+  if (!connection_)
+    return;
+  if (auto mismatch = metadata::feature_mismatch(peer_, connection_->who.versions.features, finalized_))
+    lose(*mismatch);
 }
 
 void peer_link_state::stop() {
@@ -117,6 +126,10 @@ void peer_link_state::announce(bool connected, bool refused, std::string why, st
                      : announced_ ? announced_->incarnation
                                   : peer_incarnation{};
   announced_ = peer_status{peer_, connected, incarnation, refused, std::move(why), silent_ms};
+  if (connected) {
+    announced_->protocol = environment_->self.versions.shared_protocol(connection_->who.versions).value();
+    announced_->features = connection_->who.versions.features;
+  }
   tell_all(subscribers_, *announced_);
 }
 
@@ -435,7 +448,10 @@ peer_link_actor::behavior_type peer_link(peer_link_actor::stateful_pointer<peer_
         else
           state->stop();
       },
-      [state](link_tick) { state->on_tick(); },
+      [state](link_tick) {
+        state->disconnect_if_outdated();
+        state->on_tick();
+      },
       [state](link_retry m) { state->on_retry(m); },
       [state](link_resolved& m) { state->on_resolved(m); },
       [state](link_look_again) { state->look_again(); },

@@ -37,6 +37,7 @@ struct link_environment {
 /// Where to dial, one address after the other; none: not at all.
 struct link_target {
   std::vector<peer_address> where;
+  metadata::feature_levels finalized = {}; ///< that the node must support
 };
 
 /// Ends the link in order: what is on its way may arrive.
@@ -92,6 +93,7 @@ public:
   void on_retry(link_retry message);
   void on_resolved(link_resolved& message);
   void on_tick();
+  void disconnect_if_outdated();
   void look_again();
   void on_pump(link_pump what);
   void stop();
@@ -157,6 +159,7 @@ private:
   std::shared_ptr<peer_counters> counters_;
   peer_clients subscribers_;
   random_source random_{0};
+  metadata::feature_levels finalized_;
   std::vector<peer_address> targets_;
   std::size_t target_ = 0;   ///< the one whose turn it is
   bool all_refused_ = true;  ///< those whose turn was before it

@@ -102,6 +102,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   auto environment = std::make_shared<link_environment>();
   environment->self = {
       settings.self, node_id{-1}, settings.incarnation, 0, settings.cluster_id, machine_id_of(system, system.node())};
+  environment->self.versions = peer_versions::of_this_release();
   environment->timeouts = settings.timeouts;
   environment->metrics = settings.metrics;
   environment->welcome = settings.welcome;

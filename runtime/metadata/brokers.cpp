@@ -90,8 +90,11 @@ decision controller_core::on(const register_broker& what) {
   standing.set(what.node, !what.fenced);
   std::vector<record> records{
       register_broker_record{what.node, what.incarnation, epoch, what.endpoints, what.rack, what.fenced, served_epoch}};
-  if (tentative_->cluster_id().empty() && !what.cluster_id.empty())
+  if (tentative_->cluster_id().empty() && !what.cluster_id.empty()) {
     records.push_back(cluster_record{what.cluster_id}); // the metadata were lost, the brokers' data were not
+    if (what.last_epoch == broker_epoch{}) // or this is the first start of a single node, which draws the id itself
+      append_records(records, features_.bootstrap(*tentative_));
+  }
   append_records(records, change_partitions(
                               *tentative_, standing, [this](const topic& t) { return rules_of(t); },
                               [&](const partition& p) { return contains(p.replicas, what.node); },

@@ -322,15 +322,33 @@ struct change_quorum_reply {
   error what;
 };
 
+/// The numbers are Kafka's (KIP-778).
+enum class upgrade_kind : std::int8_t { upgrade = 1, safe_downgrade = 2, unsafe_downgrade = 3 };
+
+struct feature_update {
+  std::string feature;
+  std::int16_t level = 0;
+  upgrade_kind kind = upgrade_kind::upgrade; // any number: others are refused
+};
+
+/// Finalizes feature levels, all or none (KIP-584). Error: invalid_argument. Since peer protocol 5.
+struct update_features {
+  std::vector<feature_update> updates;
+  bool validate_only = false;
+};
+struct update_features_reply {
+  error what;
+};
+
 /// The position in these lists is the tag on the wire (commands_archive.hpp): new ones go to the end.
-using command =
-    std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
-                 create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
-                 alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room>;
+using command = std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
+                             create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat,
+                             unregister_broker, alter_partition, elect_leaders, alter_reassignments, describe_quorum,
+                             change_quorum, report_room, update_features>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,
                  unregister_broker_reply, alter_partition_reply, elect_leaders_reply, alter_reassignments_reply,
-                 describe_quorum_reply, change_quorum_reply>;
+                 describe_quorum_reply, change_quorum_reply, update_features_reply>;
 
 } // namespace troupe::metadata

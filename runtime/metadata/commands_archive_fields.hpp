@@ -306,6 +306,21 @@ void serialize(Archive& archive, change_quorum_reply& r, unsigned version) {
   fields<change_quorum_reply>(archive, version, r.what);
 }
 
+template <class Archive>
+void serialize(Archive& archive, feature_update& r, unsigned version) {
+  fields<feature_update>(archive, version, r.feature, r.level, r.kind);
+}
+
+template <class Archive>
+void serialize(Archive& archive, update_features& r, unsigned version) {
+  fields<update_features>(archive, version, r.updates, r.validate_only);
+}
+
+template <class Archive>
+void serialize(Archive& archive, update_features_reply& r, unsigned version) {
+  fields<update_features_reply>(archive, version, r.what);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(config_synonym, 1)
@@ -360,3 +375,6 @@ TROUPE_ARCHIVED_CLASS(describe_quorum_reply::member, 2)
 TROUPE_ARCHIVED_CLASS(describe_quorum_reply, 1)
 TROUPE_ARCHIVED_CLASS(change_quorum, 1)
 TROUPE_ARCHIVED_CLASS(change_quorum_reply, 1)
+TROUPE_ARCHIVED_CLASS(feature_update, 1)
+TROUPE_ARCHIVED_CLASS(update_features, 1)
+TROUPE_ARCHIVED_CLASS(update_features_reply, 1)

@@ -16,7 +16,7 @@ constexpr std::size_t hints_max = 16;
 
 controller_core::controller_core(controller_config options)
     : config_(std::move(options)), random_(config_.seed), committed_(metadata_image::empty()), tentative_(committed_),
-      watch_(config_.session_timeout_ms), growth_(config_.internal_topics) {}
+      watch_(config_.session_timeout_ms), growth_(config_.internal_topics), features_(config_.self) {}
 
 void controller_core::restore(image_ptr image) {
   committed_ = std::move(image);
@@ -125,9 +125,20 @@ topic_id controller_core::random_topic_id() {
 
 decision controller_core::on(const form_cluster& what) {
   decision made;
-  if (tentative_->cluster_id().empty())
+  if (tentative_->cluster_id().empty()) {
     draft(made, {cluster_record{what.cluster_id.empty() ? random_topic_id().to_string() : what.cluster_id}});
+    draft(made, features_.bootstrap(*tentative_));
+  }
   made.answer = form_cluster_reply{tentative_->cluster_id()};
+  return made;
+}
+
+decision controller_core::on(const update_features& what) {
+  decision made;
+  auto records = features_.update(*tentative_, what.updates);
+  made.answer = update_features_reply{records ? error{} : records.error()};
+  if (records && !what.validate_only)
+    draft(made, std::move(*records));
   return made;
 }
 

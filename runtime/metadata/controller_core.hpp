@@ -14,6 +14,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/broker_watch.hpp"
 #include "runtime/metadata/commands.hpp"
+#include "runtime/metadata/feature_control.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/internal_topic_growth.hpp"
 #include "runtime/metadata/partition_change.hpp"
@@ -89,6 +90,9 @@ public:
   /// Forgets what was decided and not committed: leadership was lost.
   void abandon();
 
+  /// To be told which nodes there are and what they support.
+  feature_control& features() { return features_; }
+
   /// What has been committed.
   const image_ptr& image() const { return committed_; }
 
@@ -110,6 +114,7 @@ private:
   decision on(const describe_quorum& what);
   decision on(const change_quorum& what);
   decision on(const report_room& what);
+  decision on(const update_features& what);
   error check_registration(const register_broker& what) const;
   error check_broker(node_id node, broker_epoch epoch) const;
   decision change_fencing(node_id node, broker_epoch epoch, bool fenced);
@@ -149,6 +154,7 @@ private:
   std::int64_t now_ms_ = 0;    // of the command that is being decided
   broker_watch watch_;
   internal_topic_growth growth_;
+  feature_control features_;
   /// Of brokers in the image: the version at which they registered, and at which they began to shut down.
   std::map<node_id, metadata_version> registered_at_;
   struct shutdown {

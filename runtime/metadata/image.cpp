@@ -1,6 +1,7 @@
 #include "runtime/metadata/image.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/metadata/features.hpp"
 #include "runtime/metadata/framing.hpp"
 
 #include <algorithm>
@@ -45,8 +46,7 @@ image_ptr metadata_image::empty() {
 }
 
 metadata_level metadata_image::level() const {
-  auto found = features_.find(std::string{metadata_version_feature});
-  return found == features_.end() ? metadata_level::initial : metadata_level{found->second};
+  return metadata_level{level_of(features_, std::string{metadata_version_feature})};
 }
 
 const topic* metadata_image::find_topic(std::string_view name) const {

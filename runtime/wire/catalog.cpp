@@ -43,6 +43,7 @@ constexpr std::array api_table{
     api_info{api_key::list_partition_reassignments,  "ListPartitionReassignments",  0, 0,  0,  0},
     api_info{api_key::offset_delete,                 "OffsetDelete",                0, 0,  1,  0},
     api_info{api_key::describe_quorum,               "DescribeQuorum",              0, 2,  0,  0},
+    api_info{api_key::update_features,               "UpdateFeatures",              0, 2,  0,  0},
     api_info{api_key::describe_cluster,              "DescribeCluster",             0, 2,  0,  0},
     api_info{api_key::describe_producers,            "DescribeProducers",           0, 0,  0,  0},
     api_info{api_key::unregister_broker,             "UnregisterBroker",            0, 0,  0,  0},

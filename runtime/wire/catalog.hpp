@@ -42,6 +42,7 @@ enum class api_key : std::int16_t {
   list_partition_reassignments = 46,
   offset_delete = 47,
   describe_quorum = 55,
+  update_features = 57,
   describe_cluster = 60,
   describe_producers = 61,
   unregister_broker = 64,

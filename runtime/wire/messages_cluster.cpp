@@ -4,6 +4,7 @@
 #include "runtime/wire/describe_cluster.hpp"
 #include "runtime/wire/find_coordinator.hpp"
 #include "runtime/wire/metadata.hpp"
+#include "runtime/wire/update_features.hpp"
 
 namespace troupe::wire {
 
@@ -15,5 +16,7 @@ TROUPE_WIRE_MESSAGE(describe_cluster_request)
 TROUPE_WIRE_MESSAGE(describe_cluster_response)
 TROUPE_WIRE_MESSAGE(find_coordinator_request)
 TROUPE_WIRE_MESSAGE(find_coordinator_response)
+TROUPE_WIRE_MESSAGE(update_features_request)
+TROUPE_WIRE_MESSAGE(update_features_response)
 
 } // namespace troupe::wire

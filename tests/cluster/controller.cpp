@@ -217,4 +217,14 @@ CAF_TEST(a lost connection alone fences nobody who is heard in another way) {
   CAF_CHECK(!is_fenced(3));
 }
 
+CAF_TEST(a level of a later release ends the controller before the image is published) {
+  std::vector<metadata::record> later{metadata::feature_level_record{"metadata.version", 999}};
+  caf::anon_send(raft, raft_proposal{metadata::encode(later)});
+  sched.run();
+  CAF_CHECK(box.image->level() == metadata::metadata_level::latest);
+  box.replies.clear();
+  beat(1);
+  CAF_CHECK(box.replies.empty());
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -11,6 +11,7 @@ from cli import cases, exit_code_of, listens, options_of, refused, rows, run, tr
 import node
 import process
 from report import Skip, check, check_equal, main
+import cluster_cases  # noqa: F401  (its cases)
 import own_nodes  # noqa: F401  (its cases)
 
 LEGAL = set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-")

@@ -38,6 +38,7 @@ CAF_TEST(every help has an example and the exit codes) {
                            "cluster status",
                            "cluster add-controller",
                            "cluster remove-controller",
+                           "cluster upgrade",
                            "cluster reassign",
                            "cluster unregister",
                            "status",

@@ -95,9 +95,9 @@ def another_versions_data():
 
 
 def with_another_version(content):
-    """The line "format 1" of the file that names the data directory."""
-    check(b"format 1\n" in content, f"the file that names the format holds no version: {content[:200]!r}")
-    body = content.replace(b"format 1\n", b"format 9\n", 1).split(b"checksum ")[0]
+    """The format line of the file that names the data directory."""
+    check(b"format 2 " in content, f"the file that names the format holds no version: {content[:200]!r}")
+    body = content.replace(b"format 2 ", b"format 9 ", 1).split(b"checksum ")[0]
     return body + b"checksum %08x\n" % wire.crc32c(body)
 
 

@@ -1,6 +1,6 @@
 troupe_test(metadata
   SOURCES broker_life.cpp brokers.cpp cluster.cpp cluster_model.cpp cluster_model_checks.cpp commands_archive.cpp configs.cpp
-          create_topics.cpp elections.cpp image.cpp internal_topic_growth.cpp persistent_map.cpp placement.cpp reassignments.cpp records.cpp replay.cpp
+          create_topics.cpp elections.cpp features.cpp image.cpp internal_topic_growth.cpp persistent_map.cpp placement.cpp reassignments.cpp records.cpp replay.cpp
           spreading.cpp topic_config.cpp topics.cpp
   ROOMS runtime/metadata)
 

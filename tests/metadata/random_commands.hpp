@@ -57,6 +57,12 @@ public:
       return change_quorum{node(), random().next(), flip(), flip(), number()};
     case 16:
       return report_room{node(), epoch(), flip()};
+    case 17:
+      return update_features{
+          list([this] {
+            return feature_update{text(), static_cast<std::int16_t>(number()), static_cast<upgrade_kind>(number())};
+          }),
+          flip()};
     }
     CHECK(false, "a kind that there is not");
   }
@@ -98,6 +104,8 @@ public:
                                    })};
     case 14:
       return change_quorum_reply{what()};
+    case 15:
+      return update_features_reply{what()};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -1,6 +1,6 @@
 # Real sockets on loopback, and real time: every wait has a deadline, and ends as soon as what it waits for has happened.
 troupe_test(peer
-  SOURCES greeting.cpp intruders.cpp lanes.cpp links.cpp processes.cpp seed_search.cpp seeds.cpp tls.cpp traffic.cpp welcome.cpp
+  SOURCES greeting.cpp intruders.cpp lanes.cpp links.cpp processes.cpp seed_search.cpp seeds.cpp tls.cpp traffic.cpp versions.cpp welcome.cpp
   ROOMS actors/peer actors/interface runtime/base runtime/security runtime/metrics
   LINK CAF::io spdlog::spdlog)
 

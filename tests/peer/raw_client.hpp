@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include <poll.h>
 #include <sys/time.h>
 #include <unistd.h>
 
@@ -24,6 +25,10 @@ public:
     ::setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
     connected_ = ::connect(descriptor_, reinterpret_cast<sockaddr*>(&where->front().storage), where->front().size) == 0;
   }
+  /// The next connection that a node makes to this listener.
+  explicit raw_client(pollfd listener)
+      : descriptor_(::poll(&listener, 1, 10'000) == 1 ? ::accept4(listener.fd, nullptr, nullptr, SOCK_CLOEXEC) : -1),
+        connected_(descriptor_ >= 0) {}
   ~raw_client() { ::close(descriptor_); }
   raw_client(raw_client&& other) noexcept
       : descriptor_(std::exchange(other.descriptor_, -1)), connected_(other.connected_) {}

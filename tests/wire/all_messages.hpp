@@ -36,6 +36,7 @@
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/sync_group.hpp"
 #include "runtime/wire/unregister_broker.hpp"
+#include "runtime/wire/update_features.hpp"
 
 #include <string>
 #include <string_view>
@@ -76,6 +77,7 @@ void for_each_api(F&& f) {
   f.template operator()<list_partition_reassignments_request, list_partition_reassignments_response>();
   f.template operator()<offset_delete_request, offset_delete_response>();
   f.template operator()<describe_quorum_request, describe_quorum_response>();
+  f.template operator()<update_features_request, update_features_response>();
   f.template operator()<describe_cluster_request, describe_cluster_response>();
   f.template operator()<describe_producers_request, describe_producers_response>();
   f.template operator()<unregister_broker_request, unregister_broker_response>();

@@ -1,7 +1,7 @@
 # The command line: everything but the node itself, whose run_node() the executable brings along.
 troupe_library(actors/node/command
   SOURCES arguments.cpp bench_command.cpp bench_load.cpp cert_command.cpp key_files.cpp latency_histogram.cpp log_command.cpp manual.cpp option_listing.cpp
-          cluster_command.cpp cluster_file.cpp cluster_look.cpp cluster_status.cpp cluster_view.cpp cluster_view_look.cpp
+          cluster_command.cpp cluster_file.cpp cluster_look.cpp cluster_status.cpp cluster_upgrade.cpp cluster_view.cpp cluster_view_look.cpp
           up/child_process.cpp up/cluster_watch.cpp up/process_supervisor.cpp up/run_cluster.cpp up/status_board.cpp
           up/up_command.cpp command_line.cpp completion.cpp config_command.cpp help_commands.cpp http_get.cpp
           group_assignment.cpp group_client.cpp group_command.cpp group_coordinator.cpp group_describe.cpp group_membership.cpp group_reset.cpp

@@ -112,6 +112,7 @@ void add_cluster_commands(CLI::App& app, invocation& chosen) {
   cluster->require_subcommand(1);
   add_changes(*cluster, chosen);
   add_reassign_command(*cluster, chosen);
+  add_upgrade_command(*cluster, chosen);
   auto status = add_client_command(
       *cluster, chosen, "status",
       "Show the quorum of controllers, the brokers, and partitions without a leader, with fewer replicas in\n"

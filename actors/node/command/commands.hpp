@@ -9,6 +9,7 @@ void add_node_command(CLI::App& app, invocation& chosen);
 void add_up_command(CLI::App& app, invocation& chosen);
 void add_cluster_commands(CLI::App& app, invocation& chosen);
 void add_reassign_command(CLI::App& cluster, invocation& chosen); ///< one of these
+void add_upgrade_command(CLI::App& cluster, invocation& chosen);  ///< another
 void add_topic_commands(CLI::App& app, invocation& chosen);
 void add_group_commands(CLI::App& app, invocation& chosen);
 void add_produce_command(CLI::App& app, invocation& chosen);

@@ -1,0 +1,95 @@
+// Which nodes may connect: the checks of identity, cluster and versions on both sides of a handshake.
+#include "actors/peer/door.hpp"
+
+namespace troupe::peer {
+
+void door::on_greeting(attempt& one) {
+  auto who = decode_greeting(one.shake.body());
+  if (!who) {
+    say(one, verdict_code::refused, who.error().detail);
+    return;
+  }
+  one.who = std::move(*who);
+  one.node = one.who.node;
+  auto objection = objection_to(one, one.who);
+  if (objection.empty() && one.who.wanted.value() >= 0 && one.who.wanted != settings_.self.node)
+    objection = "this is node " + std::to_string(settings_.self.node.value()) + ", not node "
+                + std::to_string(one.who.wanted.value());
+  if (objection.empty())
+    objection = version_conflict(one.node, one.who.versions);
+  if (!objection.empty()) {
+    say(one, verdict_code::refused, std::move(objection));
+  } else if (own_dial_goes_first(one.node)) {
+    say(one, verdict_code::later, "the two nodes dialed each other; the other connection goes first");
+  } else {
+    one.at = phase::deciding;
+    tell_({door_event::kind::greeted, one.id, one.node, one.who, nullptr, false, false, {}, false});
+  }
+}
+
+void door::on_verdict(attempt& one) {
+  auto said = decode_verdict(one.shake.body());
+  if (!said) {
+    end(one, said.error().detail);
+  } else if (said->code == verdict_code::refused && !said->mine.versions.are_announced() && !one.omits_versions) {
+    redial_without_versions(one);
+  } else if (said->code == verdict_code::refused) {
+    one.turned_away = true;
+    end(one, "it refuses this node: " + said->sentence);
+  } else if (said->code == verdict_code::later) {
+    end(one, said->sentence, true);
+  } else if (!one.by_seed && said->mine.node != one.node) {
+    end(one, "node " + std::to_string(said->mine.node.value()) + " answers there");
+  } else if (auto objection = objection_to(one, said->mine); !objection.empty()) {
+    one.turned_away = true;
+    end(one, std::move(objection));
+  } else if (auto conflict = version_conflict(said->mine.node, said->mine.versions); !conflict.empty()) {
+    end(one, std::move(conflict)); // not turned_away: outdated peers must not make this node give up
+  } else {
+    one.who = std::move(said->mine);
+    one.who.session = one.session;
+    one.node = one.who.node;
+    one.at = phase::deciding;
+    tell_({door_event::kind::welcomed, one.id, one.node, one.who, nullptr, false, false, {}, false, one.by_seed});
+  }
+}
+
+/// Why this node cannot be one of the same cluster; empty: it can.
+std::string door::objection_to(const attempt& one, const greeting& who) const {
+  auto& self = settings_.self;
+  auto name = "node " + std::to_string(who.node.value());
+  if (settings_.tls)
+    if (auto proved = certified_node(one.shake.connection()->ssl()); proved != who.node)
+      return "it calls itself " + name + ", and its certificate is for "
+             + (proved ? "node " + std::to_string(proved->value()) : "no node");
+  if (who.node == self.node)
+    return who.incarnation == self.incarnation
+               ? "it is " + name + " itself that answers at the address of another node"
+               : "two processes run as " + name + ": every node of a cluster needs an id of its own";
+  if (!who.cluster_id.empty() && !self.cluster_id.empty() && who.cluster_id != self.cluster_id)
+    return name + " belongs to the cluster " + who.cluster_id + ", node " + std::to_string(self.node.value())
+           + " to the cluster " + self.cluster_id;
+  if (who.machine_id == self.machine_id)
+    return "CAF takes both processes for the same one (they share a network card and a process id): give the containers"
+           " network cards or process ids of their own";
+  return {};
+}
+
+/// Empty if the node's release can work with this one and with the cluster's feature levels.
+std::string door::version_conflict(node_id node, const peer_versions& versions) const {
+  const auto& self = settings_.self;
+  if (!self.versions.shared_protocol(versions))
+    return "no common peer protocol version: node " + std::to_string(node.value()) + " speaks "
+           + versions.protocol.to_string() + ", node " + std::to_string(self.node.value()) + " speaks "
+           + self.versions.protocol.to_string();
+  return metadata::feature_mismatch(node, versions.features, finalized_).value_or("");
+}
+
+void door::redial_without_versions(attempt& one) {
+  one.over = true;
+  start_dial(one.id, one.node, {one.dialed}, one.session);
+  if (auto* again = find(one.id))
+    again->omits_versions = true;
+}
+
+} // namespace troupe::peer
