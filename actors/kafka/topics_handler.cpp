@@ -73,6 +73,16 @@ private:
 
 class delete_operation final : public controller_operation<wire::delete_topics_response> {
 public:
+  void write(const wire::request_header& request, std::vector<char>& out) override {
+    constexpr wire::api_version deletion_disabled_since = 3;
+    using enum wire::error_code;
+    for (auto& topic : response_.responses)
+      if (topic.error_code == wire::number(policy_violation))
+        topic.error_code =
+            wire::number(request.version >= deletion_disabled_since ? topic_deletion_disabled : invalid_request);
+    controller_operation::write(request, out);
+  }
+
   void start(const operation_context& context, wire::delete_topics_request& request) {
     metadata::delete_topics what;
     for (auto& name : request.topic_names)
@@ -105,7 +115,7 @@ private:
       answer.name = name;
     answer.topic_id = id;
     answer.error_code = controller_error_number(what.code);
-    answer.error_message = message_of(what);
+    answer.error_message = what == errc::policy_violation ? what.detail : message_of(what);
   }
 
   std::vector<metadata::topic_reference> wanted_;

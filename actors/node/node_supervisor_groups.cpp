@@ -28,7 +28,8 @@ caf::strong_actor_ptr node_supervisor_state::start_coordinators() {
   settings.groups = group_settings_of(options);
   settings.topic_partitions = options.offsets_topic_num_partitions;
   settings.topic_replicas = options.offsets_topic_replication_factor;
-  settings.requires_all_replicas = options.offsets_topic_replication_factor_is_set;
+  settings.requires_all_replicas = options.offsets_topic_replication_factor_is_set
+                                   || settings.topic_replicas != config::replicas_by_default; // by a program
   settings.seed = parts_->ports.seed ^ incarnation_.value();
   settings.clock = parts_->ports.clock;
   if (gate_)

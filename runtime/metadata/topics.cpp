@@ -168,6 +168,8 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
     count_hint(overrides.error());
     return refuse(std::move(overrides).error());
   }
+  if (auto allowed = check_config_level(*overrides, tentative_->level()); !allowed)
+    return refuse(std::move(allowed).error());
   made.id = random_topic_id();
   made.partitions = static_cast<std::int32_t>(placed->size());
   made.replication_factor = static_cast<std::int16_t>(placed->front().size());
@@ -211,7 +213,9 @@ decision controller_core::on(const delete_topics& what) {
     auto by_id = !wanted.id.is_zero();
     auto* known = by_id ? tentative_->find_topic(wanted.id) : tentative_->find_topic(wanted.name);
     auto& item = answer.topics.emplace_back(deleted_topic{wanted.name, wanted.id, {}});
-    if (by_id != wanted.name.empty())
+    if (!config_.defaults.allows_topic_deletion())
+      item.what = {errc::policy_violation, "topic deletion is disabled (delete.topic.enable=false)"};
+    else if (by_id != wanted.name.empty())
       item.what = {errc::invalid_request, "a topic is named either by its name or by its id"};
     else if (repeated.contains(key(wanted)))
       item.what = {errc::invalid_request, "the request names the topic more than once"};

@@ -319,3 +319,14 @@ CAF_TEST(DescribeCluster tells a controller endpoint from an unknown type) {
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST(topics stay where deletion is disabled) {
+  kafka_node node{metadata::broker_settings{{{"delete.topic.enable", "false"}}, {}}};
+  node.create("t");
+  delete_topics_request request;
+  request.topic_names = {"t"};
+  auto code = [&](api_version at) { return node.call<delete_topics_response>(request, at).responses.at(0).error_code; };
+  CAF_CHECK_EQUAL(code(2), number(error_code::invalid_request));
+  CAF_CHECK_EQUAL(code(3), number(error_code::topic_deletion_disabled));
+  CAF_CHECK(node.core.image()->find_topic("t") != nullptr);
+}

@@ -76,4 +76,13 @@ CAF_TEST(a level only rises and only within the supported range) {
     CAF_CHECK(finalize(7, kind).ends_with("cannot be downgraded"));
 }
 
+CAF_TEST(a topic with a config value of the new level waits for that level) {
+  runs_new(1);
+  add_broker(1);
+  std::vector<config_entry> large{{"max.message.bytes", "50000000"}};
+  CAF_CHECK(spread("t", {1}, large).what.detail.find(finalize_upgrade_hint) != std::string::npos && last.empty());
+  finalize();
+  CAF_CHECK(spread("t", {1}, large).what == errc::none);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
