@@ -9,6 +9,7 @@ using namespace troupe::coordinator;
 namespace {
 
 constexpr std::int64_t week_ms = 7ll * 24 * 60 * 60 * 1000;
+constexpr group_settings short_retention{.offsets_retention_ms = 4'000, .offsets_retention_check_interval_ms = 1'000};
 
 } // namespace
 
@@ -129,4 +130,63 @@ CAF_TEST(a group is deleted when it is empty) {
   s.fail_over();
   CAF_CHECK_EQUAL(s.committed(), -1);
   CAF_CHECK_EQUAL(s.state(), "group_not_found");
+}
+
+CAF_TEST(offsets of a topic that a live group has dropped expire) {
+  group_story s{short_retention};
+  auto id = s.stable(1).front();
+  s.commit(id, 1, 5, "t");
+  s.commit(id, 1, 6, "dropped");
+  s.pass(3'000);
+  CAF_CHECK_EQUAL(s.committed("dropped"), 6);
+  s.pass(2'000);
+  s.fail_over();
+  CAF_CHECK_EQUAL(s.committed("dropped"), -1);
+  CAF_CHECK_EQUAL(s.committed("t"), 5);
+}
+
+CAF_TEST(a live group outlasts its last offset) {
+  group_story s{short_retention};
+  s.commit(s.stable(1).front(), 1, 6, "dropped");
+  s.pass(5'000);
+  s.fail_over();
+  CAF_CHECK_EQUAL(s.committed("dropped"), -1);
+  CAF_CHECK_EQUAL(s.state(), "Stable");
+}
+
+CAF_TEST(no offset expires while the subscriptions are unknown) {
+  for (auto rebalances : {true, false}) {
+    group_story s{short_retention};
+    auto id = s.join_and_wait({.type = rebalances ? "consumer" : "connect"});
+    s.sync(id, 1);
+    s.commit(id, 1, 6, "other");
+    if (rebalances)
+      s.join({});
+    s.pass(6'000);
+    CAF_CHECK_EQUAL(s.committed("other"), 6);
+  }
+}
+
+CAF_TEST(a commit in flight neither expires nor delays the expiry of others) {
+  group_story s{short_retention};
+  s.commit("", -1, 1, "idle");
+  s.commit("", -1, 1, "busy");
+  s.pass(3'000);
+  s.hold(true);
+  s.commit("", -1, 2, "busy");
+  s.pass(2'000);
+  s.hold(false);
+  CAF_CHECK_EQUAL(s.committed("idle"), -1);
+  CAF_CHECK_EQUAL(s.committed("busy"), 2);
+}
+
+CAF_TEST(the retention time of a commit replaces that of the broker) {
+  group_story s{short_retention};
+  s.ask(commit_offsets{{}, -1, {{{"short", 0}, offset{1}, no_leader_epoch, "", {}}}, 1'000});
+  s.ask(commit_offsets{{}, -1, {{{"long", 0}, offset{2}, no_leader_epoch, "", {}}}, INT64_MAX});
+  s.fail_over();
+  s.pass(2'000);
+  CAF_CHECK_EQUAL(s.committed("short"), -1);
+  s.pass(60'000);
+  CAF_CHECK_EQUAL(s.committed("long"), 2);
 }

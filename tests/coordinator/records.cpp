@@ -127,3 +127,12 @@ CAF_TEST(a group lies in the partition where Kafka puts it) {
   CAF_CHECK_EQUAL(partition_of("polygenelubricants", 50), 0); // whose hash has no absolute value
   CAF_CHECK_EQUAL(partition_of("\xf0\x9f", 50) >= 0, true);   // no text at all
 }
+
+CAF_TEST(an expiry time is stored with or without a topic id) {
+  for (auto id : {topic_id{}, topic_id{{7}}}) {
+    offset_record what{
+        "g", {"t", 3}, stored_offset{offset{1}, no_leader_epoch, "", timestamp_ms{5}, id, timestamp_ms{9}}};
+    auto stored = encode(what);
+    CAF_CHECK(decode(view(stored.key), view(*stored.value)).value() == group_record{what});
+  }
+}

@@ -55,6 +55,29 @@ CAF_TEST(a leader that is started anew does not assign) {
   CAF_CHECK_EQUAL(joined.members.size(), 1u);
 }
 
+CAF_TEST(the same topics in another order start no rebalance) {
+  group_story s;
+  s.sync(s.join_and_wait({.instance = "i", .topics = {"a", "b"}}), 1, {}, "i");
+  auto again = s.join({.instance = "i", .topics = {"b", "a", "b"}});
+  CAF_CHECK_EQUAL(s.reply<join_group_reply>(again).generation, 1);
+  CAF_CHECK_EQUAL(s.state(), "Stable");
+}
+
+CAF_TEST(the metadata of another protocol type is not read as topics) {
+  group_story s;
+  s.sync(s.join_and_wait({.instance = "i", .type = "connect"}), 1, {}, "i");
+  s.join({.instance = "i", .topics = {"u"}, .type = "connect"});
+  CAF_CHECK_EQUAL(s.state(), "Stable");
+}
+
+CAF_TEST(a shorter session timeout counts from the restart) {
+  group_story s;
+  s.sync(s.join_and_wait({.instance = "i", .session_ms = 300'000}), 1, {}, "i");
+  s.join({.instance = "i", .session_ms = 10'000});
+  s.pass(11'000);
+  CAF_CHECK_EQUAL(s.state(), "Empty");
+}
+
 CAF_TEST(other topics need another assignment) {
   static_story s{true};
   auto again = s.join({.instance = "i", .topics = {"u"}});

@@ -1,7 +1,6 @@
 #define CAF_SUITE topic_config
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/base/limits.hpp"
 #include "runtime/metadata/topic_config.hpp"
 
 using namespace troupe;
@@ -54,7 +53,7 @@ CAF_TEST(refusals name key and value and what is allowed) {
   CAF_CHECK_EQUAL(refusal("retention.ms", "-2"), "retention.ms = -2: must be a number from -1");
   CAF_CHECK_EQUAL(refusal("segment.bytes", "1048575"),
                   "segment.bytes = 1048575: must be a number from 1048576 to 2147483647");
-  CAF_CHECK_EQUAL(refusal("cleanup.policy", "shred"), "cleanup.policy = shred: must be one or more of compact,delete");
+  CAF_CHECK_EQUAL(refusal("cleanup.policy", "shred"), "cleanup.policy = shred: must be zero or more of compact,delete");
   CAF_CHECK_EQUAL(refusal("message.timestamp.type", "Now"),
                   "message.timestamp.type = Now: must be one of CreateTime,LogAppendTime");
   CAF_CHECK_EQUAL(refusal("preallocate", "yes"), "preallocate = yes: must be true or false");
@@ -72,13 +71,14 @@ CAF_TEST(numbers are read strictly) {
   for (auto bad : {"1.5", "-0.1", "nan", "half", "inf"})
     CAF_CHECK(!valid("min.cleanable.dirty.ratio", bad));
   CAF_CHECK(!valid("min.insync.replicas", "0"));
-  CAF_CHECK(!valid("max.message.bytes", std::to_string(limits::batch_max_bytes + 1)));
+  CAF_CHECK(valid("max.message.bytes", "2147483647"));
+  CAF_CHECK(!valid("max.message.bytes", "2147483648"));
 }
 
 CAF_TEST(lists and words are read as Kafka does) {
   CAF_CHECK(valid("cleanup.policy", "compact"));
   CAF_CHECK(valid("cleanup.policy", "delete, compact"));
-  CAF_CHECK(!valid("cleanup.policy", ""));
+  CAF_CHECK(valid("cleanup.policy", ""));
   CAF_CHECK(!valid("cleanup.policy", "delete,"));
   CAF_CHECK(!valid("cleanup.policy", "Delete"));
   CAF_CHECK(valid("preallocate", "TRUE"));
@@ -267,4 +267,42 @@ CAF_TEST(every option refuses what is of another type or beyond its range) {
     }
     CAF_CHECK(!valid(option.name, std::string(32'768, '1')));
   }
+}
+
+CAF_TEST(a hint across units converts the value or names the unit) {
+  auto hint = [](std::string_view key, std::string_view value) {
+    auto text = refusal(key, value);
+    return text.substr(text.find(key) + key.size());
+  };
+  for (auto key : {"retention.hours", "log.retention.hours", "log_retention_hours", "retention.huors", "RETENTION-H"})
+    CAF_CHECK_EQUAL(hint(key, "168"), ", did you mean retention.ms=604800000?");
+  CAF_CHECK_EQUAL(hint("retention.minutes", "10"), ", did you mean retention.ms=600000?");
+  CAF_CHECK_EQUAL(hint("retention.days", "-1"), ", did you mean retention.ms=-1?");
+  CAF_CHECK_EQUAL(hint("retention.mb", "5"), ", did you mean retention.bytes=5000000?");
+  CAF_CHECK_EQUAL(hint("log.roll.hours", "1"), ", did you mean segment.ms=3600000?");
+  for (auto value : {"", "x", "1.5", "9223372036854775807"})
+    CAF_CHECK_EQUAL(hint("retention.hours", value), ", did you mean retention.ms? Its value is in milliseconds");
+  CAF_CHECK_EQUAL(hint("retention", "7"), ", did you mean retention.ms? Its value is in milliseconds");
+  CAF_CHECK_EQUAL(hint("retention.months", "7"), "");
+  CAF_CHECK_EQUAL(hint("flush.bytes", "7"), "");
+  CAF_CHECK(unknown_broker_option("retention.days", true, "1").detail.ends_with("mean log.retention.ms=86400000?"));
+}
+
+CAF_TEST(values that the first release ignores need the newer metadata version) {
+  for (auto [key, value] : {std::pair{"max.message.bytes", "8323073"},
+                            {"message.max.bytes", " 50000000"},
+                            {"cleanup.policy", ""},
+                            {"log.cleanup.policy", " "}}) {
+    config_overrides overrides;
+    overrides[key] = value;
+    auto refused = check_config_level(overrides, metadata_level::initial);
+    CAF_CHECK(!refused && refused.error().detail.ends_with(finalize_upgrade_hint));
+    CAF_CHECK(check_config_level(overrides, metadata_level::large_batches).has_value());
+  }
+  CAF_CHECK(check_config_level({{"max.message.bytes", "8323072"}}, metadata_level::initial).has_value());
+}
+
+CAF_TEST(an empty cleanup policy neither deletes nor compacts) {
+  auto options = topic_defaults{}.resolve({{"cleanup.policy", ""}});
+  CAF_CHECK(!options.cleanup_delete && !options.cleanup_compact);
 }
