@@ -69,13 +69,18 @@ wire::describe_configs_response::describe_configs_resource_result told(const met
                                                                        const wire::describe_configs_request& request) {
   wire::describe_configs_response::describe_configs_resource_result shown;
   shown.name = config.option->name;
-  shown.value = config.value;
+  // A number without a value, such as log.retention.minutes, is null: tools would fail to parse an empty string.
+  auto is_set = [&](const std::string& value) {
+    return !value.empty() || config.option->type != metadata::option_type::int32;
+  };
+  shown.value = is_set(config.value) ? std::optional{config.value} : std::nullopt;
   shown.read_only = config.read_only;
   shown.config_source = number_of(config.source);
   shown.config_type = number_of(config.option->type);
   if (request.include_synonyms)
     for (auto& synonym : config.synonyms)
-      shown.synonyms.push_back({std::string{synonym.name}, synonym.value, number_of(synonym.source)});
+      if (is_set(synonym.value))
+        shown.synonyms.push_back({std::string{synonym.name}, synonym.value, number_of(synonym.source)});
   if (request.include_documentation)
     shown.documentation = std::string{config.option->documentation};
   return shown;

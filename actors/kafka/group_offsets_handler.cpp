@@ -73,6 +73,7 @@ public:
     coordinator::commit_offsets what;
     what.who = {std::move(request.member_id), std::move(request.group_instance_id)};
     what.generation = request.generation_id_or_member_epoch;
+    what.retention_ms = request.retention_time_ms;
     for (auto& topic : request.topics) {
       auto match = header.version < topics_have_ids_since ? find_topic(context.view, topic.name)
                                                           : find_topic(context.view, topic.topic_id);

@@ -2,6 +2,7 @@
 #include "actors/kafka/cluster_facts.hpp"
 #include "actors/kafka/group_operation.hpp"
 #include "actors/kafka/handlers.hpp"
+#include "runtime/metadata/config_option.hpp"
 #include "runtime/wire/delete_groups.hpp"
 #include "runtime/wire/describe_groups.hpp"
 #include "runtime/wire/find_coordinator.hpp"
@@ -28,8 +29,9 @@ bool same_word(std::string_view a, std::string_view b) {
 
 /// Whether a filter lets it pass; an empty one does with everything.
 bool passes(const std::vector<std::string>& filter, std::string_view word) {
-  return filter.empty()
-         || std::any_of(filter.begin(), filter.end(), [&](auto& wanted) { return same_word(wanted, word); });
+  return filter.empty() || std::any_of(filter.begin(), filter.end(), [&](auto& wanted) {
+           return same_word(metadata::trimmed(wanted), word);
+         });
 }
 
 class find_coordinator_operation final : public group_operation<wire::find_coordinator_response> {
@@ -39,14 +41,16 @@ public:
     is_alone_ = header.version < several_since;
     if (is_alone_)
       request.coordinator_keys = {std::move(request.key)};
+    auto is_unsupported =
+        request.key_type == transactions || (request.key_type == share_groups && header.version >= share_groups_since);
     for (auto& key : request.coordinator_keys) {
       response_.coordinators.push_back({key, -1, "", -1, 0, {}});
       if (request.key_type == groups)
         ask(context, key, coordinator::find_coordinator{});
       else
-        refuse(response_.coordinators.back(), errc::coordinator_not_available);
+        refuse(response_.coordinators.back(), is_unsupported ? errc::coordinator_not_available : errc::invalid_request);
     }
-    if (request.key_type != groups)
+    if (is_unsupported)
       warn(context, header);
     if (done())
       tell_alone();
@@ -54,7 +58,10 @@ public:
 
 private:
   static constexpr wire::api_version several_since = 4;
+  static constexpr wire::api_version share_groups_since = 6;
   static constexpr std::int8_t groups = 0;
+  static constexpr std::int8_t transactions = 1;
+  static constexpr std::int8_t share_groups = 2;
 
   // The retriable error is the honest one. Its client says nothing and tries again for ever, so that the log has to
   // say it.
@@ -167,7 +174,10 @@ private:
 class delete_groups_operation final : public group_operation<wire::delete_groups_response> {
 public:
   void start(const operation_context& context, const wire::request_header&, wire::delete_groups_request& request) {
+    std::set<std::string> seen;
     for (auto& group : request.groups_names) {
+      if (!seen.insert(group).second)
+        continue;
       response_.results.push_back({group, 0});
       ask(context, std::move(group), coordinator::delete_group{});
     }

@@ -6,6 +6,8 @@
 #include "runtime/wire/leave_group.hpp"
 #include "runtime/wire/sync_group.hpp"
 
+#include <spdlog/spdlog.h>
+
 namespace troupe::kafka {
 
 namespace {
@@ -21,10 +23,20 @@ constexpr std::int64_t join_grace_ms = 10'000;
 /// The longest that a leader may take to assign: as long as a session may last.
 constexpr std::int64_t sync_timeout_ms = 30 * 60'000;
 
+/// KIP-800. The client chooses all three texts, so they are shortened and escaped.
+void log_member_reason(std::string_view action, std::string_view group, std::string_view member,
+                       const std::optional<std::string>& reason) {
+  constexpr std::size_t logged_max_bytes = 255;
+  if (reason && !reason->empty())
+    spdlog::debug("kafka: member {:?} {} group {:?}: {:?}", member.substr(0, logged_max_bytes), action,
+                  group.substr(0, logged_max_bytes), std::string_view{*reason}.substr(0, logged_max_bytes));
+}
+
 class join_group_operation final : public group_operation<wire::join_group_response> {
 public:
   void start(const operation_context& context, const wire::request_header& header, wire::join_group_request& request) {
     response_.member_id = request.member_id;
+    log_member_reason("joins", request.group_id, request.member_id, request.reason);
     coordinator::join_group what;
     what.who = {std::move(request.member_id), std::move(request.group_instance_id)};
     what.client_id = header.client_id.value_or("");
@@ -108,6 +120,7 @@ public:
       request.members.push_back({std::move(request.member_id), {}, {}});
     coordinator::leave_group what;
     for (auto& member : request.members) {
+      log_member_reason("leaves", request.group_id, member.member_id, member.reason);
       what.members.push_back({member.member_id, member.group_instance_id});
       response_.members.push_back({std::move(member.member_id), std::move(member.group_instance_id), 0});
     }

@@ -19,6 +19,8 @@ struct questions_by_name {
   static std::int32_t partition(const auto& of) { return of.partition_index; }
   /// Whether this may be asked at all.
   static errc check(const auto&, wire::api_version) { return errc::none; }
+  /// The same for a whole topic, whether or not this broker leads its partitions.
+  static errc check_topic(std::string_view) { return errc::none; }
   /// What the client is told of a refusal.
   static wire::error_code refusal(errc code, wire::api_version) { return wire::to_error_code(code); }
 };
@@ -36,6 +38,8 @@ public:
       auto& answers = response_.topics.emplace_back();
       Api::topic_name(answers) = Api::topic_name(topic);
       auto match = find_topic(context.view, Api::topic_name(topic));
+      if (auto refused = Api::check_topic(Api::topic_name(topic)); match.topic && refused != errc::none)
+        match = {nullptr, refused};
       for (auto& wanted : Api::partitions(topic)) {
         places_.push_back({response_.topics.size() - 1, answers.partitions.size()});
         auto& mine = answers.partitions.emplace_back(Api::unanswered(wanted));

@@ -1,6 +1,7 @@
 // DeleteRecords, DescribeProducers, DescribeLogDirs and AlterReplicaLogDirs: what administrators ask of partitions.
 #include "actors/kafka/handlers.hpp"
 #include "actors/kafka/partition_questions.hpp"
+#include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/delete_records.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
@@ -22,6 +23,9 @@ struct delete_records_api : questions_by_name {
   static std::int32_t timeout_ms(const request& all) { return all.timeout_ms; }
   static response::delete_records_partition_result unanswered(const request::delete_records_partition& wanted) {
     return {wanted.partition_index, -1, 0};
+  }
+  static errc check_topic(std::string_view name) {
+    return metadata::is_internal_topic(name) ? errc::invalid_topic : errc::none;
   }
   static errc check(const request::delete_records_partition& wanted, wire::api_version) {
     return wanted.offset < -1 ? errc::offset_out_of_range : errc::none;

@@ -175,7 +175,8 @@ bool session::waits_for_others() const noexcept {
 
 std::string session::overdue(std::int64_t quiet_ns, bool has_unsent) const {
   // An application may well work for minutes before it asks its client for more.
-  auto idle_max_ns = environment_.options->idle_max_ms * ns_per_ms;
+  auto idle_max_ms = environment_.options->idle_max_ms;
+  auto idle_max_ns = idle_max_ms < 0 || idle_max_ms > INT64_MAX / ns_per_ms ? INT64_MAX : idle_max_ms * ns_per_ms;
   if (has_unsent && quiet_ns > (environment_.budget->is_tight() ? stall_ns : std::max(stall_ns, idle_max_ns)))
     return "the client does not read its answers";
   if (frame_started_ns_ != 0 && now_ns() - frame_started_ns_ > stall_ns)

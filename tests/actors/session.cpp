@@ -192,6 +192,15 @@ CAF_TEST(a request that does not arrive whole and a client that is idle are over
   CAF_CHECK_NOT_EQUAL(idle->overdue(11 * minute_ns, false), "");
 }
 
+CAF_TEST(an idle limit that is negative or huge never closes a connection) {
+  for (auto idle_max_ms : {std::int64_t{-1}, INT64_MAX}) {
+    auto options = std::make_shared<kafka::session_options>();
+    options->idle_max_ms = idle_max_ms;
+    environment.options = options;
+    CAF_CHECK_EQUAL(make()->overdue(INT64_MAX / 2, false), "");
+  }
+}
+
 CAF_TEST(who does not read has ten minutes and one where memory is short) {
   constexpr std::int64_t minute_ns = 60'000 * ns_per_ms;
   auto session = make();

@@ -230,4 +230,25 @@ CAF_TEST(what is named again and again is described once) {
   CAF_CHECK_EQUAL(response.results[2].resource_name, "unknown");
 }
 
+CAF_TEST(a broker lists its times in hours and minutes) {
+  CAF_CHECK_EQUAL(value(broker, "1", "log.retention.hours"), "168 from 5");
+  CAF_CHECK_EQUAL(value(broker, "1", "log.retention.minutes"), "null from 5");
+  CAF_CHECK_EQUAL(value(broker, "1", "log.roll.hours"), "168 from 5");
+  CAF_CHECK(alter(broker, "1", "log.retention.hours", set, "2") == error_code::invalid_request);
+  CAF_CHECK(message.ends_with("did you mean log.retention.ms=7200000?"));
+}
+
+CAF_TEST(large batches and an empty cleanup policy wait for the metadata version) {
+  auto check_all = [&](error_code expected) {
+    CAF_CHECK(alter(topic, "t", "max.message.bytes", set, "50000000") == expected);
+    CAF_CHECK(alter(topic, "t", "cleanup.policy", set, "") == expected);
+    CAF_CHECK(alter(broker, "", "message.max.bytes", set, "2147483647") == expected);
+  };
+  check_all(error_code::invalid_config);
+  std::vector<metadata::record> upgrade{metadata::feature_level_record{"metadata.version", 8}};
+  CAF_REQUIRE(core.replay(upgrade, ++version));
+  check_all(error_code::none);
+  CAF_CHECK_EQUAL(value(topic, "t", "cleanup.policy"), " from 1");
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -2,6 +2,7 @@
 #include "tests/kafka_admin/kafka_node.hpp"
 
 #include "runtime/wire/delete_groups.hpp"
+#include "runtime/wire/delete_records.hpp"
 #include "runtime/wire/describe_groups.hpp"
 #include "runtime/wire/find_coordinator.hpp"
 #include "runtime/wire/heartbeat.hpp"
@@ -394,6 +395,49 @@ CAF_TEST(clients see the topic of groups and neither make it nor write to it) {
   write.topic_data.push_back({"__consumer_offsets", {}, {{0, bytes::copy_of("records")}}});
   auto refused = call<produce_response>(write, 9).responses.at(0).partition_responses.at(0);
   CAF_CHECK_EQUAL(refused.error_code, number(error_code::invalid_topic_exception));
+}
+
+CAF_TEST(the retention time of an old commit reaches the coordinator) {
+  create("t");
+  offset_commit_request request;
+  request.group_id = "g";
+  request.retention_time_ms = 5'000;
+  request.topics.emplace_back().name = "t";
+  request.topics[0].partitions.emplace_back();
+  send(request, 2);
+  CAF_CHECK_EQUAL(asked_for<coordinator::commit_offsets>("g").retention_ms, 5'000);
+}
+
+CAF_TEST(an unknown coordinator type is not retriable) {
+  find_coordinator_request request;
+  request.key_type = 9;
+  CAF_CHECK_EQUAL(call<find_coordinator_response>(request, 3).error_code, number(error_code::invalid_request));
+}
+
+CAF_TEST(a group that is named twice is deleted once) {
+  delete_groups_request request;
+  request.groups_names.assign(2, "g");
+  send(request, 2);
+  asked_for<coordinator::delete_group>("g");
+  answer(errc::none);
+  CAF_CHECK_EQUAL(take<delete_groups_response>().results.size(), 1u);
+}
+
+CAF_TEST(the filter of group states ignores case and blanks) {
+  list_groups_request request;
+  request.states_filter = {" empty "};
+  send(request, 4);
+  asked_for<coordinator::list_groups>("");
+  answer(errc::none, coordinator::list_groups_reply{{{"g", "consumer", coordinator::group_state::empty}}});
+  CAF_CHECK_EQUAL(take<list_groups_response>().groups.size(), 1u);
+}
+
+CAF_TEST(records of the offsets topic cannot be deleted) {
+  create("__consumer_offsets");
+  wire::delete_records_request request;
+  request.topics.push_back({"__consumer_offsets", {{0, -1}}});
+  auto response = call<delete_records_response>(request, 2);
+  CAF_CHECK_EQUAL(first_code(response.topics.at(0).partitions), number(to_error_code(errc::invalid_topic)));
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
