@@ -19,9 +19,9 @@ std::string_view nearest(std::string_view word, const std::vector<std::string_vi
   return near_word(word, candidates);
 }
 
-std::string suggestion(std::string_view word, const std::vector<std::string_view>& candidates) {
-  if (auto near = nearest(word, candidates); !near.empty())
-    return "did you mean '" + std::string{near} + "'?";
+std::string suggestion(std::string_view word, const std::vector<std::string_view>& candidates, std::string_view value) {
+  if (auto hint = suggest_option(word, value, candidates); !hint.name.empty())
+    return hint.question("'");
   return "`troupe config list` lists all of them";
 }
 

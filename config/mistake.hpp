@@ -1,6 +1,8 @@
 // What is wrong in a configuration, in words that say where it is and what to write instead.
 #pragma once
 
+#include <algorithm>
+#include <iterator>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,10 +36,13 @@ using checked = tl::expected<T, mistakes>;
 
 inline tl::unexpected<mistakes> refuse(mistake only) { return tl::unexpected(mistakes(1, std::move(only))); }
 
+inline void append(mistakes& to, mistakes more) { std::move(more.begin(), more.end(), std::back_inserter(to)); }
+
 /// The candidate that `word` was probably meant to be, or nothing if none is near.
 std::string_view nearest(std::string_view word, const std::vector<std::string_view>& candidates);
 
-/// "did you mean 'x'?", or where to find the keys there are.
-std::string suggestion(std::string_view word, const std::vector<std::string_view>& candidates);
+/// "did you mean 'x'?", or where to find the keys there are. A key with another unit comes with `value` converted.
+std::string suggestion(std::string_view word, const std::vector<std::string_view>& candidates,
+                       std::string_view value = {});
 
 } // namespace troupe::config

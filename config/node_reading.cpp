@@ -1,11 +1,12 @@
 #include "config/node_reading.hpp"
 
-#include "config/admin_listener.hpp"
 #include "config/listener.hpp"
 #include "config/quantity.hpp"
+#include "config/text.hpp"
 
+#include <array>
+#include <charconv>
 #include <climits>
-#include <iterator>
 #include <set>
 #include <utility>
 
@@ -13,23 +14,15 @@ namespace troupe::config {
 
 namespace {
 
-void append(mistakes& to, mistakes more) { std::move(more.begin(), more.end(), std::back_inserter(to)); }
-
-/// "log.retention.ms" for a key that holds one table in another, which is how TOML reads Kafka's names.
-std::string dotted_name(std::string name, const toml::node& node) {
-  auto table = node.as_table();
-  if (!table || table->size() != 1)
-    return name;
-  auto only = table->begin();
-  return dotted_name(name + '.' + std::string{only->first.str()}, only->second);
+void set_broker_config(node_options& options, const std::string& name, std::string value) {
+  std::erase_if(options.broker_configs, [&](auto& config) { return config.first == name; });
+  options.broker_configs.emplace_back(name, std::move(value));
 }
 
-/// Names of nodes become names of folders, and stand in lists with commas between.
-bool is_plain_name(std::string_view name) {
-  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-  constexpr std::size_t length_max = 64;
-  return !name.empty() && name.size() <= length_max && name.front() != '.' && name.front() != '-'
-         && name.find_first_not_of(allowed) == name.npos;
+/// A time in hours or minutes is a plain number, although its option is a duration.
+option_kind kind_under(std::string_view name, const option<node_options>& row) {
+  auto* alias = find_kafka_alias(name);
+  return alias && alias->unit_ms != 0 ? option_kind::integer : row.kind;
 }
 
 } // namespace
@@ -56,6 +49,39 @@ std::optional<raw_value> to_raw(const toml::node& node) {
   return std::nullopt;
 }
 
+std::optional<std::string> to_config_text(const toml::node& node) {
+  if (auto raw = to_raw(node))
+    return raw->text();
+  if (auto* fraction = node.as_floating_point()) {
+    std::array<char, 32> digits{};
+    return std::string(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), fraction->get()).ptr);
+  }
+  if (!node.is_array())
+    return std::nullopt;
+  std::string joined;
+  for (auto& entry : *node.as_array()) {
+    if (!entry.is_string())
+      return std::nullopt;
+    joined.append(joined.empty() ? "" : ",").append(entry.as_string()->get());
+  }
+  return joined;
+}
+
+const option<node_options>* find_node_option(std::string_view name) {
+  auto* alias = find_kafka_alias(name);
+  return find_option(node_option_table(), alias ? alias->option : name);
+}
+
+bool reject_port(mistakes& found, const place& where, std::string_view key, const std::string& host,
+                 std::string_view advice) {
+  auto address = parse_address(host);
+  if (address)
+    found.push_back(
+        {where, "'" + std::string{key} + "' takes no port",
+         "write " + std::string{key} + " = " + quoted_value(address->host) + " and " + std::string{advice}});
+  return address.has_value();
+}
+
 raw_value to_raw(std::string_view text, option_kind kind) {
   if (kind == option_kind::boolean && (text == "true" || text == "false"))
     return raw_value{text == "true"};
@@ -67,8 +93,9 @@ raw_value to_raw(std::string_view text, option_kind kind) {
 
 mistake unknown_key(const std::string& source, const toml::key& key, const toml::node& node,
                     const std::vector<std::string_view>& known) {
-  auto name = dotted_name(std::string{key.str()}, node);
-  return {place_of(key.source(), source), "unknown key '" + name + "'", suggestion(name, known)};
+  std::string name{key.str()};
+  return {place_of(key.source(), source), "unknown key '" + name + "'",
+          suggestion(name, known, to_config_text(node).value_or(""))};
 }
 
 std::vector<const toml::table*> tables_of(mistakes& found, const std::string& source, std::string_view name,
@@ -93,17 +120,92 @@ place node_reading::where(std::string_view option) const {
 }
 
 bool node_reading::take(const toml::key& key, const toml::node& value) {
+  if (key.str() == "listen") {
+    take_listen(value);
+    return true;
+  }
   if (key.str() == "listeners") {
+    if (has("listen"))
+      found.push_back({where("listen"), "'listen' and [[listeners]] both say where to listen", "remove one of them"});
     take_listeners(value);
     set_at["listeners"] = place_of(value.source(), source);
     return true;
   }
-  auto row = find_option(node_option_table(), key.str());
+  auto at = place_of(value.source(), source);
+  auto text = to_config_text(value);
+  auto* row = find_node_option(key.str());
   if (!row)
-    return false;
-  take_value(found, source, options, *row, value);
-  set_at[row->name] = place_of(value.source(), source);
+    return take_topic_default(key.str(), text, at);
+  auto kind = kind_under(key.str(), *row);
+  auto takes_list = kind == option_kind::list || (kind != option_kind::integer && find_kafka_alias(key.str()));
+  if (auto raw = takes_list && value.is_array() && text ? raw_value{*text} : to_raw(value))
+    take_option(key.str(), *raw, at);
+  else
+    found.push_back({at, "'" + std::string{key.str()} + "' is " + std::string{kind_of(value)},
+                     "it must be " + std::string{describe(kind)}});
   return true;
+}
+
+std::vector<std::string_view> node_reading::known_keys() const {
+  auto known = names(node_option_table());
+  for (auto& alias : kafka_aliases())
+    known.push_back(alias.name);
+  known.insert(known.end(), topic_defaults.names.begin(), topic_defaults.names.end());
+  known.insert(known.end(), {"listeners", "listen"});
+  return known;
+}
+
+void node_reading::take_option(std::string_view name, const raw_value& value, const place& at) {
+  auto* alias = find_kafka_alias(name);
+  auto row = *find_node_option(name);
+  auto own_name = std::exchange(row.name, name); // errors name the key as it was written
+  auto changed = options;
+  auto translated = alias ? translate(*alias, name, value) : value;
+  if (auto wrong = translated ? assign(changed, row, *translated) : translated.error()) {
+    found.push_back({at, std::move(wrong->what), std::move(wrong->hint)});
+    set_at[own_name] = at;
+    return;
+  }
+  auto [entry, is_first] = ranks.emplace(own_name, alias ? alias->rank : 0);
+  if (entry == ranks.lower_bound({own_name, 0})) {
+    // On the command line the last value wins.
+    if (!is_first && at.line > 0 && changed != options)
+      found.push_back({at, "'" + std::string{name} + "' is set twice",
+                       "line " + std::to_string(where(own_name).line) + " gives it another value under another name"});
+    options = std::move(changed);
+    set_at[own_name] = at;
+  }
+  if (alias && alias->unit_ms != 0) {
+    auto ms = std::get<std::int64_t>(translated->content);
+    set_broker_config(options, with_dots(name), std::to_string(ms < 0 ? ms : ms / alias->unit_ms));
+  }
+}
+
+bool node_reading::take_topic_default(std::string_view name, const std::optional<std::string>& value, const place& at) {
+  auto known = std::find(topic_defaults.names.begin(), topic_defaults.names.end(), with_dots(name));
+  if (known == topic_defaults.names.end())
+    return false;
+  auto subject = "'" + std::string{name} + "'";
+  if (!ranks.emplace(*known, 0).second && at.line > 0)
+    found.push_back({at, subject + " is set twice", "remove one of the spellings"});
+  else if (!value)
+    found.push_back({at, subject + " has the wrong type", "write a text, a list of texts, a number, true or false"});
+  else if (auto plain = topic_defaults.read(*known, *value))
+    set_broker_config(options, std::string{*known}, std::move(*plain));
+  else
+    found.push_back({at, plain.error().what, plain.error().hint});
+  return true;
+}
+
+void node_reading::take_listen(const toml::node& node) {
+  auto at = set_at["listen"] = place_of(node.source(), source);
+  if (auto listener = parse_listener(to_config_text(node).value_or(""), {})) {
+    options.listeners = {*listener};
+    listener_places = {at};
+  } else {
+    for (auto& wrong : listener.error())
+      found.push_back({at, wrong.what, wrong.hint});
+  }
 }
 
 void node_reading::take_listeners(const toml::node& node) {
@@ -112,41 +214,43 @@ void node_reading::take_listeners(const toml::node& node) {
   for (auto* table : tables_of(found, source, "listeners", "host = \"...\" and port = ...", node)) {
     listener_options listener;
     auto before = found.size();
-    for (auto& [key, value] : *table)
+    for (auto& [key, value] : flatten(*table, names(listener_option_table())))
       if (auto row = find_option(listener_option_table(), key.str()))
-        take_value(found, source, listener, *row, value);
+        take_value(found, source, listener, *row, *value);
       else
-        found.push_back(unknown_key(source, key, value, names(listener_option_table())));
+        found.push_back(unknown_key(source, key, *value, names(listener_option_table())));
+    auto at = place_of(table->source(), source);
+    reject_port(found, at, "host", listener.host, "set 'port'");
+    reject_port(found, at, "advertised_host", listener.advertised_host, "set 'advertised_port'");
     // A listener with a mistake in it would only cause others.
     if (found.size() != before)
       continue;
     options.listeners.push_back(std::move(listener));
-    listener_places.push_back(place_of(table->source(), source));
+    listener_places.push_back(at);
   }
 }
 
 void node_reading::take_setting(std::string_view setting) {
   place at{"--set", 0, 0};
   auto equals = setting.find('=');
-  auto name = setting.substr(0, equals);
+  auto name = trim(setting.substr(0, equals));
   if (equals == std::string_view::npos) {
     found.push_back({at, "'" + std::string{setting} + "' has no value", "write --set NAME=VALUE"});
     return;
   }
-  auto row = find_option(node_option_table(), name);
-  if (!row) {
-    auto of_listener = name == "listeners" || find_option(listener_option_table(), name);
-    found.push_back(
-        {at, "unknown key '" + std::string{name} + "'",
-         of_listener ? "write --listen HOST:PORT for a listener" : suggestion(name, names(node_option_table()))});
-    return;
+  auto value = setting.substr(equals + 1);
+  if (auto* row = find_node_option(name)) {
+    take_option(name, to_raw(value, kind_under(name, *row)), at);
+  } else if (!take_topic_default(name, std::string{value}, at)) {
+    auto of_listener = name == "listen" || name == "listeners" || with_dots(name) == "advertised.listeners"
+                       || find_option(listener_option_table(), name);
+    found.push_back({at, "unknown key '" + std::string{name} + "'",
+                     of_listener ? "write --listen HOST:PORT for a listener" : suggestion(name, known_keys(), value)});
   }
-  if (auto wrong = assign(options, *row, to_raw(setting.substr(equals + 1), row->kind)))
-    found.push_back({at, std::move(wrong->what), std::move(wrong->hint)});
-  set_at[row->name] = at;
 }
 
 void node_reading::take(const overrides& changes) {
+  ranks.clear();
   for (auto& setting : changes.settings)
     take_setting(setting);
   if (changes.data_directory) {
@@ -164,97 +268,6 @@ void node_reading::take(const overrides& changes) {
     else
       append(found, std::move(listener.error()));
   }
-}
-
-void node_reading::check_cluster() {
-  if (!is_plain_name(options.name))
-    found.push_back({where("name"), "'name' is \"" + options.name + "\"",
-                     "use up to 64 letters, digits, '.', '_' and '-', and begin with a letter or digit"});
-  if (options.broker_heartbeat_interval_ms * 2 > options.broker_session_timeout_ms)
-    found.push_back({said("broker_heartbeat_interval_ms") ? where("broker_heartbeat_interval_ms")
-                                                          : where("broker_session_timeout_ms"),
-                     "one heartbeat that is lost would end a broker's session",
-                     "'broker_session_timeout_ms' must be at least twice 'broker_heartbeat_interval_ms', which is "
-                         + format_duration(options.broker_heartbeat_interval_ms)});
-  for (auto [name, file] : {std::pair{"tls_ca_file", &options.tls_ca_file},
-                            {"tls_certificate_file", &options.tls_certificate_file},
-                            {"tls_key_file", &options.tls_key_file}})
-    if (file->empty() && !(options.tls_ca_file + options.tls_certificate_file + options.tls_key_file).empty()) {
-      found.push_back({where("tls_ca_file"), "'" + std::string{name} + "' is missing",
-                       "TLS between nodes takes tls_ca_file, tls_certificate_file and tls_key_file"});
-      break;
-    }
-  check_peer_listener();
-  check_join();
-}
-
-void node_reading::check_peer_listener() {
-  if (options.peer_listener.empty())
-    return;
-  auto peer = parse_address(options.peer_listener);
-  if (!peer)
-    found.push_back({where("peer_listener"), "'peer_listener' is \"" + options.peer_listener + "\"",
-                     "write HOST:PORT, such as 127.0.0.1:9192"});
-  else if (peer->port == 0)
-    found.push_back({where("peer_listener"), "'peer_listener' has port 0", "the other nodes must know the port"});
-  else if (is_unspecified(peer->host))
-    found.push_back({where("peer_listener"), "'peer_listener' is " + options.peer_listener,
-                     "name the address at which the other nodes reach this one"});
-  else if (!is_loopback(peer->host) && !options.has_tls())
-    found.push_back(
-        {where("peer_listener"),
-         "'peer_listener' " + options.peer_listener + " of node '" + options.name
-             + "' can be reached from other machines and is not protected",
-         "name tls_directory at the top of the file, with what `troupe cert` makes in it, or listen on 127.0.0.1"});
-}
-
-void node_reading::derive_from_join() {
-  if (options.joins() && !said("roles"))
-    options.roles = "broker";
-  if (options.joins() && !said("default_replication_factor"))
-    options.default_replication_factor = replicas_by_default;
-}
-
-void node_reading::check_join() {
-  if (!options.joins())
-    return;
-  auto say = [&](std::string_view option, std::string what, std::string hint) {
-    found.push_back({where(option), std::move(what), std::move(hint)});
-  };
-  auto seeds = parse_addresses(options.join);
-  if (!seeds)
-    say("join", "'join' is \"" + options.join + "\"", "write HOST:PORT, or several with commas between them");
-  for (auto& seed : seeds.value_or(std::vector<address>{})) {
-    auto written = written_address(seed.host, seed.port);
-    if (seed.port == 0 || is_unspecified(seed.host))
-      say("join", "'join' names " + written, "name the address of another node's peer listener");
-    else if (!is_loopback(seed.host) && !options.has_tls())
-      say("join", "'join' names " + written + " on another machine, and the way there is not protected",
-          "name tls_directory, or the three tls files, with what `troupe cert` makes");
-  }
-  if (options.peer_listener.empty())
-    say("join", "a node with 'join' has no 'peer_listener'", "write HOST:PORT where the other nodes reach it");
-  if (options.roles != "broker")
-    say("roles", "a node with 'join' is no controller from the start",
-        "remove 'roles'; `troupe cluster add-controller` gives it a vote when it has joined");
-}
-
-void node_reading::check() {
-  options.offsets_topic_replication_factor_is_set = said("offsets_topic_replication_factor");
-  if (options.data_directory.empty())
-    found.push_back({where("data_directory"), "'data_directory' is empty", "name a directory"});
-  if (auto admin = parse_admin_listener(options.admin_listener, where("admin_listener")); !admin)
-    append(found, std::move(admin.error()));
-  if (options.journal_file_bytes % static_cast<std::int64_t>(limits::block_size_bytes) != 0)
-    found.push_back({where("journal_file_bytes"), "'journal_file_bytes' is no multiple of a disk block",
-                     "it must be a multiple of 4KiB"});
-  check_cluster();
-  auto of_listeners = check_listeners(options.listeners, listener_places);
-  if (!has("listeners") && !listener_places.empty())
-    for (auto& wrong : of_listeners)
-      wrong.hint = "write listen = \"HOST:PORT,insecure\" under this [[node]] if everybody who reaches it may read and "
-                   "write everything, with ',advertised=HOST:PORT' behind it where clients need another address";
-  append(found, std::move(of_listeners));
 }
 
 void put_in_order(mistakes& found) {

@@ -1,13 +1,16 @@
 // A node's options while they are read from TOML and from the command line, and the mistakes on the way.
 #pragma once
 
+#include "config/kafka_names.hpp"
 #include "config/load.hpp"
 #include "config/option_table.hpp"
 #include "config/toml_text.hpp"
+#include "config/topology.hpp"
 
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -22,14 +25,26 @@ std::optional<raw_value> to_raw(const toml::node& node);
 /// The words for those: "a table".
 std::string_view kind_of(const toml::node& node);
 
+/// The value of a topic option as Kafka writes it: also a fraction, or a list of texts joined by commas.
+std::optional<std::string> to_config_text(const toml::node& node);
+
 /// The text of an option on the command line, as the value that the option's kind asks for.
 raw_value to_raw(std::string_view text, option_kind kind);
 
+/// Takes the name with dots or underscores.
 template <class Struct>
 const option<Struct>* find_option(std::span<const option<Struct>> table, std::string_view name) {
-  auto row = std::find_if(table.begin(), table.end(), [&](auto& candidate) { return candidate.name == name; });
+  auto wanted = with_underscores(name);
+  auto row = std::find_if(table.begin(), table.end(), [&](auto& candidate) { return candidate.name == wanted; });
   return row == table.end() ? nullptr : &*row;
 }
+
+/// The same for a node option, also by Kafka's name for it.
+const option<node_options>* find_node_option(std::string_view name);
+
+/// Reports a host that was written with a port. False if there is none.
+bool reject_port(mistakes& found, const place& where, std::string_view key, const std::string& host,
+                 std::string_view advice);
 
 /// Puts a value of the file into its member, or says what is wrong with it.
 template <class Struct>
@@ -44,7 +59,7 @@ void take_value(mistakes& found, const std::string& source, Struct& target, cons
     found.push_back({where, std::move(wrong->what), std::move(wrong->hint)});
 }
 
-/// "unknown key 'log.retention.ms'", with the one that was probably meant.
+/// "unknown key 'num_partition'", with the one that was probably meant.
 mistake unknown_key(const std::string& source, const toml::key& key, const toml::node& node,
                     const std::vector<std::string_view>& known);
 
@@ -62,7 +77,12 @@ struct node_reading {
   /// What it has from the top of the file.
   std::map<std::string_view, place> inherited;
   mistakes found;
+  topic_default_reader topic_defaults = {};
+  /// The options given in the current table, or on the command line, each with the rank of the name that was used.
+  std::set<std::pair<std::string_view, int>> ranks = {};
 
+  /// Every key that take() accepts, in one spelling.
+  std::vector<std::string_view> known_keys() const;
   bool has(std::string_view option) const { return set_at.contains(option); }
   /// For this node or at the top of the file.
   bool said(std::string_view option) const { return has(option) || inherited.contains(option); }
@@ -78,8 +98,13 @@ struct node_reading {
   void check();
 
 private:
+  void take_option(std::string_view name, const raw_value& value, const place& at);
+  bool take_topic_default(std::string_view name, const std::optional<std::string>& value, const place& at);
+  void take_listen(const toml::node& node);
   void take_listeners(const toml::node& node);
   void take_setting(std::string_view setting);
+  void check_paths();
+  void check_allowed_hosts();
   void check_cluster();
   void check_peer_listener();
   void check_join();

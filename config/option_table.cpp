@@ -45,7 +45,7 @@ constexpr std::array node_rows{
         {},
         "Where health, metrics and the dashboard are served over HTTP: auto (127.0.0.1:9644 if that is free), off, "
         "or HOST:PORT[,insecure]."},
-    node_row{"admin_allowed_hosts", text, &node_options::admin_allowed_hosts, 0, 0, "",
+    node_row{"admin_allowed_hosts", option_kind::list, &node_options::admin_allowed_hosts, 0, 0, "",
              "Host names that the admin listener accepts besides IP addresses and localhost, as a list or separated by "
              "commas; * accepts any. /metrics and /health accept every name."},
     node_row{"peer_listener",
@@ -287,8 +287,8 @@ constexpr std::array node_rows{
              1,
              32767,
              {},
-             "Replicas of the topic that keeps committed offsets; unless it is set, the topic starts with the brokers "
-             "there are and grows to the default as others join."},
+             "Replicas of __consumer_offsets. If set, groups are unavailable until that many brokers have registered; "
+             "otherwise the topic starts with fewer and grows as brokers join."},
     node_row{"connections_max",
              integer,
              &node_options::connections_max,
@@ -480,23 +480,5 @@ std::span<const option<topic_entry>> topic_entry_table() noexcept { return topic
 std::span<const option<node_options>> node_option_table() noexcept { return node_rows; }
 
 std::span<const option<listener_options>> listener_option_table() noexcept { return listener_rows; }
-
-std::string_view describe(option_kind kind) noexcept {
-  switch (kind) {
-  case boolean:
-    return "true or false";
-  case integer:
-    return "an integer";
-  case size:
-    return "a size in bytes, such as 1048576 or \"1MiB\"";
-  case duration:
-    return "a duration in milliseconds, such as 60000, or with a unit, such as \"7d\"";
-  case text:
-    return "a text in quotation marks";
-  case choice:
-    return "one of the allowed words in quotation marks";
-  }
-  return {};
-}
 
 } // namespace troupe::config

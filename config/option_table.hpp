@@ -14,7 +14,7 @@
 
 namespace troupe::config {
 
-enum class option_kind { boolean, integer, size, duration, text, choice };
+enum class option_kind { boolean, integer, size, duration, text, choice, list };
 
 /// The words for a kind: "an integer", "a size in bytes, such as 1048576 or \"1MiB\"".
 std::string_view describe(option_kind kind) noexcept;
@@ -49,6 +49,9 @@ std::span<const option<topic_entry>> topic_entry_table() noexcept;
 /// A value as it was written, before it is known which option it is for.
 struct raw_value {
   std::variant<bool, std::int64_t, std::string> content;
+
+  /// Without quotation marks.
+  std::string text() const;
 };
 
 /// What is wrong with a value: "'num_partitions' is 0" and "it must be from 1 to 20000".
@@ -78,6 +81,8 @@ std::vector<listed_option> list_listener_options();
 std::vector<listed_option> list_cluster_options();
 std::vector<listed_option> list_member_options();
 std::vector<listed_option> list_topic_entry_options();
+/// Kafka's names that differ from those of the node options.
+std::vector<listed_option> list_kafka_aliases();
 
 template <class Struct>
 std::vector<std::string_view> names(std::span<const option<Struct>> table) {

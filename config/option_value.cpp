@@ -14,12 +14,7 @@ std::string written(std::int64_t number, option_kind kind) {
 }
 
 std::string written(const raw_value& value) {
-  struct visitor {
-    std::string operator()(bool x) const { return x ? "true" : "false"; }
-    std::string operator()(std::int64_t x) const { return std::to_string(x); }
-    std::string operator()(const std::string& x) const { return '"' + x + '"'; }
-  };
-  return std::visit(visitor{}, value.content);
+  return std::holds_alternative<std::string>(value.content) ? '"' + value.text() + '"' : value.text();
 }
 
 std::string join_choices(std::string_view choices) {
@@ -56,6 +51,36 @@ bool is_number(option_kind kind) {
 }
 
 } // namespace
+
+std::string_view describe(option_kind kind) noexcept {
+  using enum option_kind;
+  switch (kind) {
+  case boolean:
+    return "true or false";
+  case integer:
+    return "an integer";
+  case size:
+    return "a size in bytes, such as 1048576 or \"1MiB\"";
+  case duration:
+    return "a duration in milliseconds, such as 60000, or with a unit, such as \"7d\"";
+  case text:
+    return "a text in quotation marks";
+  case choice:
+    return "one of the allowed words in quotation marks";
+  case list:
+    return "a list of texts, or one text with commas";
+  }
+  return {};
+}
+
+std::string raw_value::text() const {
+  struct visitor {
+    std::string operator()(bool x) const { return x ? "true" : "false"; }
+    std::string operator()(std::int64_t x) const { return std::to_string(x); }
+    std::string operator()(const std::string& x) const { return x; }
+  };
+  return std::visit(visitor{}, content);
+}
 
 template <class Struct>
 std::string option<Struct>::default_value() const {

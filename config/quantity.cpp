@@ -1,5 +1,7 @@
 #include "config/quantity.hpp"
 
+#include "config/text.hpp"
+
 #include <array>
 #include <charconv>
 #include <span>
@@ -37,13 +39,18 @@ constexpr std::array duration_units{
     unit{"m", 60 * second_ms}, unit{"s", second_ms}, unit{"ms", 1},
 };
 
-std::string_view without_spaces(std::string_view text) {
-  while (!text.empty() && text.front() == ' ')
-    text.remove_prefix(1);
-  while (!text.empty() && text.back() == ' ')
-    text.remove_suffix(1);
-  return text;
-}
+/// Read, with or without a plural s, but never written.
+constexpr std::array duration_words{
+    unit{"week", 7 * day_ms},
+    unit{"day", day_ms},
+    unit{"hour", 60 * 60 * second_ms},
+    unit{"hr", 60 * 60 * second_ms},
+    unit{"minute", 60 * second_ms},
+    unit{"min", 60 * second_ms},
+    unit{"second", second_ms},
+    unit{"sec", second_ms},
+    unit{"millisecond", 1},
+};
 
 /// `number` times `factor`, where the number may have up to six digits behind its point.
 std::optional<std::int64_t> scaled(std::string_view number, std::int64_t factor) {
@@ -55,7 +62,7 @@ std::optional<std::int64_t> scaled(std::string_view number, std::int64_t factor)
   if (point == std::string_view::npos)
     return total;
   auto digits = number.substr(point + 1);
-  if (digits.empty() || digits.size() > 6 || *whole < 0)
+  if (digits.empty() || digits.size() > 6 || number.starts_with('-'))
     return std::nullopt;
   std::int64_t fraction = 0;
   std::int64_t parts = 1;
@@ -73,10 +80,10 @@ std::optional<std::int64_t> scaled(std::string_view number, std::int64_t factor)
 }
 
 std::optional<std::int64_t> parse_quantity(std::string_view text, std::span<const unit> units) {
-  text = without_spaces(text);
+  text = trim(text);
   auto number_end = text.find_first_not_of("+-0123456789.");
-  auto suffix = number_end == std::string_view::npos ? std::string_view{} : without_spaces(text.substr(number_end));
-  auto number = without_spaces(text.substr(0, number_end));
+  auto suffix = number_end == std::string_view::npos ? std::string_view{} : trim(text.substr(number_end));
+  auto number = trim(text.substr(0, number_end));
   if (suffix.empty())
     return scaled(number, 1);
   for (auto& candidate : units)
@@ -106,7 +113,15 @@ std::optional<std::int64_t> parse_integer(std::string_view text) {
 
 std::optional<std::int64_t> parse_size_bytes(std::string_view text) { return parse_quantity(text, size_units); }
 
-std::optional<std::int64_t> parse_duration_ms(std::string_view text) { return parse_quantity(text, duration_units); }
+std::optional<std::int64_t> parse_duration_ms(std::string_view text) {
+  if (auto ms = parse_quantity(text, duration_units))
+    return ms;
+  text = trim(text);
+  for (auto& word : duration_words)
+    if (text.ends_with(std::string{word.name} + 's'))
+      text.remove_suffix(1);
+  return parse_quantity(text, duration_words);
+}
 
 std::string format_size(std::int64_t bytes) {
   auto binary_units = std::span{size_units}.first(4);

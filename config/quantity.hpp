@@ -13,7 +13,7 @@ namespace troupe::config {
 /// included.
 std::optional<std::int64_t> parse_size_bytes(std::string_view text);
 
-/// A plain number of milliseconds, or one with ms, s, m, h, d or w.
+/// A plain number of milliseconds, or one with ms, s, m, h, d or w, or with the unit as a word: "7 days".
 std::optional<std::int64_t> parse_duration_ms(std::string_view text);
 
 /// A whole number with an optional sign, and nothing behind it.

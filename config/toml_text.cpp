@@ -1,5 +1,7 @@
 #include "config/toml_text.hpp"
 
+#include "config/text.hpp"
+
 #include <algorithm>
 #include <optional>
 #include <vector>
@@ -55,6 +57,32 @@ unsigned line_of_first(const std::vector<std::string>& lines, std::size_t line) 
   return 0;
 }
 
+/// How to write a line such as `log_retention_ms = 7d`, whose value lacks quotation marks; empty for other lines.
+std::string with_quoted_value(const std::string& line, std::size_t error_column) {
+  auto key = key_of(line);
+  auto equals = line.find('=');
+  if (key.empty() || error_column <= equals + 1)
+    return {};
+  auto value = std::string_view{line}.substr(equals + 1);
+  value = trim(value.substr(0, value.find('#')));
+  if (value.find_first_of("\"'[{") != value.npos || value.find_first_not_of("+-0123456789_, ") == value.npos)
+    return {};
+  for (std::string_view flag : {"true", "false"})
+    if (std::equal(value.begin(), value.end(), flag.begin(), flag.end(), [](char a, char b) { return (a | ' ') == b; }))
+      return key + " = " + std::string{flag};
+  return key + " = " + quoted_value(value);
+}
+
+void add_leaves(toml_entries& to, const toml::key& key, const toml::node& node) {
+  auto* table = node.as_table();
+  if (!table || table->empty()) {
+    to.emplace_back(key, &node);
+    return;
+  }
+  for (auto& [inner, value] : *table)
+    add_leaves(to, toml::key{std::string{key.str()} + '.' + std::string{inner.str()}, inner.source()}, value);
+}
+
 mistake describe_problem(const toml::parse_error& problem, const std::vector<std::string>& lines,
                          const std::string& source) {
   auto at = problem.source().begin;
@@ -70,6 +98,9 @@ mistake describe_problem(const toml::parse_error& problem, const std::vector<std
             first == 0 ? "remove one of them"
                        : "line " + std::to_string(first) + " has given it a value already; remove one of them"};
   }
+  if (at.line >= 1 && at.line <= lines.size())
+    if (auto corrected = with_quoted_value(lines[at.line - 1], at.column); !corrected.empty())
+      what = "write " + corrected;
   return {where, "this is not TOML", std::move(what)};
 }
 
@@ -101,6 +132,20 @@ std::optional<unsigned> stray_character(std::string_view line) {
 }
 
 } // namespace
+
+toml_entries flatten(const toml::table& table, const std::vector<std::string_view>& known) {
+  toml_entries entries;
+  for (auto& [key, value] : table) {
+    auto* inner = value.as_table();
+    auto is_dotted = inner && !inner->empty() && !inner->is_inline()
+                     && inner->begin()->first.source().begin.line == key.source().begin.line;
+    if (is_dotted || std::find(known.begin(), known.end(), key.str()) == known.end())
+      add_leaves(entries, key, value);
+    else
+      entries.emplace_back(key, &value);
+  }
+  return entries;
+}
 
 toml_text parse_toml(std::string_view text, const std::string& source) {
   toml_text out;

@@ -1,9 +1,11 @@
 #include "config/topology.hpp"
 
+#include "config/kafka_properties.hpp"
 #include "config/listener.hpp"
+#include "config/text.hpp"
 #include "config/topology_derivation.hpp"
 
-#include <iterator>
+#include <algorithm>
 
 namespace troupe::config {
 
@@ -20,27 +22,37 @@ struct topology_reading {
   std::vector<member_reading> members;
   std::vector<topic_reading> topics;
   mistakes found;
+  bool is_cluster = false;
 
   const std::string& source() const { return top.source; }
-  void add(mistakes more) { std::move(more.begin(), more.end(), std::back_inserter(found)); }
+  void add(mistakes more) { append(found, std::move(more)); }
 };
 
-std::vector<std::string_view> known_at_top() {
-  auto known = names(node_option_table());
+std::vector<std::string_view> known_at_top(const node_reading& node) {
+  auto known = node.known_keys();
   for (auto name : names(cluster_option_table()))
     known.push_back(name);
-  for (auto name : {"listeners", "node", "topic"})
+  for (auto name : {"node", "topic"})
     known.push_back(name);
   return known;
 }
 
-std::vector<std::string_view> known_in_node() {
+std::vector<std::string_view> known_in_node(const node_reading& node) {
   auto known = names(member_option_table());
-  for (auto name : names(node_option_table()))
-    if (name != "node_id")
-      known.push_back(name);
-  known.push_back("listeners");
+  for (auto name : node.known_keys())
+    known.push_back(name);
   return known;
+}
+
+/// Kafka's node.id and broker.id are other names for the id of a [[node]].
+void take_node_id(member_reading& member) {
+  auto& node = member.node;
+  if (!node.has("node_id"))
+    return;
+  if (member.has_own("id") && member.own.id != node.options.node_id)
+    node.found.push_back({node.where("node_id"), "this node has two ids", "remove this one or 'id'"});
+  member.own.id = node.options.node_id;
+  member.own_set_at["id"] = node.where("node_id");
 }
 
 void take_member(topology_reading& state, const toml::table& table) {
@@ -50,17 +62,18 @@ void take_member(topology_reading& state, const toml::table& table) {
   member.node.options = state.top.options;
   member.node.inherited = state.top.set_at;
   auto& found = member.node.found;
-  for (auto& [key, value] : table) {
+  member.node.topic_defaults = state.top.topic_defaults;
+  auto known = known_in_node(member.node);
+  for (auto& [key, value] : flatten(table, known)) {
     if (auto row = find_option(member_option_table(), key.str())) {
-      take_value(found, state.source(), member.own, *row, value);
-      member.own_set_at[row->name] = place_of(value.source(), state.source());
-    } else if (key.str() == "node_id") {
-      found.push_back({place_of(key.source(), state.source()), "unknown key 'node_id'", "did you mean 'id'?"});
-    } else if (!member.node.take(key, value)) {
-      found.push_back(unknown_key(state.source(), key, value, known_in_node()));
+      take_value(found, state.source(), member.own, *row, *value);
+      member.own_set_at[row->name] = place_of(value->source(), state.source());
+    } else if (!member.node.take(key, *value)) {
+      found.push_back(unknown_key(state.source(), key, *value, known));
     }
   }
-  if (!member.has_own("host"))
+  take_node_id(member);
+  if (reject_port(found, member.where("host"), "host", member.own.host, "listen = " + quoted_value(member.own.host)))
     member.own.host = member_options{}.host;
   if (member.has_own("listen")) {
     auto where = member.own_set_at["listen"];
@@ -73,42 +86,45 @@ void take_member(topology_reading& state, const toml::table& table) {
   state.members.push_back(std::move(member));
 }
 
-/// Leaves of tables in tables, under their dotted names: that is how TOML reads `retention.ms = "7d"`.
-void take_topic_option(topology_reading& state, topic_entry& topic, const std::string& name, const toml::key& key,
-                       const toml::node& node, const topic_option_reader& read) {
-  if (auto table = node.as_table()) {
-    for (auto& [inner, value] : *table)
-      take_topic_option(state, topic, name + '.' + std::string{inner.str()}, inner, value, read);
-    return;
-  }
-  auto raw = to_raw(node);
-  if (!raw) {
-    state.found.push_back({place_of(node.source(), state.source()), "'" + name + "' is " + std::string{kind_of(node)},
+/// The key of a [[topic]] itself that an unknown name was probably meant to be.
+std::string_view near_topic_key(std::string_view name) {
+  auto near = nearest(name, {"name", "partitions", "num_partitions", "partition_count", "replication_factor",
+                             "replicas", "default_replication_factor"});
+  if (near.find("replica") != near.npos)
+    return "replication_factor";
+  return near.find("partition") != near.npos ? "partitions" : near;
+}
+
+void take_topic_option(topology_reading& state, topic_entry& topic, const toml::key& key, const toml::node& node,
+                       const topic_option_reader& read) {
+  auto name = with_dots(key.str());
+  auto subject = "'" + std::string{key.str()} + "'";
+  auto at = place_of(key.source(), state.source());
+  auto text = to_config_text(node);
+  if (!text)
+    state.found.push_back({place_of(node.source(), state.source()), subject + " is " + std::string{kind_of(node)},
                            "an option of a topic is a text, a number, true or false"});
-    return;
-  }
-  struct writer {
-    std::string operator()(bool x) const { return x ? "true" : "false"; }
-    std::string operator()(std::int64_t x) const { return std::to_string(x); }
-    std::string operator()(const std::string& x) const { return x; }
-  };
-  if (auto value = read(name, std::visit(writer{}, raw->content)))
+  else if (std::any_of(topic.options.begin(), topic.options.end(), [&](auto& one) { return one.first == name; }))
+    state.found.push_back({at, subject + " is set twice", "remove one of the spellings"});
+  else if (auto value = read(name, *text))
     topic.options.emplace_back(name, std::move(*value));
+  else if (auto near = near_topic_key(key.str()); !near.empty())
+    state.found.push_back({at, "unknown key " + subject, "did you mean '" + std::string{near} + "'?"});
   else
-    state.found.push_back({place_of(key.source(), state.source()), value.error().what, value.error().hint});
+    state.found.push_back({at, value.error().what, value.error().hint});
 }
 
 void take_topic(topology_reading& state, const toml::table& table, const topic_option_reader& read) {
   topic_reading topic;
   topic.at = place_of(table.source(), state.source());
   topic.replication_at = topic.at;
-  for (auto& [key, value] : table) {
+  for (auto& [key, value] : flatten(table, names(topic_entry_table()))) {
     if (auto row = find_option(topic_entry_table(), key.str())) {
-      take_value(state.found, state.source(), topic.topic, *row, value);
+      take_value(state.found, state.source(), topic.topic, *row, *value);
       if (row->name == "replication_factor")
-        topic.replication_at = place_of(value.source(), state.source());
+        topic.replication_at = place_of(value->source(), state.source());
     } else {
-      take_topic_option(state, topic.topic, std::string{key.str()}, key, value, read);
+      take_topic_option(state, topic.topic, key, *value, read);
     }
   }
   if (topic.topic.name.empty())
@@ -118,7 +134,9 @@ void take_topic(topology_reading& state, const toml::table& table, const topic_o
 }
 
 void take_top(topology_reading& state, const toml::table& table, const topology_request& request) {
-  for (auto& [key, value] : table) {
+  auto known = known_at_top(state.top);
+  for (auto& [key, node] : flatten(table, known)) {
+    auto& value = *node;
     auto at = place_of(key.source(), state.source());
     if (auto row = find_option(cluster_option_table(), key.str())) {
       take_value(state.found, state.source(), state.cluster, *row, value);
@@ -126,17 +144,19 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
     } else if (key.str() == "topic") {
       for (auto* topic : tables_of(state.found, state.source(), "topic", "name = \"...\"", value))
         take_topic(state, *topic, request.read_topic_option);
-    } else if (key.str() != "node" && !state.top.take(key, value)) {
+    } else if (key.str() == "node") {
+      state.is_cluster = true;
+    } else if (!state.top.take(key, value)) {
       if (find_option(listener_option_table(), key.str()))
         state.found.push_back({at, "'" + std::string{key.str()} + "' belongs to a listener",
                                "write [[listeners]] on a line of its own above it"});
       else
-        state.found.push_back(unknown_key(state.source(), key, value, known_at_top()));
+        state.found.push_back(unknown_key(state.source(), key, value, known));
     }
   }
   // Last: nodes begin with what stands at the top.
   auto* nodes = table.get("node");
-  if (!nodes)
+  if (!state.is_cluster)
     return;
   auto members = tables_of(state.found, state.source(), "node", "what is to hold for this one", *nodes);
   if (members.size() > nodes_max) {
@@ -151,7 +171,7 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
 
 /// What cannot hold for several nodes alike.
 void check_top_of_cluster(topology_reading& state) {
-  for (std::string_view name : {"node_id", "name", "peer_listener", "listeners"})
+  for (std::string_view name : {"node_id", "name", "peer_listener", "listen", "listeners"})
     if (state.top.has(name))
       state.found.push_back({state.top.where(name), "'" + std::string{name} + "' cannot be the same for every node",
                              name == "node_id" ? "write id = ... under a [[node]]"
@@ -180,6 +200,7 @@ void read_single(topology_reading& state, const topology_request& request, topol
     state.found.push_back({node.where("roles"), "a node that is alone is controller and broker",
                            "remove 'roles', or describe the other nodes as well, each with a [[node]]"});
   into.nodes.push_back(node.options);
+  into.warnings = warnings_for(node, into.nodes);
 }
 
 void read_cluster(topology_reading& state, const topology_request& request, topology& into) {
@@ -199,6 +220,9 @@ void read_cluster(topology_reading& state, const topology_request& request, topo
   }
   state.add(check_members(state.members));
   into.warnings = warnings_for(state.members);
+  for (auto& member : state.members)
+    append(into.warnings, warnings_for(member.node, into.nodes));
+  put_in_order(into.warnings);
 }
 
 } // namespace
@@ -220,12 +244,19 @@ std::string topology::names() const {
 checked<topology> parse_topology(std::string_view text, const std::string& source, const topology_request& request) {
   topology_reading state;
   state.top.source = source;
+  state.top.topic_defaults = request.topic_defaults;
+  if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF"; text.starts_with(byte_order_mark))
+    text.remove_prefix(byte_order_mark.size());
+  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
+    return refuse({{source, 1, 1}, "the file is encoded as UTF-16", "save it as UTF-8"});
   auto parsed = parse_toml(text, source);
+  if (!parsed.found.empty())
+    if (auto advice = explain_properties(text, source, request.topic_defaults.names); !advice.empty())
+      return tl::unexpected(std::move(advice));
   state.found = std::move(parsed.found);
   take_top(state, parsed.table, request);
   topology made;
-  auto is_cluster = parsed.table.contains("node");
-  if (!is_cluster)
+  if (!state.is_cluster)
     read_single(state, request, made);
   else if (!state.members.empty())
     read_cluster(state, request, made);

@@ -35,6 +35,12 @@ struct topology {
 using topic_option_reader =
     std::function<tl::expected<std::string, refusal>(std::string_view name, std::string_view value)>;
 
+/// Kafka's broker configs that give topics a default, such as log.cleanup.policy. Their table is in runtime/metadata.
+struct topic_default_reader {
+  std::vector<std::string_view> names; ///< with dots
+  topic_option_reader read;            ///< called only with one of `names`
+};
+
 struct topology_request {
   /// Whom `changes` are for; need not be given where there is only one node.
   std::string name;
@@ -42,6 +48,8 @@ struct topology_request {
   /// Every node's data lies in a folder of its name below this, whatever the file says. Empty: as the file says.
   std::string data_base;
   topic_option_reader read_topic_option = [](std::string_view, std::string_view value) { return std::string{value}; };
+  /// Accepted besides the node options, and kept in node_options::broker_configs.
+  topic_default_reader topic_defaults = {};
 };
 
 /// Every mistake there is, in the order of the text; a name that no node has is one.

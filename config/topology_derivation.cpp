@@ -319,4 +319,30 @@ mistakes warnings_for(const std::vector<member_reading>& members) {
   return found;
 }
 
+mistakes warnings_for(const node_reading& node, const std::vector<node_options>& nodes) {
+  mistakes found;
+  auto& options = node.options;
+  auto brokers = std::count_if(nodes.begin(), nodes.end(), [](auto& one) { return one.is_broker(); });
+  auto check_factor = [&](const std::string& name, std::int32_t factor, const std::string& consequence) {
+    if (node.said(name) && factor > brokers && !options.joins())
+      found.push_back({node.where(name),
+                       "'" + name + "' is " + std::to_string(factor) + " with only " + std::to_string(brokers)
+                           + (brokers == 1 ? " broker" : " brokers"),
+                       consequence + " until there are enough brokers; lower or remove it"});
+  };
+  check_factor("default_replication_factor", options.default_replication_factor,
+               "topics that use it cannot be created");
+  check_factor("offsets_topic_replication_factor", options.offsets_topic_replication_factor,
+               "the topic for consumer groups cannot be created");
+  if (options.message_max_bytes > options.socket_request_max_bytes)
+    found.push_back({node.where("message_max_bytes"), "'message_max_bytes' is larger than a request may be",
+                     "batches are also limited by 'socket_request_max_bytes', which is "
+                         + format_size(options.socket_request_max_bytes)});
+  if (options.group_min_session_timeout_ms > options.group_max_session_timeout_ms)
+    found.push_back({node.where("group_min_session_timeout_ms"),
+                     "'group_min_session_timeout_ms' is larger than 'group_max_session_timeout_ms'",
+                     "no consumer can join a group"});
+  return found;
+}
+
 } // namespace troupe::config

@@ -38,5 +38,7 @@ void tell_members_of_each_other(std::vector<member_reading>& members);
 mistakes check_members(const std::vector<member_reading>& members);
 mistakes check_topics(const std::vector<topic_reading>& topics, const std::vector<node_options>& nodes);
 mistakes warnings_for(const std::vector<member_reading>& members);
+/// Options of one of `nodes` that are valid, but will make requests fail.
+mistakes warnings_for(const node_reading& node, const std::vector<node_options>& nodes);
 
 } // namespace troupe::config

@@ -125,8 +125,8 @@ constexpr config_option own_options[] = {
     own_number("offsets.topic.num.partitions", int32, 1,
                "Partitions of the topic that keeps committed offsets; cannot change once it is there."),
     own_number("offsets.topic.replication.factor", int32, 1,
-               "Replicas of the topic that keeps committed offsets; unless it is set, the topic starts with the "
-               "brokers there are and grows to the default as others join."),
+               "Replicas of __consumer_offsets. If set, groups are unavailable until that many brokers have "
+               "registered; otherwise the topic starts with fewer and grows as brokers join."),
     own_words("process.roles", list, "broker,controller", "The roles that this node was started with."),
     own_number("producer.id.expiration.ms", int64, 1,
                "An idempotent producer that is silent for so long is forgotten."),

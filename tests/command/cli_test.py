@@ -39,6 +39,20 @@ def options_are_set_shown_and_reset(broker):
 
 
 @cases.case
+def kafka_names_of_a_node_reach_its_topics(_):
+    settings = {"admin_listener": "off", "log.retention.hours": 2, "log.cleanup.policy": "compact", "delete.topic.enable": "false"}
+    with node.Node(process.workdir("cli-kafka-names"), settings=settings) as broker:
+        troupe(broker, "topic", "create", "named", "-o", "segment_ms=1 day")
+        options = options_of(broker, "named")
+        check_equal([options[name]["value"] for name in ("retention.ms", "cleanup.policy", "segment.ms")],
+                    ["7200000", "compact", "86400000"], "options of the topic")
+        said = refused(broker, "topic", "alter", "named", "-o", "retention.hours=24")
+        check("retention.ms=86400000" in said, said)
+        said = refused(broker, "topic", "delete", "named")
+        check("TOPIC_DELETION_DISABLED" in said, said)
+
+
+@cases.case
 def wrong_options_are_refused_and_change_nothing(broker):
     before = options_of(broker, "options")
     said = refused(broker, "topic", "alter", "options", "-o", "retention.mss=1h")

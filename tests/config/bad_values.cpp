@@ -40,6 +40,8 @@ bool is_number(option_kind kind) {
 bool fits(const wrong_value& value, option_kind kind) {
   if (kind == option_kind::boolean)
     return value.is_boolean;
+  if (kind == option_kind::list)
+    return value.is_text || value.text == "[]";
   if (is_number(kind))
     return value.is_integer; // a text without a number in it is none
   return kind == option_kind::text && value.is_text;
@@ -204,7 +206,7 @@ CAF_TEST(a unit of the wrong kind) {
       for (auto value : {"'1h'", "'1 MiBs'", "'MiB'", "'1mib'", "'-1MiB'"})
         check_refused(row, value);
     if (row.kind == option_kind::duration)
-      for (auto value : {"'1MiB'", "'1 hour'", "'h'", "'1H'", "'-1d'"})
+      for (auto value : {"'1MiB'", "'1 month'", "'h'", "'1H'", "'-1d'"})
         check_refused(row, value);
   }
 }

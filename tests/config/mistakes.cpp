@@ -1,6 +1,7 @@
 #define CAF_SUITE config_mistakes
 
 #include "config/load.hpp"
+#include "config/topology.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -44,10 +45,9 @@ CAF_TEST(an unknown key names the nearest right one) {
 }
 
 CAF_TEST(names as in a Kafka configuration are recognised) {
-  CAF_CHECK_EQUAL(only_mistake("log.retention.ms = 5\n"),
-                  "unknown key 'log.retention.ms' at line 1, column 1 of node.toml: did you mean 'log_retention_ms'?");
-  CAF_CHECK_EQUAL(mistake_of_set("message.max.bytes=5"),
-                  "unknown key 'message.max.bytes' in --set: did you mean 'message_max_bytes'?");
+  auto options = parse_node_options("log.retention.ms = 5\n", "node.toml", {{}, {}, {"message.max.bytes=6"}}).value();
+  CAF_CHECK_EQUAL(options.log_retention_ms, 5);
+  CAF_CHECK_EQUAL(options.message_max_bytes, 6);
 }
 
 CAF_TEST(a key of a listener outside of one) {
@@ -125,10 +125,10 @@ CAF_TEST(all mistakes come at once and in order) {
 }
 
 CAF_TEST(values that contradict each other) {
-  CAF_CHECK_EQUAL(
-      only_mistake("message_max_bytes = '1MiB'\nsocket_request_max_bytes = '64KiB'\n"),
-      "'message_max_bytes' is larger than a request may be at line 1, column 21 of node.toml: it must be at "
-      "most 'socket_request_max_bytes', which is 64KiB");
+  auto large = parse_topology("message_max_bytes = 2147483647\nsocket_request_max_bytes = '64KiB'\n", "node.toml");
+  CAF_CHECK_EQUAL(large.value().warnings.at(0).message(),
+                  "'message_max_bytes' is larger than a request may be at line 1, column 21 of node.toml: batches are "
+                  "also limited by 'socket_request_max_bytes', which is 64KiB");
   CAF_CHECK_EQUAL(only_mistake("journal_file_bytes = 134217729\n"),
                   "'journal_file_bytes' is no multiple of a disk block at line 1, column 22 of node.toml: it must be a "
                   "multiple of 4KiB");

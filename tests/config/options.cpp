@@ -101,7 +101,9 @@ CAF_TEST(every default is allowed and every option has a sentence) {
     if (text.starts_with('"'))
       text = text.substr(1, text.size() - 2);
     changes.settings = {std::string{row.name} + "=" + text};
-    CAF_CHECK(options_of("", changes) == node_options{});
+    node_options expected;
+    expected.offsets_topic_replication_factor_is_set = row.name == "offsets_topic_replication_factor";
+    CAF_CHECK(options_of("", changes) == expected);
   }
   CAF_CHECK_EQUAL(seen.size(), node_option_table().size());
 }

@@ -43,7 +43,12 @@ CAF_TEST(durations have units from milliseconds to weeks) {
   CAF_CHECK_EQUAL(duration_of("7d"), 604800000);
   CAF_CHECK_EQUAL(duration_of("2w"), 1209600000);
   CAF_CHECK_EQUAL(duration_of("-1"), -1);
-  CAF_CHECK_EQUAL(duration_of("7 days"), none);
+  CAF_CHECK_EQUAL(duration_of("7 days"), 604800000);
+  CAF_CHECK_EQUAL(duration_of("1 hour"), 3600000);
+  CAF_CHECK_EQUAL(duration_of("10min"), 600000);
+  CAF_CHECK_EQUAL(duration_of("5 milliseconds"), 5);
+  for (auto text : {"1 month", "1M", "1 dayss", "-0.5h", "9223372036854775807s"})
+    CAF_CHECK_EQUAL(duration_of(text), none);
   CAF_CHECK_EQUAL(duration_of("1.5ms"), none);
 }
 

@@ -220,8 +220,8 @@ CAF_TEST(unknown keys name the nearest right one where they stand) {
                   "unknown key 'rak' at line 2, column 1 of c.toml: did you mean 'rack'?");
   CAF_CHECK_EQUAL(only_mistake("[[nodes]]\n"),
                   "unknown key 'nodes' at line 1, column 3 of c.toml: did you mean 'node'?");
-  CAF_CHECK_EQUAL(only_mistake("[[node]]\nnode_id = 3\n"),
-                  "unknown key 'node_id' at line 2, column 1 of c.toml: did you mean 'id'?");
+  CAF_CHECK_EQUAL(only_mistake("[[node]]\nidd = 3\n"),
+                  "unknown key 'idd' at line 2, column 1 of c.toml: did you mean 'id'?");
   CAF_CHECK_EQUAL(only_mistake("kafka_prot = 3\n[[node]]\n"),
                   "unknown key 'kafka_prot' at line 1, column 1 of c.toml: did you mean 'kafka_port'?");
   CAF_CHECK_EQUAL(

@@ -1,5 +1,6 @@
 // The configuration: TOML, addresses, sizes and durations. Whatever is written, the answer is a configuration
 // that holds what it promises, or mistakes that name a place within the text.
+#include "config/kafka_properties.hpp"
 #include "config/listener.hpp"
 #include "config/load.hpp"
 #include "config/quantity.hpp"
@@ -50,6 +51,8 @@ void check_cluster(std::string_view text) {
 }
 
 void check_values(std::string_view text) {
+  for (auto& advice : explain_properties(text, "server.properties", {}))
+    CHECK(advice.where.line > 0 && !advice.hint.empty());
   if (auto size = parse_size_bytes(text); size && *size >= 0)
     CHECK(parse_size_bytes(format_size(*size)) == size);
   if (auto duration = parse_duration_ms(text); duration && *duration >= 0)

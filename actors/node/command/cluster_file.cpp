@@ -17,10 +17,23 @@ tl::expected<std::string, config::refusal> read_topic_option(std::string_view na
   return value;
 }
 
+tl::expected<std::string, config::refusal> read_topic_default(std::string_view name, std::string_view text) {
+  auto value = plain_option_value(name, text);
+  auto& option = metadata::find_broker_option(name)->is;
+  if (metadata::validate_value(option, value))
+    return value;
+  return tl::unexpected(config::refusal{"'" + std::string{name} + "' is \"" + std::string{text} + '"',
+                                        "it must be " + metadata::allowed_values(option)});
+}
+
 } // namespace
 
 config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request) {
   request.read_topic_option = read_topic_option;
+  request.topic_defaults.read = read_topic_default;
+  for (auto& option : metadata::broker_options_table())
+    if (option.topic)
+      request.topic_defaults.names.push_back(option.is.name);
   return config::load_topology(path, request);
 }
 

@@ -3,6 +3,7 @@
 #include "actors/node/command/json_line.hpp"
 #include "actors/node/command/text_table.hpp"
 #include "actors/node/command/topic_settings.hpp"
+#include "config/kafka_names.hpp"
 #include "config/quantity.hpp"
 #include "runtime/metadata/topic_config.hpp"
 
@@ -17,7 +18,10 @@ constexpr std::string_view page_head =
     R"(# Options
 
 Written by `troupe config list --markdown`; a test fails when it differs. `troupe config check FILE` reads a file and says
-what is wrong in it, for one node or a whole cluster. Times and sizes may have a unit: `"36h"`, `"64MiB"`; a plain number is milliseconds or bytes.
+what is wrong in it, for one node or a whole cluster. Times and sizes may have a unit: `"36h"`, `"7 days"`, `"64MiB"`; a plain number is milliseconds or bytes.
+A name can be written with dots, as in Kafka, or with underscores: `log.retention.ms`, `"log.retention.ms"` and `log_retention_ms` are one option.
+The command line overrides a `[[node]]`, which overrides the top of the file, whichever names they use.
+[Compatibility](compatibility.md) lists where an option differs from Kafka's.
 )";
 
 std::string_view unit_of(const metadata::config_option& option) {
@@ -50,12 +54,7 @@ std::string shown_default(const metadata::config_option& option) {
 /// " A node's default: log_retention_ms." if a node's file can give topics another default.
 std::string default_remark(const metadata::config_option& option) {
   auto* of_node = metadata::find_default_of(option);
-  std::string name{of_node ? of_node->is.name : std::string_view{}};
-  std::replace(name.begin(), name.end(), '.', '_');
-  for (auto& row : config::node_option_table())
-    if (row.name == name)
-      return " Its default is the node's " + name + '.';
-  return {};
+  return of_node ? " Its default is the node's " + config::with_underscores(of_node->is.name) + '.' : std::string{};
 }
 
 config::listed_option in_words(const metadata::config_option& option) {
@@ -78,8 +77,8 @@ std::vector<config::listed_option> list_topic_options() {
 /// The option in a node's file that a broker's option has its value from unless it is set; null if there is none.
 const config::listed_option* source_of(const metadata::broker_option& option) {
   static const auto all = config::list_node_options();
-  std::string name{option.is.name == "max.connections" ? "connections_max" : option.is.name};
-  std::replace(name.begin(), name.end(), '.', '_');
+  auto* alias = config::find_kafka_alias(option.is.name);
+  auto name = config::with_underscores(alias ? alias->option : option.is.name);
   auto found = std::find_if(all.begin(), all.end(), [&](auto& one) { return one.name == name; });
   return found == all.end() ? nullptr : &*found;
 }
@@ -116,13 +115,16 @@ std::vector<option_group> list_options(std::string_view word) {
   std::vector<option_group> groups{
       {"node", "Options of a node", "At the top of the file, or on the command line with --set NAME=VALUE.",
        config::list_node_options()},
+      {"alias", "Kafka's names for options of a node", "Wherever an option of a node can be given.",
+       config::list_kafka_aliases()},
       {"listener", "Options of a listener",
-       "Under [[listeners]], once for each address; on the command line with --listen.",
+       "Under [[listeners]], once for each address; on the command line with --listen. A node that is alone can also "
+       "have listen = \"HOST:PORT\" at the top.",
        config::list_listener_options()},
       {"cluster", "Options of a cluster",
        "At the top of a file with [[node]]s, beside the options of a node, which hold for all of them there.",
        config::list_cluster_options()},
-      {"member", "Options of a node of a cluster", "Under [[node]], beside the options of a node but for node_id.",
+      {"member", "Options of a node of a cluster", "Under [[node]], beside the options of a node.",
        config::list_member_options()},
       {"new topic", "Topics of a cluster",
        "Under [[topic]], beside the options of a topic: retention.ms = \"7d\". Those that are not there are made "
@@ -133,10 +135,13 @@ std::vector<option_group> list_options(std::string_view word) {
        list_topic_options()},
       {"broker", "Options of a running broker",
        "Dynamic: of one broker, or of all of them, while they run; by any Kafka client, such as kafka-configs "
-       "--entity-type brokers --alter. What was set so holds before what is in the node's file.",
+       "--entity-type brokers --alter. What was set so holds before what is in the node's file, where each default for "
+       "topics can also be given.",
        list_broker_options()}};
   for (auto& group : groups)
-    std::erase_if(group.options, [&](auto& option) { return option.name.find(word) == option.name.npos; });
+    std::erase_if(group.options, [&](auto& option) {
+      return config::with_dots(option.name).find(config::with_dots(word)) == option.name.npos;
+    });
   std::erase_if(groups, [](auto& group) { return group.options.empty(); });
   return groups;
 }

@@ -26,7 +26,7 @@ result<wire::incremental_alter_configs_request> to_alter_request(const topic_arg
     wanted.configs.push_back({std::move(setting->name), operation_set, std::move(setting->value)});
   }
   for (auto& name : arguments.resets)
-    wanted.configs.push_back({name, operation_delete, std::nullopt});
+    wanted.configs.push_back({topic_option_name(name), operation_delete, std::nullopt});
   wire::incremental_alter_configs_request request;
   request.validate_only = arguments.only_validates;
   for (auto& name : arguments.names) {

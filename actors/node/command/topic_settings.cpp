@@ -1,6 +1,8 @@
 #include "actors/node/command/topic_settings.hpp"
 
+#include "config/kafka_names.hpp"
 #include "config/quantity.hpp"
+#include "runtime/metadata/topic_config.hpp"
 
 #include <algorithm>
 
@@ -15,6 +17,11 @@ bool is_duration(std::string_view name) { return name.ends_with(".ms"); }
 bool is_size(std::string_view name) { return name.ends_with(".bytes"); }
 
 } // namespace
+
+std::string topic_option_name(std::string_view written) {
+  auto dotted = config::with_dots(written);
+  return metadata::find_topic_option(dotted) ? dotted : std::string{written};
+}
 
 std::string plain_option_value(std::string_view name, std::string_view value) {
   std::optional<std::int64_t> number;
@@ -32,8 +39,8 @@ result<topic_setting> parse_topic_setting(std::string_view text) {
   if (equals == std::string_view::npos || equals == 0)
     return fail(errc::invalid_argument, "'" + std::string{text} + "' has no " + (equals == 0 ? "name" : "value")
                                             + ": write --option NAME=VALUE");
-  auto name = text.substr(0, equals);
-  return topic_setting{std::string{name}, plain_option_value(name, text.substr(equals + 1))};
+  auto name = topic_option_name(text.substr(0, equals));
+  return topic_setting{name, plain_option_value(name, text.substr(equals + 1))};
 }
 
 std::string unit_remark(std::string_view name, std::string_view value) {

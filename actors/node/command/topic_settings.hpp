@@ -19,6 +19,9 @@ struct topic_setting {
   bool operator==(const topic_setting&) const = default;
 };
 
+/// "retention.ms" for "retention_ms". A name that is no topic option stays as it is.
+std::string topic_option_name(std::string_view written);
+
 /// The wire's plain number for what people write: "7d" -> "604800000" for options that end in .ms, and the like.
 std::string plain_option_value(std::string_view name, std::string_view value);
 
