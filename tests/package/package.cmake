@@ -1,7 +1,7 @@
-# What the test package/outside runs: install, check what lies there, configure, build, run.
+# What the test package/outside runs: check what package/install has laid down, configure, build, run.
 set(prefix ${WORK}/prefix)
 set(build ${WORK}/build)
-file(REMOVE_RECURSE ${prefix} ${build})
+file(REMOVE_RECURSE ${build})
 
 function(run)
   execute_process(COMMAND ${ARGV} RESULT_VARIABLE code OUTPUT_VARIABLE output ERROR_VARIABLE output)
@@ -11,7 +11,6 @@ function(run)
   endif()
 endfunction()
 
-run(${CMAKE_COMMAND} --install ${BUILD} --prefix ${prefix})
 foreach(pattern include/troupe/runtime/base/bytes.hpp include/troupe/config/*.hpp
                 include/troupe/producer.hpp include/troupe/consumer.hpp include/troupe/embedded_node.hpp
                 include/troupe/remote_cluster.hpp include/troupe/test_node.hpp lib/*troupe_runtime_base.a share/troupe/topologies/three-nodes.toml

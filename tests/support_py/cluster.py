@@ -20,7 +20,7 @@ class Member(node.Node):
         self.admin = "off"  # or HOST:PORT
 
     def argv(self):
-        return [node.BINARY, "node", str(self.cluster.file), "--name", self.name]
+        return [self.binary, "node", str(self.cluster.file), "--name", self.name]
 
     def entry(self):
         serves = [] if 'roles = "controller"' in self.lines else [f'listen = "{self.address}"']
@@ -132,3 +132,21 @@ class Cluster:
     def led_by_somebody(self, topic, partitions):
         leaders = self.leaders(topic)
         return len(leaders) == partitions and all(leader > 0 and self.member(leader).alive() for leader in leaders.values())
+
+
+class Degraded(Cluster):
+    """Three nodes whose active controller is killed before first use and stays down. `members` are the other two."""
+    down = None
+
+    def start(self):
+        super().start()
+        if not self.down:
+            self.down = self.member(self.controller())
+            self.down.kill()
+            self.members.remove(self.down)
+            process.wait_until(self.is_fenced, 60, "the killed node to be fenced")
+        return self
+
+    def is_fenced(self):
+        living = {m.node_id for m in self.members}
+        return all(self.ask(lambda c: set(c.metadata([])[0]), of=[m]) == living for m in self.members)

@@ -2,6 +2,7 @@
 
 TROUPE_BIN names the program (default build/release/troupe); TROUPE_PEER=kafka runs the same tests against Kafka.
 """
+import json
 import os
 import pathlib
 import signal
@@ -116,13 +117,21 @@ class Broker:
 
 class Node(Broker):
     """Troupe."""
+    binary = BINARY
 
     def argv(self):
-        return [BINARY, "node", "--data", str(self.data), "--listen", self.address,
+        return [self.binary, "node", "--data", str(self.data), "--listen", self.address,
                 *(x for k, v in self.settings.items() for x in ("--set", f"{k}={v}"))]
 
     def tool(self, *args, deadline_s=30, input=None):
-        return process.run([BINARY, *map(str, args)], deadline_s, input)
+        return process.run([self.binary, *map(str, args)], deadline_s, input)
+
+    def command(self, *args, input=None):
+        """The JSON lines of a command that is sent to this node and must succeed."""
+        done = self.tool(*args, "--json", "--server", self.address, deadline_s=120, input=input)
+        if done.returncode:
+            raise AssertionError(f"troupe {' '.join(map(str, args))}: exit {done.returncode}: {(done.stdout + done.stderr).decode()[-800:]}")
+        return [json.loads(line) for line in done.stdout.splitlines()]
 
 
 class Kafka(Broker):

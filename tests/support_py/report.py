@@ -17,6 +17,11 @@ class Cases:
         self.cases.append(function)
         return function
 
+    def add(self, name, function):
+        """Registers a generated case."""
+        function.__name__ = name
+        self.case(function)
+
     def run(self, *args, only=()):
         chosen = [c for c in self.cases if not only or any(word in c.__name__ for word in only)]
         for case in chosen:

@@ -1,14 +1,19 @@
 """Just enough of the Kafka protocol, spoken over a bare socket, to look at a broker's bytes without any client in between.
 
 Requests: ApiVersions v0, Metadata v1, CreateTopics v2, DeleteTopics v1, InitProducerId v0, Produce v7, Fetch v4,
-ListOffsets v1, AlterPartitionReassignments v0. Nothing here is tolerant: an answer that does not parse to its last byte is an error.
+ListOffsets v1, AlterPartitionReassignments v0, IncrementalAlterConfigs v0.
+Nothing here is tolerant: an answer that does not parse to its last byte is an error.
 """
 import collections
 import socket
 import struct
 
+import process
+
 PRODUCE, FETCH, LIST_OFFSETS, METADATA, API_VERSIONS, CREATE_TOPICS, DELETE_TOPICS = 0, 1, 2, 3, 18, 19, 20
 INIT_PRODUCER_ID, ALTER_PARTITION_REASSIGNMENTS = 22, 45
+INCREMENTAL_ALTER_CONFIGS = 44
+TOPIC_RESOURCE, BROKER_RESOURCE = 2, 4
 CODECS = {0: "none", 1: "gzip", 2: "snappy", 3: "lz4", 4: "zstd"}
 HEADER_BYTES = 61  # of a record batch
 
@@ -194,6 +199,15 @@ class Connection:
         r.number("i")
         return r.array(lambda: (r.string(), r.number("h")))[0][1]
 
+    def set_config(self, resource_type, name, key, value):
+        """(error, message)"""
+        body = struct.pack(">ib", 1, resource_type) + string(name) + struct.pack(">i", 1) + string(key) + b"\0" + string(str(value))
+        r = self.call(INCREMENTAL_ALTER_CONFIGS, 0, body + b"\0")
+        r.number("i")
+        (error, message, _, _), = r.array(lambda: (r.number("h"), r.string(), r.number("b"), r.string()))
+        r.end()
+        return error, message
+
     def reassign(self, topic, partition, replicas, timeout_ms=30000):
         """The error code; 0 is begun."""
         compact = lambda count: bytes([count + 1])
@@ -220,6 +234,17 @@ class Connection:
         _, error, producer, epoch = r.number("i"), r.number("h"), r.number("q"), r.number("h")
         r.end()
         return error, producer, epoch
+
+    def new_producer(self):
+        """(id, epoch), waiting until the broker has ids to give."""
+        def granted():
+            error, *producer = self.init_producer_id()
+            return not error and tuple(producer)
+        return process.wait_until(granted, 30, "a producer id")
+
+    def await_leadership(self, topic, partition):
+        """Waits until this broker serves the partition: it may learn that it leads later than other brokers do."""
+        process.wait_until(lambda: self.list_offset(topic, partition, -1)[0] == 0, 30, f"the leader of {topic}-{partition}")
 
     def produce(self, topic, partition, batch, acks=-1, timeout_ms=10000):
         """(error, base offset); with acks=0 there is no answer, and None."""

@@ -1,0 +1,60 @@
+"""Data directories that the release wrote open whole and take writes."""
+import functools
+import json
+
+import process
+import released
+import stored_state
+from report import Cases, check_equal, main
+
+cases = Cases("release-data")
+
+
+def check_state(one, expected):
+    found = stored_state.observe(one)
+    for name in sorted({*found, *expected}):
+        check_equal(found.get(name), expected.get(name), name)
+
+
+def check_producer_state(broker, producer, written):
+    """A retry of the release's last batch is recognized, the sequence continues, and producer ids are not reused."""
+    with broker.connect_leader("idempotent") as c:
+        c.await_leadership("idempotent", 0)
+        for sequence in (written - 1, written):
+            check_equal(c.produce("idempotent", 0, stored_state.idempotent_batch(producer, sequence)), (0, sequence), "error and offset")
+        check_equal(c.new_producer()[0] > producer[0], True, "a new producer id is above the release's")
+
+
+def check_writes(one):
+    one.command("topic", "create", "added")
+    for topic in ("added", "stamped", "thinned"):
+        one.command("produce", topic, "--key-separator", ":", input=b"new:record\n")
+    (resumed,) = one.command("consume", "stamped", "--group", "finished", "--from", "beginning", "--count", 1)
+    check_equal((resumed["offset"], resumed["value"]), (50, "record"), "where the group resumes")
+
+
+def opens_whole(name):
+    with released.restore(name) as broker:
+        expected = json.loads((broker.folder / "expected.json").read_text())
+        first, *others = released.nodes_of(broker)
+        check_state(first, expected["state"])
+        check_producer_state(broker, expected["producer"], expected["state"]["topic idempotent"]["records"])
+        check_writes(first)
+        written = stored_state.observe(first)
+        check_equal(first.stop(), 0, "exit code")
+        if others:  # their replicas take over
+            process.wait_until(lambda: broker.brokers() == len(others), 30, "the stopped node to be fenced")
+            check_state(others[0], written)
+        first.start()
+        released.await_settled(broker)
+        check_state(first, written)
+        check_equal(broker.stop(), 0, "exit code")
+        for one in (first, *others):
+            released.verify_files(one)
+
+
+for fixture in released.DATA_FIXTURES:
+    cases.add(fixture, functools.partial(opens_whole, fixture))
+
+if __name__ == "__main__":
+    main(cases)

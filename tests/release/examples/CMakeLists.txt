@@ -1,0 +1,18 @@
+# A user's project: the release's examples, in the folder EXAMPLES, built against the installed package.
+cmake_minimum_required(VERSION 3.25)
+project(released_examples LANGUAGES CXX)
+find_package(troupe 0.1 REQUIRED)
+add_compile_options(-O0)
+file(GLOB sources ${EXAMPLES}/*.cpp)
+foreach(source ${sources})
+  get_filename_component(example ${source} NAME_WE)
+  add_executable(${example} ${source})
+  target_link_libraries(${example} PRIVATE troupe::troupe)
+  if(first)
+    target_precompile_headers(${example} REUSE_FROM ${first})
+  else()
+    # Only what every example includes: more could hide an include that Troupe's headers no longer provide.
+    target_precompile_headers(${example} PRIVATE <caf/all.hpp> <iostream>)
+    set(first ${example})
+  endif()
+endforeach()

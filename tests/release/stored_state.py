@@ -1,0 +1,78 @@
+"""What the data fixtures hold, and how a running node or cluster is asked for all of it."""
+import hashlib
+
+import compaction
+import process
+import released
+import wire
+from report import check, check_equal
+
+
+def kcat(address, *args, input=None):
+    done = process.run(["kcat", "-b", address, *args], 60, input)
+    check(done.returncode == 0, f"kcat {args}: {done.stderr.decode()[-800:]}")
+    return done.stdout
+
+
+def idempotent_batch(producer, sequence):
+    """The batch at offset `sequence` of the topic "idempotent"."""
+    return wire.batch([b"number %d" % sequence], producer=(*producer, sequence))
+
+
+def in_segments(one, text):
+    return any(text in file.read_bytes() for file in one.data.glob("topics/*/*/*.log"))
+
+
+def populate(broker):
+    """Returns the (id, epoch) of a producer for the topic "idempotent", which is still empty."""
+    first = released.nodes_of(broker)[0]
+    compaction.create_topics(broker)
+    broker.create_topic("events", 2, configs={"max.message.bytes": 2_000_000, "compression.type": "producer"})
+    broker.create_topic("stamped", configs={"message.timestamp.type": "LogAppendTime", "compression.type": "zstd"})
+    broker.create_topic("deleted")
+    with first.connect() as c:
+        check_equal(c.set_config(wire.BROKER_RESOURCE, "", "message.max.bytes", 3_000_000)[0], 0, "error of a broker config")
+    released.force_snapshot(broker, "events")
+    # From here on, metadata changes are in the log after the snapshot.
+    first.command("topic", "alter", "events", "--partitions", 3, "--option", "retention.bytes=1GiB")
+    for topic, partition in (("events", 0), ("events", 1), ("events", 2), ("stamped", 0), ("deleted", 0)):
+        for codec in wire.CODECS.values():
+            lines = "".join(f"key-{i}:{codec * i}\n" for i in range(10)).encode()
+            kcat(broker.address, "-P", "-t", topic, "-p", partition, "-z", codec, "-K:", "-Z", "-H", f"codec={codec}", input=lines)
+    first.command("topic", "delete", "deleted")
+    first.command("topic", "delete-records", "events", "--partition", 1, "--before", 15)
+    for group in ("paused", "deleted"):
+        first.command("group", "reset-offsets", group, "--topic", "events", "--to", 47)
+    first.command("group", "delete", "deleted")
+    first.command("consume", "stamped", "--group", "finished", "--from", "beginning", "--count", 50)
+    # A member that never leaves, so that its group is stored with an assignment.
+    log = broker.folder / "member.log"
+    member = process.launch(["kcat", "-b", broker.address, "-G", "active", "-X", "session.timeout.ms=300000", "events"], log)
+    process.wait_until(lambda: "assigned" in log.read_text(), 30, "the member's assignment")
+    member.kill()
+    process.wait_until(lambda: all(in_segments(one, b"finished") and in_segments(one, b"nonenone") for one in released.nodes_of(broker)),
+                       60, "commits and records in segment files", step_s=0.5)
+    first.command("group", "reset-offsets", "paused", "--topic", "events", "--partition", 2, "--to", 48)
+    with broker.connect_leader(broker.create_topic("idempotent")) as c:
+        c.await_leadership("idempotent", 0)
+        return c.new_producer()
+
+
+def observe_topic(one, topic):
+    records = kcat(one.address, "-C", "-t", topic["topic"], "-e", "-q", "-X", "check.crcs=true", "-X", "fetch.wait.max.ms=10",
+                   "-f", "%p %o %T %K %k %S %s %h\n").splitlines()
+    return {"id": topic["id"], "records": len(records), "sha256": hashlib.sha256(b"\n".join(sorted(records))).hexdigest(),
+            "partitions": [[p[key] for key in ("partition", "replicas", "first_offset", "end_offset")] for p in topic["partitions"]],
+            "configs": {option["name"]: option["value"] for option in topic["options"] if option["source"] != "default"}}
+
+
+def observe(one):
+    """Topics, records, configs and groups as the node reports them, without what a restart may change."""
+    state = {f"topic {topic['topic']}": observe_topic(one, topic) for topic in one.command("topic", "describe")}
+    for group in one.command("group", "describe"):
+        state[f"group {group['group']}"] = {
+            "state": group["state"], "members": [[member["member"], member["client"]] for member in group["members"]],
+            "partitions": [[p.get(key) for key in ("topic", "partition", "committed_offset", "member")] for p in group["partitions"]]}
+    state["cluster id"] = one.command("cluster", "status")[0]["cluster"]
+    state["offset by time"] = one.command("topic", "offsets", "thinned", "--at", f"@{compaction.START_MS + 3000}")[0]["at_offset"]
+    return state

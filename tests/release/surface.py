@@ -1,0 +1,152 @@
+"""What scripts and programs can rely on, as lines of text. data/PART.txt holds the release's; none may disappear."""
+import json
+import re
+
+import admin_http
+import cluster
+import node
+import process
+import released
+from report import check
+
+ROUTES = ("/", "/index.html", "/health", "/health/live", "/health/ready", "/metrics", "/metrics?detail=partitions", "/v1/overview",
+          "/v1/cluster", "/v1/topics", "/v1/topics?limit=1", "/v1/topics/orders", "/v1/topics/orders/records", "/v1/topics/missing",
+          "/v1/partitions", "/v1/partitions?limit=1", "/v1/replicas", "/v1/replicas?limit=1", "/v1/connections", "/v1/disk",
+          "/v1/supervision", "/v1/events", "/missing")
+# Commands run in this order, in the cluster's folder, with --json.
+ONLINE = (
+    "topic create orders spare -p 3 -r 3 -o retention.ms=1d", "topic create orders", "topic create orders --if-not-exists",
+    "topic create trial --dry-run", "topic list", "topic describe orders --options", "topic describe missing",
+    "topic alter spare -p 4 -o segment.bytes=2MiB --reset retention.ms", "topic alter spare -o no.such.config=1",
+    "produce orders -k : -H trace=1", "produce orders -p 0 -z zstd", "produce orders -p 9", "consume orders -o beginning -e",
+    "consume orders -g billing -o beginning -e", "consume missing -e", "topic offsets orders --at @0", "group list",
+    "group describe billing", "group describe missing", "group reset-offsets billing --to beginning", "group delete billing",
+    "group delete missing", "topic delete-records orders -p 0 --before 1", "cluster reassign spare -r 2 --dry-run",
+    "cluster reassign spare -r 2", "topic delete spare", "topic delete missing", "topic delete missing --if-exists",
+    "bench produce --seconds 0.5 --warmup 0 --rate 100", "bench consume", "bench latency --seconds 0.5 --warmup 0 --rate 100")
+STATUS = ("status --admin ADMIN", "cluster status", "group describe live")
+# These run as they are written.
+MEMBERSHIP = ("cluster unregister 1", "cluster remove-controller 77", "cluster remove-controller 3", "cluster add-controller 3")
+ON_FILES = ("log verify data --json", "log dump data --json", "log dump data --records --json", "log dump data --journal --json",
+            "log verify missing")
+OFFLINE = ("--version", "man", "completion bash", "no-such-command", "topic create", "topic list --no-such-flag", "config list --json",
+           "config list --markdown", "config check wrong.toml --json", "config check missing.toml", "node wrong.toml --check",
+           "node config/topologies/single.toml --check")
+JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
+
+
+def check_superset(part, lines):
+    recorded = set((released.DATA / f"{part}.txt").read_text().splitlines())
+    missing = sorted(recorded - set(lines))
+    check(recorded and not missing, f"{len(missing)} of the release's {len(recorded)} lines are gone:\n" + "\n".join(missing))
+    return f"{len(recorded)} lines"
+
+
+def json_keys(value, path):
+    """Every key, with its type. A null has no type to keep."""
+    if value is not None:
+        yield f"{path} {JSON_TYPES[type(value)]}"
+    if isinstance(value, dict):
+        for key, child in value.items():
+            yield f"{path}.{key}"
+            yield from json_keys(child, f"{path}.{key}")
+    elif isinstance(value, list):
+        for child in value:
+            yield from json_keys(child, f"{path}[]")
+
+
+def outcome(label, line, folder, env=None):
+    records = "".join(f"key {i}:value\n" for i in range(30)).encode() + b"\xff:\xff\n"
+    done = process.run([node.BINARY, *line.split()], 60, records, env, folder)
+    yield f"troupe {label}: exit {done.returncode}"
+    if "--json" in line:
+        for row in done.stdout.splitlines():
+            yield from json_keys(json.loads(row), f"troupe {label}: $")
+
+
+def flags(*command):
+    text = process.run([node.BINARY, *command, "--help"]).stdout.decode()
+    name = " ".join(["troupe", *command])
+    for names, value in re.findall(r"^  (-\S+)( (?!Excludes|Needs)\S)?", text, re.M):
+        yield from (f"{name} {flag}{' VALUE' if value else ''}" for flag in names.split(","))
+    yield from (f"{name} reads ${variable}" for variable in re.findall(r"\(Env:(\w+)\)", text))
+    for subcommand in re.findall(r"^  (\w[\w-]*)", text.partition("Subcommands:\n")[2].partition("\n\n")[0], re.M):
+        yield from flags(*command, subcommand)
+
+
+def command_line():
+    """Commands, flags and options, and the commands that need no node."""
+    yield from flags()
+    for row in process.run([node.BINARY, "config", "list", "--json"]).stdout.splitlines():
+        yield "option of a {of}: {name} ({unit})".format(**json.loads(row))
+    folder = released.unpack("sources")
+    (folder / "wrong.toml").write_text("no_such_option = 1\n")
+    for line in (*OFFLINE, *(f"config check {file.relative_to(folder)}" for file in folder.glob("config/topologies/*.toml"))):
+        yield from outcome(line, line, folder)
+    folder = released.unpack("single-killed")
+    for line in ON_FILES:
+        yield from outcome(line, line, folder)
+    segment = max(folder.glob("data/topics/*/*/*.log"), key=lambda file: file.stat().st_size)
+    segment.write_bytes(segment.read_bytes().replace(b"0000", b"1111", 1))
+    yield from outcome(f"{ON_FILES[0]} (corrupt)", ON_FILES[0], folder)
+
+
+def metrics(text):
+    yield from (f"metric {name} is a {kind}" for name, kind in re.findall(r"^# TYPE (\S+) (\S+)", text, re.M))
+    for name, labels in re.findall(r"^(\w+)\{(.*)\}", text, re.M):
+        yield from (f"metric {name} has the label {label}" for label in re.findall(r'(\w+)="', labels))
+
+
+def routes(member):
+    for route in ROUTES:
+        status, headers, body = admin_http.get(int(member.admin.split(":")[1]), route)
+        yield f"GET {route}: {status} {headers.get_content_type()}"
+        if headers.get_content_type() == "application/json":
+            yield from json_keys(json.loads(body), f"GET {route.partition('?')[0]}: $")
+        elif route.startswith("/metrics"):
+            yield from metrics(body.decode())
+
+
+def running_cluster():
+    """Exit codes, JSON keys, routes, metrics and Kafka APIs of three nodes: healthy, with one down, and stopped."""
+    folder = process.workdir("surface")
+    brokers = cluster.Cluster(folder, settings={**released.SETTINGS, "tls_directory": f'"{folder}/certs"', "log_format": '"json"'})
+    for member in brokers.members:
+        member.admin = f"127.0.0.1:{brokers.fresh_port()}"
+    brokers.write()
+    first, second, third = brokers.members
+
+    def commands(lines, state="", flag=" --json"):
+        for line in lines:
+            yield from outcome(line + state, line.replace("ADMIN", first.admin) + flag, folder, {"TROUPE_SERVER": first.address})
+
+    for line in ("cert authority certs", *(f"cert node certs --node {m.node_id}" for m in brokers.members)):
+        yield from outcome(line, line, folder)
+    with brokers, first.connect() as c:
+        for key, (low, high) in c.api_versions()[1].items():
+            yield from (f"Kafka API {key} version {version}" for version in range(low, high + 1))
+        yield from commands(ONLINE)
+        log = brokers.folder / "member.log"
+        consumer = process.launch([node.BINARY, "consume", "orders", "-g", "live", "-o", "beginning", "-b", first.address], log)
+        process.wait_until(lambda: b"value" in log.read_bytes(), 30, "the group member's first record")
+        consumer.kill()
+        released.await_settled(brokers)
+        yield from commands(STATUS)
+        yield from commands(MEMBERSHIP, flag="")
+        for member in brokers.members:
+            yield from routes(member)
+        third.kill()
+        process.wait_until(lambda: brokers.brokers() == 2, 30, "the killed node to be fenced")
+        yield from commands(STATUS[:2], " (one node down)")
+        for member in (first, second):
+            yield from routes(member)
+    yield from commands(["topic list"], " (stopped)")
+    yield from json_keys(json.loads(next(row for row in first.log_text().splitlines() if row.startswith("{"))), "log line: $")
+
+
+def package(prefix):
+    """Installed files and CMake targets."""
+    for pattern in ("bin/*", "include/**/*.hpp", "share/troupe/topologies/*"):
+        yield from (f"file {path.relative_to(prefix)}" for path in prefix.glob(pattern))
+    exported = next(prefix.rglob("troupe-targets.cmake")).read_text()
+    yield from (f"target {name}" for name in re.findall(r"^add_library\((\S+)", exported, re.M))
