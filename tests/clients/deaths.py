@@ -14,10 +14,10 @@ LONGEST_S = 35  # no further death after that: a slow machine has fewer
 class Writer:
     """One of them, by outside/steady_writer.py or .js: writes its name and 0, 1, 2, ..., and prints what was acknowledged."""
 
-    def __init__(self, made, folder, name, argv, env=None, is_idempotent=True):
+    def __init__(self, made, folder, name, argv, is_idempotent=True):
         self.name, self.is_idempotent = name, is_idempotent
         self.log, self.errors = folder / f"{name}.log", folder / f"{name}.errors"
-        self.process = process.launch([*argv, name, made.address, TOPIC], self.log, env=env, errors_path=self.errors)
+        self.process = process.launch([*argv, made.address, TOPIC], self.log, errors_path=self.errors)
 
     def goes_on(self, since):
         """Whether it was told of more than when its log had that size."""

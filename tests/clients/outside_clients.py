@@ -1,39 +1,53 @@
-"""Clients from PyPI, npm and Maven, each against a fresh node: what `make clients` runs. See run.sh.
+"""Clients from PyPI, npm, Maven and the Go module proxy, each against fresh nodes: what `make clients` runs. See run.sh.
 
-  outside_clients.py [part of a client's name ...]
+  outside_clients.py [--sample | part of a case's name ...]
 """
-import os
+import contextlib
 import pathlib
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support_py"))
 import cluster  # noqa: E402
 import deaths  # noqa: E402
+import groups_test  # noqa: E402
+import kcat_test  # noqa: E402
 import node  # noqa: E402
+import packages  # noqa: E402
 import process  # noqa: E402
+import reading  # noqa: E402
+import released  # noqa: E402
 import wire  # noqa: E402
-from report import Cases, Skip, check, check_equal, main  # noqa: E402
+from libraries import HERE, LIBRARIES, fetch_kafka  # noqa: E402
+from report import Cases, check, check_equal  # noqa: E402
 
-HERE = pathlib.Path(__file__).resolve().parent / "outside"
-CACHE = pathlib.Path(os.environ.get("TROUPE_CLIENTS_CACHE", node.ROOT / "build/clients"))
+SAMPLE = ("confluent_kafka_one_down", "kafka_go_single", "kcat_compacted", "kafka_go_compacted", "kafkajs_compacted",
+          "kafka_python_2_0_2_compacted")
 cases = Cases("clients")
 
 
-def judged(argv, deadline_s=240, **env):
+def judged(argv, deadline_s=240):
     """Runs a client's script against a node of its own; every line of its must be an ok."""
     with node.broker(process.workdir("outside")) as broker:
-        said = judged_at(broker.address, argv, deadline_s, **env)
+        said = judged_at(broker.address, argv, deadline_s)
         check(broker.alive(), f"the broker ended: {broker.log_text()[-1000:]}")
         return said
 
 
-def judged_in_cluster(argv, deadline_s=240, **env):
+def judged_in_cluster(argv, deadline_s=240):
     """The same against three nodes; its topics have a replica on each."""
     with cluster.Cluster(process.workdir("outside-cluster")) as brokers:
         pids = ",".join(str(m.pid) for m in brokers.members)
-        said = judged_at(brokers.address, argv, deadline_s, REPLICAS="3", PIDS=pids, **env)
+        said = judged_at(brokers.address, argv, deadline_s, REPLICAS="3", PIDS=pids)
         check(len(brokers.alive()) == 3, "a node has ended")
         return f"{said} by three nodes"
+
+
+def judged_with_one_down(argv, deadline_s=240):
+    """The same with one of the three nodes down before any client has connected."""
+    with cluster.Degraded(process.workdir("outside-one-down")) as brokers:
+        said = judged_at(brokers.address, argv, deadline_s, REPLICAS="3")
+        check(len(brokers.alive()) == 2, "a second node has ended")
+        return said
 
 
 def judged_at(address, argv, deadline_s, **env):
@@ -49,38 +63,29 @@ def judged_at(address, argv, deadline_s, **env):
     return f"{said.splitlines()[0]}: {len(good)} ok"
 
 
-def environment(name, packages):
-    """A virtual environment of its own for each version: its Python."""
-    folder = CACHE / name
-    if not (folder / "installed").exists():
-        process.run([sys.executable, "-m", "venv", "--clear", folder], 120)
-        done = process.run([folder / "bin/pip", "-q", "install", *packages], 300)
-        if done.returncode:
-            raise AssertionError(f"pip install {packages}: {done.stderr.decode()[-600:]}")
-        (folder / "installed").touch()
-    return folder / "bin/python"
+def add_cases(name, library):
+    if name != "kcat":  # kcat_test.py and groups_test.py are its checks
+        cases.add(f"{name}_single", lambda _: judged(library("check")))
+        cases.add(f"{name}_cluster", lambda _: judged_in_cluster(library("check")))
+        cases.add(f"{name}_one_down", lambda _: judged_with_one_down(library("check")))
+    for source in (reading.compacted, reading.compacted_by_release, reading.large_record):
+        cases.add(f"{name}_{source.__name__}", lambda stack, source=source: reading.judged(library("read"), *source(stack)))
 
 
-CODECS = ["lz4", "zstandard", "python-snappy"]
-
-
-def confluent():
-    return [environment("confluent", ["confluent-kafka"]), HERE / "confluent_client.py"]
-
-
-def kafka_python(version=None):
-    name = f"kafka-python-{version}" if version else "kafka-python"
-    return [environment(name, [f"kafka-python=={version}" if version else "kafka-python", *CODECS]), HERE / "kafka_python_client.py"]
+for entry in LIBRARIES.items():
+    add_cases(*entry)
 
 
 @cases.case
-def confluent_kafka(*_):
-    return judged(confluent())
-
-
-@cases.case
-def confluent_kafka_cluster(*_):
-    return judged_in_cluster(confluent())
+def kcat_one_down(*_):
+    """Without the cases that count three live replicas or stop a second node."""
+    left_out = (kcat_test.listing, kcat_test.a_compacted_topic_has_the_latest_record_of_each_key)
+    chosen = [groups_test.a_group_goes_on_where_it_was, groups_test.members_share_partitions_as_they_come_and_go,
+              *(case for case in kcat_test.cases.cases if case not in left_out)]
+    with cluster.Degraded(process.workdir("kcat-one-down")) as brokers:
+        for case in chosen:
+            case(brokers)
+    return f"{len(chosen)} ok"
 
 
 @cases.case
@@ -92,7 +97,7 @@ def confluent_kafka_racks(*_):
     made.write()
     with made:
         made.create_topic("racks", 1, 3)
-        done = process.run([environment("confluent", ["confluent-kafka"]), HERE / "rack_client.py", made.address], 120)
+        done = process.run([packages.confluent_python(), HERE / "rack_client.py", made.address], 120)
         said = done.stdout.decode()
         print(said, done.stderr.decode()[-3000:] if done.returncode else "")
         check(done.returncode == 0 and said.count("\nok ") == 4, f"exit {done.returncode}: {said[-500:]}")
@@ -100,80 +105,31 @@ def confluent_kafka_racks(*_):
 
 
 @cases.case
-def kafka_python_2_0_2(*_):
-    return judged(kafka_python("2.0.2"))
-
-
-@cases.case
-def kafka_python_newest(*_):
-    return judged(kafka_python())
-
-
-@cases.case
-def kafka_python_cluster(*_):
-    return "; ".join(judged_in_cluster(kafka_python(version)) for version in ("2.0.2", None))
-
-
-def js():
-    folder = CACHE / "js"
-    if not (folder / "installed").exists():
-        folder.mkdir(parents=True, exist_ok=True)
-        done = process.run(["npm", "install", "--silent", "--no-audit", "--prefix", folder, "kafkajs@2.2.4", "kafkajs-snappy@1.1.0",
-                            "zstd-codec@0.1.5"], 300)
-        if done.returncode:
-            raise AssertionError(f"npm install: {done.stderr.decode()[-600:]}")
-        (folder / "installed").touch()
-    return ["node", HERE / "kafkajs_client.js"], str(folder / "node_modules")
-
-
-@cases.case
-def kafkajs(*_):
-    script, modules = js()
-    return judged(script, NODE_PATH=modules)
-
-
-@cases.case
-def kafkajs_cluster(*_):
-    script, modules = js()
-    return judged_in_cluster(script, NODE_PATH=modules)
-
-
-@cases.case
 def leaders_die_under_each_client(*_):
     """None meets an error, and whatever was acknowledged is there, in order."""
-    writer, (_, modules) = HERE / "steady_writer.py", js()
-    return deaths.survived({
-        "kcat": {"argv": [sys.executable, writer], "is_idempotent": False},
-        "confluent": {"argv": [confluent()[0], writer]},
-        "kafka-python": {"argv": [kafka_python()[0], writer]},
-        "kafkajs": {"argv": ["node", HERE / "steady_writer.js"], "env": {"NODE_PATH": modules}}})
-
-
-def fetch_kafka():
-    if not all(process.run(["which", tool], 5).returncode == 0 for tool in ("javac", "mvn")):
-        raise Skip("needs a JDK and Maven: apt-get install openjdk-17-jdk-headless maven")
-    node.Kafka.fetch()
-
-
-def java_client():
-    fetch_kafka()
-    return ["java", "-cp", f"{node.Kafka.home}/libs/*", HERE / "JavaClient.java"]
-
-
-@cases.case
-def java(*_):
-    return judged(java_client())
-
-
-@cases.case
-def java_cluster(*_):
-    return judged_in_cluster(java_client())
+    idempotent = {"kcat": False, "confluent_kafka": True, "kafka_python": True, "kafkajs": True, "aiokafka": True, "sarama": False,
+                  "kafka_go": False}
+    return deaths.survived({name: {"argv": LIBRARIES[name]("write"), "is_idempotent": flag} for name, flag in idempotent.items()})
 
 
 @cases.case
 def java_tools(*_):
     fetch_kafka()
     return judged([sys.executable, HERE / "java_tools.py", node.Kafka.home / "libs"], 600)
+
+
+@cases.case
+def java_tools_one_down(*_):
+    fetch_kafka()
+    return judged_with_one_down([sys.executable, HERE / "java_one_down.py", node.Kafka.home / "libs"], 600)
+
+
+@cases.case
+def java_features(*_):
+    """kafka-features finalizes the upgrade of a cluster that the release has written."""
+    fetch_kafka()
+    with released.restore("cluster-stopped") as brokers:
+        return judged_at(brokers.address, [sys.executable, HERE / "java_features.py", node.Kafka.home / "libs"], 600)
 
 
 @cases.case
@@ -224,4 +180,9 @@ def java_unclean_election(*_):
 
 
 if __name__ == "__main__":
-    main(cases)
+    words = sys.argv[1:]
+    if words == ["--sample"]:
+        by_name = {case.__name__: case for case in cases.cases}
+        cases.cases, words = [by_name[name] for name in SAMPLE], []
+    with contextlib.ExitStack() as shared_brokers:
+        sys.exit(cases.run(shared_brokers, only=words))

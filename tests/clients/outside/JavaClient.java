@@ -149,6 +149,7 @@ public class JavaClient {
       var producers = admin.describeProducers(List.of(first)).partitionResult(first).get(20, TimeUnit.SECONDS).activeProducers();
       same(producers.size(), 1, "active producers");
       for (var replica : admin.describeTopics(List.of(topic)).allTopicNames().get(20, TimeUnit.SECONDS).get(topic).partitions().get(0).replicas()) {
+        if (replica.isEmpty()) continue; // its broker is down
         var found = admin.describeLogDirs(List.of(replica.id())).descriptions().get(replica.id()).get(20, TimeUnit.SECONDS).entrySet().iterator().next();
         var directory = found.getValue();
         same(directory.replicaInfos().get(first).size() > 0, true, "a size on node " + replica.id());

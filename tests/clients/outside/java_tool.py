@@ -14,6 +14,7 @@ CLASSES = {
     "metadata-quorum": "org.apache.kafka.tools.MetadataQuorumCommand", "cluster": "org.apache.kafka.tools.ClusterTool",
     "consumer-groups": "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
     "consumer-perf": "org.apache.kafka.tools.ConsumerPerformance",
+    "features": "org.apache.kafka.tools.FeatureCommand",
     "leader-election": "org.apache.kafka.tools.LeaderElectionCommand",
     "reassign-partitions": "org.apache.kafka.tools.reassign.ReassignPartitionsCommand"}
 
@@ -25,8 +26,8 @@ class Refused(Exception):
 def tool(name, *args, input=None):
     """Standard output; Refused with all that it said if it fails."""
     server = [] if name == "producer-perf" else ["--bootstrap-server", BROKER]
-    if name in ("metadata-quorum", "cluster"):  # where it stands matters to these
-        args, server = [*server, *args] if name == "metadata-quorum" else [args[0], *server, *args[1:]], []
+    if name in ("metadata-quorum", "features", "cluster"):  # where it stands matters to these
+        args, server = [*server, *args] if name != "cluster" else [args[0], *server, *args[1:]], []
     done = subprocess.run(["java", "-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dlog4j2.disable.jmx=true", "-cp",
                            f"{LIBS}/*", CLASSES[name], *server, *map(str, args)], capture_output=True, timeout=100, input=input, check=False)
     out, err = done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")

@@ -204,6 +204,11 @@ def versions():
           r"IncrementalAlterConfigs\(44\): 0 to 1", r"ListConfigResources\(74\): 0 to 1", r"DescribeTopicPartitions\(75\): 0 ")
 
 
+def features():
+    """A new cluster starts at the newest level."""
+    holds(tool("features", "describe"), r"metadata\.version\s.*SupportedMaxVersion: (\S+)\s+FinalizedVersionLevel: \1\s")
+
+
 def deleted():
     tool("topics", "--delete", "--topic", "tools")
     tool("topics", "--delete", "--topic", "console")
@@ -212,7 +217,7 @@ def deleted():
 
 
 print("Apache Kafka's console tools 4.3.1")
-for check in (versions, topics, partitions, topic_configs, broker_configs, producer_performance, offsets, console, consumed_by_partition, groups, consumer_performance,
+for check in (versions, features, topics, partitions, topic_configs, broker_configs, producer_performance, offsets, console, consumed_by_partition, groups, consumer_performance,
               delete_records, log_dirs, quorum, elections, reassignments, deleted):
     checks.run(check.__name__, check)
 checks.end()

@@ -2,7 +2,6 @@
 import os
 import sys
 import threading
-import time
 
 import kafka
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
@@ -10,12 +9,12 @@ from kafka.admin import ConfigResource, ConfigResourceType, KafkaAdminClient, Ne
 from kafka.errors import KafkaError
 
 from checks import Checks, eventually, raises, same
+from sample_records import NOW_MS, made
 
 BROKER = sys.argv[1]
 REPLICAS = int(os.environ.get("REPLICAS", "1"))
 checks = Checks()
 OLD = kafka.__version__.startswith("2.0")
-NOW_MS = int(time.time() * 1000) - 60_000
 admin = KafkaAdminClient(bootstrap_servers=BROKER)
 
 
@@ -30,11 +29,6 @@ def create(name, partitions=3):
     eventually(lambda: len(reader.partitions_for_topic(name) or ()) == partitions)
     reader.close()
     return name
-
-
-def made(count, partitions=3):
-    return [(i % partitions, None if i % 5 == 0 else b"key %d" % i, None if i % 7 == 3 and i % 5 else b"value %d " % i * (i % 40),
-             [("n", str(i).encode())] if i % 3 else [], NOW_MS + i * 10) for i in range(count)]
 
 
 def send(topic, records, **settings):

@@ -1,5 +1,6 @@
 """Writes "CLIENT 0", "CLIENT 1", ... until SIGTERM, and prints the number of each record that was acknowledged. Exit code 1: there
-was an error. steady_writer.py kcat|confluent|kafka-python BROKERS TOPIC"""
+was an error. steady_writer.py kcat|confluent_kafka|kafka_python|aiokafka BROKERS TOPIC"""
+import asyncio
 import os
 import signal
 import subprocess
@@ -72,7 +73,15 @@ def kafka_python():
     producer.flush(60)
 
 
+async def aiokafka():
+    from aiokafka import AIOKafkaProducer
+    async with AIOKafkaProducer(bootstrap_servers=BROKERS, enable_idempotence=True) as producer:
+        for number in numbers():
+            await producer.send_and_wait(TOPIC, f"{CLIENT} {number}".encode(), partition=0)
+            report(number)
+
+
 signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM})  # before there are threads: numbers() awaits it
-{"kcat": kcat, "confluent": confluent, "kafka-python": kafka_python}[CLIENT]()
+{"kcat": kcat, "confluent_kafka": confluent, "kafka_python": kafka_python, "aiokafka": lambda: asyncio.run(aiokafka())}[CLIENT]()
 print("\n".join(errors[:20]), file=sys.stderr)
 sys.exit(1 if errors else 0)
