@@ -3,13 +3,13 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo deb deb-test clients dashboard faults failover simulate fuzz mutants compat compare sanitize tsan format format-check clean
+.PHONY: help build install run test demo deb deb-test clients dashboard faults failover simulate fuzz mutants compat compare sanitize tsan format format-check lint upgrade soak clean
 
 JOBS ?= $(shell nproc)
 install := scripts/install-dependencies.sh
-# Taken when it is there; TROUPE_CCACHE=no leaves it alone.
-launcher := $(if $(filter no,$(TROUPE_CCACHE)),,$(shell command -v ccache))
-configure = cmake --preset $(1) -DCMAKE_CXX_COMPILER_LAUNCHER=$(launcher) --log-level=WARNING > build/$(1).configure.log || \
+# TROUPE_CCACHE=no builds without ccache.
+TROUPE_CCACHE ?= yes
+configure = cmake --preset $(1) -DTROUPE_CCACHE=$(TROUPE_CCACHE) --log-level=WARNING > build/$(1).configure.log || \
   { cat build/$(1).configure.log; exit 1; }
 # The programs of one folder of tests.
 programs = cmake --build --preset release -j $(JOBS) --target tests/$(1)/all
@@ -50,25 +50,32 @@ deb: build ## an installable Debian package with a systemd service: build/deb/*.
 deb-test: deb ## install that package on this machine, use it, purge it
 	@tests/deb/run.sh
 
-clients: build ## clients from PyPI, npm and Maven, unmodified
-	@$(install) clients
-	@$(call programs,clients)
-	@tests/clients/run.sh
+# CASES selects cases of clients, dashboard, faults, failover and fuzz by name.
+clients: build ## unmodified clients from PyPI, npm, Go and Maven; CASES=--sample for a short run
+	@$(install) $(if $(filter --sample,$(CASES)),clients-sample,clients)
+	@tests/clients/run.sh $(CASES)
 
 dashboard: build ## the dashboard in Chromium without a window
 	@$(install) dashboard
-	@tests/dashboard/run.sh
+	@tests/dashboard/run.sh $(CASES)
 
 faults: build ## kill -9, power cuts, damage, full disks
 	@$(install) faults
 	@$(call programs,faults)
-	@tests/faults/run.sh
+	@tests/faults/run.sh $(CASES)
 
-CASES ?= failover cluster
 failover: build ## a cluster under deaths, pauses, power cuts, black holes; FAILOVERS=200, CUTS=50 say how often, CASES which
 	@$(install) faults
 	@$(call programs,faults)
-	@tests/faults/run.sh $(CASES)
+	@tests/faults/run.sh $(or $(CASES),failover cluster)
+
+upgrade: build ## a rolling upgrade from the first release, back and forward again, under load
+	@$(install) upgrade
+	@cmake --build --preset release -j $(JOBS) --target faults-writer faults-verifier
+	@tests/upgrade/run.sh
+
+soak: ## the long form of every job that CI samples, and the rolling upgrade; takes hours
+	@.ci/run --soak
 
 SEEDS ?= 1-500
 VIRTUAL_SECONDS ?= 300
@@ -78,9 +85,10 @@ simulate: ## clusters on virtual time under every fault, SEEDS of them, VIRTUAL_
 	@cmake --build --preset release -j $(JOBS) --target simulation-cluster
 	@build/release/tests/simulation_cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
 
-fuzz: ## every decoder under libFuzzer, 30 seconds each from its corpus
+FUZZ_SECONDS ?= 30
+fuzz: ## every decoder under libFuzzer, FUZZ_SECONDS each from its corpus
 	@$(install) fuzz
-	@tests/fuzz/run.sh
+	@tests/fuzz/run.sh $(FUZZ_SECONDS) $(CASES)
 
 mutants: ## planted bugs: in which seed of the random runs and simulations each is found; rewrites docs/mutants.md
 	@$(install) test
@@ -114,6 +122,11 @@ format: ## clang-format over every C++ file
 format-check: ## fail where clang-format would change something
 	@$(install) format
 	@$(formatted) | xargs clang-format --dry-run --Werror
+
+lint: ## clang-tidy, ruff, mypy and shellcheck on the files added since the first release
+	@$(install) lint
+	@mkdir -p build && $(call configure,release)
+	@JOBS=$(JOBS) python3 scripts/lint.py
 
 clean: ## remove build/
 	@rm -rf build

@@ -1,14 +1,14 @@
 #!/bin/bash
 # Installs what a job needs from Debian 12's own packages, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb clients dashboard faults fuzz compat compare profile format
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb clients dashboard faults fuzz compat compare profile format lint upgrade
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
 set -euo pipefail
 
 # What each package is for is said in docs/decisions/0003-libraries.md.
-compiler=(make g++ cmake ninja-build)
+compiler=(make g++ cmake ninja-build ccache)
 libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libisal-dev liblz4-dev libzstd-dev libsnappy-dev
   zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev)
 build=("${compiler[@]}" "${libraries[@]}" pkg-config librdkafka-dev python3) # the last three: configuring includes the tests
@@ -19,7 +19,10 @@ packages_of() {
     demo) echo "${build[@]}" kcat ;;
     test) echo "${build[@]}" kcat patch ;;
     deb) echo "${build[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
-    clients) echo "${build[@]}" kcat python3-venv nodejs npm default-jdk-headless maven ;;
+    clients-sample) echo "${build[@]}" kcat python3-venv nodejs npm golang-go ;;
+    clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
+    upgrade) echo "${build[@]}" git kcat python3-venv ;;
+    lint) echo "${build[@]}" git clang-tidy-19 shellcheck python3-venv ;;
     dashboard) echo "${build[@]}" chromium ;;
     faults) echo "${build[@]}" gcc kcat iproute2 openssl ;;
     fuzz) echo "${build[@]}" clang libclang-rt-14-dev ;;
@@ -36,6 +39,7 @@ tool_of() {
   case $1 in
     npm) echo npm ;;
     nodejs) echo node ;;
+    golang-go) echo go ;;
     maven) echo mvn ;;
     default-jdk-headless) echo javac ;;
     *) return 1 ;;

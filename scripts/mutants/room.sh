@@ -36,7 +36,7 @@ copy_tree() {
 
 # As `make build` does, so that ccache knows most of it.
 build() {
-  (cd "$tree" && mkdir -p build && cmake --preset release -DCMAKE_CXX_COMPILER_LAUNCHER="$(command -v ccache)" \
+  (cd "$tree" && mkdir -p build && cmake --preset release \
     && cmake --build --preset release -j "$jobs" --target "$target") > "$log" 2>&1
 }
 

@@ -12,15 +12,12 @@ seconds=${1:-30}
 shift $(($# > 0 ? 1 : 0))
 build=build/fuzz
 
-launcher=()
-if command -v ccache >/dev/null; then
-  launcher=(-DCMAKE_CXX_COMPILER_LAUNCHER=ccache)
-fi
 # What a report needs to name a line, and no more: that takes a fifth off the time of a build.
 cmake -S . -B "$build" -G Ninja -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=RelWithDebInfo -DTROUPE_FUZZ=ON \
   -DCMAKE_CXX_FLAGS_RELWITHDEBINFO='-O1 -gline-tables-only -DNDEBUG' \
-  -DTROUPE_SANITIZE=address,undefined -DCMAKE_CXX_FLAGS=-Wno-unknown-warning-option "${launcher[@]}" >/dev/null
-ninja -C "$build" -j "${FUZZ_JOBS:-2}" fuzzers
+  -DTROUPE_SANITIZE=address,undefined -DCMAKE_CXX_FLAGS=-Wno-unknown-warning-option >/dev/null
+programs=("${@/#/fuzz-}")
+ninja -C "$build" -j "${FUZZ_JOBS:-2}" "${programs[@]:-fuzzers}"
 
 targets=("$@")
 if [ ${#targets[@]} = 0 ]; then

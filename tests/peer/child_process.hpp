@@ -28,7 +28,8 @@ public:
     ::posix_spawn_file_actions_init(&actions);
     ::posix_spawn_file_actions_adddup2(&actions, in[0], STDIN_FILENO);
     ::posix_spawn_file_actions_adddup2(&actions, out[1], STDOUT_FILENO);
-    std::string words[] = {troupe::test::build_path("tests/peer/peer-child"), std::to_string(node), std::to_string(port)};
+    std::string words[] = {troupe::test::build_path("tests/peer/peer-child"), std::to_string(node),
+                           std::to_string(port)};
     char* arguments[] = {words[0].data(), words[1].data(), words[2].data(), nullptr};
     ::posix_spawn(&pid_, words[0].c_str(), &actions, nullptr, arguments, environ);
     ::posix_spawn_file_actions_destroy(&actions);

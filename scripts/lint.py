@@ -1,0 +1,125 @@
+"""`make lint`: clang-tidy, ruff, mypy and shellcheck on the files that the first release did not have.
+
+Needs the git history and a configured build/release. clang-tidy's results are cached by content.
+"""
+import functools
+import hashlib
+import json
+import os
+import re
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+FIRST_RELEASE = "b089012"
+PYTHON_TOOLS = ["ruff==0.12.0", "mypy==1.16.1"]
+CLANG_TIDY = "clang-tidy-19"
+FLAGS = ["-std=c++20", "-w", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
+         '-DTROUPE_VERSION=""', '-DTROUPE_SOURCE_DIR=""', '-DTROUPE_BUILD_DIR=""']
+WORK = Path("build/lint")
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "troupe-lint"
+INCLUDE = re.compile(r'^#include ["<](.+?)[">].*$', re.M)
+
+
+def output(*argv: str) -> list[str]:
+    return subprocess.run(argv, check=True, stdout=subprocess.PIPE, text=True).stdout.splitlines()
+
+
+def new_files() -> list[str]:
+    """Follows renames commit by commit, so a moved file stays exempt however much it changes later."""
+    exempt = set(output("git", "ls-tree", "-r", "--name-only", FIRST_RELEASE))
+    renames = ["-M", "--diff-filter=R", "--name-status"]
+    committed = output("git", "log", "--reverse", "--format=", *renames, f"{FIRST_RELEASE}..HEAD")
+    for line in filter(None, committed + output("git", "diff", *renames, "HEAD")):
+        _, before, after = line.split("\t")
+        if before in exempt:
+            exempt.add(after)
+    present = output("git", "ls-files", "--cached", "--others", "--exclude-standard")
+    return sorted(path for path in present if path not in exempt and Path(path).is_file())
+
+
+def included_by(text: str) -> set[str]:
+    """The project's files that the text includes, directly or not."""
+    paths = [prefix + name for name in INCLUDE.findall(text) for prefix in ("", "include/")]
+    return {found for path in paths if Path(path).is_file() for found in with_includes(path)}
+
+
+@functools.cache
+def with_includes(path: str) -> set[str]:
+    return {path} | included_by(Path(path).read_text())
+
+
+def translation_units(new: list[str]) -> list[str]:
+    """The build's source groups without their exempt sources, then one unit for each new file that they miss."""
+    units = []
+    for entry in json.loads(Path("build/release/compile_commands.json").read_text()):
+        if re.search(r"-\d+\.cpp$", entry["file"]):
+            group = Path(entry["file"]).read_text()
+            unit = INCLUDE.sub(lambda line: "" if line[1].endswith(".cpp") and line[1] not in new else line[0], group)
+            if '.cpp"' in unit:
+                units.append(unit)
+    covered = included_by("\n".join(units))
+    for path in sorted(new, key=lambda path: path.endswith(".hpp")):
+        if path not in covered:
+            units.append(f'#include "{path}"\n')
+            covered |= with_includes(path)
+    return units
+
+
+def tidy(unit: str, new: list[str]) -> bool:
+    inputs = sorted(included_by(unit))
+    checked = "--header-filter=(" + "|".join(path for path in inputs if path in new) + ")$"
+    contents = [Path(path).read_text() for path in [".clang-tidy", *inputs]]
+    key = hashlib.sha256("\0".join([CLANG_TIDY, *FLAGS, checked, unit, *contents]).encode()).hexdigest()
+    if (CACHE / key).exists():
+        return True
+    source = WORK / f"{key[:16]}.cpp"
+    source.write_text(unit)
+    done = subprocess.run([CLANG_TIDY, "--quiet", checked, str(source), "--", *FLAGS], capture_output=True, text=True)
+    source.unlink()
+    if done.returncode != 0:
+        print(done.stdout + done.stderr, flush=True)
+        return False
+    (CACHE / key).touch()
+    return True
+
+
+def python_tools() -> Path:
+    """The directory with ruff and mypy, which are installed on first use."""
+    venv = WORK / "venv"
+    if not (venv / "bin/pip").exists():
+        output(sys.executable, "-m", "venv", str(venv))
+    output(str(venv / "bin/pip"), "install", "--disable-pip-version-check", *PYTHON_TOOLS)
+    return venv / "bin"
+
+
+def passes(command: list[str], files: list[str]) -> bool:
+    return not files or subprocess.run([*command, *files]).returncode == 0
+
+
+def main() -> int:
+    os.chdir(Path(__file__).resolve().parents[1])
+    if not passes(["git", "cat-file", "-e"], [FIRST_RELEASE]):
+        sys.exit(f"lint: commit {FIRST_RELEASE} is missing: run `git fetch --unshallow`")
+    for directory in (WORK, CACHE):
+        directory.mkdir(parents=True, exist_ok=True)
+    new, tools = new_files(), python_tools()
+    python = [path for path in new if path.endswith(".py")]
+    shell = [path for path in new if path.endswith(".sh") or re.match(rb"#!.*\b(ba)?sh\b", Path(path).read_bytes())]
+    cpp = [path for path in new if path.endswith((".cpp", ".hpp"))]
+    results = {
+        "ruff": passes([str(tools / "ruff"), "check", "--quiet"], python),
+        "mypy": passes([str(tools / "mypy"), "--strict", f"--cache-dir={WORK}/mypy"],
+                       [path for path in python if not path.startswith("tests/")]),
+        "shellcheck": passes(["shellcheck", "--external-sources"], shell),
+    }
+    with ThreadPoolExecutor(int(os.environ.get("JOBS", "2"))) as pool:
+        results["clang-tidy"] = all(list(pool.map(lambda unit: tidy(unit, cpp), translation_units(cpp))))
+    print(f"lint: {len(cpp)} C++, {len(python)} Python and {len(shell)} shell files;",
+          ", ".join(f"{tool} {'ok' if ok else 'FAILED'}" for tool, ok in results.items()))
+    return 0 if all(results.values()) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
