@@ -1,5 +1,7 @@
 #include "actors/node/logging.hpp"
 
+#include "runtime/base/text.hpp"
+
 #include <nlohmann/json.hpp>
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/stdout_color_sinks.h>
@@ -27,8 +29,19 @@ public:
 
 private:
   static std::string quoted(std::string_view text) {
-    return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return nlohmann::json(text).dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
   }
+};
+
+/// The message on one line, whatever a client has put into the names that it contains.
+class text_message final : public spdlog::custom_flag_formatter {
+public:
+  void format(const spdlog::details::log_msg& message, const std::tm&, spdlog::memory_buf_t& out) override {
+    auto text = printable({message.payload.data(), message.payload.size()});
+    out.append(text.data(), text.data() + text.size());
+  }
+
+  std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<text_message>(); }
 };
 
 } // namespace
@@ -40,7 +53,7 @@ void set_up_logging(const config::node_options& options) {
                                                        + std::to_string(options.node_id) + R"(,"name":")" + options.name
                                                        + R"(",%J})");
   else
-    formatter->set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %^%-8l%$ " + options.name + "  %v");
+    formatter->add_flag<text_message>('V').set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %^%-8l%$ " + options.name + "  %V");
   auto logger = spdlog::stderr_color_mt("troupe");
   logger->set_formatter(std::move(formatter));
   logger->set_level(spdlog::level::from_str(options.log_level));

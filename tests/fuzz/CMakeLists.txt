@@ -19,6 +19,7 @@ function(troupe_fuzz name)
   add_dependencies(fuzzers fuzz-${name})
 endfunction()
 
+troupe_fuzz(printable_text ROOMS runtime/base)
 troupe_fuzz(record_batch ROOMS runtime/record)
 troupe_fuzz(record_builder ROOMS runtime/record)
 troupe_fuzz(record_codec ROOMS runtime/record)

@@ -4,6 +4,7 @@
 #include "actors/node/command/group_actions.hpp"
 #include "actors/node/command/group_client.hpp"
 #include "actors/node/command/json_line.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -50,7 +51,7 @@ int show_groups(const group_arguments& arguments, const streams& to, kafka_clien
                     .str()
              << '\n';
     else
-      to.out << group.group_id << '\n';
+      to.out << printable(group.group_id) << '\n';
   return exit_done;
 }
 
@@ -67,7 +68,7 @@ int delete_groups(const group_arguments& arguments, const streams& to, kafka_cli
         line.text("message", sentence_of(deleted.error()));
       to.out << line.str() << '\n';
     } else if (deleted) {
-      to.out << "deleted group '" << group << "'\n";
+      to.out << "deleted group '" << printable(group) << "'\n";
     } else {
       report(to, deleted.error());
     }

@@ -5,6 +5,7 @@
 #include "actors/node/command/json_line.hpp"
 #include "actors/node/command/offsets.hpp"
 #include "actors/node/command/text_table.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -90,7 +91,7 @@ std::string to_text(const group_picture& seen) {
   auto text = about.group_id + "  " + about.group_state + "  members " + std::to_string(about.members.size());
   if (!about.protocol_data.empty())
     text += "  assigned by " + about.protocol_data;
-  text += "  coordinator " + std::to_string(seen.group.coordinator) + '\n';
+  text = printable(text) + "  coordinator " + std::to_string(seen.group.coordinator) + '\n';
   text_table table;
   table.row({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER", "HOST", "CLIENT"});
   for (auto& row : seen.rows) {

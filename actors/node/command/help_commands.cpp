@@ -3,6 +3,7 @@
 #include "actors/node/command/completion.hpp"
 #include "actors/node/command/kafka_client.hpp"
 #include "actors/node/command/manual.hpp"
+#include "runtime/base/text.hpp"
 
 #include <ostream>
 
@@ -63,7 +64,7 @@ bool wants_candidates(const std::vector<std::string>& arguments) {
 
 int print_candidates(const CLI::App& app, const std::vector<std::string>& arguments, const streams& to) {
   for (auto& candidate : complete(app, {arguments.begin() + 2, arguments.end()}, topics_at))
-    to.out << candidate << '\n';
+    to.out << printable(candidate) << '\n';
   to.out.flush();
   return exit_done;
 }

@@ -1,5 +1,6 @@
 #include "actors/node/command/json_line.hpp"
 
+#include "runtime/base/text.hpp"
 #include "runtime/wire/json.hpp"
 
 #include <cmath>
@@ -7,35 +8,12 @@
 
 namespace troupe::command {
 
-namespace {
-
-/// The bytes of the UTF-8 sequence at the front, or 0 if there is none. Overlong forms, surrogates and what
-/// lies beyond U+10FFFF are none.
-std::size_t sequence_size(std::string_view text) noexcept {
-  auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  auto first = byte(0);
-  if (first < 0x80)
-    return 1;
-  auto size = first >= 0xf0 ? 4u : first >= 0xe0 ? 3u : 2u;
-  if (first < 0xc2 || first > 0xf4 || text.size() < size)
-    return 0;
-  for (std::size_t i = 1; i < size; ++i)
-    if ((byte(i) & 0xc0) != 0x80)
-      return 0;
-  auto second = byte(1);
-  auto is_bad = (first == 0xe0 && second < 0xa0) || (first == 0xed && second > 0x9f) || (first == 0xf0 && second < 0x90)
-                || (first == 0xf4 && second > 0x8f);
-  return is_bad ? 0 : size;
-}
-
-} // namespace
-
 bool is_utf8(std::string_view text) noexcept {
   while (!text.empty()) {
-    auto size = sequence_size(text);
-    if (size == 0)
+    auto character = first_character(text);
+    if (!character)
       return false;
-    text.remove_prefix(size);
+    text.remove_prefix(character->size_bytes);
   }
   return true;
 }

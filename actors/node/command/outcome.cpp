@@ -1,5 +1,7 @@
 #include "actors/node/command/outcome.hpp"
 
+#include "runtime/base/text.hpp"
+
 #include <ostream>
 
 namespace troupe::command {
@@ -8,7 +10,7 @@ std::string sentence_of(const error& problem) { return problem.detail.empty() ? 
 
 int report(const streams& to, const std::string& sentence) {
   to.out.flush();
-  to.err << "troupe: " << sentence << std::endl;
+  to.err << "troupe: " << printable(sentence) << std::endl;
   return exit_failed;
 }
 

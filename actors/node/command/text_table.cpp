@@ -1,5 +1,7 @@
 #include "actors/node/command/text_table.hpp"
 
+#include "runtime/base/text.hpp"
+
 #include <algorithm>
 
 namespace troupe::command {
@@ -11,6 +13,8 @@ constexpr std::size_t column_gap = 2;
 } // namespace
 
 text_table& text_table::row(std::vector<std::string> cells) {
+  for (auto& cell : cells)
+    cell = printable(cell);
   rows_.push_back(std::move(cells));
   return *this;
 }
@@ -20,14 +24,14 @@ std::string text_table::str(const std::string& indentation) const {
   for (auto& cells : rows_) {
     widths.resize(std::max(widths.size(), cells.size()));
     for (std::size_t i = 0; i < cells.size(); ++i)
-      widths[i] = std::max(widths[i], cells[i].size());
+      widths[i] = std::max(widths[i], character_count(cells[i]));
   }
   std::string text;
   for (auto& cells : rows_) {
     auto line = indentation;
     for (std::size_t i = 0; i < cells.size(); ++i) {
       line += cells[i];
-      line.append(widths[i] - cells[i].size() + column_gap, ' ');
+      line.append(widths[i] - character_count(cells[i]) + column_gap, ' ');
     }
     line.erase(line.find_last_not_of(' ') + 1);
     text += line + '\n';

@@ -8,7 +8,7 @@ namespace troupe::command {
 
 class text_table {
 public:
-  /// The first row is a heading if there is one. A row may be shorter than others.
+  /// The first row is a heading if there is one. A row may be shorter than others. Control characters are escaped.
   text_table& row(std::vector<std::string> cells);
 
   bool empty() const noexcept { return rows_.empty(); }
