@@ -37,7 +37,7 @@ void peer_metrics::collect(metrics::sink& to) const {
              static_cast<double>(refused.value()));
   if (auto end = certificate_expires_s.value(); end > 0)
     to.gauge("troupe_peer_certificate_expiry_seconds",
-             "When the certificate ends by which other nodes know this one, in seconds since 1970.",
+             "Earliest expiry in this node's certificate chain, the CA included, in seconds since 1970.",
              static_cast<double>(end));
   std::lock_guard lock{mutex_};
   for (auto& family : counter_families)

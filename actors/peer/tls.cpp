@@ -2,6 +2,7 @@
 
 #include "runtime/security/certificates.hpp"
 
+#include <algorithm>
 #include <ctime>
 #include <system_error>
 
@@ -45,23 +46,35 @@ void restrict_to_what_nodes_need(SSL_CTX* context) {
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
 }
 
-/// Empty if another node with the same authority will take the certificate.
-std::string flaw_of_own_certificate(SSL_CTX* context) {
+std::int64_t earliest_expiry_s(STACK_OF(X509) * chain) {
+  std::int64_t earliest = INT64_MAX;
+  for (int i = 0; i < sk_X509_num(chain); ++i) {
+    std::tm end{};
+    ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &end);
+    earliest = std::min<std::int64_t>(earliest, ::timegm(&end));
+  }
+  return earliest;
+}
+
+/// Verifies the certificate as another node with the same CA will. Returns when its chain expires.
+result<std::int64_t> verify_own_chain(SSL_CTX* context) {
   std::unique_ptr<X509_STORE_CTX, free_store_context> check{X509_STORE_CTX_new()};
   STACK_OF(X509)* chain = nullptr;
   SSL_CTX_get0_chain_certs(context, &chain);
   if (!check
       || X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context), chain)
              != 1)
-    return last_reason();
+    return fail(errc::io_error, last_reason());
+  std::int64_t expiry_s = 0;
   for (auto purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     X509_STORE_CTX_set_purpose(check.get(), purpose);
     if (X509_verify_cert(check.get()) != 1)
-      return X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()));
+      return fail(errc::invalid_argument, X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())));
+    expiry_s = earliest_expiry_s(X509_STORE_CTX_get0_chain(check.get()));
     X509_STORE_CTX_cleanup(check.get());
     X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context), chain);
   }
-  return {};
+  return expiry_s;
 }
 
 ssl_ptr new_session(SSL_CTX* context, void (*set_side)(SSL*)) {
@@ -95,18 +108,14 @@ result<std::shared_ptr<const tls_context>> tls_context::load(const tls_files& fi
                     + (made_for ? "for node " + std::to_string(made_for->value()) : "for no node") + ", and this is "
                     + name + ": it needs the URI " + security::node_uri(self)
                     + " as a subject alternative name (`troupe cert node` makes such ones)");
-  if (auto flaw = flaw_of_own_certificate(context); !flaw.empty())
+  auto expiry_s = verify_own_chain(context);
+  if (!expiry_s)
     return fail(errc::invalid_argument, "no other node would take the certificate " + files.certificate
-                                            + " with the CA in " + files.ca + ": " + flaw
+                                            + " with the CA in " + files.ca + ": " + expiry_s.error().detail
                                             + " (`troupe cert node DIRECTORY --node " + std::to_string(self.value())
                                             + " --force` makes a new one where the CA has its key)");
+  made->expires_at_s_ = *expiry_s;
   return made;
-}
-
-std::int64_t tls_context::expires_at_s() const {
-  std::tm end{};
-  ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(context_.get())), &end);
-  return ::timegm(&end);
 }
 
 ssl_ptr tls_context::connecting() const { return new_session(context_.get(), SSL_set_connect_state); }

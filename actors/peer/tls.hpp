@@ -27,8 +27,8 @@ public:
   /// Reads the files, and looks at the own certificate as another node will. An error is one sentence.
   static result<std::shared_ptr<const tls_context>> load(const tls_files& files, node_id self);
 
-  /// When the own certificate ends, in seconds since 1970.
-  std::int64_t expires_at_s() const;
+  /// When the first certificate of the own chain expires, the CA's included, in seconds since 1970.
+  std::int64_t expires_at_s() const { return expires_at_s_; }
 
   /// For one connection; null if there is no memory.
   ssl_ptr connecting() const;
@@ -41,6 +41,7 @@ private:
 
   tls_context() = default;
   std::unique_ptr<SSL_CTX, free_context> context_;
+  std::int64_t expires_at_s_ = 0;
 };
 
 using tls_context_ptr = std::shared_ptr<const tls_context>;

@@ -15,7 +15,8 @@ constexpr security::validity good_for_a_day{-60, 86'400};
 
 class test_certificates {
 public:
-  test_certificates() : authority_(*security::make_authority("test", good_for_a_day)) {
+  explicit test_certificates(security::validity valid = good_for_a_day)
+      : authority_(*security::make_authority("test", valid)) {
     std::string pattern = std::filesystem::temp_directory_path() / "peer-tls-XXXXXX";
     directory_ = ::mkdtemp(pattern.data());
     write("ca.pem", authority_.certificate);

@@ -241,3 +241,15 @@ CAF_TEST(a configuration that cannot be safe does not start) {
   settings.tls.ca = certificates().theirs.files(1).ca;
   CAF_CHECK(says(problem_with(settings), "no other node would take the certificate"));
 }
+
+CAF_TEST(a chain expires with its earliest certificate) {
+  constexpr security::validity year{-60, 365 * 86'400};
+  for (auto [of_authority, of_node] : {std::pair{good_for_a_day, year}, std::pair{year, good_for_a_day}}) {
+    auto before_s = std::time(nullptr);
+    test_certificates made{of_authority};
+    auto context = tls_context::load(made.files(1, of_node), node_id{1});
+    CAF_REQUIRE(context);
+    CAF_CHECK_GREATER_OR_EQUAL((*context)->expires_at_s(), before_s + good_for_a_day.until_s);
+    CAF_CHECK_LESS_OR_EQUAL((*context)->expires_at_s(), std::time(nullptr) + good_for_a_day.until_s);
+  }
+}
