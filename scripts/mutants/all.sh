@@ -29,13 +29,13 @@ rows_of() {
 
 write_table() {
   cat << 'END'
-# Bugs that are put in on purpose
+# Mutation tests
 
-Random runs and simulations are worth what they find. Each of these patches puts one bug into the real code; `make mutants` writes
-this table, and fails if one is missed. *Listed* are those that any simulation of a replicated log has to find within 10,000
-seeds. The seed is the first one, counted from 1, in which something is seen to be wrong.
+Each patch plants one bug in the real code, to check that the randomized tests and simulations find it. `make mutants` writes this
+table and fails if a bug is missed. *Listed as* marks the standard bugs that a simulation of a replicated log must find within 10,000
+seeds. *First seed* is the first failing seed, counted from 1.
 
-| Mutant | The bug | Listed as | Judged by | First seed | Verdict |
+| Mutant | Bug | Listed as | Test | First seed | Result |
 |---|---|---|---|---|---|
 END
   for room in "${all[@]}"; do
