@@ -3,7 +3,7 @@
   compare.py [--rows part-of-name,...] [--systems kafka,null,troupe] [--runs 5] [--seconds 8] [--table-only]
 
 One system at a time, row by row: a warm-up, then the runs. Results go to build/compare/results.json, and from there
-into docs/performance.md, each with its date and machine; other rows stay. Kafka keeps its default of not syncing before it
+into docs/performance.md, each with its machine; other rows stay. Kafka keeps its default of not syncing before it
 acknowledges; Troupe syncs. Every run has a deadline, and after it the broker must still be the same process.
 """
 import argparse

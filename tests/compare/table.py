@@ -62,12 +62,12 @@ def machine():
 
 
 def measured(entries, machines, before):
-    """When and where: each machine has a letter. `before`: the same of figures that stay."""
+    """The letters of a row's machines. `before` holds those of the figures that are kept."""
     for entry in entries.values():
         if entry["machine"] not in machines:
             machines.append(entry["machine"])
-    return " ".join(sorted({f"{e['date']} {chr(ord('A') + machines.index(e['machine']))}" for e in entries.values()}
-                           | set(re.findall(r"\S+ [A-Z]", before))))
+    return " ".join(sorted({chr(ord("A") + machines.index(e["machine"])) for e in entries.values()}
+                           | set(before.split())))
 
 
 def updated(row, entries, old, machines):
@@ -96,8 +96,8 @@ def write(path, rows, results):
     lines = ["Client and broker share the machine:", "",
              *(f"- {chr(ord('A') + number)}: {name}" for number, name in enumerate(machines)), "",
              f"Apache Kafka {kafka}; load by librdkafka {said_by('pkg-config', '--modversion', 'rdkafka')}, acks=all. Medians "
-             "(lowest–highest) of up to five runs of some seconds after a warm-up. Ratios are Troupe's median over the other's, figure by figure.", "",
-             "| load | Kafka, not synced | null broker | Troupe, durable | Troupe / Kafka | Troupe / null | measured |",
+             "(lowest–highest) of up to five runs. Each ratio divides Troupe's median by the other system's.", "",
+             "| load | Kafka, not synced | null broker | Troupe, synced | Troupe / Kafka | Troupe / null | machine |",
              "|---|---|---|---|---|---|---|", *lines]
     path.write_text(before + BEGIN + "\n" + "\n".join(lines) + "\n" + END + rest)
     print("\n".join(lines))
