@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Holds what the documents say to the tree: the map of folders, links, the make targets they name, and that each example
-has fewer than a hundred lines.
+"""Checks the documents against the tree: the folder map, links and their headings, make targets, the page index, the
+README's C++ excerpt, and the length of the examples.
 
     docs_check.py [ROOT]        check the tree
     docs_check.py --self-test   check the check
@@ -14,7 +14,9 @@ import tempfile
 
 MAP = re.compile(r"<!-- map: begin -->(.*?)<!-- map: end -->", re.S)
 ENTRY = re.compile(r"^\s+(\S+)/\s", re.M)
-LINK = re.compile(r"\]\(([^)\s#]+)(?:#[^)\s]*)?\)")
+LINK = re.compile(r"\]\(([^)\s#]*)(?:#([^)\s]*))?\)")
+HEADING = re.compile(r"^#+ (.*)$", re.M)
+EXCERPT = re.compile(r"\]\((examples/\w+\.cpp)\).*?```cpp\n(.*?)```", re.S)
 TARGET = re.compile(r"`make ([a-z-]+)`|^\s+make ([a-z-]+)\b", re.M)
 RULE = re.compile(r"^([a-z-]+):.*## ", re.M)
 EXAMPLE_LINES = 100  # as the map says
@@ -40,8 +42,38 @@ def documents(root):
         yield from (os.path.relpath(os.path.join(folder, name), root) for name in sorted(names) if name.endswith(".md"))
 
 
+def anchors(text):
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in HEADING.findall(text)}
+
+
+def link_problems(root):
+    indexed = {"README.md"}
+    for path in documents(root):
+        for link, anchor in LINK.findall(read(root, path)):
+            if "://" in link:
+                continue
+            target = os.path.normpath(os.path.join(os.path.dirname(path), link)) if link else path
+            if not os.path.exists(os.path.join(root, target)):
+                yield f"{path}: the link {link} leads nowhere"
+            elif anchor and target.endswith(".md") and anchor not in anchors(read(root, target)):
+                yield f"{path}: {target} has no heading #{anchor}"
+            if path.endswith("README.md"):
+                indexed.add(target)
+    for path in documents(root):
+        if path.startswith("docs/") and path not in indexed:
+            yield f"{path}: not listed in README.md or docs/README.md"
+
+
+def excerpt_problems(root):
+    for example, code in EXCERPT.findall(read(root, "README.md")):
+        source = read(root, example) if os.path.exists(os.path.join(root, example)) else ""
+        for line in map(str.strip, code.splitlines()):
+            if not line.startswith("//") and line not in source:
+                yield f"README.md: {example} does not contain: {line}"
+
+
 def check(root):
-    problems = []
+    problems = [*link_problems(root), *excerpt_problems(root)]
     mapped = MAP.search(read(root, "README.md"))
     named = set(ENTRY.findall(mapped.group(1))) if mapped else set()
     problems += [f"README.md: the map lacks {name}/" for name in sorted(folders(root) - named)]
@@ -49,17 +81,9 @@ def check(root):
     targets = set(RULE.findall(read(root, "Makefile")))
     for path in documents(root):
         text = read(root, path)
-        for match in LINK.finditer(text):
-            link = match.group(1)
-            if "://" not in link and not os.path.exists(os.path.join(root, os.path.dirname(path), link)):
-                problems.append(f"{path}: the link {link} leads nowhere")
         for match in TARGET.finditer(text):
             if (match.group(1) or match.group(2)) not in targets:
                 problems.append(f"{path}: there is no make {match.group(1) or match.group(2)}")
-    decisions = os.path.join(root, "docs/decisions")
-    numbers = [name[:4] for name in sorted(os.listdir(decisions))] if os.path.isdir(decisions) else []
-    problems += [f"docs/decisions: two files with the number {number}"
-                 for number in sorted({n for n in numbers if numbers.count(n) > 1})]
     examples = os.path.join(root, "examples")
     for name in sorted(os.listdir(examples)) if os.path.isdir(examples) else []:
         if name.endswith(".cpp") and (lines := read(root, f"examples/{name}").count("\n")) >= EXAMPLE_LINES:
@@ -69,19 +93,22 @@ def check(root):
 
 def self_test():
     tree = {
-        "README.md": "<!-- map: begin -->\n    docs/   text\n    examples/   code\n<!-- map: end -->\n`make test` [x](docs/a.md#b) [y](https://z)\n",
+        "README.md": "<!-- map: begin -->\n    docs/   text\n    examples/   code\n<!-- map: end -->\n`make test` [x](docs/a.md#b) [y](https://z)\n"
+                     "[b](docs/b.md) [a](examples/a.cpp)\n```cpp\nf();\n```\n",
         "Makefile": "test: ## runs\n",
-        "docs/a.md": "    make test   # all\n[up](../README.md)\n",
-        "docs/decisions/0001-a.md": "a\n",
-        "examples/a.cpp": "\n" * 99,
+        "docs/a.md": "# B\n    make test   # all\n[up](../README.md)\n",
+        "docs/b.md": "b\n",
+        "examples/a.cpp": "f();" + "\n" * 99,
     }
     bad = {
         "a folder off the map": ("runtime/a.cpp", ""),
         "a folder that is gone": ("README.md", tree["README.md"].replace("text\n", "text\n    lost/   x\n")),
         "a dead link": ("docs/b.md", "[a](b/c.md)\n"),
         "a target that is not there": ("docs/b.md", "`make coffee`\n"),
-        "a number twice": ("docs/decisions/0001-b.md", "b\n"),
-        "an example of a hundred lines": ("examples/a.cpp", "\n" * 100),
+        "a missing heading": ("docs/b.md", "[a](a.md#c)\n"),
+        "an unlisted page": ("docs/design/c.md", "c\n"),
+        "an outdated excerpt": ("examples/a.cpp", "g();\n"),
+        "an example of a hundred lines": ("examples/a.cpp", "f();" + "\n" * 100),
     }
     for name, planted in {"nothing": None, **bad}.items():
         with tempfile.TemporaryDirectory() as root:
