@@ -45,7 +45,7 @@ struct refusals {
 };
 
 // What none of these is.
-const words no_duration{"", "soon", "-1s", "1 hour", "5MiB", "1e3", "99999999999999999999"};
+const words no_duration{"", "soon", "-1s", "1 month", "5MiB", "1e3", "99999999999999999999"};
 const words no_size{"", "big", "-1", "1h", "1.5.1", "99999999999999999999TiB"};
 const words no_count{"", "-1", "0", "x", "1.5", "99999999999999999999"};
 const words no_address{"", "localhost", ":1", "host:", "host:port", "host:65536", "host:-1", "a b:1", "::1:9092"};
@@ -290,6 +290,7 @@ CAF_TEST(listing options that there are and that there are not ) {
   CAF_CHECK_EQUAL(all.code, 0);
   for (auto& row : troupe::config::node_option_table())
     CAF_CHECK(contains(all.out, "\n" + std::string{row.name} + "  "));
+  CAF_CHECK(contains(run({"config", "list", "num.partitions"}).out, "\nnum_partitions  "));
   auto none = run({"config", "list", "no-such-option"});
   CAF_CHECK_EQUAL(none.code, 1);
   CAF_CHECK_EQUAL(none.err, "troupe: no option's name contains 'no-such-option'\n");

@@ -2,6 +2,7 @@
 
 #include "actors/node/command/option_listing.hpp"
 
+#include "config/kafka_names.hpp"
 #include "config/option_table.hpp"
 #include "runtime/metadata/broker_config.hpp"
 #include "runtime/metadata/topic_config.hpp"
@@ -42,7 +43,7 @@ CAF_TEST(the page of options is what the program says) {
 
 CAF_TEST(every option is listed once) {
   auto groups = list_options();
-  CAF_REQUIRE_EQUAL(groups.size(), 7u);
+  CAF_REQUIRE_EQUAL(groups.size(), 8u);
   CAF_CHECK_EQUAL(groups[0].options.size(), troupe::config::node_option_table().size());
   CAF_CHECK_EQUAL(groups[1].options.size(), troupe::config::listener_option_table().size());
   CAF_CHECK_EQUAL(groups[2].options.size(), troupe::config::cluster_option_table().size());
@@ -50,6 +51,7 @@ CAF_TEST(every option is listed once) {
   CAF_CHECK_EQUAL(groups[4].options.size(), troupe::config::topic_entry_table().size());
   CAF_CHECK_EQUAL(groups[5].options.size(), troupe::metadata::topic_options_table().size());
   CAF_CHECK_EQUAL(groups[6].options.size(), dynamic_options());
+  CAF_CHECK_EQUAL(groups[7].options.size(), troupe::config::kafka_aliases().size());
   for (auto& group : groups) {
     std::set<std::string> names;
     for (auto& option : group.options) {
@@ -64,10 +66,11 @@ CAF_TEST(every option is listed once) {
 
 CAF_TEST(a word chooses options and groups) {
   auto groups = list_options("retention");
-  CAF_REQUIRE_EQUAL(groups.size(), 3u);
+  CAF_REQUIRE_EQUAL(groups.size(), 4u);
   CAF_CHECK_EQUAL(groups[0].name, "node");
   CAF_CHECK_EQUAL(groups[1].name, "topic");
   CAF_CHECK_EQUAL(groups[2].name, "broker");
+  CAF_CHECK_EQUAL(groups[3].name, "alias");
   for (auto& group : groups)
     for (auto& option : group.options)
       CAF_CHECK(contains(option.name, "retention"));
@@ -91,7 +94,7 @@ CAF_TEST(a default that is no value is shown in words) {
 }
 
 CAF_TEST(what can be changed in a running broker says so and where its value comes from) {
-  auto options = list_options().back().options;
+  auto options = list_options().at(6).options;
   auto named = [&](std::string_view name) {
     auto found = std::find_if(options.begin(), options.end(), [&](auto& o) { return o.name == name; });
     CAF_REQUIRE(found != options.end());

@@ -3,6 +3,7 @@
 #include "actors/node/command/commands.hpp"
 #include "actors/node/command/json_line.hpp"
 #include "actors/node/command/option_listing.hpp"
+#include "config/kafka_names.hpp"
 
 #include <ostream>
 
@@ -19,6 +20,9 @@ struct config_arguments {
 
 int list_all_options(const config_arguments& arguments, const streams& to) {
   auto groups = list_options(arguments.word);
+  for (auto respell : {config::with_underscores, config::with_dots})
+    if (groups.empty())
+      groups = list_options(respell(arguments.word));
   if (groups.empty())
     return report(to, "no option's name contains '" + arguments.word + "'");
   to.out << (arguments.is_json       ? options_as_json(groups)

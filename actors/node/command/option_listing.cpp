@@ -115,8 +115,6 @@ std::vector<option_group> list_options(std::string_view word) {
   std::vector<option_group> groups{
       {"node", "Options of a node", "At the top of the file, or on the command line with --set NAME=VALUE.",
        config::list_node_options()},
-      {"alias", "Kafka's names for options of a node", "Wherever an option of a node can be given.",
-       config::list_kafka_aliases()},
       {"listener", "Options of a listener",
        "Under [[listeners]], once for each address; on the command line with --listen. A node that is alone can also "
        "have listen = \"HOST:PORT\" at the top.",
@@ -137,11 +135,11 @@ std::vector<option_group> list_options(std::string_view word) {
        "Dynamic: of one broker, or of all of them, while they run; by any Kafka client, such as kafka-configs "
        "--entity-type brokers --alter. What was set so holds before what is in the node's file, where each default for "
        "topics can also be given.",
-       list_broker_options()}};
+       list_broker_options()},
+      {"alias", "Kafka's names for options of a node", "Wherever an option of a node can be given.",
+       config::list_kafka_aliases()}};
   for (auto& group : groups)
-    std::erase_if(group.options, [&](auto& option) {
-      return config::with_dots(option.name).find(config::with_dots(word)) == option.name.npos;
-    });
+    std::erase_if(group.options, [&](auto& option) { return option.name.find(word) == option.name.npos; });
   std::erase_if(groups, [](auto& group) { return group.options.empty(); });
   return groups;
 }
