@@ -102,6 +102,7 @@ caf::behavior admin_connection(admin_connection_actor* self, caf::io::connection
       },
       [self](const caf::io::connection_closed_msg&) { end(self); },
       [self](const page_reply& m) { on_page(self, m); },
+      [self](const environment_update& m) { self->state.environment = m.environment; },
       [self](admin_tick) { on_tick(self); },
   };
 }

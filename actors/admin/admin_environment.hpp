@@ -50,6 +50,8 @@ struct admin_environment {
   std::shared_ptr<metrics::connection_table> connections = std::make_shared<metrics::connection_table>();
   supervision_log_ptr supervision; ///< never null
   std::shared_ptr<std::atomic<node_phase>> phase = std::make_shared<std::atomic<node_phase>>(node_phase::starting);
+  /// Whether this node knows a leader of the metadata quorum.
+  std::shared_ptr<std::atomic<bool>> has_quorum = std::make_shared<std::atomic<bool>>(false);
 };
 
 } // namespace troupe::admin

@@ -18,6 +18,8 @@ caf::result<std::uint16_t> open(admin_listener_actor* self) {
     return doorman.error();
   self->state.doorman = doorman->first;
   settings.port = doorman->second;
+  auto host = settings.host.find(':') == std::string::npos ? settings.host : '[' + settings.host + ']';
+  spdlog::info("admin_listener: health, metrics and the dashboard are at http://{}:{}/", host, settings.port);
   return doorman->second;
 }
 
@@ -29,8 +31,9 @@ void accept(admin_listener_actor* self, caf::io::connection_handle handle) {
     self->close(handle);
     return;
   }
-  auto child = self->fork(admin_connection, handle, state.environment, state.settings.host, state.pages,
-                          caf::actor_cast<caf::actor>(self));
+  auto child =
+      self->fork(admin_connection, handle, state.environment, state.settings.host + ',' + state.settings.allowed_hosts,
+                 state.pages, caf::actor_cast<caf::actor>(self));
   self->monitor(child);
   state.connections.insert(std::move(child));
 }
@@ -90,9 +93,19 @@ caf::behavior admin_listener(admin_listener_actor* self, admin_settings settings
         if (self->state.pages)
           self->send(self->state.pages, update);
       },
+      [self](const environment_update& update) {
+        if (self->state.ends_with)
+          return;
+        self->state.environment = update.environment;
+        self->send(self->state.pages, update);
+        for (auto& child : self->state.connections)
+          self->send(child, update);
+      },
       [self](admin_tick tick) {
         if (self->state.ends_with)
           return;
+        if (self->state.doorman)
+          self->state.pause.update(self, *self->state.doorman);
         for (auto& child : self->state.connections)
           self->send(child, tick);
         self->send(self->state.pages, pages_tick{});

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/admin/admin_connection.hpp"
+#include "actors/interface/accept_pause.hpp"
 
 #include <optional>
 #include <set>
@@ -12,6 +13,7 @@ struct admin_settings {
   std::string host = "127.0.0.1";
   std::uint16_t port = 9644; ///< 0: the system chooses
   std::size_t connections_max = 64;
+  std::string allowed_hosts{}; ///< besides `host`: see is_own_host
 };
 
 /// Starts to listen. The answer is the port, or an error.
@@ -27,12 +29,14 @@ struct admin_listener_state {
   pages_actor pages;
   std::set<caf::actor> connections;
   std::optional<caf::io::accept_handle> doorman;
+  accept_pause pause;
   std::optional<caf::error> ends_with; ///< set: it ends once its connections have
 };
 
 using admin_listener_actor = caf::stateful_actor<admin_listener_state, caf::io::broker>;
 
-/// Handles open_admin_listener (answers uint16_t), view_update. If whoever makes its pages ends, so does it.
+/// Handles open_admin_listener (answers uint16_t), view_update, environment_update. If whoever makes its pages ends, so
+/// does it.
 caf::behavior admin_listener(admin_listener_actor* self, admin_settings settings, admin_environment environment);
 
 } // namespace troupe::admin

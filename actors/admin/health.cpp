@@ -29,7 +29,9 @@ std::optional<http_response> health_page(const admin_environment& environment, c
   if (asks_for_ready)
     body["ready"] = ready;
   if (asks_for_all) {
-    body["status"] = ready && waiting > 0 ? "degraded" : name(phase);
+    auto quorum = environment.has_quorum->load();
+    body["status"] = !ready ? name(phase) : !quorum ? "no_quorum" : waiting > 0 ? "degraded" : "ready";
+    body["quorum"] = quorum;
     body["node"] = environment.self.value();
     body["restarting"] = waiting;
   }

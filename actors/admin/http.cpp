@@ -140,9 +140,16 @@ bool parse_target(std::string_view target, http_request& out) {
   return true;
 }
 
-bool is_own_host(std::string_view host, std::string_view listener_host) {
+bool is_own_host(std::string_view host, std::string_view allowed) {
   auto name = host_name(host);
-  return !name.empty() && (name == "localhost" || name == lower(listener_host) || is_address(name));
+  if (name.empty() || name.find(',') != name.npos)
+    return false;
+  auto names = ",localhost," + lower(allowed) + ',';
+  return is_address(name) || names.find(',' + name + ',') != names.npos || names.find(",*,") != names.npos;
+}
+
+bool is_monitoring_path(std::string_view path) {
+  return path == "/metrics" || path == "/health" || path == "/health/live" || path == "/health/ready";
 }
 
 std::string http_date(timestamp_ms when) {

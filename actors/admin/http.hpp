@@ -36,10 +36,12 @@ bool decode_percent(std::string_view text, std::string& out);
 /// "/v1/topics?limit=10" taken apart; false if it is no path of this server.
 bool parse_target(std::string_view target, http_request& out);
 
-/// Whether a request with this Host header may be answered: an address, localhost, or the name that the listener was
-/// given. Any other name may be one that an attacker's DNS points here, so that his page can read what this server
-/// says.
-bool is_own_host(std::string_view host, std::string_view listener_host);
+/// Whether the Host header is an IP address, localhost, or one of the comma-separated `allowed` names ("*": any).
+/// Refusing other names stops a web page from reading records through DNS rebinding.
+bool is_own_host(std::string_view host, std::string_view allowed);
+
+/// Health and metrics answer under any host name, because probes and Prometheus send their target's DNS name.
+bool is_monitoring_path(std::string_view path);
 
 /// "Sun, 06 Nov 1994 08:49:37 GMT"
 std::string http_date(timestamp_ms when);

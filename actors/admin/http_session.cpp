@@ -73,14 +73,15 @@ void http_session::take_header(const Parser& parser) {
     refuse(400, "a request names one host");
     return;
   }
-  if (hosts == 1 && !is_own_host(to_std(header[http::field::host]), listener_host_)) {
-    refuse(403, "this host name is not the node's: use its address, or localhost");
-    return;
-  }
   http_request request;
   request.head = head_;
   if (!parse_target(to_std(header.target()), request)) {
     refuse(400, "the path cannot be read");
+    return;
+  }
+  if (hosts == 1 && !is_monitoring_path(request.path)
+      && !is_own_host(to_std(header[http::field::host]), listener_host_)) {
+    refuse(403, "host name not allowed: add it to admin_allowed_hosts, or use an IP address or localhost");
     return;
   }
   request_ = std::move(request);

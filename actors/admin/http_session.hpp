@@ -25,7 +25,7 @@ struct http_limits {
 
 class http_session {
 public:
-  /// `clock` outlives the session; `listener_host` is the name under which the listener was configured.
+  /// `clock` outlives the session; `listener_host` lists the allowed host names (see is_own_host).
   http_session(const clock_port& clock, std::string listener_host, const http_limits& limits = {});
 
   /// Bytes from the client. A request, or bytes to send, may come of it.

@@ -142,6 +142,7 @@ pages_actor::behavior_type pages(pages_actor::stateful_pointer<pages_state> self
       [state](page_request& m) { state->request(m); },
       [state](const view_update& m) { state->update(m); },
       [state](pages_tick) { state->give_up_old_searches(); },
+      [state](const environment_update& m) { state->start(m.environment); },
   };
 }
 

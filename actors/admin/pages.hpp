@@ -31,8 +31,13 @@ struct page_request {
 /// the actor, and with it the process, until it rings.
 struct pages_tick {};
 
-using pages_actor =
-    partition_client::extend<caf::reacts_to<page_request>, caf::reacts_to<view_update>, caf::reacts_to<pages_tick>>;
+/// Replaces what the listener, its connections and its pages report on. Sent each time the node has recovered.
+struct environment_update {
+  admin_environment environment;
+};
+
+using pages_actor = partition_client::extend<caf::reacts_to<page_request>, caf::reacts_to<view_update>,
+                                             caf::reacts_to<pages_tick>, caf::reacts_to<environment_update>>;
 
 class pages_state {
 public:
@@ -71,3 +76,4 @@ pages_actor::behavior_type pages(pages_actor::stateful_pointer<pages_state> self
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::page_reply)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::page_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::pages_tick)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::environment_update)

@@ -158,11 +158,9 @@ json disk_json(const admin_environment& environment) {
 }
 
 json node_json(const admin_environment& environment) {
-  return {{"node", environment.self.value()},
-          {"version", environment.version},
-          {"cluster_id", environment.cluster->get()},
-          {"phase", name(environment.phase->load())},
-          {"now_ms", environment.clock->wall().value()}};
+  return {{"node", environment.self.value()},         {"version", environment.version},
+          {"cluster_id", environment.cluster->get()}, {"phase", name(environment.phase->load())},
+          {"quorum", environment.has_quorum->load()}, {"now_ms", environment.clock->wall().value()}};
 }
 
 json topics_json(const admin_environment& environment, std::uint64_t limit, std::string_view after, bool& more) {

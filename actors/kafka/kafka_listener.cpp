@@ -1,5 +1,6 @@
 #include "actors/kafka/kafka_listener.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 #include <spdlog/spdlog.h>
@@ -33,7 +34,13 @@ void refuse(listener_actor* self, caf::io::connection_handle handle) {
 std::size_t connections_max(const listener_state& state) {
   auto set =
       metadata::dynamic_number("max.connections", state.view->image->overrides_of(state.environment.options->self));
-  return set ? static_cast<std::size_t>(*set) : state.settings.connections_max;
+  return std::min(set ? static_cast<std::size_t>(*set) : state.settings.connections_max,
+                  state.settings.descriptors_max);
+}
+
+/// Of all listeners of the node. A connection enters the shared table only when its actor first runs.
+std::size_t open_connections(const listener_state& state) {
+  return std::max(state.connections.size(), state.environment.metrics->connections->size());
 }
 
 /// Once in a while: who is refused comes again at once.
@@ -43,13 +50,15 @@ void report_refusals(listener_state& state) {
   if (state.refusals_reported_ns && now_ns - *state.refusals_reported_ns < refusals_reported_every_ns)
     return;
   state.refusals_reported_ns = now_ns;
-  spdlog::warn("kafka_listener: refused {} connections: {} are open, which is connections_max",
-               std::exchange(state.unreported_refusals, 0), state.connections.size());
+  spdlog::warn("kafka_listener: refused {} connections: {} are open, which is {}",
+               std::exchange(state.unreported_refusals, 0), open_connections(state),
+               connections_max(state) == state.settings.descriptors_max ? "all that the limit of open files allows"
+                                                                        : "connections_max");
 }
 
 void accept(listener_actor* self, caf::io::connection_handle handle) {
   auto& state = self->state;
-  if (state.connections.size() >= connections_max(state)) {
+  if (open_connections(state) >= connections_max(state)) {
     report_refusals(state);
     state.environment.metrics->connections_refused.add();
     refuse(self, handle);
@@ -108,6 +117,9 @@ caf::behavior kafka_listener(listener_actor* self, listener_settings settings, s
         tell_all(self, update);
       },
       [self](connection_tick tick) {
+        auto& state = self->state;
+        if (state.doorman && !state.draining && state.pause.update(self, *state.doorman))
+          spdlog::warn("kafka_listener: too many open files: accepting no connections until a descriptor is free");
         tell_all(self, tick);
         self->delayed_send(self, tick_interval, tick);
       },

@@ -1,6 +1,7 @@
 // Accepts the connections of Kafka clients on one address, and tells them of newer views.
 #pragma once
 
+#include "actors/interface/accept_pause.hpp"
 #include "actors/kafka/connection.hpp"
 
 #include <optional>
@@ -14,6 +15,7 @@ struct listener_settings {
   std::string host;
   std::uint16_t port = 0; ///< 0: the system chooses
   std::size_t connections_max = limits::connections_max;
+  std::size_t descriptors_max = SIZE_MAX; ///< caps connections_max and a dynamic max.connections
 };
 
 /// Starts to listen. The answer is the port, or an error that names the address.
@@ -34,6 +36,7 @@ struct listener_state {
   std::uint64_t unreported_refusals = 0;
   std::optional<std::int64_t> refusals_reported_ns;
   std::optional<caf::io::accept_handle> doorman;
+  accept_pause pause;
   bool draining = false;
 };
 

@@ -2,6 +2,7 @@
 
 #include "actors/node/logging.hpp"
 #include "actors/node/node_front.hpp"
+#include "actors/node/node_startup.hpp"
 #include "actors/node/node_system.hpp"
 #include "config/admin_listener.hpp"
 #include "runtime/base/random.hpp"
@@ -124,7 +125,7 @@ public:
       set_up_logging_once(node_);
     node_ports ports{&storage::posix_file_system(), &the_clock(), system_seed()};
     ports.open_listeners = options_.listen;
-    auto opened = open_node(node_, ports);
+    auto opened = prepare_node(*system_, node_, ports);
     if (!opened)
       return fail(std::move(opened));
     life_ = std::make_shared<node_life>();

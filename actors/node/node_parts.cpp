@@ -70,6 +70,8 @@ storage_metrics_ptr first_metrics(const storage::recovery_report& report, std::i
   return metrics;
 }
 
+} // namespace
+
 admin::admin_environment watch_of(const node_parts& parts) {
   admin::admin_environment watch;
   watch.clock = parts.ports.clock;
@@ -81,8 +83,6 @@ admin::admin_environment watch_of(const node_parts& parts) {
   watch.supervision = std::make_shared<supervision_log>(*parts.ports.clock);
   return watch;
 }
-
-} // namespace
 
 result<node_parts> open_node(const config::node_options& options, const node_ports& ports,
                              std::shared_ptr<storage::file_lock> lock) {

@@ -5,6 +5,7 @@
 #include "actors/admin/admin_environment.hpp"
 #include "actors/controller/raft_driver.hpp"
 #include "actors/interface/peer_messages.hpp"
+#include "actors/node/descriptor_budget.hpp"
 #include "actors/partition/partition_manager.hpp"
 #include "actors/partition/storage_metrics.hpp"
 #include "config/node_options.hpp"
@@ -20,6 +21,9 @@
 #include <vector>
 
 namespace troupe {
+
+class admin_handover;
+class port_reservation;
 
 /// Sizes that no configuration names, because there is nothing to choose. A simulation makes them tiny.
 struct node_sizes {
@@ -40,6 +44,8 @@ struct node_ports {
   node_sizes sizes{};
   /// The gate to the other nodes; empty: CAF's middleman.
   std::function<peer_gate_actor(caf::actor_system&, peer_incarnation)> open_peers{};
+  descriptor_budget descriptors{};
+  std::vector<std::shared_ptr<port_reservation>> reservations{}; ///< for listeners configured with port 0
 };
 
 struct node_parts {
@@ -57,8 +63,12 @@ struct node_parts {
   std::shared_ptr<raft_start> raft;
   std::shared_ptr<cache_budget> cache;
   storage_metrics_ptr storage_metrics;
-  admin::admin_environment watch; ///< what those are shown who watch the node
+  admin::admin_environment watch;                 ///< what those are shown who watch the node
+  std::shared_ptr<admin_handover> admin_listener; ///< null unless it runs already
 };
+
+/// An admin environment that describes the node and has no metrics yet.
+admin::admin_environment watch_of(const node_parts& parts);
 
 /// Locks the node's directory, unless its `lock` is held already, checks and recovers it. Damage that was found is
 /// logged; an error is one sentence.

@@ -1,6 +1,5 @@
 #include "actors/node/node_supervisor.hpp"
 
-#include "actors/admin/admin_listener.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_watch.hpp"
 #include "actors/partition/disk.hpp"
@@ -40,6 +39,7 @@ void node_supervisor_state::start(std::shared_ptr<node_parts> parts, node_events
   events_ = std::move(events);
   parts_->watch.connections = metrics_->connections;
   watch_node(*parts_, metrics_, budget_, coordinator_metrics_, peer_metrics_);
+  start_admin();
   if (!start_peers())
     return;
   start_metadata();
@@ -121,6 +121,7 @@ void node_supervisor_state::on_view(const view_update& update) {
   if (stopping_ || update.view->image->version() < registered_at_)
     return;
   view_ = update.view;
+  send_view_to_admin();
   store_level(view_->image->level());
   if (std::exchange(listening_, true))
     return;
@@ -133,10 +134,8 @@ void node_supervisor_state::on_view(const view_update& update) {
   kafka::fetch_session_limits sessions;
   sessions.sessions_max = static_cast<std::size_t>(parts_->options.max_incremental_fetch_session_cache_slots);
   fetch_sessions_ = std::make_shared<kafka::fetch_session_cache>(parts_->ports.seed, sessions);
-  if (parts_->ports.open_listeners) {
+  if (parts_->ports.open_listeners)
     start_listeners();
-    start_admin();
-  }
   announce_when_ready();
 }
 
@@ -176,7 +175,8 @@ void node_supervisor_state::announce_when_ready() {
   if (stopping_ || announced_ || !listening_ || opening_ > 0 || awaits_vote_)
     return;
   announced_ = true;
-  parts_->watch.phase->store(admin::node_phase::ready);
+  if (registration_ || parts_->watch.has_quorum->load()) // else a controller that waits for its peers: see on_quorum
+    parts_->watch.phase->store(admin::node_phase::ready);
   if (registration_)
     self_->send(registration_, broker_can_serve{stored_epoch_});
   events_.ready(manager_ ? node_access{manager_, view_, session_environment(session_options())} : node_access{});
@@ -197,7 +197,8 @@ void node_supervisor_state::start_listeners() {
 caf::strong_actor_ptr node_supervisor_state::open_listener(const config::listener_options& options,
                                                            std::shared_ptr<const kafka::session_options> session) {
   kafka::listener_settings settings{options.host, options.port,
-                                    static_cast<std::size_t>(parts_->options.connections_max)};
+                                    static_cast<std::size_t>(parts_->options.connections_max),
+                                    parts_->ports.descriptors.client_connections};
   auto listener = self_->system().middleman().spawn_broker(kafka::kafka_listener, settings,
                                                            session_environment(std::move(session)));
   // Whoever connects first must find every topic there already.
@@ -220,56 +221,6 @@ caf::strong_actor_ptr node_supervisor_state::open_listener(const config::listene
             }
           });
   return caf::actor_cast<caf::strong_actor_ptr>(listener);
-}
-
-// --- the admin pages ---
-
-void node_supervisor_state::start_admin() {
-  auto where = config::parse_admin_listener(parts_->options.admin_listener, {});
-  if (where && *where)
-    adopt_restartable("admin_listener", [this, where = **where] { return open_admin(where); });
-}
-
-caf::strong_actor_ptr node_supervisor_state::open_admin(const config::admin_address& where) {
-  auto broker = self_->system().middleman().spawn_broker(admin::admin_listener,
-                                                         admin::admin_settings{where.host, where.port}, parts_->watch);
-  auto listener = caf::actor_cast<caf::strong_actor_ptr>(broker);
-  admin_ = caf::actor_cast<caf::weak_actor_ptr>(broker);
-  self_->send(caf::actor_cast<view_subscriber>(broker), view_update{view_});
-  if (manager_)
-    self_->send(manager_, view_subscription{caf::actor_cast<view_subscriber>(broker)});
-  self_->request(broker, caf::infinite, admin::open_admin_listener{})
-      .then(
-          [where](std::uint16_t port) {
-            spdlog::info("admin_listener: health, metrics and the dashboard are at http://{}/",
-                         config::to_string(config::listener_options{where.host, port, {}, 0, false}));
-          },
-          [this, where, listener](const caf::error& why) {
-            if (why == caf::sec::request_receiver_down)
-              return; // it is started anew
-            auto address = config::to_string(config::listener_options{where.host, where.port, {}, 0, false});
-            if (!where.may_fail) {
-              fail("cannot listen at " + address + ": the port is in use or the address is not this machine's");
-              return;
-            }
-            spdlog::info("admin_listener: {} is in use: no health, metrics and dashboard; admin_listener names another",
-                         address);
-            forget(listener);
-          });
-  return listener;
-}
-
-/// The node goes on without this child.
-void node_supervisor_state::forget(const caf::strong_actor_ptr& child) {
-  for (auto& stage : stages_)
-    for (auto one = stage.begin(); one != stage.end(); ++one)
-      if (one->actor == child) {
-        self_->demonitor(child->address());
-        self_->send_exit(child, caf::exit_reason::user_shutdown);
-        parts_->watch.supervision->stopped(node_supervisor_state::name, one->name);
-        stage.erase(one);
-        return;
-      }
 }
 
 void node_supervisor_state::pass_on(const producer_id_request& request) {
@@ -382,6 +333,11 @@ void node_supervisor_state::on_death(stage& of, stage::iterator child, const std
 }
 
 void node_supervisor_state::end_all_and_begin_anew(const std::string& why) {
+  parts_->watch.phase->store(admin::node_phase::starting);
+  parts_->watch.has_quorum->store(false);
+  view_.reset();
+  send_view_to_admin();
+  release_admin();
   events_.restarting(why);
   begin_anew_later(why);
 }
@@ -419,6 +375,7 @@ void node_supervisor_state::begin_anew() {
   bare->ports.seed = random_source{parts_->ports.seed}.next(); // ids must not come again, of deleted topics either
   bare->watch.supervision = parts_->watch.supervision;         // what has happened is not forgotten
   bare->lock = parts_->lock;                                   // nobody else gets the directory meanwhile
+  bare->admin_listener = std::move(parts_->admin_listener);
   parts_ = std::move(bare);
   auto parts = open_node(parts_->options, parts_->ports, parts_->lock);
   if (!parts && storage::may_pass(parts.error())) {
@@ -431,6 +388,7 @@ void node_supervisor_state::begin_anew() {
     return;
   }
   parts->watch.supervision = parts_->watch.supervision;
+  parts->admin_listener = std::move(parts_->admin_listener);
   ++life_;
   restartables_.clear();
   gate_ = nullptr;
@@ -440,7 +398,6 @@ void node_supervisor_state::begin_anew() {
   manager_ = nullptr;
   producer_ids_ = nullptr;
   coordinators_ = nullptr;
-  view_.reset();
   listening_ = false;
   announced_ = false;
   opening_ = 0;

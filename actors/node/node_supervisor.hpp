@@ -6,11 +6,12 @@
 // flusher) takes the node along, and a process that is nothing else: what it knows of the disk cannot be trusted any
 // more.
 //
-//   peer_gate, metadata_cache, peer_directory, raft_driver, controller, controller_access, broker_registration
+//   admin_listener
+//   -> peer_gate, metadata_cache, peer_directory, raft_driver, controller, controller_access, broker_registration
 //   -> the broker is registered -> disk, reader, flusher, partition_manager
 //   -> the first view with all partitions -> listeners -> ready
 //
-// A node that is only a controller has no broker to register: it ends at the first line, and is ready.
+// A node that is only a controller has no broker to register: it ends at the second line, and is ready.
 #pragma once
 
 #include "actors/controller/broker_registration.hpp"
@@ -156,15 +157,18 @@ private:
   bool join(const std::string& cluster_id, metadata::broker_epoch epoch = {});
   void be_only_a_controller();
 
+  // node_supervisor_admin.cpp
+  void start_admin();
+  caf::actor open_admin(const config::admin_address& where);
+  void send_view_to_admin();
+  void release_admin();
+
   // node_supervisor.cpp
   void start_storage();
   caf::strong_actor_ptr start_coordinators();
   void start_listeners();
   caf::strong_actor_ptr open_listener(const config::listener_options& options,
                                       std::shared_ptr<const kafka::session_options> session);
-  void start_admin();
-  caf::strong_actor_ptr open_admin(const config::admin_address& where);
-  void forget(const caf::strong_actor_ptr& child);
   std::shared_ptr<kafka::session_options> session_options() const;
   kafka::session_environment session_environment(std::shared_ptr<const kafka::session_options> options) const;
   void announce_when_ready();

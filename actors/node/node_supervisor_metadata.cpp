@@ -42,6 +42,7 @@ bool node_supervisor_state::start_peers() {
     gate_ = adopt("peer_gate", parts_->ports.open_peers(self_->system(), incarnation_));
   } else {
     auto settings = peer_settings_of(parts_->options, incarnation_, parts_->cluster_id);
+    settings.handshakes_max = parts_->ports.descriptors.peer_handshakes;
     settings.welcome = welcome_;
     settings.metrics = peer_metrics_;
     auto started = peer::start_peers(self_->system(), std::move(settings));
@@ -110,7 +111,8 @@ void node_supervisor_state::start_metadata() {
   controller_access_settings access{core, gate_, node_id{parts_->options.node_id}, parts_->ports.clock};
   auto found = adopt("controller_access", self_->spawn(controller_access, std::move(access)));
   self_->send(driver, quorum_subscription{found});
-  awaits_vote_ = gate_ != nullptr; // until the driver says otherwise
+  awaits_vote_ = gate_ != nullptr;         // until the driver says otherwise
+  parts_->watch.has_quorum->store(!gate_); // a single node is its own quorum
   if (gate_)
     self_->send(driver, quorum_subscription{self_});
   controller_ = found;
@@ -190,14 +192,15 @@ void node_supervisor_state::store_level(metadata::metadata_level level) {
 void node_supervisor_state::be_only_a_controller() {
   self_->send(cache_, metadata_subscription{self_});
   view_ = std::make_shared<broker_view>();
-  if (parts_->ports.open_listeners)
-    start_admin();
   listening_ = true;
   announce_when_ready();
 }
 
 void node_supervisor_state::on_quorum(const quorum_leader& message) {
   awaits_vote_ = message.awaits_vote;
+  parts_->watch.has_quorum->store(!restarting_ && message.leader != raft::no_node);
+  if (announced_ && !stopping_ && message.leader != raft::no_node)
+    parts_->watch.phase->store(admin::node_phase::ready);
   announce_when_ready();
 }
 
@@ -210,8 +213,7 @@ void node_supervisor_state::on_metadata(const metadata_update& update) {
   auto view = std::make_shared<broker_view>();
   view->image = update.image;
   view_ = std::move(view);
-  if (auto admin = admin_.lock())
-    self_->send(caf::actor_cast<view_subscriber>(admin), view_update{view_});
+  send_view_to_admin();
 }
 
 void node_supervisor_state::on_released() {

@@ -14,6 +14,8 @@ void collect_node(const admin::admin_environment& watch, metrics::sink& to) {
         {{"node", std::to_string(watch.self.value())}, {"version", watch.version}, {"cluster", watch.cluster->get()}},
         1);
   to.gauge("troupe_ready", "Whether clients are served.", watch.phase->load() == admin::node_phase::ready ? 1 : 0);
+  to.gauge("troupe_quorum_has_leader", "Whether this node knows a leader of the metadata quorum.",
+           watch.has_quorum->load() ? 1 : 0);
 }
 
 void collect_supervision(const supervision_log& log, metrics::sink& to) {
@@ -28,17 +30,21 @@ void collect_supervision(const supervision_log& log, metrics::sink& to) {
 
 } // namespace
 
-void watch_node(const node_parts& parts, std::shared_ptr<kafka::kafka_metrics> kafka,
-                std::shared_ptr<const kafka::byte_budget> budget, coordinator_metrics_ptr coordinators,
-                peer::peer_metrics_ptr peers) {
-  auto& registry = *parts.watch.registry;
-  auto watch = parts.watch;
-  watch.registry = nullptr; // which keeps this alive, and not the other way round
-  registry.add([watch = std::move(watch)](metrics::sink& to) {
+void watch_process(admin::admin_environment watch) {
+  auto registry = std::exchange(watch.registry, nullptr); // which keeps this alive, and not the other way round
+  registry->add([watch = std::move(watch)](metrics::sink& to) {
     collect_node(watch, to);
     collect_supervision(*watch.supervision, to);
     watch.partitions->collect_topics(to);
   });
+  registry->add(metrics::collect_process);
+}
+
+void watch_node(const node_parts& parts, std::shared_ptr<kafka::kafka_metrics> kafka,
+                std::shared_ptr<const kafka::byte_budget> budget, coordinator_metrics_ptr coordinators,
+                peer::peer_metrics_ptr peers) {
+  auto& registry = *parts.watch.registry;
+  watch_process(parts.watch);
   registry.add(
       [kafka = std::move(kafka), budget = std::move(budget)](metrics::sink& to) { kafka->collect(*budget, to); });
   registry.add(
@@ -46,7 +52,6 @@ void watch_node(const node_parts& parts, std::shared_ptr<kafka::kafka_metrics> k
   registry.add([coordinators = std::move(coordinators)](metrics::sink& to) { coordinators->collect(to); });
   if (has_peers(parts.options))
     registry.add([peers = std::move(peers)](metrics::sink& to) { peers->collect(to); });
-  registry.add(metrics::collect_process);
 }
 
 } // namespace troupe

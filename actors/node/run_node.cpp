@@ -2,6 +2,7 @@
 
 #include "actors/node/logging.hpp"
 #include "actors/node/memory_heir.hpp"
+#include "actors/node/node_startup.hpp"
 #include "actors/node/node_supervisor.hpp"
 #include "actors/node/node_system.hpp"
 #include "actors/node/service_manager.hpp"
@@ -40,12 +41,11 @@ void end_at_signals() {
 class stop_signals {
 public:
   stop_signals() {
-    sigset_t set;
-    sigemptyset(&set);
-    sigaddset(&set, SIGTERM);
-    sigaddset(&set, SIGINT);
-    CHECK(::pthread_sigmask(SIG_BLOCK, &set, nullptr) == 0);
-    descriptor_ = ::signalfd(-1, &set, SFD_CLOEXEC);
+    sigemptyset(&set_);
+    sigaddset(&set_, SIGTERM);
+    sigaddset(&set_, SIGINT);
+    mask(SIG_BLOCK);
+    descriptor_ = ::signalfd(-1, &set_, SFD_CLOEXEC);
     CHECK(descriptor_ >= 0, "the kernel has signalfd");
   }
   ~stop_signals() { ::close(descriptor_); }
@@ -53,12 +53,15 @@ public:
   stop_signals& operator=(const stop_signals&) = delete;
 
   int descriptor() const { return descriptor_; }
+  /// Blocks or unblocks them in the calling thread.
+  void mask(int how) const { CHECK(::pthread_sigmask(how, &set_, nullptr) == 0); }
   void take() const {
     signalfd_siginfo info;
     CHECK(::read(descriptor_, &info, sizeof info) == static_cast<ssize_t>(sizeof info));
   }
 
 private:
+  sigset_t set_{};
   int descriptor_;
 };
 
@@ -93,17 +96,12 @@ void keep_memory() {
 
 /// Shells give a process 1,024 descriptors by default, and allow it more. Each connection and each open segment takes
 /// one.
-void take_descriptors(const config::node_options& options) {
-  constexpr std::uint64_t for_files = 1'000;
+void take_descriptors() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0)
     return;
   limit.rlim_cur = limit.rlim_max;
   ::setrlimit(RLIMIT_NOFILE, &limit);
-  auto wanted = static_cast<std::uint64_t>(options.connections_max) + for_files;
-  if (limit.rlim_cur < wanted)
-    spdlog::warn("node: it may open {} files, and for connections_max and its segments it wants {}: see `ulimit -Hn`",
-                 limit.rlim_cur, wanted);
 }
 
 int refuse(const std::string& why) {
@@ -150,16 +148,18 @@ int run_node(const config::node_options& options, const std::function<void()>& w
   appoint_memory_heir();
   keep_memory();
   set_up_logging(options);
-  take_descriptors(options);
+  take_descriptors();
   system_clock clock;
   node_ports ports{&storage::posix_file_system(), &clock, system_seed()};
-  auto parts = open_node(options, ports);
-  if (!parts)
-    return refuse(parts.error().message());
   stop_signals signals;
   ending end;
   node_system_config config;
   caf::actor_system system{config};
+  signals.mask(SIG_UNBLOCK); // during recovery end_at_signals() applies
+  auto parts = prepare_node(system, options, ports);
+  if (!parts)
+    return refuse(parts.error().message());
+  signals.mask(SIG_BLOCK);
   node_events events;
   events.ready = [&when_ready](const node_access&) {
     spdlog::info("node: ready");

@@ -31,6 +31,7 @@ struct peer_settings {
   peer_timeouts timeouts;
   peer_metrics_ptr metrics = std::make_shared<peer_metrics>();
   welcome_ptr welcome = std::make_shared<peer::welcome>(); ///< filled in
+  std::size_t handshakes_max = SIZE_MAX; ///< file descriptors for incoming connections that have not been identified
 };
 
 /// INTERNAL to whoever starts the gate: this node has learnt which cluster it belongs to. Those of others are cut off.

@@ -52,8 +52,9 @@ void watch_certificate(const tls_context& tls, peer_metrics& metrics) {
   metrics.certificate_expires_s.set(tls.expires_at_s());
   auto left_days = (tls.expires_at_s() - std::time(nullptr)) / day_s;
   if (left_days < warned_of_days)
-    spdlog::warn("peer_gate: this node's certificate ends in {} days, and then no other node lets it in: `troupe cert "
-                 "node --force` makes another",
+    spdlog::warn("peer_gate: this node's certificate ends in {} days (the earliest expiry in its chain), and other "
+                 "nodes will then refuse it: renew it with `troupe cert node --force`, after `troupe cert authority "
+                 "--force` if the CA expires",
                  left_days);
 }
 
@@ -113,6 +114,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   entrance.connect_timeout_ms = settings.timeouts.connect_ms;
   entrance.greeting_timeout_ms = settings.timeouts.greeting_ms;
   entrance.metrics = settings.metrics;
+  entrance.attempts_max = std::min(entrance.attempts_max, settings.handshakes_max);
   entrance.tls = *tls;
   auto opened = door::open(std::move(entrance));
   if (!opened)

@@ -210,7 +210,7 @@ def other_hosts_methods_and_garbage(admin):
         got = status_of(everything(admin.raw(f"GET /v1/overview HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())))
         check_equal(got, 403, f"Host: {host}")
     for host in ("localhost", f"127.0.0.1:{admin.port}", "[::1]"):
-        check_equal(admin.get("/health", headers={"Host": host})[0], 200, f"Host: {host}")
+        check_equal(admin.get("/v1/overview", headers={"Host": host})[0], 200, f"Host: {host}")
     for method in ("POST", "PUT", "DELETE", "OPTIONS"):
         check_equal(admin.get("/health", method=method)[0], 405, method)
     check_equal(status_of(everything(admin.raw(b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03 hello\r\n\r\n"))), 400, "TLS")

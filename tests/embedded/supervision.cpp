@@ -205,6 +205,20 @@ CAF_TEST(who takes all others along is told too) {
   CAF_CHECK(ended["restart_in_ms"].is_null()); // not alone
 }
 
+CAF_TEST(the admin listener outlives a restart of all other actors and stays supervised) {
+  auto is_ready = [this] {
+    auto response = command::http_get({"127.0.0.1", admin_port}, "/health/ready", command::monotonic_ms() + 5000);
+    return response && response->status == 200;
+  };
+  auto listener = child("admin_listener")->id();
+  caf::anon_send_exit(child("controller"), caf::exit_reason::kill);
+  CAF_REQUIRE(story->wait([](auto& l) { return l.ready == 2; }));
+  CAF_CHECK_EQUAL(child("admin_listener")->id(), listener);
+  CAF_CHECK(comes_true(is_ready));
+  CAF_CHECK(replaced("admin_listener"));
+  CAF_CHECK(comes_true(is_ready));
+}
+
 CAF_TEST(producer ids that die are given by their successor to whoever asked before) {
   CAF_CHECK(replaced("producer_ids"));
   test::asker asker{system, access()};

@@ -1,0 +1,41 @@
+// Divides the process's file descriptors, so that connections can never take those that storage needs.
+#pragma once
+
+#include "config/node_options.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+
+namespace troupe {
+
+/// Upper bounds. Each component also keeps its own, usually lower, limit.
+struct descriptor_budget {
+  std::size_t written_segments = SIZE_MAX; ///< two descriptors each: the log and its index
+  std::size_t read_segments = SIZE_MAX;
+  std::size_t admin_connections = SIZE_MAX;
+  std::size_t peer_handshakes = SIZE_MAX;
+  std::size_t client_connections = SIZE_MAX; ///< of all Kafka listeners together
+};
+
+/// `limit` is RLIMIT_NOFILE. Clients get what the other components leave, which may be nothing.
+inline descriptor_budget divide_descriptors(std::size_t limit, const config::node_options& options) {
+  // Standard streams, event loops, the directory lock, the metadata log, compaction and checkpoints.
+  constexpr std::size_t fixed = 32;
+  auto share = [limit](std::size_t divisor, std::size_t most) {
+    return std::clamp<std::size_t>(limit / divisor, 1, most);
+  };
+  descriptor_budget budget;
+  budget.written_segments = share(16, 512);
+  budget.read_segments = share(16, 256);
+  budget.admin_connections = share(16, 64);
+  budget.peer_handshakes = share(32, 128);
+  auto peer_links = std::max(2 * options.peers.size(), share(32, 256)); // brokers may join later
+  auto reserved = fixed + static_cast<std::size_t>(options.journal_files) + 2 * options.listeners.size() + peer_links
+                  + 2 * budget.written_segments + budget.read_segments + budget.admin_connections
+                  + budget.peer_handshakes;
+  budget.client_connections = limit - std::min(limit, reserved);
+  return budget;
+}
+
+} // namespace troupe

@@ -1,0 +1,127 @@
+#include "actors/node/node_startup.hpp"
+
+#include "actors/admin/admin_listener.hpp"
+#include "actors/node/node_watch.hpp"
+#include "actors/peer/socket_address.hpp"
+
+#include <cerrno>
+#include <system_error>
+
+#include <caf/io/middleman.hpp>
+#include <spdlog/spdlog.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+namespace troupe {
+
+/// A socket that is bound but does not listen. It keeps a port that the system chose, also while the listener restarts.
+class port_reservation {
+public:
+  explicit port_reservation(int family) : socket_(::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0)) {}
+  ~port_reservation() { ::close(socket_); }
+  port_reservation(const port_reservation&) = delete;
+  port_reservation& operator=(const port_reservation&) = delete;
+
+  /// The chosen port, or 0 with errno set.
+  std::uint16_t bind(const peer::socket_address& where) const {
+    auto on = 1;
+    auto bound = socket_ >= 0 && ::setsockopt(socket_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0
+                 && ::bind(socket_, reinterpret_cast<const sockaddr*>(&where.storage), where.size) == 0;
+    return bound ? peer::port_of(socket_) : 0;
+  }
+
+private:
+  int socket_;
+};
+
+namespace {
+
+constexpr auto admin_open_timeout = std::chrono::seconds{10};
+
+/// The broker registers its endpoints before its listeners open, so it must know their ports by then.
+result<void> choose_port(config::listener_options& listener, node_ports& ports) {
+  auto addresses = peer::resolve(listener.host, 0, true);
+  if (!addresses)
+    return fail(std::move(addresses));
+  std::string cause;
+  for (auto& address : *addresses) {
+    auto reservation = std::make_shared<port_reservation>(address.storage.ss_family);
+    listener.port = reservation->bind(address);
+    if (listener.port != 0) {
+      ports.reservations.push_back(std::move(reservation));
+      return {};
+    }
+    cause = std::generic_category().message(errno);
+  }
+  return fail(errc::io_error, "cannot listen at " + peer::to_string(listener.host, 0) + ": " + cause);
+}
+
+result<void> budget_descriptors(const config::node_options& options, node_ports& ports) {
+  rlimit limit{RLIM_INFINITY, RLIM_INFINITY};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  auto& budget = ports.descriptors = divide_descriptors(limit.rlim_cur, options);
+  auto& sizes = ports.sizes;
+  sizes.segments.open_files_max = std::min(sizes.segments.open_files_max, budget.written_segments);
+  sizes.reading.open_segments_max = std::min(sizes.reading.open_segments_max, budget.read_segments);
+  if (!options.is_broker())
+    return {};
+  if (budget.client_connections == 0)
+    return fail(errc::invalid_argument, "the limit of " + std::to_string(limit.rlim_cur)
+                                            + " open files leaves none for clients: raise `ulimit -n` or LimitNOFILE");
+  if (budget.client_connections < static_cast<std::size_t>(options.connections_max))
+    spdlog::warn("node: the limit of {} open files allows {} client connections, but connections_max is {}: raise "
+                 "`ulimit -n` or LimitNOFILE",
+                 limit.rlim_cur, budget.client_connections, options.connections_max);
+  return {};
+}
+
+/// Null if the listener is off or its port is taken. In the second case the supervisor tries again and reports it.
+std::shared_ptr<admin_handover> open_admin_early(caf::actor_system& system, const node_parts& parts) {
+  auto where = config::parse_admin_listener(parts.options.admin_listener, {});
+  if (!where || !*where)
+    return nullptr;
+  auto listener = spawn_admin_listener(system, parts, **where);
+  auto handover = std::make_shared<admin_handover>(listener);
+  caf::scoped_actor self{system};
+  self->request(listener, admin_open_timeout, admin::open_admin_listener{})
+      .receive([](std::uint16_t) {}, [&handover](const caf::error&) { handover = nullptr; });
+  return handover;
+}
+
+} // namespace
+
+admin_handover::~admin_handover() {
+  if (listener_)
+    caf::anon_send_exit(listener_, caf::exit_reason::user_shutdown);
+}
+
+caf::actor spawn_admin_listener(caf::actor_system& system, const node_parts& parts,
+                                const config::admin_address& where) {
+  admin::admin_settings settings{where.host, where.port};
+  settings.connections_max = std::min(settings.connections_max, parts.ports.descriptors.admin_connections);
+  settings.allowed_hosts = parts.options.admin_allowed_hosts;
+  return system.middleman().spawn_broker(admin::admin_listener, std::move(settings), parts.watch);
+}
+
+result<node_parts> prepare_node(caf::actor_system& system, config::node_options options, node_ports ports) {
+  if (!ports.open_listeners)
+    return open_node(options, ports);
+  if (auto divided = budget_descriptors(options, ports); !divided)
+    return fail(std::move(divided));
+  for (auto& listener : options.listeners)
+    if (listener.port == 0)
+      if (auto chosen = choose_port(listener, ports); !chosen)
+        return fail(std::move(chosen));
+  node_parts recovering;
+  recovering.options = std::move(options);
+  recovering.ports = std::move(ports);
+  recovering.watch = watch_of(recovering);
+  watch_process(recovering.watch);
+  auto listener = open_admin_early(system, recovering);
+  auto parts = open_node(recovering.options, recovering.ports);
+  if (parts)
+    parts->admin_listener = std::move(listener);
+  return parts;
+}
+
+} // namespace troupe
