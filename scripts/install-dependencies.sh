@@ -7,7 +7,7 @@
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
 set -euo pipefail
 
-# What each package is for is said in docs/decisions/0003-libraries.md.
+# What each package is for is said in docs/design/runtime.md.
 compiler=(make g++ cmake ninja-build ccache)
 libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libisal-dev liblz4-dev libzstd-dev libsnappy-dev
   zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev)

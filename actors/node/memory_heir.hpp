@@ -2,7 +2,7 @@
 //
 // When a process is killed, the kernel frees its memory first and closes its connections after that: 130 ms for each
 // GB, in which no other node knows of the death. An heir shares the memory and nothing else, so that the connections go
-// first, and ends, with the memory, when the process has. See docs/decisions/0031.
+// first, and ends, with the memory, when the process has. See docs/design/failover.md.
 #pragma once
 
 namespace troupe {

@@ -101,7 +101,7 @@ private:
 };
 
 /// With a thread of its own; but what is small and comes while there is little to do is written on the thread of
-/// whoever hands it over: to wake two threads takes longer than to write it. See docs/decisions/0027.
+/// whoever hands it over: to wake two threads takes longer than to write it. See docs/design/runtime.md.
 class threaded_disk : public disk_actor::stateful_base<disk_state> {
 public:
   using super = disk_actor::stateful_base<disk_state>;

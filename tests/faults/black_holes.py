@@ -153,7 +153,7 @@ def main(rounds):
         writers.wait_for(200, 90)
         whole(made, (load.TOPIC, NATIVE))
         said = meters.end()
-        # librdkafka 2.0.2 may stay with the wrong broker (docs/decisions/0020): what it gives up then is not judged.
+        # librdkafka 2.0.2 may stay with the wrong broker (docs/design/failover.md): what it gives up then is not judged.
         writers.end(failures_allowed=True)
         verdict = writers.verify()
     print(meters.table())

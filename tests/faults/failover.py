@@ -348,7 +348,7 @@ class LateWrites:
 def paused_leader(cycles):
     """SIGSTOP of a leader, or of the active controller that leads, too: others lead within the session timeout, and what it
     does when it wakes up changes nothing. No native producer sees an error; librdkafka 2.0.2 may stay with the wrong broker
-    (docs/decisions/0020), and what it gives up then is not judged, but all that was acknowledged is."""
+    (docs/design/failover.md), and what it gives up then is not judged, but all that was acknowledged is."""
     dice = random.Random(SEED)
     rounds = 20 if cycles["failover"] >= 50 else 4
     folder = pathlib.Path(process.workdir("paused"))
