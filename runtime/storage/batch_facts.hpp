@@ -26,13 +26,6 @@ struct batch_facts {
   offset end() const noexcept { return last + 1; }
 };
 
-/// Whether a consumer that reads up to `limit` is spared this batch. Compaction leaves empty batches where Kafka leaves
-/// gaps, and several clients fail on them. One is served only when nothing else takes the consumer to the end of the
-/// log.
-inline bool is_hidden_from_consumer(const record::batch_view& batch, offset limit, bool is_first) noexcept {
-  return batch.record_count() == 0 && !(is_first && batch.next_offset() == limit);
-}
-
 inline batch_facts facts_of(const record::batch_view& batch) noexcept {
   return {batch.base_offset(),   batch.last_offset(),   batch.partition_leader_epoch(),
           batch.max_timestamp(), batch.producer_id(),   batch.producer_epoch(),

@@ -1,6 +1,7 @@
 #include "runtime/storage/partition_log.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/storage/consumer_view.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -122,8 +123,9 @@ result<read_plan> partition_log::plan_read(offset from, offset limit, std::size_
   }
   for (auto i = tail_.find(from); i < tail_.size() && tail_[i].facts.end() <= limit; ++i) {
     auto size = tail_[i].data.size();
-    if (for_consumer && size == limits::batch_header_size_bytes
-        && is_hidden_from_consumer(*record::batch_view::parse(tail_[i].data.view()), limit, plan.batches.empty()))
+    auto may_lack_records = size == limits::batch_header_size_bytes || tail_[i].facts.base < from;
+    if (for_consumer && may_lack_records
+        && is_hidden_from_consumer(*record::batch_view::parse(tail_[i].data.view()), from, limit, plan.batches.empty()))
       continue;
     auto fits = plan.size_bytes + size <= max_bytes;
     plan.is_cut = !fits && !(at_least_one && plan.batches.empty());

@@ -2,6 +2,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/storage/aligned_buffer.hpp"
+#include "runtime/storage/consumer_view.hpp"
 #include "runtime/storage/segment_files.hpp"
 #include "runtime/storage/segment_walk.hpp"
 
@@ -261,8 +262,8 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
     auto& found = **batch;
     if (found.view.last_offset() < out.next)
       continue;
-    auto is_hidden =
-        order.high_watermark && is_hidden_from_consumer(found.view, *order.high_watermark, out.size_bytes == 0);
+    auto is_hidden = order.high_watermark
+                     && is_hidden_from_consumer(found.view, order.from, *order.high_watermark, out.size_bytes == 0);
     if (found.view.next_offset() > order.limit || (!is_hidden && found.data.size() > room))
       break;
     out.next = found.view.next_offset();

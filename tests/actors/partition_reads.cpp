@@ -30,9 +30,19 @@ struct stored_partition : segment_disk, partition_workshop {
     CAF_REQUIRE(disk.make_directories(storage::partition_directory("data", which)));
   }
 
-  /// The next batch, of one offset. '.': a filler; 'p': an emptied batch of a producer; 'L': a large record; a digit: a
-  /// record with that timestamp.
+  /// A compressed batch of four offsets, of which only the first and the third still have a record.
+  bytes next_thinned_batch() {
+    auto whole = batch({.times = {1, 1, 1, 1}, .codec = compression::lz4});
+    record::assign_offsets(whole, std::exchange(end, end + 4), leader_epoch{0});
+    auto keeps = [](const record::record_view& candidate, offset) { return candidate.offset_delta % 2 == 0; };
+    return record::thin_batch(*record::batch_view::parse(whole.view()), keeps).value().data;
+  }
+
+  /// 't': a thinned batch. The others have one offset. '.': a filler; 'p': an emptied batch of a producer; 'L': a large
+  /// record; a digit: a record with that timestamp.
   bytes next_batch(char kind) {
+    if (kind == 't')
+      return next_thinned_batch();
     auto made = batch({.times = {kind - '0'},
                        .producer = kind == 'p' ? 7 : -1,
                        .sequence = 0,
@@ -170,6 +180,16 @@ CAF_TEST(a segment with an unknown largest timestamp expires late but not never)
   clock.now = clock.now + 1'001;
   check_retention();
   CAF_CHECK_EQUAL(box.flushes.at(0).request.removed.size(), 1u);
+}
+
+CAF_TEST(a batch with no record at or after the fetch offset is left out) {
+  plant({"tt"});
+  recover("tt");
+  for (int base : {0, 4, 8}) {
+    CAF_CHECK_EQUAL(served(base + 2, 1), std::to_string(base) + " ");
+    CAF_CHECK_EQUAL(served(base + 3, 1), std::to_string(base + 4) + " ");
+  }
+  CAF_CHECK_EQUAL(served(15, 1), "12 "); // it ends at the high watermark
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
