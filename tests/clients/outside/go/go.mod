@@ -1,7 +1,8 @@
 // The versions are pinned to ones that Debian 12's Go 1.19 compiles.
 module clients
 
-go 1.19
+// Newer toolchains need at least the dependencies' 1.23.0 here, and Go 1.19 cannot parse a patch number.
+go 1.24
 
 require (
 	github.com/IBM/sarama v1.43.3
