@@ -11,9 +11,9 @@ from report import check, check_equal
 
 DATA = node.ROOT / "tests/release/data"
 DATA_FIXTURES = ("single-stopped", "single-killed", "cluster-stopped", "cluster-killed")
-# Nothing in a fixture may expire, however old it gets.
+# Nothing in a fixture may expire, however old it gets, and no leader may move during a check.
 SETTINGS = {"log_retention_ms": -1, "offsets_retention_minutes": 2**31 - 1, "producer_id_expiration_ms": 10**14,
-            "offsets_topic_num_partitions": 3, "group_initial_rebalance_delay_ms": 0}
+            "offsets_topic_num_partitions": 3, "group_initial_rebalance_delay_ms": 0, "auto_leader_rebalance_enable": "false"}
 
 
 def unpack(name):

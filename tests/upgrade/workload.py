@@ -1,6 +1,7 @@
 """Clients that run through the whole upgrade. Any error that reaches the application fails the test."""
 import threading
 
+import failover
 import load
 import process
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
@@ -118,6 +119,7 @@ class GroupMember(Client):
 
 class Workload:
     def __init__(self, brokers):
+        self.brokers = brokers
         brokers.create_topic(load.TOPIC, PARTITIONS)
         brokers.create_topic(TABLE, configs=TABLE_CONFIGS)
         self.members = [GroupMember(brokers), GroupMember(brokers)]
@@ -133,13 +135,16 @@ class Workload:
 
     def finish(self):
         """Stops the clients, and checks that nothing was lost or duplicated."""
+        # The checks query end offsets, which librdkafka does not retry if a preferred leader takes over just then.
+        failover.settled(self.brokers, [load.TOPIC])
+        self.advance()
         self.writers.end()
         self.table.stop()
         process.wait_until(lambda: sum(m.progress() for m in self.members) >= self.writers.acknowledged(), 120, "the group to catch up")
         for member in self.members:
             member.stop()
         consumer, partitions = self.members[0].consumer, [TopicPartition(load.TOPIC, p) for p in range(PARTITIONS)]
-        ends = [consumer.get_watermark_offsets(p, 30)[1] for p in partitions]
+        ends = [row["end_offset"] for row in self.brokers.members[0].command("topic", "offsets", load.TOPIC)]
         check_equal([p.offset for p in consumer.committed(partitions, 30)], ends, "committed offsets")
         check_equal(sorted(place for m in self.members for place in m.seen),
                     [(p, offset) for p, end in enumerate(ends) for offset in range(end)], "records that the group has read")
