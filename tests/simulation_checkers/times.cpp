@@ -13,7 +13,7 @@ struct fixture {
   ledger known;
   random_source random{1};
   const place where{"t", 0};
-  cluster::checker_ptr checks = make_time_checker(known, report);
+  checker_ptr checks = make_time_checker(known, report);
 
   fixture() {
     for (std::int64_t offset = 0; offset < 2; ++offset) {

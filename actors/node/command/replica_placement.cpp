@@ -1,6 +1,7 @@
 #include "actors/node/command/replica_placement.hpp"
 
 #include "actors/node/command/json_line.hpp"
+#include "actors/node/command/node_list_text.hpp"
 #include "actors/node/command/text_table.hpp"
 #include "runtime/wire/partition_reassignments.hpp"
 
@@ -12,13 +13,6 @@ namespace {
 
 bool contains(const std::vector<std::int32_t>& brokers, std::int32_t broker) {
   return std::find(brokers.begin(), brokers.end(), broker) != brokers.end();
-}
-
-std::string joined(const std::vector<std::int32_t>& numbers) {
-  std::string text;
-  for (auto number : numbers)
-    text += (text.empty() ? "" : ",") + std::to_string(number);
-  return text;
 }
 
 struct share {
@@ -142,7 +136,8 @@ std::string moves_as_text(const placement& all) {
   text_table table;
   for (auto& one : all)
     if (one.changes())
-      table.row({one.topic + "-" + std::to_string(one.partition.value()), joined(one.before), "->", joined(one.after)});
+      table.row({one.topic + "-" + std::to_string(one.partition.value()), node_list_text(one.before), "->",
+                 node_list_text(one.after)});
   return table.str();
 }
 

@@ -1,5 +1,6 @@
 // troupe topic describe
 #include "actors/node/command/json_line.hpp"
+#include "actors/node/command/node_list_text.hpp"
 #include "actors/node/command/offsets.hpp"
 #include "actors/node/command/text_table.hpp"
 #include "actors/node/command/topic_actions.hpp"
@@ -15,7 +16,7 @@ namespace {
 using offset_map = std::map<partition_id, offset>;
 
 constexpr std::int64_t leaders_come_within_ms = 1'000;
-constexpr std::int64_t look_again_ms = 20;
+constexpr std::int64_t leader_poll_ms = 20;
 
 /// Everything that is shown of one topic.
 struct topic_description {
@@ -25,13 +26,6 @@ struct topic_description {
   /// Nothing: the node does not tell.
   std::optional<std::vector<described_option>> options;
 };
-
-std::string joined(const std::vector<std::int32_t>& numbers) {
-  std::string text;
-  for (auto number : numbers)
-    text += (text.empty() ? "" : ",") + std::to_string(number);
-  return text;
-}
 
 /// Without its value on this topic an option has this one.
 std::optional<std::string> value_without_topic(const described_option& option) {
@@ -109,7 +103,7 @@ std::string to_text(const topic_description& about, bool with_all_options) {
   for (auto& partition : topic.partitions)
     text += "  partition " + std::to_string(partition.partition.value()) + "  leader "
             + std::to_string(partition.leader) + " (epoch " + std::to_string(partition.leader_epoch) + ")  replicas "
-            + joined(partition.replicas) + "  in sync " + joined(partition.in_sync) + "  offsets "
+            + node_list_text(partition.replicas) + "  in sync " + node_list_text(partition.in_sync) + "  offsets "
             + offsets_text(partition.partition, about) + '\n';
   if (about.options)
     text += options_text(*about.options, with_all_options);
@@ -124,7 +118,7 @@ result<topic_info> look_at_leaders(kafka_client& client, const std::string& name
     if (!topic || monotonic_ms() >= deadline_ms
         || std::all_of(topic->partitions.begin(), topic->partitions.end(), [](auto& p) { return p.leader >= 0; }))
       return topic;
-    sleep_ms(look_again_ms);
+    sleep_ms(leader_poll_ms);
   }
 }
 
