@@ -15,8 +15,8 @@ checked<std::optional<admin_address>> parse_admin_listener(std::string_view text
                    "write auto, off, or HOST:PORT, such as 127.0.0.1:9644"});
   if (!insecure && !is_loopback(address->host))
     return refuse({where,
-                   "'admin_listener' " + std::string{text} + " can be reached from other machines and is not protected",
-                   "append ',insecure' if everybody who reaches it may read everything, or name 127.0.0.1"});
+                   "'admin_listener' " + std::string{text} + " is reachable from other machines without authentication",
+                   "append ',insecure' to allow unauthenticated read access, or listen on 127.0.0.1"});
   return admin_address{address->host, address->port, false};
 }
 

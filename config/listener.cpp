@@ -14,8 +14,8 @@ std::optional<mistake> take_listener_word(listener_options& listener, std::strin
   }
   constexpr std::string_view advertised = "advertised=";
   if (!word.starts_with(advertised))
-    return mistake{where, "unknown word '" + std::string{word} + "'",
-                   "after the address come ',insecure' and ',advertised=HOST:PORT'"};
+    return mistake{where, "unknown listener flag '" + std::string{word} + "'",
+                   "only ',insecure' and ',advertised=HOST:PORT' may follow the address"};
   auto parsed = parse_address(word.substr(advertised.size()));
   if (!parsed)
     return mistake{where, "'" + std::string{word} + "' has no address", "write advertised=HOST:PORT"};
@@ -29,12 +29,12 @@ std::optional<mistake> refused(const listener_options& listener, const place& wh
   auto in_file = where.line > 0;
   if (!listener.insecure && !is_loopback(listener.host))
     return mistake{
-        where, name + " can be reached from other machines and is not protected",
+        where, name + " is reachable from other machines without authentication",
         std::string{"write "}
             + (in_file ? "'insecure = true' under this [[listeners]]" : "--listen " + to_string(listener) + ",insecure")
-            + " if everybody who reaches it may read and write everything, or listen on 127.0.0.1"};
+            + " to allow unauthenticated read and write access, or listen on 127.0.0.1"};
   if (is_unspecified(listener.host) && is_unspecified(listener.advertised_host))
-    return mistake{where, name + " does not say which address clients should connect to",
+    return mistake{where, name + " has no advertised address for clients",
                    in_file ? "write 'advertised_host = \"...\"' under this [[listeners]]"
                            : "append ',advertised=HOST:PORT'"};
   return std::nullopt;
@@ -96,7 +96,7 @@ checked<listener_options> parse_listener(std::string_view text, const std::strin
   auto comma = text.find(',');
   auto parsed = parse_address(text.substr(0, comma));
   if (!parsed)
-    return refuse({where, "'" + std::string{text.substr(0, comma)} + "' is no address",
+    return refuse({where, "'" + std::string{text.substr(0, comma)} + "' is not a valid address",
                    "write HOST:PORT, such as 127.0.0.1:9092 or [::1]:9092"});
   listener_options listener;
   listener.host = parsed->host;
@@ -119,7 +119,7 @@ mistakes check_listeners(const std::vector<listener_options>& listeners, const s
     for (std::size_t before = 0; before < i; ++before)
       if (listeners[i].port != 0 && listeners[i].port == listeners[before].port
           && listeners[i].host == listeners[before].host) {
-        found.push_back({where, "listener " + to_string(listeners[i]) + " is there twice", "remove one of them"});
+        found.push_back({where, "listener " + to_string(listeners[i]) + " is defined twice", "remove one of them"});
         break;
       }
   }

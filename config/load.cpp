@@ -36,8 +36,8 @@ checked<node_options> chosen_node(checked<topology> all, const std::string& name
     return std::move(all->nodes.front());
   mistake not_said;
   not_said.where.source = source;
-  not_said.what = "which of the nodes is meant is not said";
-  not_said.hint = "there are " + all->names() + ": choose one with --name";
+  not_said.what = "the file defines several nodes";
+  not_said.hint = "its nodes are " + all->names() + ": choose one with --name";
   return refuse(std::move(not_said));
 }
 

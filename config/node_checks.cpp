@@ -54,7 +54,7 @@ void node_reading::check_cluster() {
   if (options.broker_heartbeat_interval_ms * 2 > options.broker_session_timeout_ms)
     found.push_back({said("broker_heartbeat_interval_ms") ? where("broker_heartbeat_interval_ms")
                                                           : where("broker_session_timeout_ms"),
-                     "one heartbeat that is lost would end a broker's session",
+                     "a single lost heartbeat would expire the broker's session",
                      "'broker_session_timeout_ms' must be at least twice 'broker_heartbeat_interval_ms', which is "
                          + format_duration(options.broker_heartbeat_interval_ms)});
   for (auto [name, file] : {std::pair{"tls_ca_file", &options.tls_ca_file},
@@ -62,7 +62,7 @@ void node_reading::check_cluster() {
                             {"tls_key_file", &options.tls_key_file}})
     if (file->empty() && !(options.tls_ca_file + options.tls_certificate_file + options.tls_key_file).empty()) {
       found.push_back({where("tls_ca_file"), "'" + std::string{name} + "' is missing",
-                       "TLS between nodes takes tls_ca_file, tls_certificate_file and tls_key_file"});
+                       "TLS between nodes requires tls_ca_file, tls_certificate_file and tls_key_file"});
       break;
     }
   check_peer_listener();
@@ -80,13 +80,13 @@ void node_reading::check_peer_listener() {
     found.push_back({where("peer_listener"), "'peer_listener' has port 0", "the other nodes must know the port"});
   else if (is_unspecified(peer->host))
     found.push_back({where("peer_listener"), "'peer_listener' is " + options.peer_listener,
-                     "name the address at which the other nodes reach this one"});
+                     "use an address at which the other nodes can reach this node"});
   else if (!is_loopback(peer->host) && !options.has_tls())
-    found.push_back(
-        {where("peer_listener"),
-         "'peer_listener' " + options.peer_listener + " of node '" + options.name
-             + "' can be reached from other machines and is not protected",
-         "name tls_directory at the top of the file, with what `troupe cert` makes in it, or listen on 127.0.0.1"});
+    found.push_back({where("peer_listener"),
+                     "'peer_listener' " + options.peer_listener + " of node '" + options.name
+                         + "' is reachable from other machines without TLS",
+                     "create certificates with `troupe cert` and set tls_directory at the top of the file, or listen "
+                     "on 127.0.0.1"});
 }
 
 void node_reading::derive_from_join() {
@@ -104,30 +104,30 @@ void node_reading::check_join() {
   };
   auto seeds = parse_addresses(options.join);
   if (!seeds)
-    say("join", "'join' is \"" + options.join + "\"", "write HOST:PORT, or several with commas between them");
+    say("join", "'join' is \"" + options.join + "\"", "write HOST:PORT, or a comma-separated list of them");
   for (auto& seed : seeds.value_or(std::vector<address>{})) {
     auto written = written_address(seed.host, seed.port);
     if (seed.port == 0 || is_unspecified(seed.host))
-      say("join", "'join' names " + written, "name the address of another node's peer listener");
+      say("join", "'join' names " + written, "use the address of another node's peer listener");
     else if (!is_loopback(seed.host) && !options.has_tls())
-      say("join", "'join' names " + written + " on another machine, and the way there is not protected",
-          "name tls_directory, or the three tls files, with what `troupe cert` makes");
+      say("join", "'join' names " + written + " on another machine, but TLS is not configured",
+          "create certificates with `troupe cert` and set tls_directory or the three tls_*_file options");
   }
   if (options.peer_listener.empty())
     say("join", "a node with 'join' has no 'peer_listener'", "write HOST:PORT where the other nodes reach it");
   if (options.roles != "broker")
-    say("roles", "a node with 'join' is no controller from the start",
-        "remove 'roles'; `troupe cluster add-controller` gives it a vote when it has joined");
+    say("roles", "a node with 'join' cannot start as a controller",
+        "remove 'roles'; after it has joined, promote it with `troupe cluster add-controller`");
 }
 
 void node_reading::check() {
   options.offsets_topic_replication_factor_is_set = said("offsets_topic_replication_factor");
   if (options.data_directory.empty())
-    found.push_back({where("data_directory"), "'data_directory' is empty", "name a directory"});
+    found.push_back({where("data_directory"), "'data_directory' is empty", "specify a directory"});
   if (auto admin = parse_admin_listener(options.admin_listener, where("admin_listener")); !admin)
     append(found, std::move(admin.error()));
   if (options.journal_file_bytes % static_cast<std::int64_t>(limits::block_size_bytes) != 0)
-    found.push_back({where("journal_file_bytes"), "'journal_file_bytes' is no multiple of a disk block",
+    found.push_back({where("journal_file_bytes"), "'journal_file_bytes' is not a multiple of the disk block size",
                      "it must be a multiple of 4KiB"});
   check_paths();
   check_allowed_hosts();
@@ -136,8 +136,8 @@ void node_reading::check() {
   if (!has("listeners") && !listener_places.empty())
     for (auto& wrong : of_listeners)
       wrong.hint = std::string{"write listen = \"HOST:PORT,insecure\""} + (has("listen") ? "" : " under this [[node]]")
-                   + " if everybody who reaches it may read and "
-                     "write everything, with ',advertised=HOST:PORT' behind it where clients need another address";
+                   + " to allow unauthenticated read and write access; append ',advertised=HOST:PORT' if clients need "
+                     "another address";
   append(found, std::move(of_listeners));
 }
 

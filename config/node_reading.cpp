@@ -36,7 +36,7 @@ std::string_view kind_of(const toml::node& node) {
     return "a table";
   if (node.is_array())
     return "an array";
-  return node.is_floating_point() ? "a number with a fraction" : "a date or time";
+  return node.is_floating_point() ? "a floating-point number" : "a date or time";
 }
 
 std::optional<raw_value> to_raw(const toml::node& node) {
@@ -107,7 +107,7 @@ std::vector<const toml::table*> tables_of(mistakes& found, const std::string& so
   if (!tables.empty() && std::find(tables.begin(), tables.end(), nullptr) == tables.end())
     return tables;
   found.push_back(
-      {place_of(node.source(), source), "'" + std::string{name} + "' is no list of tables",
+      {place_of(node.source(), source), "'" + std::string{name} + "' is not an array of tables",
        "write [[" + std::string{name} + "]] on a line of its own, and " + std::string{under} + " under it"});
   return {};
 }
@@ -126,7 +126,7 @@ bool node_reading::take(const toml::key& key, const toml::node& value) {
   }
   if (key.str() == "listeners") {
     if (has("listen"))
-      found.push_back({where("listen"), "'listen' and [[listeners]] both say where to listen", "remove one of them"});
+      found.push_back({where("listen"), "'listen' and [[listeners]] are both set", "remove one of them"});
     take_listeners(value);
     set_at["listeners"] = place_of(value.source(), source);
     return true;
@@ -189,7 +189,8 @@ bool node_reading::take_topic_default(std::string_view name, const std::optional
   if (!ranks.emplace(*known, 0).second && at.line > 0)
     found.push_back({at, subject + " is set twice", "remove one of the spellings"});
   else if (!value)
-    found.push_back({at, subject + " has the wrong type", "write a text, a list of texts, a number, true or false"});
+    found.push_back(
+        {at, subject + " has the wrong type", "write a string, a list of strings, a number, true or false"});
   else if (auto plain = topic_defaults.read(*known, *value))
     set_broker_config(options, std::string{*known}, std::move(*plain));
   else

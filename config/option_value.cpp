@@ -64,11 +64,11 @@ std::string_view describe(option_kind kind) noexcept {
   case duration:
     return "a duration in milliseconds, such as 60000, or with a unit, such as \"7d\"";
   case text:
-    return "a text in quotation marks";
+    return "a quoted string";
   case choice:
-    return "one of the allowed words in quotation marks";
+    return "one of the allowed values, in quotes";
   case list:
-    return "a list of texts, or one text with commas";
+    return "a list of strings, or one comma-separated string";
   }
   return {};
 }

@@ -93,15 +93,15 @@ mistake describe_problem(const toml::parse_error& problem, const std::vector<std
     auto key = key_of(lines[at.line - 1]);
     auto first = line_of_first(lines, at.line);
     if (key.empty())
-      return {where, "this table is there twice", "remove one of them"};
+      return {where, "duplicate table", "remove one of them"};
     return {where, "duplicate key '" + key + "'",
             first == 0 ? "remove one of them"
-                       : "line " + std::to_string(first) + " has given it a value already; remove one of them"};
+                       : "line " + std::to_string(first) + " already sets it; remove one of them"};
   }
   if (at.line >= 1 && at.line <= lines.size())
     if (auto corrected = with_quoted_value(lines[at.line - 1], at.column); !corrected.empty())
       what = "write " + corrected;
-  return {where, "this is not TOML", std::move(what)};
+  return {where, "invalid TOML", std::move(what)};
 }
 
 /// Whether a string may begin behind this: elsewhere a quote is a mistake, and what follows it is no string to toml++.
@@ -152,7 +152,7 @@ toml_text parse_toml(std::string_view text, const std::string& source) {
   const auto lines = split_lines(text);
   for (unsigned i = 0; i < lines.size(); ++i)
     if (auto column = stray_character(lines[i])) {
-      out.found.push_back({{source, i + 1, *column}, "a character that is not ASCII, outside of a string", ""});
+      out.found.push_back({{source, i + 1, *column}, "non-ASCII character outside a string", ""});
       return out;
     }
   auto readable = lines;

@@ -81,7 +81,7 @@ void take_member(topology_reading& state, const toml::table& table) {
       for (auto& wrong : listener.error())
         found.push_back({where, "'listen' is \"" + member.own.listen + "\"", wrong.what + ": " + wrong.hint});
     if (member.node.has("listeners"))
-      found.push_back({where, "'listen' and [[node.listeners]] both say where to listen", "remove one of them"});
+      found.push_back({where, "'listen' and [[node.listeners]] are both set", "remove one of them"});
   }
   state.members.push_back(std::move(member));
 }
@@ -103,7 +103,7 @@ void take_topic_option(topology_reading& state, topic_entry& topic, const toml::
   auto text = to_config_text(node);
   if (!text)
     state.found.push_back({place_of(node.source(), state.source()), subject + " is " + std::string{kind_of(node)},
-                           "an option of a topic is a text, a number, true or false"});
+                           "a topic option must be a string, a number, true or false"});
   else if (std::any_of(topic.options.begin(), topic.options.end(), [&](auto& one) { return one.first == name; }))
     state.found.push_back({at, subject + " is set twice", "remove one of the spellings"});
   else if (auto value = read(name, *text))
@@ -158,7 +158,7 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
   auto* nodes = table.get("node");
   if (!state.is_cluster)
     return;
-  auto members = tables_of(state.found, state.source(), "node", "what is to hold for this one", *nodes);
+  auto members = tables_of(state.found, state.source(), "node", "that node's options", *nodes);
   if (members.size() > nodes_max) {
     auto count = std::to_string(members.size());
     state.found.push_back({place_of(members[nodes_max]->source(), state.source()), "too many nodes, " + count,
@@ -187,8 +187,8 @@ void check_top_of_cluster(topology_reading& state) {
 void read_single(topology_reading& state, const topology_request& request, topology& into) {
   auto& node = state.top;
   for (auto& at : state.cluster_set_at)
-    state.found.push_back({at, "an option of a cluster, and there is no [[node]]",
-                           "a node that is alone has [[listeners]], admin_listener and no peers"});
+    state.found.push_back({at, "cluster option in a file without [[node]]",
+                           "a standalone node uses [[listeners]] and admin_listener, and has no peers"});
   node.take(request.changes);
   if (!node.has("name"))
     node.options.name = "n" + std::to_string(node.options.node_id);
@@ -197,7 +197,7 @@ void read_single(topology_reading& state, const topology_request& request, topol
   node.derive_from_join();
   node.check();
   if (node.options.roles != "both" && !node.options.joins())
-    state.found.push_back({node.where("roles"), "a node that is alone is controller and broker",
+    state.found.push_back({node.where("roles"), "a standalone node must be both controller and broker",
                            "remove 'roles', or describe the other nodes as well, each with a [[node]]"});
   into.nodes.push_back(node.options);
   into.warnings = warnings_for(node, into.nodes);

@@ -141,10 +141,10 @@ public:
     auto& host = member.own.host;
     if (auto* other = take(ids_, options.node_id, member))
       found.push_back({member.where("id"), "two nodes have the id " + std::to_string(options.node_id),
-                       ordinal(*other) + " has it already; write another 'id'"});
+                       ordinal(*other) + " already uses it; choose another 'id'"});
     if (auto* other = take(names_, options.name, member))
       found.push_back({member.where("name"), "two nodes have the name '" + options.name + "'",
-                       "line " + std::to_string(other->at.line) + " has it already; write another 'name'"});
+                       "line " + std::to_string(other->at.line) + " already uses it; choose another 'name'"});
     else if (auto* with_data = take(directories_, {host, options.data_directory}, member))
       found.push_back({member.where("data_directory"),
                        "two nodes would keep their data in '" + options.data_directory + "'",
@@ -250,7 +250,7 @@ mistakes check_members(const std::vector<member_reading>& members) {
                      "write roles = \"both\" or \"controller\" under 1, 3 or 5 of them"});
   if (!any([](auto& o) { return o.is_broker(); }))
     found.push_back({first.where("roles"), "no node of this cluster is a broker",
-                     "write roles = \"both\" or \"broker\" under those that are to have partitions"});
+                     "write roles = \"both\" or \"broker\" under the nodes that should host partitions"});
   return found;
 }
 
@@ -263,13 +263,13 @@ mistakes check_topics(const std::vector<topic_reading>& topics, const std::vecto
     auto& topic = entry.topic;
     if (topic.replication_factor > brokers && brokers > 0 && !others)
       found.push_back({entry.replication_at,
-                       "topic '" + topic.name + "' wants " + std::to_string(topic.replication_factor) + " replicas",
+                       "topic '" + topic.name + "' requires " + std::to_string(topic.replication_factor) + " replicas",
                        "there "
                            + std::string{brokers == 1 ? "is 1 broker" : "are " + std::to_string(brokers) + " brokers"}
-                           + ", and each has one replica at the most"});
+                           + ", and the replication factor cannot exceed the number of brokers"});
     if (auto [first, is_new] = lines.emplace(topic.name, entry.at.line); !is_new)
-      found.push_back({entry.at, "topic '" + topic.name + "' is there twice",
-                       "line " + std::to_string(first->second) + " has it already; remove one of them"});
+      found.push_back({entry.at, "topic '" + topic.name + "' is defined twice",
+                       "line " + std::to_string(first->second) + " already defines it; remove one of them"});
   }
   return found;
 }
@@ -290,8 +290,8 @@ mistakes warnings_of_hosts(const std::vector<member_reading>& members) {
   if (machines.size() < 2)
     return {};
   return {{members.front().where("listeners"),
-           "clients find the nodes at " + std::to_string(machines.size())
-               + " addresses, and the nodes find each other on one machine only",
+           "the nodes advertise " + std::to_string(machines.size())
+               + " hosts to clients, but their peer listeners are all on one machine",
            "write host = \"...\" under each [[node]] that has a machine of its own"}};
 }
 
@@ -304,9 +304,10 @@ mistakes warnings_of_voters(const std::vector<member_reading>& members) {
   auto count = std::to_string(voters);
   if (voters > 0 && voters % 2 == 0)
     return {{place_of_last, "an even number of controllers, " + count,
-             "it survives no more failures than " + std::to_string(voters - 1) + "; have 1, 3 or 5"}};
+             "the quorum tolerates no more failures than with " + std::to_string(voters - 1) + "; use 1, 3 or 5"}};
   if (voters > 5)
-    return {{place_of_last, count + " controllers", "every change waits for more than half of them; have 1, 3 or 5"}};
+    return {
+        {place_of_last, count + " controllers", "every metadata change waits for a majority of them; use 1, 3 or 5"}};
   return {};
 }
 
@@ -335,7 +336,7 @@ mistakes warnings_for(const node_reading& node, const std::vector<node_options>&
   check_factor("offsets_topic_replication_factor", options.offsets_topic_replication_factor,
                "the topic for consumer groups cannot be created");
   if (options.message_max_bytes > options.socket_request_max_bytes)
-    found.push_back({node.where("message_max_bytes"), "'message_max_bytes' is larger than a request may be",
+    found.push_back({node.where("message_max_bytes"), "'message_max_bytes' exceeds the maximum request size",
                      "batches are also limited by 'socket_request_max_bytes', which is "
                          + format_size(options.socket_request_max_bytes)});
   if (options.group_min_session_timeout_ms > options.group_max_session_timeout_ms)

@@ -81,7 +81,7 @@ wait_for_cluster() {
   local begin
   begin=$(milliseconds)
   until [ "$(status 'sum(not b["fenced"] for b in s["brokers"]) if s["under_replicated"]["count"] == 0 else 0' 2> /dev/null)" = 3 ]; do
-    [ $(($(milliseconds) - begin)) -lt 30000 ] || die "the cluster was not complete within 30 s"
+    [ $(($(milliseconds) - begin)) -lt 30000 ] || die "the cluster was not fully in sync within 30 s"
     sleep 0.02
   done
   waited_ms=$(($(milliseconds) - begin))
@@ -122,7 +122,7 @@ all=$(IFS=,; echo "${address[*]}")
 begin=$(milliseconds)
 for n in "${nodes[@]}"; do start_node "$n"; done
 wait_for_cluster
-echo "three nodes know each other and take part after $(($(milliseconds) - begin)) ms"
+echo "all three brokers are registered and unfenced after $(($(milliseconds) - begin)) ms"
 "$troupe" topic create packages --partitions 4 --replication-factor 3 -b "$all"
 "$troupe" topic create licences --partitions 1 --replication-factor 3 -b "$all"
 "$troupe" topic create stream-kcat stream-troupe --partitions 3 --replication-factor 3 -b "$all"
@@ -138,13 +138,13 @@ expect "package log, by kcat: text, each key in order (kcat)" "$(by_key < "$work
   "$(cut -f 3- "$work/packages.kcat" | by_key | digest)"
 expect "package log, by kcat: text, each key in order (troupe)" "$(by_key < "$work/packages" | digest)" \
   "$(by_key < "$work/packages.troupe" | digest)"
-expect "package log, by kcat: partitions with some of it" 4 "$(cut -f 1 "$work/packages.kcat" | sort -u | wc -l)"
+expect "package log, by kcat: non-empty partitions" 4 "$(cut -f 1 "$work/packages.kcat" | sort -u | wc -l)"
 
-step "troupe produce sends the licences (gzip, keyed); kill -9 of their leader the moment it says done; kcat reads them from the next one"
+step "troupe produce sends the licences (gzip, keyed); the leader is killed (-9) after the last acknowledgement; kcat reads from the new leader"
 "$troupe" produce licences --key-separator $'\t' --compression gzip -b "$all" < "$work/licences"
 victim=$(leader_of licences 0)
 kill_node "$victim"
-echo "node $victim is dead; the others lead without it"
+echo "node $victim was killed; its partitions fail over to the other nodes"
 read_all licences > "$work/licences.kcat"
 expect "licences, by troupe produce, then kill -9: lines" "$(lines "$work/licences")" "$(lines "$work/licences.kcat")"
 start_node "$victim"
@@ -152,7 +152,7 @@ wait_for_cluster
 echo "node $victim is back and in sync after $waited_ms ms"
 expect "licences, by troupe produce, then kill -9: text, in order" "$(digest < "$work/licences")" "$(cut -f 3- "$work/licences.kcat" | digest)"
 
-step "kcat (lz4) and troupe produce (snappy) stream 60,000 lines each; kill -9 of a leader in the middle; it comes back"
+step "kcat (lz4) and troupe produce (snappy) stream 60,000 lines each; a leader is killed (-9) midway and restarted"
 mkdir "$work/parts"
 split -n l/60 -d -a 3 "$work/stream" "$work/parts/"
 # Puts the time in milliseconds before each line.
@@ -183,8 +183,8 @@ acknowledged_by_kcat() {
 acknowledged_by_troupe() { awk 'NF == 4 { print $3 "\t" $4 "\t" $2 }' "$work/troupe.said"; }
 begin=$(milliseconds)
 until [ "$(acknowledged_by_kcat | wc -l)" -ge 15000 ] && [ "$(acknowledged_by_troupe | wc -l)" -ge 15000 ]; do
-  kill -0 $kcat_pid 2> /dev/null || die "kcat ended: $(tail -n 3 "$work/kcat.said")"
-  kill -0 $troupe_pid 2> /dev/null || die "troupe produce ended: $(cat "$work/troupe.errors")"
+  kill -0 $kcat_pid 2> /dev/null || die "kcat exited: $(tail -n 3 "$work/kcat.said")"
+  kill -0 $troupe_pid 2> /dev/null || die "troupe produce exited: $(cat "$work/troupe.errors")"
   [ $(($(milliseconds) - begin)) -lt 30000 ] || die "15,000 acknowledgements took more than 30 s"
   sleep 0.02
 done
@@ -201,7 +201,7 @@ wait $troupe_pid || die "troupe produce failed: $(cat "$work/troupe.errors")"
 troupe_pid=
 acknowledged_by_kcat > "$work/kcat.after"
 acknowledged_by_troupe > "$work/troupe.after"
-echo "both producers ended without an error"
+echo "both producers finished without errors"
 wait_for_cluster
 echo "node $victim is back and in sync; the longest time without an acknowledgement, by partition of stream-troupe:"
 gaps | awk -v led=0 '{ printf "  partition %s: %s ms%s\n", $1, $2, $1 == led ? "   (its leader was killed)" : "" }'
@@ -212,18 +212,18 @@ for who in kcat troupe; do
   read_all stream-$who > "$work/read"
   cut -f 3- "$work/read" > "$work/text"
   what="stream by $who"
-  expect "$what: acknowledged before kill -9, and there" "$(lines "$work/$who.before")" "$(there < "$work/$who.before" | wc -l)"
-  expect "$what: acknowledged in all, and there" "$(lines "$work/$who.after")" "$(there < "$work/$who.after" | wc -l)"
+  expect "$what: acknowledged before kill -9, read back" "$(lines "$work/$who.before")" "$(there < "$work/$who.before" | wc -l)"
+  expect "$what: acknowledged in total, read back" "$(lines "$work/$who.after")" "$(there < "$work/$who.after" | wc -l)"
   expect "$what: lines" 60000 "$(lines "$work/text")"
   expect "$what: same text (sha256)" "$(digest < "$work/stream")" "$(sort -n "$work/text" | digest)"
-  expect "$what: doubled" 0 "$(cut -f 1 "$work/text" | sort | uniq -d | wc -l)"
+  expect "$what: duplicates" 0 "$(cut -f 1 "$work/text" | sort | uniq -d | wc -l)"
   expect "$what: out of order within their partition" 0 \
     "$(awk -F '\t' '($1 in last) && $3 <= last[$1] { ++n } { last[$1] = $3 } END { print n + 0 }' "$work/read")"
-  expect "$what: lines that nobody sent" 0 \
+  expect "$what: unexpected lines" 0 \
     "$(awk 'NR == FNR { sent[$0]; next } !($0 in sent)' "$work/stream" "$work/text" | wc -l)"
 done
 
-step "SIGTERM to all, then every checksum on their disks"
+step "Stop all nodes with SIGTERM, then verify every checksum on disk"
 for n in "${nodes[@]}"; do kill -TERM "${pids[n]}"; done
 for n in "${nodes[@]}"; do
   stop_code=0
@@ -238,9 +238,9 @@ for n in "${nodes[@]}"; do
 done
 
 step "Summary"
-printf '%-58s %12s %12s\n' "" "due" "found"
+printf '%-58s %12s %12s\n' "" "expected" "actual"
 printf '%s\n' "${rows[@]}"
 echo
-echo "on disk, three times the same: $(du -shc "$work"/n[123]/ | tail -n 1 | cut -f 1)"
+echo "disk usage of all three replicas: $(du -shc "$work"/n[123]/ | tail -n 1 | cut -f 1)"
 echo "${#rows[@]} checks, $failures wrong"
 [ $failures -eq 0 ]

@@ -48,7 +48,7 @@ void http_session::parse() {
   if (wrong == http::error::header_limit) {
     refuse(431, "the request's header is too large");
   } else if (wrong || !parser.is_header_done()) {
-    refuse(400, "this is no HTTP request: " + wrong.message());
+    refuse(400, "malformed HTTP request: " + wrong.message());
   } else {
     in_.erase(0, used);
     take_header(parser);
@@ -61,22 +61,22 @@ void http_session::take_header(const Parser& parser) {
   head_ = header.method() == http::verb::head;
   keep_alive_ = header.keep_alive();
   if (!head_ && header.method() != http::verb::get) {
-    refuse(405, "only GET and HEAD are answered");
+    refuse(405, "only GET and HEAD are supported");
     return;
   }
   if (!parser.is_done()) {
-    refuse(413, "a request with a body is not answered");
+    refuse(413, "request bodies are not supported");
     return;
   }
   auto hosts = header.count(http::field::host);
   if (hosts > 1 || (hosts == 0 && header.version() > 10)) {
-    refuse(400, "a request names one host");
+    refuse(400, "the request must have exactly one Host header");
     return;
   }
   http_request request;
   request.head = head_;
   if (!parse_target(to_std(header.target()), request)) {
-    refuse(400, "the path cannot be read");
+    refuse(400, "malformed request path");
     return;
   }
   if (hosts == 1 && !is_monitoring_path(request.path)
@@ -130,11 +130,11 @@ void http_session::tick() {
     break;
   case phase::header:
     if (lasts(limits_.header_ms, since_ns_))
-      refuse(408, "the request did not arrive in time");
+      refuse(408, "timed out reading the request");
     break;
   case phase::page:
     if (lasts(limits_.page_ms, since_ns_))
-      refuse(504, "the node could not make the page in time");
+      refuse(504, "timed out rendering the page");
     break;
   case phase::sending:
     over_ = over_ || lasts(limits_.stall_ms, moved_ns_) || lasts(limits_.answer_ms, since_ns_);

@@ -77,7 +77,8 @@ void pages_state::start_search(page_request& request, const std::string& topic) 
                   : std::optional{static_cast<std::int64_t>(request.what.number("partition", 0, INT32_MAX))};
   auto starts = starts_of(*environment_.partitions, topic, known, only);
   if (!known || searches_.size() >= searches_max) {
-    auto response = known ? refusal(503, "too many searches at a time") : refusal(404, "there is no such topic");
+    auto response = known ? refusal(503, "too many concurrent record queries; retry later")
+                          : refusal(404, "there is no such topic");
     self_->send(request.reply_to, page_reply{request.number, std::move(response)});
     return;
   }
@@ -125,7 +126,7 @@ void pages_state::give_up_old_searches() {
       ++one;
       continue;
     }
-    self_->send(asked.reply_to, page_reply{asked.number, refusal(504, "a partition did not answer in time")});
+    self_->send(asked.reply_to, page_reply{asked.number, refusal(504, "timed out reading from a partition")});
     one = searches_.erase(one);
   }
 }

@@ -171,16 +171,16 @@ void collect_cluster(const admin_environment& environment, const broker_view& vi
   auto gauge = [&to](std::string_view name, std::string_view help, std::uint64_t value) {
     to.gauge(name, help, static_cast<double>(value));
   };
-  gauge("troupe_cluster_brokers", "Brokers that are registered.", view.image->broker_count());
-  gauge("troupe_cluster_fenced_brokers", "Registered brokers that are not there.", fenced);
-  gauge("troupe_cluster_full_brokers", "Brokers whose disks have had no room for seconds.", full);
-  gauge("troupe_cluster_leaderless_partitions", "Partitions that nobody leads: they are neither written nor read.",
-        sums.leaderless);
-  gauge("troupe_cluster_under_replicated_partitions", "Partitions with fewer replicas in sync than they have.",
+  gauge("troupe_cluster_brokers", "Registered brokers.", view.image->broker_count());
+  gauge("troupe_cluster_fenced_brokers", "Registered brokers that are fenced.", fenced);
+  gauge("troupe_cluster_full_brokers", "Brokers whose disks have been full for several seconds.", full);
+  gauge("troupe_cluster_leaderless_partitions",
+        "Offline partitions: they have no leader and cannot be written or read.", sums.leaderless);
+  gauge("troupe_cluster_under_replicated_partitions", "Partitions whose ISR is smaller than their replica set.",
         sums.under_replicated);
   gauge("troupe_led_partitions", "Partitions that this node leads.", sums.nodes[environment.self].leads);
   gauge("troupe_under_min_isr_partitions",
-        "Partitions that this node leads and that take no acks=all: too few replicas are in sync.", below_minimum);
+        "Partitions led by this node whose ISR is below min.insync.replicas; they reject acks=all.", below_minimum);
 }
 
 } // namespace troupe::admin

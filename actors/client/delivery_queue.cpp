@@ -266,7 +266,7 @@ void delivery_queue::lost() {
 void delivery_queue::leader_changed(bool is_reachable) {
   lost();
   pause_.reset();
-  hindrance_ = is_reachable ? std::string_view{} : "the partition has no leader that can be reached";
+  hindrance_ = is_reachable ? std::string_view{} : "the partition has no reachable leader";
 }
 
 void delivery_queue::restart() {
@@ -293,9 +293,9 @@ void delivery_queue::expire(std::int64_t now_ms) {
     lost();
     back_off(now_ms, errc::timed_out);
   }
-  std::string why = "delivery_timeout_ms is over";
+  std::string why = "delivery_timeout_ms expired";
   if (!hindrance_.empty())
-    why.append("; at last: ").append(hindrance_);
+    why.append("; last error: ").append(hindrance_);
   for (std::size_t i = 0; i < queue_.size();)
     if (!queue_[i].in_flight && queue_[i].batch.deadline_ms <= now_ms)
       finish(queue_.begin() + static_cast<std::ptrdiff_t>(i), {errc::timed_out, why}, queue_[i].may_be_written);

@@ -202,7 +202,7 @@ std::string_view partition_reader::hindrance() const noexcept {
   if (is_paused_ || state_ == state::stopped)
     return {};
   if (!is_reachable_)
-    return "it has no leader that can be reached";
+    return "its leader is not reachable";
   return refusal_ == errc::none ? std::string_view{} : sentence(refusal_);
 }
 

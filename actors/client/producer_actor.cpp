@@ -33,7 +33,7 @@ void producer_state::start(const cluster_access& cluster, producer_options optio
   options_ = std::move(options);
   gate_ = std::move(gate);
   core_.emplace(options_, self_->id(), *gate_);
-  core_->topic_missing({errc::timed_out, "max_block_ms is over, and no node of the cluster has answered"});
+  core_->topic_missing({errc::timed_out, "no broker responded within max_block_ms"});
   self_->send(cluster_.views, view_subscription{self_});
   step();
 }
@@ -110,7 +110,7 @@ void producer_state::on_overdue() {
 
 void producer_state::stop(const caf::error& reason) {
   core_->close();
-  core_->give_up_all({errc::shutting_down, "the producer was ended"});
+  core_->give_up_all({errc::shutting_down, "the producer was terminated"});
   send_reports();
   resolve_promises();
   leave(reason);
@@ -258,7 +258,7 @@ void producer_state::add_failures(delivery_listener& of, const std::vector<send_
 void producer_state::add_refusals(std::vector<send_gate::refusals> refused) {
   for (auto& of : refused) {
     auto key = of.to->id();
-    add_failures(of.to, of.runs, {errc::busy, "no credit, and buffer_memory_bytes is used up"});
+    add_failures(of.to, of.runs, {errc::busy, "no credit, and buffer_memory_bytes is exhausted"});
     dirty(key)->report.refused_unnamed += of.unnamed;
   }
 }
@@ -313,7 +313,7 @@ void producer_state::leave(const caf::error& reason) {
   auto left = gate_->close();
   add_refusals(std::move(left.refused));
   for (auto& of : left.not_taken)
-    add_failures(of.to, of.runs, {errc::shutting_down, "the producer has ended"});
+    add_failures(of.to, of.runs, {errc::shutting_down, "the producer has terminated"});
   for (auto key : std::exchange(dirty_senders_, {}))
     send_report(key, senders_.at(key));
   for (auto& [key, sender] : senders_)
@@ -375,7 +375,7 @@ void gated_producer::enqueue(caf::mailbox_element_ptr what, caf::execution_unit*
                                                        any_partition,
                                                        no_offset,
                                                        no_timestamp,
-                                                       {errc::shutting_down, "the producer has ended"},
+                                                       {errc::shutting_down, "the producer has terminated"},
                                                        false}}});
 }
 

@@ -199,7 +199,7 @@ void producer_core::topic_found(std::int32_t partition_count, std::int64_t now_m
     auto& lane = lanes_[static_cast<std::size_t>(gone)];
     lane.is_reachable = false;
     give_up(lane, {errc::unknown_topic_or_partition,
-                   options_.topic + " was made again, with " + std::to_string(partition_count) + " partitions"});
+                   options_.topic + " was recreated with " + std::to_string(partition_count) + " partitions"});
   }
   partition_count_ = partition_count;
   if (sticky_ >= partition_count)
@@ -399,7 +399,7 @@ void producer_core::settle(partition_id of, batch_outcome& outcome) {
       if (blamed)
         what.what.detail = refused->why;
       else if (!outcome.refused.empty())
-        what.what.detail = "another record of its batch was refused";
+        what.what.detail = "another record in the same batch was rejected";
       reports_.push_back({run.sender, std::move(what)});
       first = stop;
     }

@@ -27,7 +27,7 @@ level_range levels_of(record::compression type) {
 
 result<void> check_compression(const producer_options& o) {
   if (!record::is_known(o.compression_type))
-    return fail(errc::invalid_argument, "compression_type: there is no such compression");
+    return fail(errc::invalid_argument, "compression_type: unknown codec");
   if (!o.compression_level)
     return {};
   auto [first, last] = levels_of(o.compression_type);

@@ -79,13 +79,13 @@ void broker_registration_state::tell_room() {
 /// Then others had better lead: what this broker leads is acknowledged by nobody.
 bool broker_registration_state::disk_stands_still() {
   return settings_.disk
-         && lasts(settings_.disk->since_ns.load(std::memory_order_relaxed), disk_stood_ns_, "has taken nothing");
+         && lasts(settings_.disk->since_ns.load(std::memory_order_relaxed), disk_stood_ns_, "has been stalled");
 }
 
 /// Then others had better lead what they can: the rest can be read here.
 bool broker_registration_state::disk_is_full() {
   return settings_.disk
-         && lasts(settings_.disk->full_since_ns.load(std::memory_order_relaxed), disk_full_ns_, "has had no room");
+         && lasts(settings_.disk->full_since_ns.load(std::memory_order_relaxed), disk_full_ns_, "has been full");
 }
 
 /// `since_ns`: since when there has been that trouble with the disk, 0: there is none; `lasted_ns`: when it last was
@@ -94,12 +94,13 @@ bool broker_registration_state::lasts(std::int64_t since_ns, std::int64_t& laste
   auto now_ns = self_->clock().now().time_since_epoch().count();
   if (since_ns != 0 && now_ns - since_ns > disk_patience_ns) {
     if (lasted_ns == 0)
-      spdlog::warn("broker_registration: the disk {} for five seconds: others are to lead meanwhile", trouble);
+      spdlog::warn("broker_registration: the disk {} for five seconds: moving partition leadership to other brokers",
+                   trouble);
     lasted_ns = now_ns;
   } else if (since_ns != 0 && lasted_ns != 0 && now_ns - since_ns > disk_doubt_ns) {
     lasted_ns = now_ns; // perhaps it begins again
   } else if (lasted_ns != 0 && now_ns - lasted_ns > disk_patience_ns) {
-    spdlog::info("broker_registration: the disk is as it should be again");
+    spdlog::info("broker_registration: the disk has recovered");
     lasted_ns = 0;
   }
   return lasted_ns != 0;
@@ -150,8 +151,8 @@ void broker_registration_state::on_reply(const controller_reply& reply) {
 void broker_registration_state::on_formed(const metadata::form_cluster_reply& reply) {
   auto& mine = settings_.broker.cluster_id;
   if (!mine.empty() && mine != reply.cluster_id) {
-    refuse("this node's data belong to the cluster " + mine + ", and its peers are the cluster " + reply.cluster_id
-           + ": name the right peers, or another data directory");
+    refuse("cluster id mismatch: the data directory belongs to cluster " + mine + ", but the peers belong to cluster "
+           + reply.cluster_id + ": correct the peer addresses or use another data directory");
     return;
   }
   mine = reply.cluster_id;
@@ -165,8 +166,8 @@ void broker_registration_state::on_registered(const metadata::register_broker_re
     if (waited_ns < settings_.duplicate_patience.count() * ns_per_ms)
       try_again();
     else
-      refuse("another node of the cluster lives under the id " + std::to_string(settings_.broker.node.value())
-             + ": give each its own node_id");
+      refuse("another running node is registered with id " + std::to_string(settings_.broker.node.value())
+             + ": give each node a unique node_id");
     return;
   }
   if (reply.what == errc::wrong_cluster) {
@@ -174,12 +175,13 @@ void broker_registration_state::on_registered(const metadata::register_broker_re
     return;
   }
   if (reply.what.code != errc::none) {
-    refuse("the controller refuses this broker: " + reply.what.message());
+    refuse("the controller rejected the broker registration: " + reply.what.message());
     return;
   }
   if (reply.is_older_copy)
-    spdlog::warn("broker_registration: the data directory is an older copy, this broker has served from a newer one: "
-                 "others bring it up to date; what no other broker has whole waits for an unclean election");
+    spdlog::warn("broker_registration: the data directory is an older copy than the one this broker last used: its "
+                 "replicas will catch up from other brokers; partitions with no complete replica elsewhere need an "
+                 "unclean leader election");
   epoch_ = reply.epoch;
   registered_round_ = round_;
   can_serve_ = false;
@@ -231,7 +233,7 @@ void broker_registration_state::on_heartbeat(const metadata::broker_heartbeat_re
       release();
       return;
     }
-    spdlog::warn("broker_registration: the controller does not know this broker any more ({}): it registers anew",
+    spdlog::warn("broker_registration: the registration is no longer valid ({}): registering again",
                  reply.what.message());
     began_ns_ = settings_.clock->monotonic_ns();
     phase_ = phase::registering;
@@ -240,7 +242,7 @@ void broker_registration_state::on_heartbeat(const metadata::broker_heartbeat_re
     return;
   }
   if (std::exchange(is_fenced_, reply.is_fenced) != reply.is_fenced)
-    spdlog::info("broker_registration: the broker {}", reply.is_fenced ? "is fenced" : "serves");
+    spdlog::info("broker_registration: the broker {}", reply.is_fenced ? "is fenced" : "is unfenced");
   if (phase_ == phase::leaving && reply.should_shutdown)
     release();
 }

@@ -221,7 +221,7 @@ void controller_state::decide_what_is_due() {
     return;
   for (auto& command : core_->due(now_ms())) {
     if (auto* fence = std::get_if<metadata::fence_broker>(&command))
-      spdlog::warn("controller: broker {} does not live any more: it is fenced", fence->node.value());
+      spdlog::warn("controller: broker {} is unavailable and has been fenced", fence->node.value());
     decide_unasked(command);
   }
 }

@@ -161,7 +161,7 @@ void controller_access_state::look_again(look_at_questions message) {
 void controller_access_state::on_peer(const peer_received& message) {
   auto read = metadata::decode_controller_message(message.head.view());
   if (!read)
-    spdlog::error("controller_access: node {} sent what cannot be understood: {}", message.from.value(),
+    spdlog::error("controller_access: cannot decode a message from node {}: {}", message.from.value(),
                   read.error().message());
   else if (auto* command = std::get_if<metadata::command_message>(&*read))
     on_question(message, command->correlation, std::move(command->what));

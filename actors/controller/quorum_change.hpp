@@ -32,7 +32,8 @@ private:
   request_tag tag_;
   controller_client reply_to_;
   metadata::change_quorum what_;
-  std::string busy_with_ = "it is not committed by a majority of the controllers"; ///< why it takes so long
+  std::string busy_with_ =
+      "the voter change has not been committed by a majority of the controllers"; ///< why it takes so long
 };
 
 quorum_changer_actor::behavior_type quorum_changer(quorum_changer_actor::stateful_pointer<quorum_changer_state> self,

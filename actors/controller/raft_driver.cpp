@@ -94,8 +94,8 @@ void raft_driver_state::tick() {
 void raft_driver_state::on_peer(const peer_received& message) {
   auto read = raft::decode(message.head);
   if (!read || read->from != message.from) {
-    spdlog::warn("raft_driver: node {} sent what is no message of the quorum: {}", message.from.value(),
-                 read ? "it speaks for another node" : read.error().message());
+    spdlog::warn("raft_driver: invalid Raft message from node {}: {}", message.from.value(),
+                 read ? "the sender id does not match the connection" : read.error().message());
     return;
   }
   core_->step(std::move(*read));
@@ -164,7 +164,7 @@ void raft_driver_state::answer_changes(const raft::ready& work) {
     auto kept =
         std::any_of(work.committed.begin(), work.committed.end(), [&](auto& entry) { return entry.at == change.at; });
     self_->send(change.asked.reply_to, quorum_change_reply{change.asked.tag, kept ? errc::none : errc::not_leader,
-                                                           kept ? "" : "another node leads"});
+                                                           kept ? "" : "another node is the quorum leader"});
     return true;
   });
 }
@@ -190,7 +190,7 @@ void raft_driver_state::hand_over_leadership() {
   if (!core_->is_leader())
     return;
   if (auto begun = core_->transfer_leadership(); !begun)
-    spdlog::info("raft_driver: the quorum's leadership stays here: {}", begun.error().message());
+    spdlog::info("raft_driver: cannot transfer quorum leadership: {}", begun.error().message());
   arm();
 }
 
@@ -271,7 +271,7 @@ void raft_driver_state::stop(const caf::error& reason) {
 // Nothing was written and nothing is lost: what was proposed waits, and whoever proposed it times out.
 void raft_driver_state::wait_for_room(const error& why, bool is_known) {
   if (!is_known)
-    spdlog::warn("raft_driver: no room for changes of the metadata: {}", why.message());
+    spdlog::warn("raft_driver: no disk space for metadata changes: {}", why.message());
   armed_ = true;
   self_->delayed_send(self_, retry_when_full, raft_round{});
 }
@@ -368,7 +368,7 @@ void raft_driver_state::compact(const snapshot_taken& message) {
     saved = log_->compact_prefix(message.at.index.value());
   if (!saved) {
     if (storage::may_pass(saved.error()))
-      spdlog::warn("raft_driver: no room for a snapshot of the metadata: {}", saved.error().message());
+      spdlog::warn("raft_driver: no disk space for a metadata snapshot: {}", saved.error().message());
     else
       die(saved.error());
     return;
@@ -378,7 +378,7 @@ void raft_driver_state::compact(const snapshot_taken& message) {
 }
 
 void raft_driver_state::die(const error& why) {
-  spdlog::critical("raft_driver: the metadata log cannot be written any more: {}", why.message());
+  spdlog::critical("raft_driver: cannot write the metadata log: {}", why.message());
   self_->quit(caf::exit_reason::unhandled_exception);
 }
 

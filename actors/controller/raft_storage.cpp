@@ -21,7 +21,7 @@ result<raft::entry> from_durable(const storage::durable_entry& entry) {
     if (auto members = raft::decode_membership(entry.payload.view()); !members)
       return fail(std::move(members));
   } else if (entry.kind != 0) {
-    return fail(errc::wrong_format, "an entry of kind " + std::to_string(entry.kind));
+    return fail(errc::wrong_format, "unknown entry type " + std::to_string(entry.kind));
   }
   return read;
 }

@@ -62,7 +62,7 @@ result<operation_ptr> handle_describe_cluster(const operation_context& context, 
   if (request->endpoint_type != 1) {
     response.error_code = wire::number(request->endpoint_type == 2 ? wire::error_code::mismatched_endpoint_type
                                                                    : wire::error_code::unsupported_endpoint_type);
-    response.error_message = "only brokers are listed here";
+    response.error_message = "only the broker endpoint type is supported";
     return answer(std::move(response));
   }
   response.cluster_id = context.view.image->cluster_id();

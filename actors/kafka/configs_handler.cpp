@@ -62,7 +62,7 @@ described describe_resource(const operation_context& context, std::int8_t type, 
     return describe_node(context, name);
   }
   return fail(errc::invalid_request,
-              "resources of type " + std::to_string(type) + " have no options here: topics (2) and brokers (4) do");
+              "resource type " + std::to_string(type) + " is not supported: use topic (2) or broker (4)");
 }
 
 wire::describe_configs_response::describe_configs_resource_result told(const metadata::effective_config& config,

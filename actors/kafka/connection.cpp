@@ -113,7 +113,7 @@ void pump(connection_actor* self) {
   if (state.core->failed() && state.core->unsent() == 0)
     close_hard(self, state.core->failure());
   else if (state.draining && state.core->idle() && state.core->unsent() == 0)
-    close_hard(self, "the node stops");
+    close_hard(self, "the node is shutting down");
   else
     resume_if_possible(self);
 }
@@ -175,11 +175,11 @@ caf::behavior connection(connection_actor* self, caf::io::connection_handle hand
   state.last_moved_ns = state.core->now_ns();
   self->ack_writes(handle, true);
   set_read_size(self, read_size_min_bytes);
-  self->set_exit_handler([self](caf::exit_msg&) { close_hard(self, "the node stops"); });
+  self->set_exit_handler([self](caf::exit_msg&) { close_hard(self, "the node is shutting down"); });
   // Nobody would count it any more, give it new views, or end it.
   state.listener = listener.address();
   self->monitor(listener);
-  self->set_down_handler([self](caf::down_msg&) { close_hard(self, "the listener ended"); });
+  self->set_down_handler([self](caf::down_msg&) { close_hard(self, "the listener stopped"); });
   return {
       [self](caf::io::new_data_msg& m) { on_data(self, m); },
       [self](const caf::io::data_transferred_msg& m) { on_sent(self, m); },

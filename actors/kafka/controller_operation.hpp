@@ -69,7 +69,7 @@ inline std::int16_t controller_error_number(errc code) {
 
 inline std::optional<std::string> message_of(const error& what) {
   if (what == errc::timed_out && what.detail.empty())
-    return "no controller has decided it in time, for which more than half of the controllers must be there and "
+    return "timed out waiting for the active controller: check that a majority of the controllers are running and "
            "connected";
   return what == errc::none ? std::nullopt : std::optional{what.message()};
 }

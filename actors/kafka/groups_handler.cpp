@@ -67,8 +67,8 @@ private:
   // say it.
   static void warn(const operation_context& context, const wire::request_header& header) {
     if (auto client = context.environment.without_coordinator->first(header.client_id.value_or("")))
-      spdlog::warn("kafka: client '{}' asks for a coordinator of transactions or share groups, and will ask for ever: "
-                   "those are not there yet",
+      spdlog::warn("kafka: client '{}' requested a transaction or share group coordinator; neither is supported, and "
+                   "the client may retry indefinitely",
                    *client);
   }
 

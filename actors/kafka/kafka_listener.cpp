@@ -52,7 +52,7 @@ void report_refusals(listener_state& state) {
   state.refusals_reported_ns = now_ns;
   spdlog::warn("kafka_listener: refused {} connections: {} are open, which is {}",
                std::exchange(state.unreported_refusals, 0), open_connections(state),
-               connections_max(state) == state.settings.descriptors_max ? "all that the limit of open files allows"
+               connections_max(state) == state.settings.descriptors_max ? "the most that the open-file limit allows"
                                                                         : "connections_max");
 }
 

@@ -32,29 +32,30 @@ const std::shared_ptr<kafka_metrics>& kafka_metrics::unwatched() {
 
 void kafka_metrics::collect(const byte_budget& budget, metrics::sink& to) const {
   auto count = [](const metrics::counter& counter) { return static_cast<double>(counter.value()); };
-  collect_by_api(to, apis_, "troupe_kafka_requests_total", family_kind::counter, "Requests of Kafka clients.",
-                 [&](auto& api) { return count(api.requests); });
-  collect_by_api(to, apis_, "troupe_kafka_received_bytes_total", family_kind::counter, "Bytes of requests.",
+  collect_by_api(to, apis_, "troupe_kafka_requests_total", family_kind::counter,
+                 "Requests received from Kafka clients.", [&](auto& api) { return count(api.requests); });
+  collect_by_api(to, apis_, "troupe_kafka_received_bytes_total", family_kind::counter, "Request bytes received.",
                  [&](auto& api) { return count(api.received_bytes); });
-  collect_by_api(to, apis_, "troupe_kafka_sent_bytes_total", family_kind::counter, "Bytes of answers.",
+  collect_by_api(to, apis_, "troupe_kafka_sent_bytes_total", family_kind::counter, "Response bytes sent.",
                  [&](auto& api) { return count(api.sent_bytes); });
   collect_by_api(
       to, apis_, "troupe_kafka_request_duration_seconds", family_kind::histogram,
-      "From the whole request to the whole answer. That of Fetch includes the wait for data that it asks for.",
+      "Time from receiving a complete request to completing its response. For Fetch, includes the wait for data.",
       [](auto& api) { return api.duration.values(); });
-  to.counter("troupe_kafka_requests_refused_total", "Requests that made no sense; their connection was closed.",
+  to.counter("troupe_kafka_requests_refused_total", "Invalid requests that caused their connection to be closed.",
              count(requests_refused));
   to.gauge("troupe_kafka_connections", "Open connections of Kafka clients.", as_number(connections->size()));
   to.counter("troupe_kafka_connections_accepted_total", "Connections that were accepted.", count(connections_accepted));
-  to.counter("troupe_kafka_connections_refused_total", "Connections that were refused: too many were open.",
+  to.counter("troupe_kafka_connections_refused_total", "Connections refused because the connection limit was reached.",
              count(connections_refused));
-  to.gauge("troupe_kafka_waiting_request_bytes", "Bytes of requests that wait for their answer.",
+  to.gauge("troupe_kafka_waiting_request_bytes", "Bytes of in-flight requests.",
            as_number(budget.used.load(std::memory_order_relaxed)));
-  to.gauge("troupe_kafka_waiting_request_limit_bytes", "Beyond it no connection is read until others are answered.",
-           as_number(budget.limit));
-  to.gauge("troupe_kafka_unsent_bytes", "Bytes of answers that clients have not taken.",
+  to.gauge("troupe_kafka_waiting_request_limit_bytes",
+           "Limit on in-flight request bytes; above it, reading from connections pauses.", as_number(budget.limit));
+  to.gauge("troupe_kafka_unsent_bytes", "Response bytes buffered for clients.",
            as_number(budget.unsent.load(std::memory_order_relaxed)));
-  to.gauge("troupe_kafka_unsent_limit_bytes", "Beyond it a fetch returns little.", as_number(budget.unsent_limit));
+  to.gauge("troupe_kafka_unsent_limit_bytes", "Limit on buffered response bytes; above it, fetches return less data.",
+           as_number(budget.unsent_limit));
 }
 
 } // namespace troupe::kafka

@@ -71,7 +71,7 @@ void session::handle_frame(const bytes& frame) {
   frame_started_ns_ = 0;
   auto request = wire::open_request(frame);
   if (!request) {
-    refuse("a request that cannot be read: " + request.error().message());
+    refuse("cannot decode the request: " + request.error().message());
     return;
   }
   auto work = start(*request, first_request_ + slots_.size());
@@ -178,9 +178,9 @@ std::string session::overdue(std::int64_t quiet_ns, bool has_unsent) const {
   auto idle_max_ms = environment_.options->idle_max_ms;
   auto idle_max_ns = idle_max_ms < 0 || idle_max_ms > INT64_MAX / ns_per_ms ? INT64_MAX : idle_max_ms * ns_per_ms;
   if (has_unsent && quiet_ns > (environment_.budget->is_tight() ? stall_ns : std::max(stall_ns, idle_max_ns)))
-    return "the client does not read its answers";
+    return "the client is not reading its responses";
   if (frame_started_ns_ != 0 && now_ns() - frame_started_ns_ > stall_ns)
-    return "a request did not arrive whole in time";
+    return "timed out reading a request";
   if (slots_.empty() && quiet_ns > idle_max_ns)
     return "idle for too long";
   return {};

@@ -62,7 +62,7 @@ operation_ptr begin_change(const operation_context& context, const Request& requ
     set(refusal, {errc::wrong_cluster, "this is cluster " + ours + ", not " + *request.cluster_id});
   } else if (!disk) {
     set(refusal, {what.adds ? errc::invalid_argument : errc::not_found,
-                  "no node has the directory " + request.voter_directory_id.to_string()});
+                  "no node has directory id " + request.voter_directory_id.to_string()});
   } else {
     what.node = node_id{request.voter_id};
     what.disk = *disk;

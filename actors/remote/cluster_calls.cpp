@@ -54,7 +54,7 @@ call_ptr ask_for(Request request, command_done done, F read) {
       });
 }
 
-error silent_node() { return {errc::timed_out, "the node did not say what became of it"}; }
+error silent_node() { return {errc::timed_out, "the broker returned no result for the request"}; }
 
 metadata::created_topic outcome_of(const std::string& name, const wire::create_topics_response& answer) {
   metadata::created_topic made;

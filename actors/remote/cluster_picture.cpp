@@ -55,12 +55,12 @@ result<cluster_picture> picture_of(const wire::metadata_response& answer, metada
     if (topic.error_code != 0 || !topic.name)
       continue;
     if (topic.topic_id.is_zero())
-      return fail(errc::unsupported_version, "the node does not tell the ids of its topics");
+      return fail(errc::unsupported_version, "the broker's metadata has no topic ids");
     add_topic(topic, records);
   }
   auto built = metadata::apply(metadata::metadata_image::empty(), records, version);
   if (!built)
-    return fail(errc::malformed, "the node's metadata contradict themselves: " + built.error().detail);
+    return fail(errc::malformed, "the broker's metadata is inconsistent: " + built.error().detail);
   picture.image = std::move(built->image);
   return picture;
 }

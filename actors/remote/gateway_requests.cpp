@@ -57,7 +57,7 @@ void gateway_state::on_answer_due(answer_due message) {
   if (!control_ || message.attempt != control_count_ || candidates().size() < 2)
     return;
   if (message.round == 0 ? !control_up_ : asking_ && message.round == round_)
-    leave_control("a node does not answer; another one is asked");
+    leave_control("the broker is not responding; trying another");
 }
 
 // What else it was asked may still be answered.
@@ -132,14 +132,14 @@ void gateway_state::on_metadata(metadata_arrived& message) {
   if (!message.answer) {
     // The link ends and says why, unless the node does not know this question.
     if (message.answer.error().code == errc::unsupported_version)
-      on_trouble("the node has no version of Metadata that is known here");
+      on_trouble("the broker supports no version of Metadata that this client supports");
     return;
   }
   control_attempt_ = 0;
   control_misses_ = 0;
   if (is_behind(*message.answer, *picture_.image) && ++behind_ <= behind_max) {
     if (behind_ == behind_max && candidates().size() > 1)
-      leave_control("a node's metadata stay old; another one is asked");
+      leave_control("the broker's metadata is stale; trying another");
     else
       refresh(true);
     return;
@@ -161,7 +161,7 @@ void gateway_state::on_metadata(metadata_arrived& message) {
   release(message.round, errc::none);
   if (unhelpful_ >= unhelpful_max && candidates().size() > 1) {
     unhelpful_ = 0;
-    leave_control("a node's metadata stay old; another one is asked");
+    leave_control("the broker's metadata is stale; trying another");
   } else if (ask_again_) {
     refresh(false);
   } else if (soon_left_ > 0 && !routes_->all_up()) {

@@ -113,7 +113,7 @@ void on_link_tick(link_actor* self) {
     return;
   }
   if (is_link_left(self)) {
-    lose_connection(self, "it is not needed any more");
+    lose_connection(self, "the connection is no longer needed");
     return;
   }
   if (self->state.core->late_ms(now_ns(self)) >= link_slow_ms)
@@ -129,7 +129,7 @@ caf::behavior link(link_actor* self, link_settings settings) {
   state.settings = std::move(settings);
   state.core = std::make_unique<pipeline>(state.settings.options, now_ns(self));
   self->set_exit_handler([self](caf::exit_msg&) {
-    lose_connection(self, "it is not needed any more");
+    lose_connection(self, "the connection is no longer needed");
     self->quit();
   });
   self->delayed_send(self, link_tick_interval, link_tick{});
@@ -147,7 +147,7 @@ caf::behavior link(link_actor* self, link_settings settings) {
         pump_link(self);
       },
       [self](link_leave) { self->state.leaving = true; },
-      [self](link_close) { lose_connection(self, "it is not needed any more"); },
+      [self](link_close) { lose_connection(self, "the connection is no longer needed"); },
       [self](const caf::io::new_data_msg& m) { on_link_data(self, m); },
       [self](const caf::io::data_transferred_msg& m) {
         self->state.unsent_bytes = m.remaining;
@@ -155,7 +155,8 @@ caf::behavior link(link_actor* self, link_settings settings) {
       },
       [self](const caf::io::connection_closed_msg&) {
         self->state.connected = false;
-        lose_connection(self, self->state.announced ? "the node closed the connection" : "no node answers there");
+        lose_connection(self,
+                        self->state.announced ? "the node closed the connection" : "cannot connect to the broker");
       },
       [self](const link_resolved& m) { connect_link(self, m.addresses); },
       [self](link_tick) { on_link_tick(self); },

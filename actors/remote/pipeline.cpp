@@ -78,7 +78,7 @@ result<void> pipeline::receive(std::string_view data, std::int64_t now_ns) {
 
 result<void> pipeline::take(const bytes& frame) {
   if (expected_.empty())
-    return fail(errc::malformed, "the node answered something that was not asked");
+    return fail(errc::malformed, "the broker sent a response with no request in flight");
   auto expected = std::move(expected_.front());
   expected_.pop_front();
   held_bytes_ -= expected.size_bytes;
@@ -87,7 +87,7 @@ result<void> pipeline::take(const bytes& frame) {
   if (!opened)
     return fail(std::move(opened));
   if (opened->correlation_id != expected.correlation_id)
-    return fail(errc::malformed, "the node's answers are not in the order of the requests");
+    return fail(errc::malformed, "correlation id mismatch: the broker's responses are out of order");
   return expected.call ? expected.call->answer(opened->body, expected.version) : learn_versions(opened->body);
 }
 
@@ -96,8 +96,7 @@ result<void> pipeline::learn_versions(const bytes& body) {
   if (!answer)
     return fail(std::move(answer));
   if (answer->error_code != 0)
-    return fail(errc::unsupported_version,
-                "the node does not say which versions it has: " + wire::name(wire::error_code{answer->error_code}));
+    return fail(errc::unsupported_version, "ApiVersions failed: " + wire::name(wire::error_code{answer->error_code}));
   for (auto& range : answer->api_keys) {
     auto* known = wire::find_api(range.api_key);
     auto highest = known ? std::min(known->max, range.max_version) : wire::api_version{-1};
@@ -110,10 +109,10 @@ result<void> pipeline::learn_versions(const bytes& body) {
 
 result<void> pipeline::tick(std::int64_t now_ns) {
   if (!ready_ && now_ns - began_ns_ > options_.connect_timeout_ms * ns_per_ms)
-    return fail(errc::timed_out, "the node does not answer in time");
+    return fail(errc::timed_out, "timed out waiting for the broker's response");
   if (!expected_.empty()) {
     if (late_ms(now_ns) > options_.request_timeout_ms)
-      return fail(errc::timed_out, "the node does not answer in time");
+      return fail(errc::timed_out, "timed out waiting for the broker's response");
     return {};
   }
   if (!ready_)
@@ -121,7 +120,7 @@ result<void> pipeline::tick(std::int64_t now_ns) {
   auto quiet_ns = now_ns - last_moved_ns_;
   if (asks_ || !waiting_.empty()) { // the socket takes nothing
     if (quiet_ns > options_.request_timeout_ms * ns_per_ms)
-      return fail(errc::timed_out, "the node does not read what it is sent");
+      return fail(errc::timed_out, "timed out sending to the broker");
   } else if (quiet_ns > options_.keep_alive_ms * ns_per_ms) {
     last_moved_ns_ = now_ns;
     asks_ = true;

@@ -37,7 +37,7 @@ public:
     if (report_->wait_until_ready(timeout))
       return {};
     auto trouble = report_->trouble();
-    return fail(errc::timed_out, trouble.empty() ? "the cluster does not answer" : trouble);
+    return fail(errc::timed_out, trouble.empty() ? "the cluster is not responding" : trouble);
   }
 
   const cluster_access& access() const { return access_; }

@@ -12,7 +12,7 @@ constexpr std::size_t client_id_max_bytes = 32'767;
 
 result<void> check_servers(const remote_options& o) {
   if (o.servers.empty())
-    return fail(errc::invalid_argument, "servers: there is no address to connect to");
+    return fail(errc::invalid_argument, "servers: at least one bootstrap server is required");
   for (auto& text : o.servers)
     if (auto server = server_address::parse(text); !server)
       return fail(errc::invalid_argument, "servers: " + server.error().detail);

@@ -42,7 +42,7 @@ result<std::vector<socket_address>> resolve(const server_address& server, bool w
   addrinfo* found = nullptr;
   auto problem = ::getaddrinfo(server.host.c_str(), std::to_string(server.port).c_str(), &wanted, &found);
   if (problem != 0)
-    return fail(errc::not_found, "cannot find " + server.host + ": " + ::gai_strerror(problem));
+    return fail(errc::not_found, "cannot resolve " + server.host + ": " + ::gai_strerror(problem));
   std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner{found, freeaddrinfo};
   std::vector<socket_address> addresses;
   for (auto* one = found; one; one = one->ai_next) {
@@ -56,7 +56,7 @@ result<std::vector<socket_address>> resolve(const server_address& server, bool w
 result<int> begin_connect(const socket_address& to) {
   auto fd = ::socket(to.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (fd < 0)
-    return fail(errc::io_error, std::string{"cannot make a socket: "} + std::strerror(errno));
+    return fail(errc::io_error, std::string{"cannot create a socket: "} + std::strerror(errno));
   auto on = 1;
   ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   if (::connect(fd, reinterpret_cast<const sockaddr*>(&to.storage), to.size) == 0 || errno == EINPROGRESS)

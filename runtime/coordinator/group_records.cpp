@@ -176,10 +176,10 @@ result<std::optional<group_record>> with_value(Record what, std::optional<std::s
     auto version = from.number<std::int16_t>();
     if (version < 0 || version > newest)
       return fail(errc::unsupported_version,
-                  "a value of version " + std::to_string(version) + " of group " + what.group);
+                  "record value version " + std::to_string(version) + " of group " + what.group);
     what.value = read(from, version);
     if (!from.ok())
-      return fail(errc::malformed, "a value of group " + what.group);
+      return fail(errc::malformed, "record value of group " + what.group);
   }
   return std::optional<group_record>{std::move(what)};
 }
@@ -209,7 +209,7 @@ result<std::optional<group_record>> decode(std::string_view key, std::optional<s
   read_cursor from{key};
   auto version = from.number<std::int16_t>();
   if (!from.ok())
-    return fail(errc::malformed, "a key without a version");
+    return fail(errc::malformed, "record key without a version");
   if (version < oldest_offset_key || version > generation_key)
     return std::optional<group_record>{};
   auto group = read_text(from);
@@ -219,7 +219,7 @@ result<std::optional<group_record>> decode(std::string_view key, std::optional<s
     of.partition = from.number<std::int32_t>();
   }
   if (!from.ok())
-    return fail(errc::malformed, "a key that ends early");
+    return fail(errc::malformed, "truncated record key");
   if (version == generation_key)
     return with_value(generation_record{std::move(group), {}}, value, generation_version, read_generation);
   return with_value(offset_record{std::move(group), std::move(of), {}}, value, offset_version, read_offset);

@@ -41,7 +41,8 @@ error unknown_broker_option(std::string_view name, bool with_hint, std::string_v
   for (auto& option : broker_options_table()) {
     if (option.topic && option.topic->name == name)
       return {errc::invalid_config, "there is no broker option " + std::string{name}
-                                        + ": brokers set it for all topics as " + std::string{option.is.name}};
+                                        + ": the broker-level name of this topic option is "
+                                        + std::string{option.is.name}};
     if (!with_hint)
       continue;
     // Dynamic options come first and win a tie: log.retention.ms can be altered, log.retention.hours cannot.

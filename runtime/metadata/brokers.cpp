@@ -27,12 +27,12 @@ error check_form(const register_broker& what) {
   std::set<std::string> listeners;
   for (auto& e : what.endpoints) {
     if (e.listener.empty() || e.host.empty() || e.listener.size() > host_max_bytes || e.host.size() > host_max_bytes)
-      return {errc::invalid_request, "the names of listeners and hosts have from 1 to 255 bytes"};
+      return {errc::invalid_request, "listener and host names must be 1 to 255 bytes long"};
     if (!listeners.insert(e.listener).second)
       return {errc::invalid_request, "two endpoints for the listener " + e.listener};
   }
   if (what.rack && what.rack->size() > host_max_bytes)
-    return {errc::invalid_request, "the name of a rack has at most 255 bytes"};
+    return {errc::invalid_request, "a rack name must be at most 255 bytes long"};
   return {};
 }
 
@@ -59,7 +59,7 @@ error controller_core::check_registration(const register_broker& what) const {
   if (auto wrong = check_form(what); wrong.code != errc::none)
     return wrong;
   if (!what.cluster_id.empty() && !tentative_->cluster_id().empty() && what.cluster_id != tentative_->cluster_id())
-    return {errc::wrong_cluster, "this is " + tentative_->cluster_id() + ", and node "
+    return {errc::wrong_cluster, "this is cluster " + tentative_->cluster_id() + ", and node "
                                      + std::to_string(what.node.value()) + " belongs to "
                                      + what.cluster_id.substr(0, host_max_bytes)};
   auto* known = tentative_->find_broker(what.node);
@@ -260,7 +260,7 @@ decision controller_core::on(const unregister_broker& what) {
     answer.what = {errc::unknown_broker, std::to_string(what.node.value())};
   else if (!known->fenced || watch_.is_alive(what.node, known->epoch, now_ms_))
     answer.what = {errc::invalid_request, "broker " + std::to_string(what.node.value())
-                                              + " is alive: it can be forgotten once it has stopped"};
+                                              + " is still running: stop it before unregistering it"};
   else
     draft(made, {unregister_broker_record{what.node, known->epoch}});
   made.answer = std::move(answer);

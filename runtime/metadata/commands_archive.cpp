@@ -84,9 +84,7 @@ result<bytes> finished(const archive_sink& sink) {
   return bytes::copy_of(sink.data);
 }
 
-tl::unexpected<error> too_long() {
-  return fail(errc::too_large, "a text or a list in a message to or from the controller");
-}
+tl::unexpected<error> too_long() { return fail(errc::too_large, "a string or list in a controller message"); }
 
 controller_message load_message(std::string_view data) {
   header_reader header{data};
@@ -149,7 +147,7 @@ result<bytes> encode(const reply_message& message) {
 
 result<controller_message> decode_controller_message(std::string_view data) {
   if (data.size() > controller_message_max_bytes)
-    return fail(errc::malformed, "controller message: larger than any");
+    return fail(errc::malformed, "controller message: exceeds the maximum size");
   try {
     return load_message(data);
   } catch (const refused_archive& e) {

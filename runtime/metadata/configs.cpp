@@ -67,11 +67,11 @@ error apply_change(const option_owner& owner, const config_change& change, confi
   }
   auto append = change.operation == config_operation::append;
   if (!append && change.operation != config_operation::subtract)
-    return {errc::invalid_request, "there is no operation " + std::to_string(static_cast<int>(change.operation))
-                                       + " on options: 0 sets, 1 deletes, 2 appends, 3 subtracts"};
+    return {errc::invalid_request, "unknown config operation " + std::to_string(static_cast<int>(change.operation))
+                                       + ": use 0 (SET), 1 (DELETE), 2 (APPEND) or 3 (SUBTRACT)"};
   if (option->type != option_type::list)
     return {errc::invalid_config,
-            change.key + " is no list, so that nothing can be " + (append ? "appended to" : "subtracted from") + " it"};
+            change.key + " is not a list, so nothing can be " + (append ? "appended to" : "subtracted from") + " it"};
   auto own = to.find(change.key);
   auto before = own == to.end() ? effective_value(owner, *option) : own->second;
   to.insert_or_assign(change.key, changed_list(before, *change.value, append));
@@ -131,7 +131,7 @@ result<node_id> broker_of(const metadata_image& image, const std::string& name) 
   auto number = to_int64(name);
   if (!number || *number < 0 || *number > INT32_MAX)
     return fail(errc::invalid_request, name.substr(0, quoted_name_max_bytes)
-                                           + " is no broker: it takes a node id, or nothing for all brokers");
+                                           + " is not a valid broker: use a node id, or an empty name for all brokers");
   node_id node{static_cast<std::int32_t>(*number)};
   if (!image.find_broker(node))
     return fail(errc::unknown_broker, std::to_string(node.value()));
@@ -197,8 +197,8 @@ error controller_core::alter_one(const altered_resource& wanted, decision& into)
   case resource_kind::broker:
     return alter_broker(wanted, into);
   }
-  return {errc::invalid_request, "resources of type " + std::to_string(static_cast<int>(wanted.kind))
-                                     + " have no options here: topics (2) and brokers (4) do"};
+  return {errc::invalid_request, "resource type " + std::to_string(static_cast<int>(wanted.kind))
+                                     + " is not supported: use topic (2) or broker (4)"};
 }
 
 decision controller_core::on(const alter_configs& what) {

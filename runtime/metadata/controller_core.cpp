@@ -146,7 +146,7 @@ decision controller_core::on(const allocate_producer_ids&) {
   decision made;
   auto first = tentative_->next_producer_id();
   if (first.value() > INT64_MAX - producer_ids_block_size) {
-    made.answer = allocate_producer_ids_reply{{errc::too_large, "all producer ids have been given away"}, {}, 0};
+    made.answer = allocate_producer_ids_reply{{errc::too_large, "producer ids are exhausted"}, {}, 0};
     return made;
   }
   draft(made, {producer_ids_record{first + producer_ids_block_size}});
@@ -172,11 +172,11 @@ decision controller_core::on(const change_quorum& what) {
   auto name = "node " + std::to_string(what.node.value());
   decision made;
   if (what.adds)
-    made.answer = itself ? change_quorum_reply{{errc::already_exists, name + " votes already"}}
-                         : change_quorum_reply{{errc::timed_out, name + " does not follow the log"}};
+    made.answer = itself ? change_quorum_reply{{errc::already_exists, name + " is already a voter"}}
+                         : change_quorum_reply{{errc::timed_out, name + " is not replicating the metadata log"}};
   else
     made.answer = itself ? change_quorum_reply{{errc::invalid_argument, name + " is the only voter"}}
-                         : change_quorum_reply{{errc::not_found, name + " does not vote"}};
+                         : change_quorum_reply{{errc::not_found, name + " is not a voter"}};
   return made;
 }
 

@@ -118,7 +118,7 @@ public:
 
   result<void> on(const cluster_record& r) {
     if (!image_->cluster_id_.empty() && image_->cluster_id_ != r.cluster_id)
-      return contradiction("another cluster's id", r.cluster_id);
+      return contradiction("conflicting cluster id", r.cluster_id);
     image_->cluster_id_ = r.cluster_id;
     delta_.cluster = true;
     return {};
@@ -133,7 +133,7 @@ public:
   result<void> on(const register_broker_record& r) {
     auto* known = image_->find_broker(r.node);
     if (known && known->epoch >= r.epoch)
-      return contradiction("an old registration of broker", std::to_string(r.node.value()));
+      return contradiction("stale registration of broker", std::to_string(r.node.value()));
     image_->last_broker_epoch_ = std::max(image_->last_broker_epoch_, r.epoch);
     put_broker({r.node, r.incarnation, r.epoch, r.endpoints, r.rack, r.fenced, false, r.served_epoch});
     return {};
@@ -159,7 +159,7 @@ public:
   result<void> on(const unregister_broker_record& r) {
     auto* known = image_->find_broker(r.node);
     if (!known || known->epoch != r.epoch)
-      return contradiction("an unknown broker or epoch is forgotten,", std::to_string(r.node.value()));
+      return contradiction("unregistration with an unknown id or epoch for broker", std::to_string(r.node.value()));
     changed_brokers_.insert(r.node);
     brokers_.erase(r.node);
     return {};
@@ -172,7 +172,7 @@ public:
 
   result<void> on(const topic_record& r) {
     if (r.id.is_zero() || image_->find_topic(r.id) || image_->find_topic(r.name))
-      return contradiction("a topic that exists already,", r.name);
+      return contradiction("duplicate topic", r.name);
     auto fresh = std::make_shared<topic>();
     fresh->name = r.name;
     fresh->id = r.id;
@@ -185,7 +185,7 @@ public:
   result<void> on(const partition_record& r) {
     auto t = edit(r.topic);
     if (!t)
-      return contradiction("a partition of no topic,", r.topic.to_string());
+      return contradiction("partition record for unknown topic", r.topic.to_string());
     if (r.partition.value() != static_cast<std::int32_t>(t->partitions.size()))
       return contradiction("a gap in the partitions of", t->name);
     t->partitions.push_back(state_in(r));
@@ -197,9 +197,9 @@ public:
   result<void> on(const partition_change_record& r) {
     auto* known = image_->find_partition({r.topic, r.partition});
     if (!known)
-      return contradiction("a change of no partition,", topic_partition{r.topic, r.partition}.to_string());
+      return contradiction("change record for unknown partition", topic_partition{r.topic, r.partition}.to_string());
     if (r.leader_epoch < known->leader_epoch || r.partition_epoch <= known->partition_epoch)
-      return contradiction("an epoch that goes back in", topic_partition{r.topic, r.partition}.to_string());
+      return contradiction("stale epoch for partition", topic_partition{r.topic, r.partition}.to_string());
     edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())] = state_in(r);
     changes_[r.topic].partitions.insert(r.partition);
     return {};
@@ -208,7 +208,7 @@ public:
   result<void> on(const remove_topic_record& r) {
     auto gone = image_->share_topic(r.topic);
     if (!gone)
-      return contradiction("the removal of no topic,", r.topic.to_string());
+      return contradiction("removal of unknown topic", r.topic.to_string());
     topics_.erase(gone->id);
     by_name_.erase(gone->name);
     lookalikes_.erase(lookalike_key(gone->name));
@@ -223,7 +223,7 @@ public:
   result<void> on(const topic_config_record& r) {
     auto t = edit(r.topic);
     if (!t)
-      return contradiction("an option of no topic,", r.topic.to_string());
+      return contradiction("config record for unknown topic", r.topic.to_string());
     if (r.value)
       t->configs.insert_or_assign(r.key, *r.value);
     else
@@ -234,7 +234,7 @@ public:
 
   result<void> on(const producer_ids_record& r) {
     if (r.next < image_->next_producer_id_)
-      return contradiction("producer ids that go back to", std::to_string(r.next.value()));
+      return contradiction("the next producer id decreases to", std::to_string(r.next.value()));
     image_->next_producer_id_ = r.next;
     return {};
   }
@@ -294,7 +294,7 @@ private:
   result<void> change_broker(node_id node, broker_epoch epoch, F&& change) {
     auto* known = image_->find_broker(node);
     if (!known || known->epoch != epoch)
-      return contradiction("a change of an unknown broker or epoch,", std::to_string(node.value()));
+      return contradiction("change record with an unknown id or epoch for broker", std::to_string(node.value()));
     auto changed = *known;
     change(changed);
     put_broker(std::move(changed));

@@ -19,7 +19,7 @@ std::vector<node_id> nodes_of(const std::vector<in_sync_member>& members) {
 }
 
 std::string epoch_difference(std::int32_t asked, std::int32_t present) {
-  return std::to_string(asked) + " was sent, and it is " + std::to_string(present);
+  return std::to_string(asked) + " was sent, but the current epoch is " + std::to_string(present);
 }
 
 } // namespace
@@ -27,11 +27,11 @@ std::string epoch_difference(std::int32_t asked, std::int32_t present) {
 error controller_core::check_in_sync_set(const alter_partition::item& wanted, const partition& known) const {
   auto isr = nodes_of(wanted.isr);
   if (!contains(isr, known.leader))
-    return {errc::invalid_request, "the leader is always in sync"};
+    return {errc::invalid_request, "the ISR must include the leader"};
   for (auto& member : wanted.isr) {
     auto name = "broker " + std::to_string(member.node.value());
     if (!contains(known.replicas, member.node))
-      return {errc::invalid_request, name + " is no replica"};
+      return {errc::invalid_request, name + " is not a replica"};
     if (std::count(isr.begin(), isr.end(), member.node) > 1)
       return {errc::invalid_request, name + " is named twice"};
     auto* b = tentative_->find_broker(member.node);
@@ -39,7 +39,7 @@ error controller_core::check_in_sync_set(const alter_partition::item& wanted, co
     if (is_new && (!b || b->fenced || b->shutting_down))
       return {errc::ineligible_replica, name + (b && !b->fenced ? " is shutting down" : " is fenced")};
     if (b && member.epoch.value() != -1 && member.epoch != b->epoch)
-      return {errc::ineligible_replica, name + " has registered anew since it fetched"};
+      return {errc::ineligible_replica, name + " has re-registered since its last fetch"};
   }
   return {};
 }
@@ -50,7 +50,7 @@ error controller_core::check_alteration(const alter_partition::item& wanted, con
     return {wanted.leader_epoch < known.leader_epoch ? errc::fenced_leader_epoch : errc::unknown_leader_epoch,
             epoch_difference(wanted.leader_epoch.value(), known.leader_epoch.value())};
   if (leader != known.leader)
-    return {errc::not_leader, "broker " + std::to_string(known.leader.value()) + " is"};
+    return {errc::not_leader, "broker " + std::to_string(known.leader.value()) + " is the leader"};
   if (wanted.partition_epoch != known.partition_epoch)
     return {errc::stale_partition_epoch,
             epoch_difference(wanted.partition_epoch.value(), known.partition_epoch.value())};
@@ -154,7 +154,7 @@ decision controller_core::on(const elect_leaders& what) {
   elect_leaders_reply answer;
   change_round round{made, broker_standing{*tentative_}};
   if (what.kind != election_kind::preferred && what.kind != election_kind::unclean) {
-    answer.what = {errc::invalid_request, "there is no election of type " + std::to_string(static_cast<int>(what.kind))
+    answer.what = {errc::invalid_request, "unknown election type " + std::to_string(static_cast<int>(what.kind))
                                               + ": 0 is preferred, 1 is unclean"};
   } else if (!what.partitions) {
     answer = elect_all(what.kind, round);

@@ -69,8 +69,8 @@ private:
 };
 
 std::string too_few(std::int32_t wanted, std::int32_t ready, std::size_t registered) {
-  auto text = std::to_string(wanted) + (wanted == 1 ? " replica is" : " replicas are") + " wanted, and "
-              + std::to_string(ready) + (ready == 1 ? " broker is" : " brokers are") + " ready";
+  auto text = std::to_string(wanted) + (wanted == 1 ? " replica is" : " replicas are") + " requested, but "
+              + std::to_string(ready) + (ready == 1 ? " broker is" : " brokers are") + " available";
   if (registered != static_cast<std::size_t>(ready))
     text += " of " + std::to_string(registered) + " that are registered";
   return text;

@@ -22,9 +22,10 @@ error controller_core::check_target(const std::vector<node_id>& target, const pa
       return {errc::invalid_replica_assignment, name + " is named twice"};
   }
   if (!may_change_factor && static_cast<std::int32_t>(target.size()) != known.replication_factor())
-    return {errc::invalid_replication_factor, "the partition has " + std::to_string(known.replication_factor())
-                                                  + " replicas, and " + std::to_string(target.size())
-                                                  + " are named; the request wants the number to stay"};
+    return {errc::invalid_replication_factor,
+            "the partition has " + std::to_string(known.replication_factor()) + " replicas, and "
+                + std::to_string(target.size())
+                + " were given; the request does not allow changing the replication factor"};
   return {};
 }
 

@@ -98,7 +98,7 @@ result<frame_header> check_frame(frame_kind kind, std::string_view data) {
     return fail(errc::wrong_format, "metadata: format " + std::to_string(format) + "; this version reads format "
                                         + std::to_string(frame_format));
   if (get_number<std::uint16_t>(at) != static_cast<std::uint16_t>(kind))
-    return fail(errc::malformed, "metadata: a batch where a snapshot should be, or the other way round");
+    return fail(errc::malformed, "metadata: wrong frame type (batch or snapshot)");
   frame_header header;
   header.version = metadata_version{get_number<std::uint64_t>(at)};
   header.count = get_number<std::uint32_t>(at);
@@ -111,7 +111,7 @@ result<frame_header> check_frame(frame_kind kind, std::string_view data) {
   if (crc != crc32c(header.archive, crc32c(data.substr(0, frame_header_bytes - sizeof crc))))
     return fail(errc::checksum_mismatch, "metadata");
   if (header.count > size || !header.archive.starts_with(archive_signature))
-    return fail(errc::malformed, "metadata: the archive contradicts its frame");
+    return fail(errc::malformed, "metadata: the archive does not match its frame header");
   return header;
 }
 

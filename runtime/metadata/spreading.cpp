@@ -176,8 +176,9 @@ result<std::vector<std::vector<node_id>>> spread(const std::vector<spread_broker
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     auto wanted = replication_factor > 0 ? replication_factor : std::max<std::size_t>(partitions[i].replicas.size(), 1);
     if (wanted > brokers.size())
-      return fail(errc::invalid_replication_factor, std::to_string(wanted) + " replicas are wanted, and there are "
-                                                        + std::to_string(brokers.size()) + " brokers for them");
+      return fail(errc::invalid_replication_factor, std::to_string(wanted)
+                                                        + " replicas were requested, but there are only "
+                                                        + std::to_string(brokers.size()) + " eligible brokers");
     all.resize(i, wanted);
   }
   all.even_out_replicas();

@@ -95,7 +95,8 @@ result<void> validate_replica_list(const config_option& option, std::string_view
 
 error unknown_topic_option(std::string_view name, bool with_hint, std::string_view value) {
   if (auto* broker = find_broker_option(name); broker && broker->topic)
-    return {errc::invalid_config, "there is no topic option " + std::string{name} + ": topics have it as "
+    return {errc::invalid_config, "there is no topic option " + std::string{name}
+                                      + ": the topic-level name of this broker option is "
                                       + std::string{broker->topic->name}};
   std::vector<std::string_view> names;
   if (with_hint)

@@ -11,7 +11,7 @@ error check_topic_name(std::string_view name) {
   if (name.empty())
     return {errc::invalid_topic, "a topic needs a name"};
   if (name == "." || name == "..")
-    return {errc::invalid_topic, std::string{name} + " is no name for a topic"};
+    return {errc::invalid_topic, std::string{name} + " cannot be used as a topic name"};
   if (name.size() > limits::topic_name_max_bytes)
     return {errc::invalid_topic, "the name has " + std::to_string(name.size()) + " bytes; "
                                      + std::to_string(limits::topic_name_max_bytes) + " are allowed"};

@@ -17,11 +17,11 @@ using placed_replicas = std::vector<std::vector<node_id>>;
 
 error check_partition_count(const metadata_image& image, std::int64_t added, std::int64_t total) {
   if (total > limits::partitions_per_topic_max)
-    return {errc::invalid_partitions, "a topic has at most " + std::to_string(limits::partitions_per_topic_max)
-                                          + " partitions, and " + std::to_string(total) + " were asked for"};
+    return {errc::invalid_partitions, "a topic can have at most " + std::to_string(limits::partitions_per_topic_max)
+                                          + " partitions, and " + std::to_string(total) + " were requested"};
   if (static_cast<std::int64_t>(image.partition_count()) + added > limits::partitions_max)
     return {errc::invalid_partitions,
-            "all topics together have at most " + std::to_string(limits::partitions_max) + " partitions"};
+            "a cluster can have at most " + std::to_string(limits::partitions_max) + " partitions"};
   return {};
 }
 
@@ -40,7 +40,7 @@ error check_replicas(const metadata_image& image, const std::vector<node_id>& re
     leader = leader || is_ready(*b);
   }
   if (!leader)
-    return {errc::invalid_replica_assignment, "none of the brokers named is ready to lead"};
+    return {errc::invalid_replica_assignment, "none of the assigned brokers is available as leader"};
   return {};
 }
 
@@ -88,9 +88,9 @@ std::int16_t default_factor(const metadata_image& image, const controller_config
 result<placed_replicas> automatic_assignment(const metadata_image& image, const new_topic& wanted,
                                              const controller_config& config, random_source& random) {
   if (wanted.partitions == 0 || wanted.partitions < -1)
-    return fail(errc::invalid_partitions, "a topic has at least one partition");
+    return fail(errc::invalid_partitions, "a topic needs at least one partition");
   if (wanted.replication_factor == 0 || wanted.replication_factor < -1)
-    return fail(errc::invalid_replication_factor, "a partition has at least one replica");
+    return fail(errc::invalid_replication_factor, "a partition needs at least one replica");
   auto partitions = wanted.partitions == -1 ? config.default_partitions : wanted.partitions;
   if (auto wrong = check_partition_count(image, partitions, partitions); wrong.code != errc::none)
     return tl::unexpected<error>(std::move(wrong));
@@ -216,7 +216,7 @@ decision controller_core::on(const delete_topics& what) {
     if (!config_.defaults.allows_topic_deletion())
       item.what = {errc::policy_violation, "topic deletion is disabled (delete.topic.enable=false)"};
     else if (by_id != wanted.name.empty())
-      item.what = {errc::invalid_request, "a topic is named either by its name or by its id"};
+      item.what = {errc::invalid_request, "specify a topic by either its name or its id"};
     else if (repeated.contains(key(wanted)))
       item.what = {errc::invalid_request, "the request names the topic more than once"};
     else if (!known)
@@ -241,7 +241,7 @@ error controller_core::extend_one(const more_partitions& wanted, decision& into)
   auto present = static_cast<std::int32_t>(known->partitions.size());
   if (wanted.total <= present)
     return {errc::invalid_partitions, "Topic already has " + std::to_string(present) + " partition(s), and "
-                                          + std::to_string(wanted.total) + " were asked for"};
+                                          + std::to_string(wanted.total) + " were requested"};
   auto added = wanted.total - present;
   if (auto wrong = check_partition_count(*tentative_, added, wanted.total); wrong.code != errc::none)
     return wrong;

@@ -36,7 +36,7 @@ constexpr std::array topic_families{
     topic_family{"troupe_topic_appended_batches_total", family_kind::counter, "Record batches that were appended.",
                  member<&topic_totals::appended_batches>},
     topic_family{"troupe_topic_refused_batches_total", family_kind::counter,
-                 "Record batches that were refused: invalid, out of sequence, or no room.",
+                 "Record batches rejected as invalid, out of sequence, or for lack of space.",
                  member<&topic_totals::refused_batches>},
     topic_family{"troupe_topic_fetches_total", family_kind::counter, "Reads of a partition.",
                  member<&topic_totals::fetches>},
@@ -55,10 +55,12 @@ double reading(const partition_counters& counters) {
 }
 
 constexpr std::array partition_families{
-    partition_family{"troupe_partition_log_start_offset", family_kind::gauge, "The first offset that can be read.",
+    partition_family{"troupe_partition_log_start_offset", family_kind::gauge,
+                     "The log start offset: the first offset that can be read.",
                      reading<&partition_counters::log_start>},
     partition_family{"troupe_partition_high_watermark_offset", family_kind::gauge,
-                     "Everything below it is durable and can be read.", reading<&partition_counters::high_watermark>},
+                     "The high watermark: records below it are durable and can be read.",
+                     reading<&partition_counters::high_watermark>},
     partition_family{"troupe_partition_log_size_bytes", family_kind::gauge, "Size of the partition's log.",
                      reading<&partition_counters::size_bytes>},
     partition_family{"troupe_partition_appended_bytes_total", family_kind::counter,

@@ -77,12 +77,11 @@ process_facts this_process() {
 void collect_process(sink& to) {
   auto facts = this_process();
   auto number = [](std::int64_t value) { return static_cast<double>(value); };
-  to.counter("process_cpu_seconds_total", "Processor time that the process has used, user and system.",
-             facts.cpu_seconds);
+  to.counter("process_cpu_seconds_total", "Total user and system CPU time.", facts.cpu_seconds);
   to.gauge("process_resident_memory_bytes", "Resident memory.", number(facts.resident_bytes));
   to.gauge("process_virtual_memory_bytes", "Virtual memory.", number(facts.virtual_bytes));
   to.gauge("process_open_fds", "Open file descriptors.", number(facts.open_files));
-  to.gauge("process_max_fds", "How many file descriptors may be open.", number(facts.open_files_max));
+  to.gauge("process_max_fds", "Maximum number of open file descriptors.", number(facts.open_files_max));
   to.gauge("process_threads", "Threads.", number(facts.threads));
   to.gauge("process_start_time_seconds", "When the process was started, in seconds since 1970.", facts.started_seconds);
 }

@@ -102,10 +102,10 @@ public:
 
   result<message> read() {
     if (auto version = in_.number<std::uint8_t>(); in_.ok() && version != codec_version)
-      return fail(errc::unsupported_version, "a message of version " + std::to_string(version));
+      return fail(errc::unsupported_version, "Raft message version " + std::to_string(version));
     auto type = in_.number<std::uint8_t>();
     if (type > static_cast<std::uint8_t>(message_type::last_type))
-      return fail(errc::unsupported_version, "a message of type " + std::to_string(type));
+      return fail(errc::unsupported_version, "Raft message type " + std::to_string(type));
     message m;
     m.type = static_cast<message_type>(type);
     auto flags = in_.number<std::uint8_t>();
@@ -120,7 +120,7 @@ public:
     m.from_disk = disk_id{in_.number<std::uint64_t>()};
     body(m);
     if (!in_.ok() || in_.remaining() > 0 || m.from < node_id{0} || m.to < node_id{0})
-      return fail(errc::malformed, "a message of type " + std::to_string(type));
+      return fail(errc::malformed, "Raft message type " + std::to_string(type));
     return m;
   }
 

@@ -161,7 +161,7 @@ result<position> raft_core::propose(bytes payload) {
     return fail(errc::not_leader,
                 leader_ == no_node ? "no leader is known" : "node " + std::to_string(leader_.value()));
   if (successor_ != no_node)
-    return fail(errc::busy, "node " + std::to_string(successor_.value()) + " is to lead");
+    return fail(errc::busy, "node " + std::to_string(successor_.value()) + " is taking over leadership");
   if (uncommitted_bytes_ > 0 && uncommitted_bytes_ + payload.size() > config_.uncommitted_max_bytes)
     return fail(errc::busy, std::to_string(uncommitted_bytes_) + " bytes are not committed yet");
   uncommitted_bytes_ += payload.size();

@@ -13,11 +13,11 @@ result<void> raft_core::may_change() const {
     return fail(errc::not_leader,
                 leader_ == no_node ? "no leader is known" : "node " + std::to_string(leader_.value()));
   if (successor_ != no_node)
-    return fail(errc::busy, "leadership is being handed over");
+    return fail(errc::busy, "a leadership transfer is in progress");
   if (log_.members_index() > state_.commit)
-    return fail(errc::busy, "another change of the voters is not committed yet");
+    return fail(errc::busy, "another voter change is not committed yet");
   if (log_.term_at(state_.commit) != state_.current)
-    return fail(errc::busy, "nothing of this leader's term is committed yet");
+    return fail(errc::busy, "the leader has not yet committed an entry in its term");
   return {};
 }
 
@@ -44,14 +44,14 @@ result<position> raft_core::add_voter(node_id node, disk_id disk) {
     return fail(std::move(may));
   auto name = "node " + std::to_string(node.value());
   if (members().has(node))
-    return fail(errc::already_exists, name + " votes already");
+    return fail(errc::already_exists, name + " is already a voter");
   if (members().voters.size() >= voters_max)
     return fail(errc::invalid_argument, "there are " + std::to_string(voters_max) + " voters already");
   auto found = followers_.find(node);
   if (found == followers_.end())
-    return fail(errc::busy, name + " does not follow the log");
+    return fail(errc::busy, name + " is not replicating the metadata log");
   if (disk != disk_id{} && disk != found->second.disk)
-    return fail(errc::invalid_argument, name + " follows the log with another directory");
+    return fail(errc::invalid_argument, name + " is an observer with a different directory id");
   if (!has_caught_up(found->second))
     return fail(errc::busy, name + " has not caught up with the log yet");
   return change_members(with_voter(members(), {node, found->second.disk}));
@@ -63,9 +63,9 @@ result<position> raft_core::remove_voter(node_id node, disk_id disk) {
   auto name = "node " + std::to_string(node.value());
   auto to = without_voter(members(), node);
   if (to == members())
-    return fail(errc::not_found, name + " does not vote");
+    return fail(errc::not_found, name + " is not a voter");
   if (auto* v = members().find(node); v && disk != disk_id{} && disk != v->disk)
-    return fail(errc::not_found, name + " votes with another directory");
+    return fail(errc::not_found, name + " is a voter with a different directory id");
   if (to.voters.empty())
     return fail(errc::invalid_argument, name + " is the only voter");
   return change_members(to);
@@ -112,14 +112,14 @@ node_id raft_core::best_successor() const {
 
 result<void> raft_core::transfer_leadership(node_id to) {
   if (role_ != role::leader)
-    return fail(errc::not_leader, "only a leader hands over");
+    return fail(errc::not_leader, "only the leader can transfer leadership");
   if (successor_ != no_node)
-    return fail(errc::busy, "node " + std::to_string(successor_.value()) + " is to lead already");
+    return fail(errc::busy, "node " + std::to_string(successor_.value()) + " is already taking over leadership");
   if (to == no_node)
     to = best_successor();
   auto found = followers_.find(to);
   if (found == followers_.end() || !members().has(voter{to, found->second.disk}))
-    return fail(errc::invalid_argument, "no other voter is there to lead");
+    return fail(errc::invalid_argument, "no other voter can take over leadership");
   successor_ = to;
   transfer_ticks_ = 0;
   send_append(to, true);

@@ -39,7 +39,7 @@ bytes encode(const membership& members) {
 
 result<membership> decode_membership(read_cursor& in) {
   if (auto version = in.number<std::uint8_t>(); in.ok() && version != membership_version)
-    return fail(errc::unsupported_version, "a membership of version " + std::to_string(version));
+    return fail(errc::unsupported_version, "voter set version " + std::to_string(version));
   membership members;
   for (auto left = in.number<std::uint8_t>(); left > 0 && in.ok(); --left) {
     node_id node{in.number<std::int32_t>()};
@@ -49,7 +49,7 @@ result<membership> decode_membership(read_cursor& in) {
     members.awaited.push_back(node_id{in.number<std::int32_t>()});
   if (!in.ok() || !ascends(members) || !names_nodes(members) || members.voters.size() > voters_max
       || members.awaited.size() > voters_max)
-    return fail(errc::malformed, "a membership");
+    return fail(errc::malformed, "voter set");
   return members;
 }
 
@@ -57,7 +57,7 @@ result<membership> decode_membership(std::string_view data) {
   read_cursor in{data};
   auto members = decode_membership(in);
   if (members && in.remaining() > 0)
-    return fail(errc::malformed, "a membership with something behind it");
+    return fail(errc::malformed, "trailing bytes after the voter set");
   return members;
 }
 

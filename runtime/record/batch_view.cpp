@@ -20,7 +20,7 @@ result<batch_view> batch_view::parse(std::string_view data) {
   auto size = static_cast<std::size_t>(length) + length_prefix_bytes;
   if (size > data.size())
     return fail(errc::end_of_input, "a record batch of " + std::to_string(size) + " bytes, of which "
-                                        + std::to_string(data.size()) + " are there");
+                                        + std::to_string(data.size()) + " are present");
   batch_view view{data.substr(0, size)};
   if (view.record_count() < 0 || view.last_offset_delta() < 0)
     return fail(errc::malformed, std::to_string(view.record_count()) + " records with the last offset delta "

@@ -65,7 +65,7 @@ result<void> batch_builder::add(timestamp_ms time, std::optional<std::string_vie
     make_room(used_ + bound);
   std::int64_t delta = 0;
   if (count_ > 0 && __builtin_sub_overflow(time.value(), base_timestamp_, &delta))
-    return fail(errc::invalid_timestamp, "a time too far from that of the first record");
+    return fail(errc::invalid_timestamp, "the timestamp is too far from that of the batch's first record");
   if (count_ == 0) {
     base_timestamp_ = max_timestamp_ = time.value();
     known_ = {.earliest = time};

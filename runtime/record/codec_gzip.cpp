@@ -31,12 +31,11 @@ protected:
       auto code = inflate(&stream_, Z_NO_FLUSH);
       ended_ = code == Z_STREAM_END;
       if (!ended_ && code != Z_OK && !(code == Z_BUF_ERROR && stream_.avail_out == 0))
-        return fail(errc::malformed,
-                    "gzip: " + std::string(stream_.msg != nullptr ? stream_.msg : "it ends too early"));
+        return fail(errc::malformed, "gzip: " + std::string(stream_.msg != nullptr ? stream_.msg : "truncated input"));
       if (ended_ && stream_.avail_in != 0)
-        return fail(errc::malformed, "gzip: bytes behind the end");
+        return fail(errc::malformed, "gzip: trailing bytes");
       if (!ended_ && stream_.avail_out == room)
-        return fail(errc::malformed, "gzip: it ends too early");
+        return fail(errc::malformed, "gzip: truncated input");
     }
     return room - stream_.avail_out;
   }

@@ -28,10 +28,10 @@ protected:
       written = produced;
       ended_ = hint == 0;
       if (!ended_ && consumed == 0 && produced == 0)
-        return fail(errc::malformed, "lz4: it ends too early");
+        return fail(errc::malformed, "lz4: truncated input");
     }
     if (ended_ && !input_.empty())
-      return fail(errc::malformed, "lz4: bytes behind the end");
+      return fail(errc::malformed, "lz4: trailing bytes");
     return written;
   }
 

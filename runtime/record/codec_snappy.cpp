@@ -75,17 +75,17 @@ private:
     std::string_view block;
     std::size_t size = 0;
     if (!take_block(block))
-      return fail(errc::malformed, "snappy: a block ends too early");
+      return fail(errc::malformed, "snappy: truncated block");
     if (!possible_size(block, size))
-      return fail(errc::malformed, "snappy: a block has an impossible size");
+      return fail(errc::malformed, "snappy: invalid block size");
     if (size > left_bytes())
-      return fail(errc::too_large, "the batch decompresses to more than it may");
+      return fail(errc::too_large, "the decompressed batch is too large");
     auto direct = size <= room;
     auto* to = direct ? out : block_.reserve(size);
     block_.resize(direct ? 0 : size);
     given_ = 0;
     if (!snappy::RawUncompress(block.data(), block.size(), to))
-      return fail(errc::malformed, "snappy: a damaged block");
+      return fail(errc::malformed, "snappy: corrupt block");
     return direct ? size : 0;
   }
 

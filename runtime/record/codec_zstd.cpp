@@ -36,14 +36,14 @@ protected:
         return fail(errc::malformed, "zstd: " + std::string(ZSTD_getErrorName(hint)));
       ended_ = hint == 0;
       if (!ended_ && output.pos == 0 && input_.pos == before)
-        return fail(errc::malformed, "zstd: it ends too early");
+        return fail(errc::malformed, "zstd: truncated input");
     }
     produced_ += output.pos;
     if (ended_ && input_.pos != input_.size)
-      return fail(errc::malformed, "zstd: bytes behind the end");
+      return fail(errc::malformed, "zstd: trailing bytes");
     // zstd itself looks at this only where it can decompress a frame in one go.
     if (ended_ && is_announced() && produced_ != announced_)
-      return fail(errc::malformed, "zstd: it has not the size that it announces");
+      return fail(errc::malformed, "zstd: the content size does not match the frame header");
     return output.pos;
   }
 

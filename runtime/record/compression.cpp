@@ -49,7 +49,7 @@ result<std::size_t> decompressor::read(char* out, std::size_t size) {
   if (!produced)
     return produced;
   if (*produced > left_)
-    return fail(errc::too_large, "the batch decompresses to more than it may");
+    return fail(errc::too_large, "the decompressed batch is too large");
   left_ -= *produced;
   budget_.spend(*produced);
   return produced;

@@ -20,7 +20,7 @@ result<void> visit_positions(const batch_view& batch, decompression_budget& budg
       return fail(errc::invalid_record, "a record's offset lies outside of its batch");
     std::int64_t time = 0;
     if (__builtin_add_overflow(batch.base_timestamp().value(), head.timestamp_delta, &time))
-      return fail(errc::invalid_record, "a record has a time beyond all bounds");
+      return fail(errc::invalid_record, "a record's timestamp overflows");
     if (!append_time)
       at.timestamp = timestamp_ms{time};
     if (!visit(at))

@@ -28,7 +28,7 @@ result<bytes> recompress(const batch_view& batch, compression to, std::optional<
   compress(to, records, out, level);
   if (out.size() > max_bytes)
     return fail(errc::too_large, "with " + std::string{name(to)} + " the batch has " + std::to_string(out.size())
-                                     + " bytes where " + std::to_string(max_bytes) + " are possible");
+                                     + " bytes where " + std::to_string(max_bytes) + " are allowed");
   auto attributes =
       static_cast<std::int16_t>((batch.attributes() & ~attribute::compression_mask) | static_cast<std::int16_t>(to));
   store_be(out.data() + position::length, static_cast<std::int32_t>(out.size() - length_prefix_bytes));

@@ -62,7 +62,7 @@ bool record_scan::fill_window() {
 
 bool record_scan::next_slowly(record_head& head) {
   if (drained_)
-    return at_ == end_ ? false : damaged("a record is damaged");
+    return at_ == end_ ? false : damaged("a record is corrupt");
   if (!fill_window() || at_ == end_)
     return false;
   record_layout r;
@@ -71,12 +71,12 @@ bool record_scan::next_slowly(record_head& head) {
     head = {r.timestamp_delta, r.offset_delta, r.key_size >= 0};
     return true;
   }
-  return drained_ ? damaged("a record is damaged") : next_in_pieces(head);
+  return drained_ ? damaged("a record is corrupt") : next_in_pieces(head);
 }
 
 /// A record that is larger than the window, or damaged.
 bool record_scan::next_in_pieces(record_head& head) {
-  constexpr auto what = "a record is damaged";
+  constexpr auto what = "a record is corrupt";
   std::int32_t length = 0;
   std::int32_t size = 0;
   std::int32_t headers = 0;

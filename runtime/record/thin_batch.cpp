@@ -54,7 +54,7 @@ result<thinned_batch> thin_batch(const batch_view& batch,
   kept = std::vector<char>{}; // frees it before the last copy
   // Only a batch that is large already shows that the cluster's metadata.version allows large ones.
   if (made.size() > (batch.size() > limits::batch_max_bytes ? limits::large_batch_max_bytes : limits::batch_max_bytes))
-    return fail(errc::too_large, "what is left of the batch at " + std::to_string(batch.base_offset().value()));
+    return fail(errc::too_large, "the compacted batch at offset " + std::to_string(batch.base_offset().value()));
   finish(made.data(), made.size(), out.record_count, newest);
   out.data = bytes::copy_of({made.data(), made.size()});
   return out;

@@ -22,7 +22,7 @@ result<batch_view> only_batch(std::string_view data) {
     return tl::unexpected<error>(std::move(why));
   }
   if (batch->size() != data.size())
-    return invalid(std::to_string(data.size() - batch->size()) + " bytes behind the only batch that is allowed");
+    return invalid(std::to_string(data.size() - batch->size()) + " trailing bytes; only one batch is allowed");
   return batch;
 }
 
@@ -31,9 +31,9 @@ result<void> check_header(const batch_view& batch) {
     return invalid(std::to_string(batch.record_count()) + " records with the last offset delta "
                    + std::to_string(batch.last_offset_delta()));
   if (batch.is_control())
-    return invalid("a control batch, which no client may send");
+    return invalid("clients may not send control batches");
   if (batch.has_delete_horizon())
-    return invalid("a delete horizon, which no client may set");
+    return invalid("clients may not set a delete horizon");
   if (batch.is_transactional() && !batch.has_producer_id())
     return invalid("a transaction without a producer id");
   if (batch.has_producer_id() && batch.producer_epoch().value() < 0)
@@ -91,7 +91,7 @@ public:
                                             + std::to_string(head.offset_delta));
       std::int64_t time = 0;
       if (__builtin_add_overflow(base_, head.timestamp_delta, &time))
-        return invalid("record " + std::to_string(index) + " has a time beyond all bounds");
+        return invalid("record " + std::to_string(index) + " has a timestamp that overflows");
       if (time > max_time_) {
         max_time_ = time;
         max_index_ = index;
@@ -135,7 +135,7 @@ private:
       return {};
     return fail(any_time_ ? errc::invalid_timestamp : errc::invalid_record,
                 std::to_string(refused_)
-                    + (any_time_ ? " records have no key or a time out of bounds"
+                    + (any_time_ ? " records have no key or an out-of-range timestamp"
                                  : " records have no key, which a compacted topic needs"));
   }
 

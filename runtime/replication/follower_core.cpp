@@ -114,7 +114,7 @@ bool follower_core::expects(const replica_records& answer) const {
 follower_effects follower_core::unreadable(const replica_records& answer, std::int64_t now_ms) {
   effects_.clear();
   if (expects(answer))
-    refuse("batches that cannot be read", now_ms);
+    refuse("malformed batches", now_ms);
   return effects_;
 }
 
@@ -176,11 +176,11 @@ const char* follower_core::find_fault(std::span<const batch_extent> batches) con
     end = std::min(end, batches.front().base);
   for (auto& batch : batches) {
     if (batch.base < end || batch.last < batch.base)
-      return "batches that begin below the end of the log";
+      return "batches that start below the log end offset";
     if (batch.base > end)
-      return "batches that leave a gap";
+      return "batches with an offset gap";
     if (batch.epoch < epoch || batch.epoch > know_.epoch)
-      return "batches of an older epoch than those before them, or of one that has not begun";
+      return "batches with a decreasing or future leader epoch";
     end = batch.last + 1;
     epoch = batch.epoch;
   }
@@ -214,7 +214,7 @@ void follower_core::cut(const replica_records& answer, epoch_end own, std::int64
   auto theirs = answer.diverging;
   if (theirs.epoch == no_leader_epoch || theirs.end == no_offset || theirs.epoch > know_.last_epoch
       || own.epoch > theirs.epoch || answer.log_start < offset{0}) {
-    refuse("a divergence that is none", now_ms);
+    refuse("an invalid diverging epoch", now_ms);
     return;
   }
   auto at = std::min(know_.log_start, theirs.end); // nothing here is as old as that epoch: nothing is common
@@ -230,7 +230,7 @@ void follower_core::cut(const replica_records& answer, epoch_end own, std::int64
     return;
   }
   if (at >= know_.log_end) {
-    refuse("a divergence behind the end of the log", now_ms);
+    refuse("a diverging offset at or beyond the log end offset", now_ms);
     return;
   }
   order_cut(kind::truncate, at);
@@ -241,7 +241,7 @@ void follower_core::begin_anew(const replica_records& answer, std::int64_t now_m
   auto empty = know_.last_epoch == no_leader_epoch;
   if (answer.log_start < offset{0} || answer.log_start == know_.log_end
       || (!empty && answer.log_start < know_.log_end)) {
-    refuse("an offset is out of range that is not", now_ms);
+    refuse("an out-of-range error for a valid offset", now_ms);
     return;
   }
   order_cut(kind::begin_at, answer.log_start);

@@ -85,9 +85,9 @@ tl::unexpected<error> malformed(std::string what) { return fail(errc::malformed,
 
 result<replica_message> finish(const read_cursor& in, const common_part& common, replica_message message) {
   if (!in.ok())
-    return fail(errc::end_of_input, "a message of replication");
+    return fail(errc::end_of_input, "replication message");
   if (in.remaining() != 0)
-    return malformed("bytes behind the end");
+    return malformed("trailing bytes");
   if (common.partition.partition < partition_id{0} || common.epoch < leader_epoch{0})
     return malformed("a negative partition or leader epoch");
   return message;
@@ -106,7 +106,7 @@ result<replica_message> read_fetch(read_cursor& in, const common_part& common, s
     return malformed("a fetch without a round, or with a body");
   if (m.durable_end < offset{0} || m.durable_end > m.from || m.log_start < offset{0} || m.log_start > m.from
       || m.high_watermark < offset{0} || m.last_epoch < no_leader_epoch)
-    return malformed("a fetch whose offsets contradict each other");
+    return malformed("a fetch with inconsistent offsets");
   return finish(in, common, m);
 }
 
@@ -116,12 +116,12 @@ result<replica_code> check_records(std::uint8_t code, std::uint32_t batches, std
   if (code > static_cast<std::uint8_t>(replica_code::last_code))
     return malformed("an unknown code");
   if (complete && size != body_size)
-    return malformed("a body that is not as long as announced");
+    return malformed("body length mismatch");
   if (batches > size / limits::batch_header_size_bytes || (batches == 0 && size > 0))
-    return malformed("more or fewer batches than fit into the body");
+    return malformed("the batch count does not fit the body size");
   auto checked = static_cast<replica_code>(code);
   if (batches > 0 && checked != replica_code::none)
-    return malformed("batches with a refusal");
+    return malformed("batches in an error response");
   return checked;
 }
 
@@ -133,7 +133,7 @@ result<replica_message> read_repair_fetch(read_cursor& in, const common_part& co
   if (in.ok() && (m.round == 0 || body_size != 0))
     return malformed("a fetch without a round, or with a body");
   if (in.ok() && (m.from < offset{0} || m.end <= m.from))
-    return malformed("a fetch whose offsets contradict each other");
+    return malformed("a fetch with inconsistent offsets");
   return finish(in, common, m);
 }
 
@@ -176,7 +176,7 @@ result<replica_message> read_late_append(read_cursor& in, const common_part& com
   if (in.ok() && (m.round == 0 || body_size == 0))
     return malformed("a late append without a round, or without a batch");
   if (in.ok() && ((m.acks != -1 && m.acks != 1) || zstd > 1))
-    return malformed("a late append that nobody waits for");
+    return malformed("a late append with invalid acks or flags");
   return finish(in, common, m);
 }
 
@@ -248,7 +248,7 @@ result<replica_message> decode(std::string_view head, std::size_t body_size) {
   auto version = in.number<std::uint8_t>();
   auto kind = in.number<std::uint8_t>();
   if (!in.ok())
-    return fail(errc::end_of_input, "a message of replication");
+    return fail(errc::end_of_input, "replication message");
   if (version != messages_version)
     return fail(errc::unsupported_version, "replication: version " + std::to_string(version));
   auto common = read_common(in);
@@ -264,7 +264,7 @@ result<replica_message> decode(std::string_view head, std::size_t body_size) {
     return read_late_append(in, common, body_size);
   if (kind == late_appended_kind)
     return read_late_appended(in, common, body_size);
-  return malformed("a message of an unknown kind");
+  return malformed("unknown message type");
 }
 
 } // namespace troupe::replication

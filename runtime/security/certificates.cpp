@@ -36,7 +36,7 @@ using extension_ptr = std::unique_ptr<X509_EXTENSION, freed_by<X509_EXTENSION_fr
 tl::unexpected<error> openssl_failed(const std::string& what) {
   auto code = ERR_get_error();
   auto* why = ERR_reason_error_string(code);
-  return fail(errc::io_error, what + ": " + (why ? why : "OpenSSL does not say why"));
+  return fail(errc::io_error, what + ": " + (why ? why : "unknown OpenSSL error"));
 }
 
 std::string text_in(BIO* memory) {
@@ -100,7 +100,7 @@ result<certificate_ptr> read_certificate(const std::string& pem) {
   memory_ptr memory{BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
   certificate_ptr read{PEM_read_bio_X509(memory.get(), nullptr, nullptr, nullptr)};
   if (!read)
-    return openssl_failed("the authority's certificate cannot be read");
+    return openssl_failed("cannot read the CA certificate");
   return read;
 }
 
@@ -108,7 +108,7 @@ result<key_ptr> read_key(const std::string& pem) {
   memory_ptr memory{BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
   key_ptr read{PEM_read_bio_PrivateKey(memory.get(), nullptr, nullptr, nullptr)};
   if (!read)
-    return openssl_failed("the authority's key cannot be read");
+    return openssl_failed("cannot read the CA key");
   return read;
 }
 
@@ -135,7 +135,7 @@ result<key_pair> make_authority(const std::string& name, validity valid) {
               && add_extension(made.get(), made.get(), NID_subject_key_identifier, "hash")
               && X509_sign(made.get(), key.get(), EVP_sha256()) > 0;
   if (!fine)
-    return openssl_failed("cannot make an authority");
+    return openssl_failed("cannot create the certificate authority");
   return to_pem(made.get(), key.get());
 }
 
@@ -148,11 +148,11 @@ result<key_pair> make_node_certificate(const key_pair& authority, node_id node, 
   if (!issuer_key)
     return fail(std::move(issuer_key));
   if (X509_check_private_key(issuer->get(), issuer_key->get()) != 1)
-    return fail(errc::invalid_argument, "the authority's key does not belong to its certificate");
+    return fail(errc::invalid_argument, "the CA key does not match the CA certificate");
   auto names = "URI:" + node_uri(node);
   for (auto& host : hosts) {
     if (!is_harmless(host))
-      return fail(errc::invalid_argument, "'" + host + "' is neither the name nor the address of a host");
+      return fail(errc::invalid_argument, "'" + host + "' is not a valid host name or IP address");
     names += (is_address(host) ? ",IP:" : ",DNS:") + host;
   }
   key_ptr key{EVP_EC_gen(key_curve)};
@@ -166,7 +166,7 @@ result<key_pair> make_node_certificate(const key_pair& authority, node_id node, 
               && add_extension(made.get(), issuer->get(), NID_subject_alt_name, names)
               && X509_sign(made.get(), issuer_key->get(), EVP_sha256()) > 0;
   if (!fine)
-    return openssl_failed("cannot make a certificate for node " + std::to_string(node.value()));
+    return openssl_failed("cannot create a certificate for node " + std::to_string(node.value()));
   return to_pem(made.get(), key.get());
 }
 

@@ -215,9 +215,9 @@ result<checkpoint> decode_checkpoint(std::string_view file) {
   auto size = in.number<std::uint64_t>();
   auto checksum = in.number<std::uint32_t>();
   if (!in.ok() || magic != checkpoint_magic || size != in.remaining())
-    return fail(errc::corrupt, "its header is damaged, at 0");
+    return fail(errc::corrupt, "corrupt header at 0");
   if (checksum_of_checkpoint(file) != checksum)
-    return fail(errc::corrupt, "its checksum is wrong, at " + std::to_string(checkpoint_checksum_position));
+    return fail(errc::corrupt, "checksum mismatch at " + std::to_string(checkpoint_checksum_position));
   if (version < before_compaction || version > checkpoint_version)
     return fail(errc::wrong_format, "it has format " + std::to_string(version) + ", this program knows "
                                         + std::to_string(checkpoint_version));
@@ -232,7 +232,7 @@ result<checkpoint> decode_checkpoint(std::string_view file) {
     out.garbage.insert({name, {base, get_revision(in, version)}});
   }
   if (!in.ok() || in.remaining() != 0)
-    return fail(errc::corrupt, "its content is impossible, at " + std::to_string(in.position()));
+    return fail(errc::corrupt, "invalid content at " + std::to_string(in.position()));
   return out;
 }
 

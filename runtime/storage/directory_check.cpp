@@ -223,7 +223,7 @@ private:
           && (entry.position != position || entry.base != view.base_offset()
               || (entry.max_timestamp != newest_.timestamp && entry.max_timestamp != unknown_timestamp)))
         report_({index_name_, 0,
-                 "the index entry for offset " + std::to_string(entry.base.value()) + " does not fit the segment at "
+                 "the index entry for offset " + std::to_string(entry.base.value()) + " does not match the segment at "
                      + std::to_string(entry.position)});
     }
   }
@@ -232,10 +232,10 @@ private:
     if (!segment_.is_described || is_damaged_ || segment_.info.size_bytes == 0)
       return;
     if (newest_ != segment_.info.max_timestamp && segment_.info.max_timestamp != unknown_max_timestamp)
-      report_({"checkpoint", 0, "the largest timestamp of " + name_ + " is not what the checkpoint says"});
+      report_({"checkpoint", 0, "the largest timestamp of " + name_ + " does not match the checkpoint"});
     if (reached_ != segment_.end)
       report_({name_, segment_.info.size_bytes,
-               name_ + " holds batches up to offset " + std::to_string(reached_.value()) + ", it should up to "
+               name_ + " holds batches up to offset " + std::to_string(reached_.value()) + ", expected up to "
                    + std::to_string(segment_.end.value())});
   }
 
@@ -268,7 +268,7 @@ public:
     auto view = record::batch_view::parse(entry.batch.view());
     auto what = entry.partition.to_string() + " at offset " + std::to_string(entry.base_offset.value());
     if (!view || !view->crc_ok())
-      return report_({"journal", 0, "the journal's batch of " + what + " is damaged"});
+      return report_({"journal", 0, "the journal's batch of " + what + " is corrupt"});
     tail.emplace_back(entry.base_offset, entry.next_offset);
   }
 

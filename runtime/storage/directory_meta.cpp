@@ -61,10 +61,10 @@ std::string encode_meta(const directory_meta& meta) {
 
 result<directory_meta> decode_meta(std::string_view file) {
   if (!file.starts_with(meta_title))
-    return fail(errc::corrupt, "its first line is damaged");
+    return fail(errc::corrupt, "its first line is corrupt");
   auto last = file.rfind("checksum ");
   if (last == std::string_view::npos || file.substr(last) != meta_checksum_line(file.substr(0, last)))
-    return fail(errc::corrupt, "its checksum is wrong");
+    return fail(errc::corrupt, "checksum mismatch");
   auto fields = meta_fields(file.substr(meta_title.size(), last - meta_title.size()));
   auto format = meta_number<std::uint32_t>(fields["format"]);
   std::int16_t level = 0;
@@ -76,7 +76,7 @@ result<directory_meta> decode_meta(std::string_view file) {
   auto node = meta_number<std::int32_t>(fields["node"]);
   auto id = topic_id::parse(fields["directory"]);
   if (!node || !id)
-    return fail(errc::corrupt, "its content is impossible");
+    return fail(errc::corrupt, "invalid content");
   auto epoch = meta_number<std::int64_t>(fields["epoch"]).value_or(0); // files of before have none
   return directory_meta{std::string{fields["cluster"]}, node_id{*node}, id->bytes, epoch, level};
 }

@@ -21,12 +21,13 @@ tl::unexpected<error> durable_file_damage(const std::string& path, std::uint64_t
 result<void> check_durable_file(std::string_view content, std::size_t min_size, std::uint64_t magic,
                                 const std::string& path) {
   if (content.size() < min_size || load_be<std::uint64_t>(content.data()) != magic)
-    return durable_file_damage(path, 0, "this is not the file that it should be");
+    return durable_file_damage(path, 0, "invalid file header");
   auto body = content.substr(0, content.size() - 4);
   if (load_be<std::uint32_t>(content.data() + body.size()) != crc32c(body))
     return durable_file_damage(path, 0, "the checksum does not match");
   if (auto version = load_be<std::uint16_t>(content.data() + 8); version != durable_format_version)
-    return fail(errc::wrong_format, path + " has format " + std::to_string(version) + ", this is format "
+    return fail(errc::wrong_format, path + " has format " + std::to_string(version)
+                                        + ", but this release supports format "
                                         + std::to_string(durable_format_version));
   return {};
 }
@@ -154,7 +155,7 @@ result<durable_snapshot> decode_durable_snapshot(std::string_view content, const
   auto size = load_be<std::uint64_t>(content.data() + 32);
   auto members = load_be<std::uint32_t>(content.data() + 40);
   if (members > content.size() - frame || size != content.size() - frame - members)
-    return durable_file_damage(path, 32, "the payload is not as long as it should be");
+    return durable_file_damage(path, 32, "payload length mismatch");
   durable_snapshot snapshot;
   snapshot.index = load_be<std::uint64_t>(content.data() + 16);
   snapshot.term = load_be<std::uint64_t>(content.data() + 24);

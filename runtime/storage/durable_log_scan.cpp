@@ -61,11 +61,12 @@ private:
       return fail(std::move(content));
     auto header = decode_durable_segment_header(content->view());
     if (header && header->version != durable_format_version)
-      return fail(errc::wrong_format, path + " has format " + std::to_string(header->version) + ", this is format "
+      return fail(errc::wrong_format, path + " has format " + std::to_string(header->version)
+                                          + ", but this release supports format "
                                           + std::to_string(durable_format_version));
     if (!header || header->number != number) {
       if (!is_last || valid_group_behind(*content, 0, number))
-        return corrupt(path, 0, "the header of the file is damaged");
+        return corrupt(path, 0, "the file header is corrupt");
       scan_.unfinished = path;
       return {};
     }
@@ -83,9 +84,8 @@ private:
       auto header = valid_group(content, position, number);
       if (!header || header->sequence != scan_.next_sequence) {
         if (header || !is_last || valid_group_behind(content, position, number))
-          return corrupt(path, position, "a group of entries is damaged");
-        scan_.cut =
-            path + " at " + std::to_string(position) + ": the last write was cut short; what it left was removed";
+          return corrupt(path, position, "a group of entries is corrupt");
+        scan_.cut = path + " at " + std::to_string(position) + ": truncated an incomplete last write";
         break;
       }
       if (auto applied = apply(path, position, *header, content); !applied)
@@ -121,7 +121,7 @@ private:
     switch (header.kind) {
     case durable_group_kind::entries:
       if (!add_entries(header, content, position))
-        return corrupt(path, position, "the entries do not follow those before them");
+        return corrupt(path, position, "the entry indexes are not consecutive");
       break;
     case durable_group_kind::truncate:
       while (!entries.empty() && entries.back().index >= header.index)

@@ -51,7 +51,7 @@ decoded_index decode_index(std::string_view file, std::uint64_t segment_size) {
       continue;
     auto entry = raw.size() == index_entry_size_bytes ? decode_index_entry(raw) : std::nullopt;
     if (!entry) {
-      suspect.push_back({at, "the index entry's checksum is wrong"});
+      suspect.push_back({at, "index entry checksum mismatch"});
       continue;
     }
     if (entry->position >= segment_size)

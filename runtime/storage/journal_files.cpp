@@ -125,7 +125,7 @@ result<void> journal::make_next_file() {
     return {};
   if (files_in_all() >= options_.files_max)
     return fail(errc::no_space, options_.directory + ": all " + std::to_string(options_.files_max)
-                                    + " journal files hold records that are not in their segments yet");
+                                    + " journal files hold records that are not yet flushed to segments");
   auto made = create_file();
   if (!made)
     return fail(std::move(made));

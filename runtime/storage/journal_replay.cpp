@@ -56,7 +56,7 @@ std::optional<std::string> journal_tail::complete(const topic_partition& name, r
 
 std::string damaged_batch_sentence(const journal_entry& entry) {
   return "the journal's batch of " + entry.partition.to_string() + " at offset "
-         + std::to_string(entry.base_offset.value()) + " is not what its frame says";
+         + std::to_string(entry.base_offset.value()) + " does not match its entry header";
 }
 
 } // namespace troupe::storage

@@ -150,7 +150,7 @@ private:
       return read;
     scan_groups(i, reader);
     if (state.has_groups && !state.header_intact)
-      damage(state.path, 0, "the header of the file is damaged; its groups are read all the same");
+      damage(state.path, 0, "the file header is corrupt; reading its groups anyway");
     return {};
   }
 
@@ -161,7 +161,8 @@ private:
       return {};
     if (header->version != journal_format_version)
       return fail(errc::wrong_format, state.path + " has journal format " + std::to_string(header->version)
-                                          + ", this is format " + std::to_string(journal_format_version));
+                                          + ", but this release supports format "
+                                          + std::to_string(journal_format_version));
     if (directory_ == directory_identity{})
       directory_ = header->directory;
     if (header->directory != directory_)
@@ -207,7 +208,7 @@ private:
         || header->length_bytes < block_size_bytes || !is_whole_blocks(header->length_bytes)
         || header->length_bytes > state.size_bytes - position) {
       reason = reader.unreadable(position, block_size_bytes) ? "cannot be read (" + reader.read_error() + ")"
-                                                             : "no valid group is there";
+                                                             : "no valid group found";
       return std::nullopt;
     }
     auto group = reader.at(position, header->length_bytes);
@@ -267,7 +268,7 @@ private:
                       "the file is missing" + lost);
     }
     if (open_runs_.empty())
-      return damage(scan_.files[i].path, position, "what comes before this group is missing" + lost);
+      return damage(scan_.files[i].path, position, "the data before this group is missing" + lost);
     auto& run = open_runs_.back();
     damage(scan_.files[run.file].path, run.position, run.reason + lost);
   }
@@ -313,7 +314,7 @@ private:
         return damage(path, run.position, run.reason);
       }
       if (run.was_written && !is_lost) {
-        scan_.report.cut = {path, run.position, sentence(path, run.position, run.reason + "; the write was cut short")};
+        scan_.report.cut = {path, run.position, sentence(path, run.position, run.reason + "; incomplete write")};
         return;
       }
     }

@@ -307,7 +307,7 @@ public:
   result<std::uint64_t> free_bytes(const std::string& path) const override {
     struct statvfs info;
     if (uninterrupted([&] { return ::statvfs(path.c_str(), &info); }) != 0)
-      return failure(errno, "ask for the free space of", path);
+      return failure(errno, "get the free space of", path);
     if (info.f_blocks == 0) // ramfs, or a tmpfs without a limit
       return std::numeric_limits<std::uint64_t>::max();
     return static_cast<std::uint64_t>(info.f_bavail) * info.f_frsize;

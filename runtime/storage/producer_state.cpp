@@ -37,7 +37,7 @@ result<std::optional<remembered_batch>> producer_state::check(const batch_facts&
   if (batch.producer_epoch > known.epoch) {
     if (batch.base_sequence == 0)
       return std::nullopt;
-    return fail(errc::out_of_order_sequence, described(batch) + ", a new epoch begins at 0");
+    return fail(errc::out_of_order_sequence, described(batch) + ", but a new epoch must start at sequence 0");
   }
   if (known.batches.empty())
     return std::nullopt;
@@ -50,7 +50,7 @@ result<std::optional<remembered_batch>> producer_state::check(const batch_facts&
   auto next = record::sequence_after(known.batches.back().last_sequence, 1);
   if (batch.base_sequence == next)
     return std::nullopt;
-  return fail(errc::out_of_order_sequence, described(batch) + ", the next one is " + std::to_string(next));
+  return fail(errc::out_of_order_sequence, described(batch) + ", expected sequence " + std::to_string(next));
 }
 
 void producer_state::update(const batch_facts& batch, timestamp_ms now, offset durable_end) {

@@ -129,21 +129,21 @@ result<std::optional<segment_walk::batch>> segment_walk::next() {
 result<segment_walk::checked> segment_walk::check_at(std::uint64_t position, bool after_damage) {
   auto left = source_.size() - position;
   if (left < limits::batch_header_size_bytes)
-    return checked{std::nullopt, "the batch is cut off"};
+    return checked{std::nullopt, "the batch is truncated"};
   auto header = source_.range(position, limits::batch_header_size_bytes);
   if (!header)
     return fail(std::move(header));
   auto size = claimed_size(header->data(), left);
   if (size == 0)
-    return checked{std::nullopt, "the batch's length is impossible"};
+    return checked{std::nullopt, "invalid batch length"};
   auto data = source_.range(position, size);
   if (!data)
     return fail(std::move(data));
   auto view = record::batch_view::parse(data->view());
   if (!view)
-    return checked{std::nullopt, "the batch's header is damaged: " + view.error().message()};
+    return checked{std::nullopt, "the batch header is corrupt: " + view.error().message()};
   if (!view->crc_ok())
-    return checked{std::nullopt, "the batch's checksum is wrong"};
+    return checked{std::nullopt, "batch checksum mismatch"};
   auto wrong_offset = view->base_offset() < expected_ || (end_ != no_offset && view->next_offset() > end_);
   if (!wrong_offset && view->base_offset() > expected_ && !after_damage) {
     auto real = gap_is_real(*view, position);

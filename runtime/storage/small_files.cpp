@@ -74,7 +74,8 @@ result<void> check_room(const file_system& fs, const std::string& directory, std
   if (!free || *free >= growth_bytes + reserve_bytes) // where nobody can tell, the write does
     return {};
   return fail(errc::no_space, directory + ": " + std::to_string(*free / limits::mib) + " MiB are free, and the last "
-                                  + std::to_string(reserve_bytes / limits::mib) + " are kept for what deletes records");
+                                  + std::to_string(reserve_bytes / limits::mib)
+                                  + " MiB are reserved for deleting records");
 }
 
 } // namespace troupe::storage

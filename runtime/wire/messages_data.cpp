@@ -27,7 +27,7 @@ namespace detail {
 error decode_error(const decoder& in, std::string_view message, api_version version) {
   auto detail = std::string{message} + " v" + std::to_string(version);
   if (in.ok())
-    return {errc::malformed, detail + ": " + std::to_string(in.remaining()) + " bytes too many"};
+    return {errc::malformed, detail + ": " + std::to_string(in.remaining()) + " trailing bytes"};
   if (in.failed_field())
     detail += std::string{": "} + in.failed_field();
   return {in.over_budget() ? errc::too_large : errc::malformed, detail + " at byte " + std::to_string(in.position())};

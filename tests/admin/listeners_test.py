@@ -121,7 +121,7 @@ def idle_clients_leave_descriptors_for_storage():
         one.create_topic("t", 300)
         for _ in range(300):
             idle.enter_context(socket.create_connection(("127.0.0.1", one.port), 10))
-        logged(one, "all that the limit of open files allows")
+        logged(one, "the most that the open-file limit allows")
         for partition in range(300):
             check_equal(client.produce("t", partition, wire.batch([b"x"]))[0], 0, "produce")
         check_equal(status(port, "/health/ready"), 200, "health")

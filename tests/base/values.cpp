@@ -53,7 +53,7 @@ CAF_TEST(every error code has a name and a sentence) {
     CAF_CHECK(!sentence(static_cast<errc>(i)).empty());
   }
   error e{errc::corrupt, "journal/1 at 4096"};
-  CAF_CHECK_EQUAL(e.message(), "the stored bytes are damaged: journal/1 at 4096");
+  CAF_CHECK_EQUAL(e.message(), "stored data is corrupt: journal/1 at 4096");
 }
 
 CAF_TEST(the same seed gives the same numbers) {

@@ -306,7 +306,7 @@ CAF_TEST(what is waited for in vain is said in the log once) {
   pass(60'000);
   CAF_CHECK_EQUAL(log.count("topic 't' has no partition 7"), 1u);
   CAF_CHECK_EQUAL(log.count("there is no topic 'orders'"), 1u);
-  CAF_CHECK_EQUAL(log.count("partition 0 of topic 't' cannot be read: it has no leader that can be reached"), 1u);
+  CAF_CHECK_EQUAL(log.count("partition 0 of topic 't' cannot be read: its leader is not reachable"), 1u);
   cluster.revive("t");
   cluster.log("t").refuse_fetch = std::deque<errc>(1'000, errc::no_space);
   fill(0, 1);

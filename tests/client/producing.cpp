@@ -270,9 +270,9 @@ CAF_TEST(what is over its deadline says what stood in the way) {
     return box->deliveries[0].what.detail;
   };
   cluster.log("t").refuse = std::deque<errc>(100, errc::no_space);
-  CAF_CHECK_EQUAL(why(), "delivery_timeout_ms is over; at last: the disk is full");
+  CAF_CHECK_EQUAL(why(), "delivery_timeout_ms expired; last error: the disk is full");
   cluster.kill("t");
-  CAF_CHECK_EQUAL(why(), "delivery_timeout_ms is over; at last: the partition has no leader that can be reached");
+  CAF_CHECK_EQUAL(why(), "delivery_timeout_ms expired; last error: the partition has no reachable leader");
 }
 
 CAF_TEST(an unknown topic is created if that is wanted) {

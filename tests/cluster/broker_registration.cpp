@@ -305,7 +305,7 @@ CAF_TEST(an earlier process of the node is waited for and another node with its 
   CAF_CHECK(box.refused.empty());
   pass(std::chrono::milliseconds{1'500});
   CAF_REQUIRE_EQUAL(box.refused.size(), 1u);
-  CAF_CHECK(box.refused[0].find("under the id 3") != std::string::npos);
+  CAF_CHECK(box.refused[0].find("is registered with id 3") != std::string::npos);
   CAF_CHECK(box.registered.empty());
 }
 

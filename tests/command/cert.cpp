@@ -76,7 +76,7 @@ CAF_TEST(nothing that is there is overwritten unless that is wanted) {
   auto key = read("ca.key");
   auto again = run({"cert", "authority", certs()});
   CAF_CHECK_EQUAL(again.code, 1);
-  CAF_CHECK(has(again.err, "ca.pem is there already; --force makes a new one in its place"));
+  CAF_CHECK(has(again.err, "ca.pem already exists; use --force to overwrite it"));
   CAF_CHECK_EQUAL(read("ca.key"), key);
   std::filesystem::remove(directory / "certs" / "ca.pem");
   CAF_CHECK_EQUAL(run({"cert", "authority", certs()}).code, 1); // the key alone is worth as much
@@ -95,10 +95,10 @@ CAF_TEST(what is missing or wrong is said) {
   CAF_REQUIRE_EQUAL(run({"cert", "authority", certs()}).code, 0);
   auto host = run({"cert", "node", certs(), "--node", "1", "--host", "a,b"});
   CAF_CHECK_EQUAL(host.code, 1);
-  CAF_CHECK(has(host.err, "'a,b' is neither the name nor the address of a host"));
+  CAF_CHECK(has(host.err, "'a,b' is not a valid host name or IP address"));
   auto nowhere = run({"cert", "authority", directory / "no" / "such"});
   CAF_CHECK_EQUAL(nowhere.code, 1);
-  CAF_CHECK(has(nowhere.err, "cannot make the directory"));
+  CAF_CHECK(has(nowhere.err, "cannot create the directory"));
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -156,7 +156,7 @@ def groups_are_seen_sent_back_and_deleted(broker):
     member.wait(10)
     check_equal(troupe(broker, "group", "delete", "readers"), "deleted group 'readers'\n", "deleted")
     check("no such group" in refused(broker, "group", "describe", "readers"), "described when it is gone")
-    check("name topics" in refused(broker, "group", "reset-offsets", "readers", "--to", "end"), "reset when it has read nothing")
+    check("specify topics" in refused(broker, "group", "reset-offsets", "readers", "--to", "end"), "reset when it has read nothing")
 
 
 @cases.case
@@ -203,7 +203,7 @@ def refused_records_are_named_by_their_line(broker):
     said = err.splitlines()
     check_equal(len(said), 4, f"a line for each record: {err}")
     for number, line in enumerate(said, 1):
-        start = f"troupe: line {number}: " + ("another record of its batch was refused" if number % 2 else "INVALID_RECORD: ")
+        start = f"troupe: line {number}: " + ("another record in the same batch was rejected" if number % 2 else "INVALID_RECORD: ")
         check(line.startswith(start), f"{line!r} does not start with {start!r}")
     check_equal(json.loads(troupe(broker, "produce", "compacted", "--key-separator", ":", "--json", input=b"a:1\nb:2\n"))["records"], 2,
                 "good records afterwards")
@@ -252,7 +252,7 @@ def status_says_what_there_is(broker):
     if disk:
         check(disk[0]["total_bytes"] >= disk[0]["usable_bytes"] > 0, disk)
     check("health" in troupe(broker, "status"), "text")
-    check("no node answers" in run("status", "--server", "127.0.0.1:1", code=1)[1], "nobody there")
+    check("cannot connect to 127.0.0.1:1: specify" in run("status", "--server", "127.0.0.1:1", code=1)[1], "nobody there")
 
 
 @cases.case
@@ -325,7 +325,7 @@ def the_manual_is_good_roff(broker):
     done = process.run([groff, "-man", "-ww", "-Tutf8", "-P-cbou"], 30, page.encode())
     check_equal((done.returncode, done.stderr), (0, b""), "warnings of groff")
     text = " ".join(done.stdout.decode().split())
-    for part in ("-p, --partitions N", "troupe config check FILE", "Wrong usage", "log_retention_ms = 7d"):
+    for part in ("-p, --partitions N", "troupe config check FILE", "Usage error", "log_retention_ms = 7d"):
         check(part in text, f"{part} is not on the page")
 
 

@@ -81,12 +81,12 @@ CAF_TEST(every help has an example and the exit codes) {
     CAF_CHECK_EQUAL(help.err, "");
     CAF_CHECK(contains(help.out, "Example:"));
     CAF_CHECK(contains(help.out, "troupe " + name));
-    CAF_CHECK(contains(help.out, "Exit status: 0 done, 1 failed, 2 wrong usage."));
+    CAF_CHECK(contains(help.out, "Exit status: 0 success, 1 failure, 2 usage error."));
   }
   auto overview = run({"--help"});
   CAF_CHECK_EQUAL(overview.code, 0);
   for (auto part : {"node", "status", "topic", "group", "produce", "consume", "config", "log", "bench", "completion",
-                    "man", "First steps:", "Exit status: 0 done, 1 failed, 2 wrong usage."})
+                    "man", "First steps:", "Exit status: 0 success, 1 failure, 2 usage error."})
     CAF_CHECK(contains(overview.out, part));
 }
 
@@ -129,16 +129,16 @@ CAF_TEST(wrong usage gives 2 and says where to look) {
 CAF_TEST(mistakes that are found behind the parser give 2 as well) {
   auto start = run({"consume", "x", "--from", "yesterday"});
   CAF_CHECK_EQUAL(start.code, 2);
-  CAF_CHECK(contains(start.err, "troupe: 'yesterday' is no place to begin"));
+  CAF_CHECK(contains(start.err, "troupe: 'yesterday' is not a valid position"));
   auto format = run({"consume", "x", "--format", "%q"});
   CAF_CHECK_EQUAL(format.code, 2);
   CAF_CHECK(contains(format.err, "placeholder '%q'"));
   auto server = run({"topic", "list", "--server", "localhost"});
   CAF_CHECK_EQUAL(server.code, 2);
-  CAF_CHECK(contains(server.err, "'localhost' is no address: write HOST:PORT"));
+  CAF_CHECK(contains(server.err, "'localhost' is not a valid address: use HOST:PORT"));
   auto partition = run({"log", "dump", "/tmp", "--topic-partition", "orders-0"});
   CAF_CHECK_EQUAL(partition.code, 2);
-  CAF_CHECK(contains(partition.err, "'orders-0' is no partition"));
+  CAF_CHECK(contains(partition.err, "'orders-0' is not a valid partition"));
 }
 
 CAF_TEST(a configuration with mistakes starts nothing) {
@@ -146,7 +146,7 @@ CAF_TEST(a configuration with mistakes starts nothing) {
   auto wrong = run({"node", "--set", "num_partition=3", "--listen", "0.0.0.0:9092"});
   CAF_CHECK_EQUAL(wrong.code, 2);
   CAF_CHECK(contains(wrong.err, "troupe: unknown key 'num_partition' in --set: did you mean 'num_partitions'?"));
-  CAF_CHECK(contains(wrong.err, "listener 0.0.0.0:9092 can be reached from other machines"));
+  CAF_CHECK(contains(wrong.err, "listener 0.0.0.0:9092 is reachable from other machines"));
   CAF_CHECK(!latest_node_options.has_value());
   auto missing = run({"node", "/nonexistent.toml"});
   CAF_CHECK_EQUAL(missing.code, 2);
@@ -207,7 +207,7 @@ CAF_TEST(nobody at the address) {
   CAF_CHECK_EQUAL(nobody.code, 1);
   CAF_CHECK_EQUAL(
       nobody.err,
-      "troupe: no node answers at 127.0.0.1:1: name another one with --server, or start one with `troupe node`\n");
+      "troupe: cannot connect to 127.0.0.1:1: specify another broker with --server, or start one with `troupe node`\n");
   // A name behind the address is no address.
   CAF_CHECK_EQUAL(run({"topic", "create", "--server", "127.0.0.1:1", "orders"}).err, nobody.err);
 }

@@ -56,7 +56,7 @@ CAF_TEST(what the manual says is what help says) {
   auto page = run({"man"});
   auto help = run({"topic", "alter", "--help"});
   for (auto part :
-       {"Give an option its default again; may be repeated", "Change options of topics, take changes back"}) {
+       {"Reset an option to its default; may be repeated", "Set or reset topic options, or add partitions"}) {
     CAF_CHECK(contains(page, part));
     CAF_CHECK(contains(help, part));
   }

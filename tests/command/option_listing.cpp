@@ -109,7 +109,7 @@ CAF_TEST(what can be changed in a running broker says so and where its value com
   auto retention = named("log.retention.ms");
   CAF_CHECK_EQUAL(retention.default_value, "604800000 (7d)");
   CAF_CHECK_EQUAL(retention.unit, "ms");
-  CAF_CHECK(contains(retention.sentence, "topics that have no retention.ms"));
+  CAF_CHECK(contains(retention.sentence, "topics that do not set retention.ms"));
 }
 
 CAF_TEST(each line of JSON is an object) {

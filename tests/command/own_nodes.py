@@ -53,7 +53,7 @@ def controllers_are_removed_and_added_back(broker):
     check("only voter" in refused(broker, "cluster", "remove-controller", 1), "the last one was removed, or something else is said")
     check("DUPLICATE_VOTER" in refused(broker, "cluster", "add-controller", 1), "it votes already")
     check("VOTER_NOT_FOUND" in refused(broker, "cluster", "remove-controller", 7), "nobody votes by that number")
-    check("does not follow" in refused(broker, "cluster", "add-controller", 7), "nobody follows by that number")
+    check("is not replicating" in refused(broker, "cluster", "add-controller", 7), "nobody follows by that number")
 
     def quorum():
         found = json.loads(troupe(three, "cluster", "status", "--json"))["quorum"]
@@ -98,7 +98,7 @@ def a_broker_comes_gets_its_share_and_leaves(broker):
         said = refused(four, "cluster", "reassign", "moved", "--give-up", "200ms")
         four.member(4).process.send_signal(signal.SIGCONT)
         process.wait_until(lambda: brokers()[4], 10, "broker 4, which a busy machine may have taken for dead", step_s=0.1)
-        check("still being copied: 6; the cluster goes on" in said, said)
+        check("still being reassigned: 6; the reassignment continues" in said, said)
         check_equal(rows(troupe(four, "cluster", "reassign", "moved", "--json")), [], "moves that are not under way already")
         check_equal(shares(), {b: (6, 2) for b in range(1, 5)}, f"replicas and leaderships with it; {moves}")
         check_equal(sum(len(set(m["replicas"]) - set(m["before"])) for m in moves), 6, "copies")
@@ -106,12 +106,12 @@ def a_broker_comes_gets_its_share_and_leaves(broker):
 
         check("no broker 9" in refused(four, "cluster", "reassign", "--without", 9), "an unknown broker")
         check("no topic 'nope'" in refused(four, "cluster", "reassign", "nope"), "an unknown topic")
-        check("there are 2 brokers" in refused(four, "cluster", "reassign", "--without", "3,4"), "too few brokers")
-        check("alive" in refused(four, "cluster", "unregister", 4), "a broker that lives was forgotten")
+        check("there are only 2 eligible brokers" in refused(four, "cluster", "reassign", "--without", "3,4"), "too few brokers")
+        check("is still running" in refused(four, "cluster", "unregister", 4), "a broker that lives was forgotten")
         four.member(4).kill()
         process.wait_until(lambda: "--without 4" in run("cluster", "reassign", "--server", four.address, code=None)[1], 10,
                            "the refusal to take all from who may come back", step_s=0.1)
-        check("give them to others first" in refused(four, "cluster", "unregister", 4), "a broker with replicas was forgotten")
+        check("move them first" in refused(four, "cluster", "unregister", 4), "a broker with replicas was forgotten")
         troupe(four, "cluster", "reassign", "--without", 4, "--replication-factor", 2)
         check_equal(sorted(has for has, _ in shares().values()), [0, 5, 5, 6], "two replicas each, without broker 4")
         troupe(four, "cluster", "unregister", 4)

@@ -44,13 +44,13 @@ CAF_TEST(what counts as loopback) {
 
 CAF_TEST(a listener beyond loopback is refused by name) {
   CAF_CHECK_EQUAL(first_mistake("node_id = 1\n\n[[listeners]]\nhost = '10.0.0.5'\nport = 9094\n"),
-                  "listener 10.0.0.5:9094 can be reached from other machines and is not protected at line 3, column 1 "
-                  "of node.toml: write 'insecure = true' under this [[listeners]] if everybody who reaches it may "
-                  "read and write everything, or listen on 127.0.0.1");
-  CAF_CHECK_EQUAL(mistake_of_listen({"127.0.0.1:1", "[fd00::1]:9092"}),
-                  "listener [fd00::1]:9092 can be reached from other machines and is not protected in --listen: write "
-                  "--listen [fd00::1]:9092,insecure if everybody who reaches it may read and write everything, or "
-                  "listen on 127.0.0.1");
+                  "listener 10.0.0.5:9094 is reachable from other machines without authentication at line 3, column 1 "
+                  "of node.toml: write 'insecure = true' under this [[listeners]] to allow unauthenticated read and "
+                  "write access, or listen on 127.0.0.1");
+  CAF_CHECK_EQUAL(
+      mistake_of_listen({"127.0.0.1:1", "[fd00::1]:9092"}),
+      "listener [fd00::1]:9092 is reachable from other machines without authentication in --listen: write --listen "
+      "[fd00::1]:9092,insecure to allow unauthenticated read and write access, or listen on 127.0.0.1");
 }
 
 CAF_TEST(a marked listener is taken) {
@@ -62,26 +62,26 @@ CAF_TEST(a marked listener is taken) {
 }
 
 CAF_TEST(clients need an address that they can connect to) {
-  CAF_CHECK_EQUAL(mistake_of_listen({"0.0.0.0:9092,insecure"}),
-                  "listener 0.0.0.0:9092 does not say which address clients should connect to in --listen: append "
-                  "',advertised=HOST:PORT'");
+  CAF_CHECK_EQUAL(
+      mistake_of_listen({"0.0.0.0:9092,insecure"}),
+      "listener 0.0.0.0:9092 has no advertised address for clients in --listen: append ',advertised=HOST:PORT'");
   CAF_CHECK_EQUAL(first_mistake("[[listeners]]\nhost = '::'\ninsecure = true\n"),
-                  "listener [::]:9092 does not say which address clients should connect to at line 1, column 1 of "
-                  "node.toml: write 'advertised_host = \"...\"' under this [[listeners]]");
+                  "listener [::]:9092 has no advertised address for clients at line 1, column 1 of node.toml: write "
+                  "'advertised_host = \"...\"' under this [[listeners]]");
 }
 
 CAF_TEST(a listener that is there twice) {
   CAF_CHECK_EQUAL(mistake_of_listen({"127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:1"}),
-                  "listener 127.0.0.1:1 is there twice in --listen: remove one of them");
+                  "listener 127.0.0.1:1 is defined twice in --listen: remove one of them");
   CAF_CHECK_EQUAL(mistake_of_listen({"127.0.0.1:0", "127.0.0.1:0"}), "none");
 }
 
 CAF_TEST(mistakes of the command line) {
   CAF_CHECK_EQUAL(mistake_of_listen({"9092"}),
-                  "'9092' is no address in --listen: write HOST:PORT, such as 127.0.0.1:9092 or [::1]:9092");
+                  "'9092' is not a valid address in --listen: write HOST:PORT, such as 127.0.0.1:9092 or [::1]:9092");
   CAF_CHECK_EQUAL(mistake_of_listen({"127.0.0.1:9092,secure"}),
-                  "unknown word 'secure' in --listen: after the address come ',insecure' and "
-                  "',advertised=HOST:PORT'");
+                  "unknown listener flag 'secure' in --listen: only ',insecure' and ',advertised=HOST:PORT' may follow "
+                  "the address");
   CAF_CHECK_EQUAL(mistake_of_listen({"127.0.0.1:9092,advertised=x"}),
                   "'advertised=x' has no address in --listen: write advertised=HOST:PORT");
 }

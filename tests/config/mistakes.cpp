@@ -59,13 +59,13 @@ CAF_TEST(a key of a listener outside of one) {
 CAF_TEST(a value of the wrong type) {
   CAF_CHECK_EQUAL(only_mistake("num_partitions = 'three'\n"),
                   "'num_partitions' is \"three\" at line 1, column 18 of node.toml: it must be an integer");
-  CAF_CHECK_EQUAL(only_mistake("num_partitions = 1.5\n"),
-                  "'num_partitions' is a number with a fraction at line 1, column 18 of node.toml: it must be an "
-                  "integer");
+  CAF_CHECK_EQUAL(
+      only_mistake("num_partitions = 1.5\n"),
+      "'num_partitions' is a floating-point number at line 1, column 18 of node.toml: it must be an integer");
   CAF_CHECK_EQUAL(only_mistake("auto_create_topics_enable = 1\n"),
                   "'auto_create_topics_enable' is 1 at line 1, column 29 of node.toml: it must be true or false");
   CAF_CHECK_EQUAL(only_mistake("data_directory = true\n"),
-                  "'data_directory' is true at line 1, column 18 of node.toml: it must be a text in quotation marks");
+                  "'data_directory' is true at line 1, column 18 of node.toml: it must be a quoted string");
   CAF_CHECK_EQUAL(only_mistake("log_segment_bytes = '64 megs'\n"),
                   "'log_segment_bytes' is \"64 megs\" at line 1, column 21 of node.toml: it must be a size in bytes, "
                   "such as 1048576 or \"1MiB\"");
@@ -75,8 +75,8 @@ CAF_TEST(a value of the wrong type) {
   CAF_CHECK_EQUAL(only_mistake("[node_id]\nx = 1\n"),
                   "'node_id' is a table at line 1, column 1 of node.toml: it must be an integer");
   CAF_CHECK_EQUAL(only_mistake("listeners = '127.0.0.1:9092'\n"),
-                  "'listeners' is no list of tables at line 1, column 13 of node.toml: write [[listeners]] on a line "
-                  "of its own, and host = \"...\" and port = ... under it");
+                  "'listeners' is not an array of tables at line 1, column 13 of node.toml: write [[listeners]] on a "
+                  "line of its own, and host = \"...\" and port = ... under it");
 }
 
 CAF_TEST(a value out of range names the range) {
@@ -95,17 +95,17 @@ CAF_TEST(a value out of range names the range) {
 }
 
 CAF_TEST(a duplicate names the line of the first) {
-  CAF_CHECK_EQUAL(only_mistake("node_id = 1\n\nnode_id = 2\n"),
-                  "duplicate key 'node_id' at line 3, column 1 of node.toml: line 1 has given it a value already; "
-                  "remove one of them");
+  CAF_CHECK_EQUAL(
+      only_mistake("node_id = 1\n\nnode_id = 2\n"),
+      "duplicate key 'node_id' at line 3, column 1 of node.toml: line 1 already sets it; remove one of them");
 }
 
 CAF_TEST(what is no TOML) {
   auto all = mistakes_of("node_id = \nnum_partitions = 0\n");
   CAF_REQUIRE_EQUAL(all.size(), 2u);
-  CAF_CHECK(all[0].starts_with("this is not TOML at line 1, column "));
+  CAF_CHECK(all[0].starts_with("invalid TOML at line 1, column "));
   CAF_CHECK(all[1].starts_with("'num_partitions' is 0 at line 2"));
-  CAF_CHECK(only_mistake("[[listeners\nport = 1\n").starts_with("this is not TOML at line 1, column "));
+  CAF_CHECK(only_mistake("[[listeners\nport = 1\n").starts_with("invalid TOML at line 1, column "));
 }
 
 CAF_TEST(all mistakes come at once and in order) {
@@ -127,13 +127,13 @@ CAF_TEST(all mistakes come at once and in order) {
 CAF_TEST(values that contradict each other) {
   auto large = parse_topology("message_max_bytes = 2147483647\nsocket_request_max_bytes = '64KiB'\n", "node.toml");
   CAF_CHECK_EQUAL(large.value().warnings.at(0).message(),
-                  "'message_max_bytes' is larger than a request may be at line 1, column 21 of node.toml: batches are "
+                  "'message_max_bytes' exceeds the maximum request size at line 1, column 21 of node.toml: batches are "
                   "also limited by 'socket_request_max_bytes', which is 64KiB");
   CAF_CHECK_EQUAL(only_mistake("journal_file_bytes = 134217729\n"),
-                  "'journal_file_bytes' is no multiple of a disk block at line 1, column 22 of node.toml: it must be a "
-                  "multiple of 4KiB");
+                  "'journal_file_bytes' is not a multiple of the disk block size at line 1, column 22 of node.toml: it "
+                  "must be a multiple of 4KiB");
   CAF_CHECK_EQUAL(only_mistake("data_directory = ''\n"),
-                  "'data_directory' is empty at line 1, column 18 of node.toml: name a directory");
+                  "'data_directory' is empty at line 1, column 18 of node.toml: specify a directory");
 }
 
 CAF_TEST(settings without a value) {
@@ -151,8 +151,8 @@ CAF_TEST(a file that cannot be read) {
 
 CAF_TEST(characters that are not ASCII belong into strings and comments) {
   CAF_CHECK_EQUAL(only_mistake("nod\xc3\xa9 = 1\n"),
-                  "a character that is not ASCII, outside of a string at line 1, column 4 of node.toml");
+                  "non-ASCII character outside a string at line 1, column 4 of node.toml");
   CAF_CHECK_EQUAL(only_mistake("data_directory = \"x\" \xef\xb7\xb7\n"),
-                  "a character that is not ASCII, outside of a string at line 1, column 22 of node.toml");
+                  "non-ASCII character outside a string at line 1, column 22 of node.toml");
   CAF_CHECK(parse_node_options("data_directory = \"/caf\xc3\xa9\" # d\xc3\xa9j\xc3\xa0\n", "node.toml").has_value());
 }

@@ -124,7 +124,7 @@ CAF_TEST(the listing has every option in words) {
   };
   CAF_CHECK(find("log_retention_ms")
             == (listed_option{"log_retention_ms", "7d", "ms", "at least -1",
-                              "Records older than this are deleted; -1 keeps them for ever."}));
+                              "Records older than this are deleted; -1 keeps them forever."}));
   CAF_CHECK_EQUAL(find("log_segment_bytes").allowed, "from 1MiB to 2147483647");
   CAF_CHECK_EQUAL(find("log_format").allowed, "text or json");
   CAF_CHECK_EQUAL(list_listener_options().size(), listener_option_table().size());

@@ -193,26 +193,24 @@ CAF_TEST(topics with their options) {
   CAF_CHECK(orders.options[2] == (std::pair<std::string, std::string>{"unclean.leader.election.enable", "false!"}));
   CAF_CHECK_EQUAL(only_mistake("[[topic]]\nname = 'a'\nretention.m = 5\n", request),
                   "no option 'retention.m' at line 3, column 11 of c.toml: did you mean 'retention.ms'?");
-  CAF_CHECK_EQUAL(
-      only_mistake("[[topic]]\nname = 'a'\nretention.ms = [5]\n"),
-      "'retention.ms' is an array at line 3, column 16 of c.toml: an option of a topic is a text, a number, "
-      "true or false");
+  CAF_CHECK_EQUAL(only_mistake("[[topic]]\nname = 'a'\nretention.ms = [5]\n"),
+                  "'retention.ms' is an array at line 3, column 16 of c.toml: a topic option must be a string, a "
+                  "number, true or false");
 }
 
 CAF_TEST(topics that cannot be) {
   CAF_CHECK_EQUAL(only_mistake(std::string{three} + "[[topic]]\nname = 'a'\nreplication_factor = 4\n"),
-                  "topic 'a' wants 4 replicas at line 6, column 22 of c.toml: there are 3 brokers, and each has one "
-                  "replica at the most");
+                  "topic 'a' requires 4 replicas at line 6, column 22 of c.toml: there are 3 brokers, and the "
+                  "replication factor cannot exceed the number of brokers");
   CAF_CHECK_EQUAL(only_mistake("[[topic]]\npartitions = 1\n"),
                   "a topic without a name at line 1, column 1 of c.toml: write name = \"...\" under [[topic]]");
-  CAF_CHECK_EQUAL(only_mistake("[[topic]]\nname = 'a'\n[[topic]]\nname = 'a'\n"),
-                  "topic 'a' is there twice at line 3, column 1 of c.toml: line 1 has it already; remove one of them");
+  CAF_CHECK_EQUAL(
+      only_mistake("[[topic]]\nname = 'a'\n[[topic]]\nname = 'a'\n"),
+      "topic 'a' is defined twice at line 3, column 1 of c.toml: line 1 already defines it; remove one of them");
   CAF_CHECK_EQUAL(only_mistake("[[topic]]\nname = 'a'\npartitions = -1\n"),
                   "'partitions' is -1 at line 3, column 14 of c.toml: it must be from 0 to 20000");
-  CAF_CHECK_EQUAL(
-      only_mistake("topic = 'a'\n"),
-      "'topic' is no list of tables at line 1, column 9 of c.toml: write [[topic]] on a line of its own, and "
-      "name = \"...\" under it");
+  CAF_CHECK_EQUAL(only_mistake("topic = 'a'\n"), "'topic' is not an array of tables at line 1, column 9 of c.toml: "
+                                                 "write [[topic]] on a line of its own, and name = \"...\" under it");
 }
 
 CAF_TEST(unknown keys name the nearest right one where they stand) {
@@ -224,10 +222,9 @@ CAF_TEST(unknown keys name the nearest right one where they stand) {
                   "unknown key 'idd' at line 2, column 1 of c.toml: did you mean 'id'?");
   CAF_CHECK_EQUAL(only_mistake("kafka_prot = 3\n[[node]]\n"),
                   "unknown key 'kafka_prot' at line 1, column 1 of c.toml: did you mean 'kafka_port'?");
-  CAF_CHECK_EQUAL(
-      only_mistake("[node]\nid = 3\n"),
-      "'node' is no list of tables at line 1, column 1 of c.toml: write [[node]] on a line of its own, and what "
-      "is to hold for this one under it");
+  CAF_CHECK_EQUAL(only_mistake("[node]\nid = 3\n"),
+                  "'node' is not an array of tables at line 1, column 1 of c.toml: write [[node]] on a line of its "
+                  "own, and that node's options under it");
 }
 
 CAF_TEST(values out of range) {
@@ -241,23 +238,21 @@ CAF_TEST(values out of range) {
       only_mistake("[[node]]\nname = '../x'\n"),
       "'name' is \"../x\" at line 2, column 8 of c.toml: use up to 64 letters, digits, '.', '_' and '-', and "
       "begin with a letter or digit");
-  CAF_CHECK_EQUAL(
-      only_mistake("[[node]]\nlisten = 'nowhere'\n"),
-      "'listen' is \"nowhere\" at line 2, column 10 of c.toml: 'nowhere' is no address: write HOST:PORT, such as "
-      "127.0.0.1:9092 or [::1]:9092");
+  CAF_CHECK_EQUAL(only_mistake("[[node]]\nlisten = 'nowhere'\n"),
+                  "'listen' is \"nowhere\" at line 2, column 10 of c.toml: 'nowhere' is not a valid address: write "
+                  "HOST:PORT, such as 127.0.0.1:9092 or [::1]:9092");
   CAF_CHECK_EQUAL(only_mistake("broker_heartbeat_interval_ms = 800\n[[node]]\n[[node]]\n"),
-                  "one heartbeat that is lost would end a broker's session at line 1, column 32 of c.toml: "
+                  "a single lost heartbeat would expire the broker's session at line 1, column 32 of c.toml: "
                   "'broker_session_timeout_ms' must be at least twice 'broker_heartbeat_interval_ms', which is 800ms");
 }
 
 CAF_TEST(what two nodes cannot share) {
   CAF_CHECK_EQUAL(
       only_mistake("[[node]]\nid = 2\nname = 'a'\n[[node]]\nid = 2\nname = 'b'\n"),
-      "two nodes have the id 2 at line 5, column 6 of c.toml: node 'a' at line 1 has it already; write another "
-      "'id'");
+      "two nodes have the id 2 at line 5, column 6 of c.toml: node 'a' at line 1 already uses it; choose another 'id'");
   CAF_CHECK_EQUAL(
       only_mistake("[[node]]\nname = 'a'\n[[node]]\nname = 'a'\n"),
-      "two nodes have the name 'a' at line 4, column 8 of c.toml: line 1 has it already; write another 'name'");
+      "two nodes have the name 'a' at line 4, column 8 of c.toml: line 1 already uses it; choose another 'name'");
   CAF_CHECK_EQUAL(
       only_mistake("[[node]]\ndata_directory = '/d'\n[[node]]\ndata_directory = '/d'\n"),
       "two nodes would keep their data in '/d' at line 4, column 18 of c.toml: node 'n1' at line 1 has that "
@@ -287,48 +282,41 @@ CAF_TEST(what the top of a cluster cannot say) {
     CAF_REQUIRE(!said.empty());
     CAF_CHECK(said[0].find("cannot be the same for every node at line 1, column ") != std::string::npos);
   }
-  CAF_CHECK_EQUAL(
-      only_mistake("kafka_port = 5\n"),
-      "an option of a cluster, and there is no [[node]] at line 1, column 1 of c.toml: a node that is alone has "
-      "[[listeners]], admin_listener and no peers");
-  CAF_CHECK_EQUAL(
-      only_mistake("roles = 'broker'\n"),
-      "a node that is alone is controller and broker at line 1, column 9 of c.toml: remove 'roles', or describe "
-      "the other nodes as well, each with a [[node]]");
+  CAF_CHECK_EQUAL(only_mistake("kafka_port = 5\n"),
+                  "cluster option in a file without [[node]] at line 1, column 1 of c.toml: a standalone node uses "
+                  "[[listeners]] and admin_listener, and has no peers");
+  CAF_CHECK_EQUAL(only_mistake("roles = 'broker'\n"),
+                  "a standalone node must be both controller and broker at line 1, column 9 of c.toml: remove 'roles', "
+                  "or describe the other nodes as well, each with a [[node]]");
 }
 
 CAF_TEST(a cluster needs controllers and brokers) {
   CAF_CHECK_EQUAL(only_mistake("[[node]]\nroles = 'broker'\n[[node]]\nroles = 'broker'\n"),
                   "no node of this cluster is a controller at line 2, column 9 of c.toml: write roles = \"both\" or "
                   "\"controller\" under 1, 3 or 5 of them");
-  CAF_CHECK_EQUAL(
-      only_mistake("[[node]]\nroles = 'controller'\n"),
-      "no node of this cluster is a broker at line 2, column 9 of c.toml: write roles = \"both\" or \"broker\" "
-      "under those that are to have partitions");
+  CAF_CHECK_EQUAL(only_mistake("[[node]]\nroles = 'controller'\n"),
+                  "no node of this cluster is a broker at line 2, column 9 of c.toml: write roles = \"both\" or "
+                  "\"broker\" under the nodes that should host partitions");
   auto even = cluster_of("roles = 'both'\n[[node]]\n[[node]]\n");
   CAF_REQUIRE_EQUAL(even.warnings.size(), 1u);
   CAF_CHECK_EQUAL(even.warnings[0].what, "an even number of controllers, 2");
 }
 
 CAF_TEST(peers beyond this machine need certificates) {
-  CAF_CHECK_EQUAL(
-      only_mistake("[[node]]\n[[node]]\npeer_listener = '10.0.0.2:9192'\n"),
-      "'peer_listener' 10.0.0.2:9192 of node 'n2' can be reached from other machines and is not protected at "
-      "line 3, column 17 of c.toml: name tls_directory at the top of the file, with what `troupe cert` makes in "
-      "it, or listen on 127.0.0.1");
-  CAF_CHECK_EQUAL(
-      only_mistake("tls_ca_file = 'x'\n[[node]]\n"),
-      "'tls_certificate_file' is missing at line 1, column 15 of c.toml: TLS between nodes takes tls_ca_file, "
-      "tls_certificate_file and tls_key_file");
-  CAF_CHECK_EQUAL(
-      only_mistake("[[node]]\npeer_listener = '0.0.0.0:1'\n[[node]]\n"),
-      "'peer_listener' is 0.0.0.0:1 at line 2, column 17 of c.toml: name the address at which the other nodes "
-      "reach this one");
+  CAF_CHECK_EQUAL(only_mistake("[[node]]\n[[node]]\npeer_listener = '10.0.0.2:9192'\n"),
+                  "'peer_listener' 10.0.0.2:9192 of node 'n2' is reachable from other machines without TLS at line 3, "
+                  "column 17 of c.toml: create certificates with `troupe cert` and set tls_directory at the top of the "
+                  "file, or listen on 127.0.0.1");
+  CAF_CHECK_EQUAL(only_mistake("tls_ca_file = 'x'\n[[node]]\n"),
+                  "'tls_certificate_file' is missing at line 1, column 15 of c.toml: TLS between nodes requires "
+                  "tls_ca_file, tls_certificate_file and tls_key_file");
+  CAF_CHECK_EQUAL(only_mistake("[[node]]\npeer_listener = '0.0.0.0:1'\n[[node]]\n"),
+                  "'peer_listener' is 0.0.0.0:1 at line 2, column 17 of c.toml: use an address at which the other "
+                  "nodes can reach this node");
   auto clients = mistakes_of("[[node]]\nhost = '10.0.0.1'\n");
   CAF_REQUIRE_EQUAL(clients.size(), 1u);
-  CAF_CHECK(clients[0].starts_with(
-      "listener 10.0.0.1:9092 can be reached from other machines and is not protected at line 2, "
-      "column 8 of c.toml: write listen = "));
+  CAF_CHECK(clients[0].starts_with("listener 10.0.0.1:9092 is reachable from other machines without authentication at "
+                                   "line 2, column 8 of c.toml: write listen = "));
 }
 
 CAF_TEST(nodes that only clients would find are warned of) {
@@ -340,7 +328,7 @@ CAF_TEST(nodes that only clients would find are warned of) {
   };
   auto apart = cluster_at("10.0.0.");
   CAF_REQUIRE_EQUAL(apart.warnings.size(), 1u);
-  CAF_CHECK(apart.warnings[0].what.starts_with("clients find the nodes at 3 addresses"));
+  CAF_CHECK(apart.warnings[0].what.starts_with("the nodes advertise 3 hosts"));
   CAF_CHECK(cluster_at("127.0.0.").warnings.empty());
 }
 
@@ -373,19 +361,17 @@ CAF_TEST(what contradicts joining is said) {
   for (std::string_view wrong : {"127.0.0.1", "127.0.0.1:9192,", ",127.0.0.1:9192", "127.0.0.1:9192 127.0.0.1:9193"})
     CAF_CHECK_EQUAL(only_mistake(there + "join = '" + std::string{wrong} + "'\n"),
                     "'join' is \"" + std::string{wrong}
-                        + "\" at line 2, column 8 of c.toml: write HOST:PORT, or several with commas "
-                          "between them");
+                        + "\" at line 2, column 8 of c.toml: write HOST:PORT, or a comma-separated list of them");
   CAF_CHECK_EQUAL(
       only_mistake(there + "join = '127.0.0.1:0'\n"),
-      "'join' names 127.0.0.1:0 at line 2, column 8 of c.toml: name the address of another node's peer listener");
-  CAF_CHECK_EQUAL(only_mistake(there + "join = '10.0.0.1:9192'\n"),
-                  "'join' names 10.0.0.1:9192 on another machine, and the way there is not protected at line 2, column "
-                  "8 of c.toml: "
-                  "name tls_directory, or the three tls files, with what `troupe cert` makes");
+      "'join' names 127.0.0.1:0 at line 2, column 8 of c.toml: use the address of another node's peer listener");
+  CAF_CHECK_EQUAL(
+      only_mistake(there + "join = '10.0.0.1:9192'\n"),
+      "'join' names 10.0.0.1:9192 on another machine, but TLS is not configured at line 2, column 8 of c.toml: create "
+      "certificates with `troupe cert` and set tls_directory or the three tls_*_file options");
   CAF_CHECK_EQUAL(only_mistake(there + "join = '127.0.0.1:9192'\nroles = 'both'\n"),
-                  "a node with 'join' is no controller from the start at line 3, column 9 of c.toml: remove 'roles'; "
-                  "`troupe cluster "
-                  "add-controller` gives it a vote when it has joined");
+                  "a node with 'join' cannot start as a controller at line 3, column 9 of c.toml: remove 'roles'; "
+                  "after it has joined, promote it with `troupe cluster add-controller`");
 }
 
 CAF_TEST(a node is chosen by its name) {
@@ -399,7 +385,7 @@ CAF_TEST(a node is chosen by its name) {
   auto any = parse_node_options(three, "c.toml");
   CAF_REQUIRE(!any.has_value());
   CAF_CHECK_EQUAL(any.error()[0].message(),
-                  "which of the nodes is meant is not said in c.toml: there are n1, n2 and n3: choose one with --name");
+                  "the file defines several nodes in c.toml: its nodes are n1, n2 and n3: choose one with --name");
   CAF_CHECK(parse_node_options("", "c.toml", {}, "n1").has_value());
 }
 

@@ -159,12 +159,12 @@ def restarts_are_shown_and_said(bench):
     bench.page.wait("document.getElementById('events').rows.length === 2", 10, "the events")
     newest, oldest = bench.page.value("[...document.getElementById('events').rows].map(r => [...r.cells].map(c => c.textContent))")
     for row in (newest, oldest):
-        check_equal(row[1:], ["reader_keeper", "endedout of <i>memory</i>back in 250 ms"], "who and why")
+        check_equal(row[1:], ["reader_keeper", "exitedout of <i>memory</i>restart in 250 ms"], "who and why")
     check(re.fullmatch(r"\d\d:\d\d:\d\d\.\d{3}", newest[0]), f"a time of today: {newest[0]}")
     days = [time.strftime("%Y-%m-%d", time.localtime(time.time() - 3 * 86400 - late)) for late in (0, 60)]
     check(re.fullmatch(rf"({'|'.join(days)}) \d\d:\d\d:\d\d\.\d{{3}}", oldest[0]), f"a time three days ago: {oldest[0]}")
     check("waiting to be restarted" in bench.page.value("document.getElementById('tree').textContent"), "the tree")
-    check("reader_keeper ended" in bench.page.value("document.getElementById('announcement').textContent"), "announcement")
+    check("reader_keeper exited" in bench.page.value("document.getElementById('announcement').textContent"), "announcement")
     bench.page.value("window.fetch = window.realFetch")
     bench.state("ready", 10)
 
@@ -186,12 +186,12 @@ def the_cluster_is_shown(bench):
         nodes = page.value(cell.format("nodes"))
         check_equal([row[1:3] for row in nodes], [["alive", "r1"], ["alive", "r2"], ["alive", "r3"]], "state and rack")
         check_equal(sum(int(row[3]) for row in nodes), 3, "leaderships")
-        check(nodes[leader - 1][0] == f"{leader} (this one)", nodes)
+        check(nodes[leader - 1][0] == f"{leader} (this node)", nodes)
         page.wait(cell.format("replicas") + ".length === 3", 10, "the topic's partitions")
         # This node knows what its followers lack: nothing, once they have it.
         with made.member(leader).connect() as c:
             check_equal(c.produce("spread", 0, wire.batch([b"x"] * 10))[0], 0, "produce")
-        lags = ", ".join(f"{n}: {'leads' if n == leader else 0}" for n in page.value(
+        lags = ", ".join(f"{n}: {'leader' if n == leader else 0}" for n in page.value(
             "(async () => (await (await fetch('/v1/replicas?topic=spread')).json()).partitions[0].replicas.map(r => r.node))()"))
         page.wait(cell.format("replicas") + f"[0][3] === '{lags}'", 10, f"the lags {lags}")
         # Of what others lead it knows that of its own replica.
@@ -222,7 +222,7 @@ def a_keyboard_is_enough(bench):
                              "parseFloat(getComputedStyle(e).outlineWidth) >= 2)(document.activeElement)")
         check(visible, f"the focus on {where} cannot be seen")
         seen.append(where)
-    check("Skip to the numbers" in seen[0], f"the first stop is {seen[0]}")
+    check("Skip to the metrics" in seen[0], f"the first stop is {seen[0]}")
     for stop in ("filter", "orders", "topic", "pause", "h-topics", "h-records", "Supervision tree"):
         check(stop in seen, f"{stop} cannot be reached: {seen}")
     page.value("document.getElementById('pause').focus()")

@@ -138,7 +138,7 @@ def certificates_expired_or_absent(_):
         give()
         here = f'peer_listener = "127.0.0.1:{victim.peer_port}'
         three.file.write_text(three.file.read_text().replace(here, here.replace("127.0.0.1", "10.1.2.3")))
-        refused_to_start(victim, "10.1.2.3", "is not protected", "`troupe cert`")
+        refused_to_start(victim, "10.1.2.3", "without TLS", "`troupe cert`")
         three.settings["tls_directory"] = directory
         give()
         victim.launch()

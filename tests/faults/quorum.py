@@ -70,7 +70,7 @@ def refused_without_a_quorum(made):
     member = made.alive()[0]
     done = member.tool("topic", "create", "never", "--bootstrap", member.address, deadline_s=60)
     said = done.stderr.decode().strip()
-    check(done.returncode == 1 and "'never'" in said and "more than half of the controllers" in said, f"exit {done.returncode}: {said}")
+    check(done.returncode == 1 and "'never'" in said and "a majority of the controllers are running" in said, f"exit {done.returncode}: {said}")
     return said
 
 

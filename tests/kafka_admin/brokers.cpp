@@ -89,13 +89,13 @@ CAF_TEST(who asks for a coordinator is named in the log once) {
   test::captured_log log;
   for (int i = 0; i < 3; ++i)
     find_coordinator("consumer-1");
-  CAF_CHECK_EQUAL(log.count("those are not there yet"), 1u);
+  CAF_CHECK_EQUAL(log.count("neither is supported"), 1u);
   CAF_CHECK_EQUAL(log.count("'consumer-1'"), 1u);
   find_coordinator("two\nlines" + std::string(1000, 'x'));
   CAF_CHECK_EQUAL(log.count("'two?lines" + std::string(91, 'x') + "'"), 1u);
   for (int i = 0; i < 300; ++i)
     find_coordinator("client-" + std::to_string(i));
-  CAF_CHECK_EQUAL(log.count("not there yet"), kafka::once_by_client::clients_max);
+  CAF_CHECK_EQUAL(log.count("neither is supported"), kafka::once_by_client::clients_max);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -114,7 +114,7 @@ CAF_TEST(what no controller decides in time says what may be wrong) {
   auto is_clear = [this] {
     auto answer = take<create_topics_response>().topics.at(0);
     CAF_CHECK_EQUAL(answer.error_code, number(error_code::request_timed_out));
-    return answer.error_message->find("more than half of the controllers") != std::string::npos;
+    return answer.error_message->find("a majority of the controllers are running") != std::string::npos;
   };
   // Whoever asks for this node has given up, or the client has no more time.
   send(request, 5);

@@ -155,7 +155,7 @@ CAF_TEST(a node of another cluster is refused) {
   r.cluster_id = "elsewhere";
   auto refused = run<register_broker_reply>(r);
   CAF_CHECK(refused.what.code == errc::wrong_cluster);
-  CAF_CHECK_EQUAL(refused.what.detail, "this is here, and node 4 belongs to elsewhere");
+  CAF_CHECK_EQUAL(refused.what.detail, "this is cluster here, and node 4 belongs to elsewhere");
   r.cluster_id = "here";
   CAF_CHECK(run<register_broker_reply>(r).what.code == errc::none);
 }

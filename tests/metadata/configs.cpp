@@ -165,7 +165,7 @@ CAF_TEST(brokers refuse what they cannot change while they run) {
   CAF_CHECK(fixed.code == errc::invalid_request);
   CAF_CHECK(fixed.detail.starts_with("node.id is not dynamic"));
   CAF_CHECK(broker("1", {set("log.retention.msec", "5")}).code == errc::invalid_config);
-  CAF_CHECK(broker("1", {set("retention.ms", "5")}).detail.ends_with("as log.retention.ms"));
+  CAF_CHECK(broker("1", {set("retention.ms", "5")}).detail.ends_with("is log.retention.ms"));
   CAF_CHECK(broker("1", {set("log.retention.ms", "-2")}).code == errc::invalid_config);
   CAF_CHECK(broker("1", {set("max.connections", "many")}).code == errc::invalid_config);
   CAF_CHECK(broker("1", {set("max.connections", "0")}).code == errc::invalid_config);

@@ -106,5 +106,6 @@ CAF_TEST(fenced brokers become followers only when too few brokers serve) {
     CAF_CHECK(replicas == nodes({1, 2, 3}) || replicas == nodes({2, 1, 3}));
   auto refused = place(c.image(), 1, 4, random);
   CAF_CHECK(refused.error().code == errc::invalid_replication_factor);
-  CAF_CHECK_EQUAL(refused.error().detail, "4 replicas are wanted, and 2 brokers are ready of 3 that are registered");
+  CAF_CHECK_EQUAL(refused.error().detail,
+                  "4 replicas are requested, but 2 brokers are available of 3 that are registered");
 }

@@ -110,7 +110,8 @@ CAF_TEST(partitions get as many replicas as are wanted) {
   auto none = spread(brokers(2), before, 0);
   CAF_REQUIRE(!none);
   CAF_CHECK(none.error() == errc::invalid_replication_factor);
-  CAF_CHECK(none.error().message().find("3 replicas are wanted, and there are 2 brokers") != std::string::npos);
+  CAF_CHECK(none.error().message().find("3 replicas were requested, but there are only 2 eligible brokers")
+            != std::string::npos);
 }
 
 CAF_TEST(whatever there was becomes even and lies in different racks) {

@@ -183,8 +183,9 @@ CAF_TEST(a bad default of the broker is refused) {
   CAF_CHECK_EQUAL(refused("log.retention.ms", "x"), "log.retention.ms = x: must be a number from -1");
   CAF_CHECK_EQUAL(refused("log.segment.bytes", "1"),
                   "log.segment.bytes = 1: must be a number from 1048576 to 2147483647");
-  CAF_CHECK_EQUAL(refused("retention.ms", "1"),
-                  "there is no broker option retention.ms: brokers set it for all topics as log.retention.ms");
+  CAF_CHECK_EQUAL(
+      refused("retention.ms", "1"),
+      "there is no broker option retention.ms: the broker-level name of this topic option is log.retention.ms");
 }
 
 CAF_TEST(every option of a broker is found and those of topics have their default and range) {
@@ -227,8 +228,9 @@ CAF_TEST(a name that is nearly right is answered with the right one) {
   CAF_CHECK_EQUAL(refusal("cleanup_policy", "1"),
                   "there is no topic option cleanup_policy, did you mean cleanup.policy?");
   CAF_CHECK_EQUAL(refusal("Retention.ms", "1"), "there is no topic option Retention.ms, did you mean retention.ms?");
-  CAF_CHECK_EQUAL(refusal("log.retention.ms", "1"),
-                  "there is no topic option log.retention.ms: topics have it as retention.ms");
+  CAF_CHECK_EQUAL(
+      refusal("log.retention.ms", "1"),
+      "there is no topic option log.retention.ms: the topic-level name of this broker option is retention.ms");
   CAF_CHECK(unknown_broker_option("log.retention.m").detail.ends_with("did you mean log.retention.ms?"));
   CAF_CHECK_EQUAL(refusal("", ""), "there is no topic option ");
   CAF_CHECK(refusal(std::string(5000, 'x'), "").size() < 300);

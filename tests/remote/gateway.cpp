@@ -278,7 +278,7 @@ CAF_TEST(trouble is said in one sentence) {
   remote::remote_cluster nobody{system, {.servers = {"127.0.0.1:" + std::to_string(test::free_port())}}};
   auto reached = nobody.wait(1s);
   CAF_REQUIRE(!reached);
-  CAF_CHECK(reached.error().detail.find("no node answers") != std::string::npos);
+  CAF_CHECK(reached.error().detail.find("cannot connect to the broker") != std::string::npos);
   remote::remote_cluster wrong{system, {.servers = {"nonsense"}}};
   CAF_CHECK(wrong.wait(10s).error() == errc::invalid_argument);
   remote::remote_cluster unknown{system, {.servers = {"no-such-host.invalid:9092"}}};

@@ -298,7 +298,7 @@ CAF_TEST(batches that cannot follow are refused) {
   story s{following(10)};
   s.begin();
   CAF_CHECK_EQUAL(s.print(s.core.unreadable(records(1), s.now_ms)), "");
-  CAF_CHECK_EQUAL(s.print(s.core.unreadable(records(2), s.now_ms)), "refuses batches that cannot be read, rest");
+  CAF_CHECK_EQUAL(s.print(s.core.unreadable(records(2), s.now_ms)), "refuses malformed batches, rest");
 }
 
 CAF_TEST(pauses grow and end) {

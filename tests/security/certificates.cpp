@@ -93,7 +93,7 @@ CAF_TEST(what cannot be used is said) {
   mixed.key = make_authority("other", a_day)->key;
   auto refused = make_node_certificate(mixed, node_id{1}, {}, a_day);
   CAF_REQUIRE(!refused);
-  CAF_CHECK_EQUAL(refused.error().detail, "the authority's key does not belong to its certificate");
+  CAF_CHECK_EQUAL(refused.error().detail, "the CA key does not match the CA certificate");
   mixed.key = "nothing";
   CAF_CHECK(!make_node_certificate(mixed, node_id{1}, {}, a_day));
   mixed.certificate.clear();

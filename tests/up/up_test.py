@@ -264,7 +264,7 @@ def status_of_a_cluster(folder):
         text = troupe("cluster", "status", "--bootstrap", server)[0]
         check(f"127.0.0.1:{port}" in text and "leaderless" in text and "quorum" in text, text)
     err = troupe("cluster", "status", "--server", server, code=1)[1]
-    check("no node answers" in err, err)
+    check("specify another broker with --server" in err, err)
 
 
 def free_ports(count):

@@ -12,7 +12,7 @@ CLI::Option* add_quantity(CLI::App& app, const std::string& name, std::int64_t& 
   auto set = [&target, parse, shape, name, least](const std::string& text) {
     auto parsed = parse(text);
     if (!parsed || *parsed < 0)
-      throw CLI::ValidationError(name, "'" + text + "' is no " + shape);
+      throw CLI::ValidationError(name, "'" + text + "' is not a " + shape);
     if (*parsed < least)
       throw CLI::ValidationError(name, "'" + text + "' is less than " + std::to_string(least));
     target = *parsed;
@@ -47,14 +47,14 @@ CLI::Option* add_duration(CLI::App& app, const std::string& name, std::int64_t& 
 }
 
 void connection_arguments::add_to(CLI::App& app) {
-  app.add_option("-b,--server,--bootstrap", servers, "Address of a node; more of its cluster after commas")
+  app.add_option("-b,--server,--bootstrap", servers, "Bootstrap servers, comma-separated")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->envname("TROUPE_SERVER")
       ->type_name("HOST:PORT [127.0.0.1:9092]")
       ->group("Connection");
-  add_duration(app, "--timeout", timeout_ms, "How long one question to a node may take")->group("Connection");
-  add_duration(app, "--wait", wait_ms, "How long to wait for a node that is not there yet")->group("Connection");
+  add_duration(app, "--timeout", timeout_ms, "Timeout for each request")->group("Connection");
+  add_duration(app, "--wait", wait_ms, "How long to wait for a broker to become reachable")->group("Connection");
 }
 
 result<client_options> connection_arguments::to_options() const {
@@ -63,7 +63,8 @@ result<client_options> connection_arguments::to_options() const {
   for (auto& text : servers) {
     auto address = config::parse_address(text);
     if (!address)
-      return fail(errc::invalid_argument, "'" + text + "' is no address: write HOST:PORT, such as 127.0.0.1:9092");
+      return fail(errc::invalid_argument,
+                  "'" + text + "' is not a valid address: use HOST:PORT, such as 127.0.0.1:9092");
     options.servers.push_back(std::move(*address));
   }
   options.timeout_ms = timeout_ms;
@@ -97,7 +98,7 @@ const std::map<std::string, std::int16_t>& acks_by_name() {
 void add_json_flag(CLI::App& app, bool& is_json, const std::string& what) { app.add_flag("--json", is_json, what); }
 
 void add_progress_flag(CLI::App& app, bool& is_wanted) {
-  app.add_flag("--progress", is_wanted, "Progress on standard error even if it is no terminal");
+  app.add_flag("--progress", is_wanted, "Show progress on standard error even if it is not a terminal");
 }
 
 } // namespace troupe::command

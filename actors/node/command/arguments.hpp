@@ -22,7 +22,7 @@ namespace troupe::command {
 using invocation = std::function<int(const streams&)>;
 
 /// At the end of every --help.
-constexpr std::string_view exit_status_words = "Exit status: 0 done, 1 failed, 2 wrong usage.";
+constexpr std::string_view exit_status_words = "Exit status: 0 success, 1 failure, 2 usage error.";
 
 /// The beginning of what `troupe --help` teaches.
 extern const std::string_view first_steps;
@@ -51,7 +51,7 @@ CLI::Option* add_choice(CLI::App& app, const std::string& names, T& target, cons
       std::string known;
       for (auto& [choice, value] : choices)
         known += (known.empty() ? "" : ", ") + choice;
-      throw CLI::ValidationError(name, "'" + word + "' is none of " + known);
+      throw CLI::ValidationError(name, "'" + word + "' is not one of " + known);
     }
     target = found->second;
   };

@@ -214,7 +214,7 @@ CLI::Validator between(double low, double high) {
                           auto is_number = problem == std::errc{} && end == text.data() + text.size();
                           return is_number && value >= low && value <= high
                                      ? std::string{}
-                                     : "'" + text + "' is no number from " + CLI::detail::to_string(low) + " to "
+                                     : "'" + text + "' is not a number from " + CLI::detail::to_string(low) + " to "
                                            + CLI::detail::to_string(high);
                         },
                         ""};
@@ -237,7 +237,7 @@ std::pair<CLI::App*, std::shared_ptr<bench_arguments>> add_bench(CLI::App& paren
          "How long to measure [10]")
       ->check(between(0.001, 1e6))
       ->type_name("S");
-  add_json_flag(*app, arguments->is_json, "The result as one JSON object");
+  add_json_flag(*app, arguments->is_json, "Print the result as one JSON object");
   add_progress_flag(*app, arguments->shows_progress);
   app->callback([arguments, action, &chosen] {
     chosen = [arguments, action](const streams& to) {
@@ -252,24 +252,23 @@ std::pair<CLI::App*, std::shared_ptr<bench_arguments>> add_bench(CLI::App& paren
 
 void add_load_options(CLI::App& app, bench_arguments& arguments) {
   auto& load = arguments.load;
-  app.add_option("--rate", load.rate, "Records a second, of all producers together; 0 is as fast as they can")
+  app.add_option("--rate", load.rate, "Total records per second across all producers; 0 is unlimited")
       ->check(between(0, 1e9))
       ->type_name("N [" + std::to_string(static_cast<std::int64_t>(load.rate)) + "]");
-  add_size(app, "--size", load.record_size_bytes, "Bytes of a record's value",
-           load.has_stamps ? std::int64_t{stamp_bytes} : 0);
-  app.add_option("--partitions", load.partitions, "Partitions, if the topic is not there yet [1]")
+  add_size(app, "--size", load.record_size_bytes, "Record value size", load.has_stamps ? std::int64_t{stamp_bytes} : 0);
+  app.add_option("--partitions", load.partitions, "Number of partitions if the topic must be created [1]")
       ->check(CLI::Range(1, limits::partitions_per_topic_max))
       ->type_name("N");
-  app.add_option("--producers", load.producers, "Producers, each with connections of its own [1]")
+  app.add_option("--producers", load.producers, "Number of producers, each with its own connections [1]")
       ->check(CLI::Range(1, 64))
       ->type_name("N");
   add_choice(app, "--acks", load.producing.acks, acks_by_name(), "all, 1 or 0 [all]")->type_name("WHO");
   add_choice(app, "-z,--compression", load.collecting.compression, compressions_by_name(),
              "none, gzip, snappy, lz4 or zstd [none]")
       ->type_name("CODEC");
-  add_size(app, "--batch-size", load.collecting.batch_max_bytes, "The largest batch before compression");
+  add_size(app, "--batch-size", load.collecting.batch_max_bytes, "Maximum batch size before compression");
   add_duration(app, "--linger", load.collecting.linger_ms, "How long a batch waits for more records");
-  add_duration(app, "--warmup", load.warmup_ms, "At the beginning, not counted");
+  add_duration(app, "--warmup", load.warmup_ms, "Warm-up time, excluded from the results");
 }
 
 } // namespace
@@ -277,19 +276,20 @@ void add_load_options(CLI::App& app, bench_arguments& arguments) {
 void add_bench_commands(CLI::App& app, invocation& chosen) {
   auto* bench =
       add_command(app, "bench",
-                  "Measure a node. With a rate the loop is open: each record is due at its time whatever became\n"
-                  "of the others, and its latency counts from then.",
+                  "Benchmark a cluster. With --rate the load is open-loop: records are sent on a fixed schedule,\n"
+                  "and latency is measured from the scheduled send time.",
                   "  troupe bench latency --rate 1000 --seconds 10\n");
   bench->require_subcommand(1);
   auto [produce, of_produce] =
-      add_bench(*bench, chosen, "produce", "Throughput and latency of producing.",
+      add_bench(*bench, chosen, "produce", "Measure produce throughput and latency.",
                 "  troupe bench produce --size 1KiB --partitions 8 --producers 2\n", bench_produce);
   of_produce->load.collecting.batch_max_bytes = 1000 * 1000;
   add_load_options(*produce, *of_produce);
-  add_bench(*bench, chosen, "consume", "Throughput of reading a topic from its beginning to its end.",
+  add_bench(*bench, chosen, "consume", "Measure the throughput of consuming a topic from beginning to end.",
             "  troupe bench consume --topic bench --json\n", bench_consume);
   auto [latency, of_latency] =
-      add_bench(*bench, chosen, "latency", "Time from when a record is due until it is consumed.",
+      add_bench(*bench, chosen, "latency",
+                "Measure end-to-end latency, from a record's scheduled send time until it is consumed.",
                 "  troupe bench latency --rate 20000 --size 100B\n", bench_latency);
   of_latency->load.rate = 1000;
   of_latency->load.has_stamps = true;

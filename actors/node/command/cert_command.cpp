@@ -40,8 +40,8 @@ int make_authority_files(const cert_arguments& arguments, const streams& to) {
 int make_node_files(const cert_arguments& arguments, const streams& to) {
   auto authority = read_key_pair(arguments.directory, authority_name);
   if (!authority)
-    return report(to, sentence_of(authority.error()) + "; `troupe cert authority " + arguments.directory
-                          + "` makes an authority first");
+    return report(to, sentence_of(authority.error()) + "; run `troupe cert authority " + arguments.directory
+                          + "` first to create a certificate authority");
   auto made = security::make_node_certificate(*authority, node_id{arguments.node}, arguments.hosts, arguments.valid());
   if (!made)
     return report(to, made.error());
@@ -63,10 +63,10 @@ using cert_action = int (*)(const cert_arguments&, const streams&);
 void finish_cert_command(CLI::App& app, invocation& chosen, const std::shared_ptr<cert_arguments>& arguments,
                          std::int64_t days, cert_action action) {
   arguments->days = days;
-  app.add_option("--days", arguments->days, "How long it is good for")
+  app.add_option("--days", arguments->days, "Validity period in days")
       ->check(CLI::Range(std::int64_t{1}, days_max))
       ->type_name("[" + std::to_string(days) + "]");
-  app.add_flag("--force", arguments->force, "In the place of files that are there already");
+  app.add_flag("--force", arguments->force, "Overwrite existing files");
   app.callback([arguments, action, &chosen] {
     chosen = [arguments, action](const streams& to) { return action(*arguments, to); };
   });
@@ -75,32 +75,34 @@ void finish_cert_command(CLI::App& app, invocation& chosen, const std::shared_pt
 } // namespace
 
 void add_cert_commands(CLI::App& app, invocation& chosen) {
-  auto* cert = add_command(app, "cert", "Make an authority and certificates, by which nodes know each other.",
-                           "  troupe cert authority ./certs\n  troupe cert node ./certs --node 1\n");
+  auto* cert =
+      add_command(app, "cert", "Create a certificate authority (CA) and certificates for mutual TLS between nodes.",
+                  "  troupe cert authority ./certs\n  troupe cert node ./certs --node 1\n");
   cert->require_subcommand(1);
 
   auto arguments = std::make_shared<cert_arguments>();
   auto* authority =
       add_command(*cert, "authority",
-                  "Make the authority of a cluster: ca.pem, which every node needs, and ca.key, with which\n"
-                  "certificates are made.",
+                  "Create the cluster's certificate authority: ca.pem, which every node needs, and ca.key, which\n"
+                  "signs node certificates.",
                   "  troupe cert authority ./certs\n");
-  authority->add_option("DIR", arguments->directory, "Where to; made if it is not there")->required();
-  authority->add_option("--name", arguments->name, "What it is called")->type_name("NAME");
+  authority->add_option("DIR", arguments->directory, "Output directory; created if missing")->required();
+  authority->add_option("--name", arguments->name, "Common name of the CA")->type_name("NAME");
   finish_cert_command(*authority, chosen, arguments, 3'650, make_authority_files);
 
   arguments = std::make_shared<cert_arguments>();
   auto* node =
       add_command(*cert, "node",
-                  "Make the certificate of a node, and say what to write into its configuration. It is good for\n"
-                  "this node id and no other.",
+                  "Create a node's certificate and print the options to add to its configuration. The certificate\n"
+                  "is valid only for this node id.",
                   "  troupe cert node ./certs --node 1 --host n1.example.com\n");
-  node->add_option("DIR", arguments->directory, "Where the authority is, and the certificate goes")->required();
+  node->add_option("DIR", arguments->directory, "Directory that holds the CA and receives the certificate")->required();
   node->add_option("--node", arguments->node, "The node's id")
       ->required()
       ->check(CLI::Range(0, INT32_MAX))
       ->type_name("ID");
-  node->add_option("--host", arguments->hosts, "A name or address of the node, for other tools; may be repeated")
+  node->add_option("--host", arguments->hosts,
+                   "Host name or IP address to add as a subject alternative name, for other tools; may be repeated")
       ->type_name("HOST")
       ->allow_extra_args(false);
   finish_cert_command(*node, chosen, arguments, 365, make_node_files);

@@ -39,7 +39,7 @@ client_command<Arguments> add_listing_command(CLI::App& parent, invocation& chos
                                               const std::string& description, const std::string& example,
                                               client_action<Arguments> action) {
   auto added = add_client_command(parent, chosen, name, description, example, action);
-  add_json_flag(*added.app, added.arguments->is_json, "One JSON object a line");
+  add_json_flag(*added.app, added.arguments->is_json, "Print one JSON object per line");
   return added;
 }
 

@@ -64,11 +64,13 @@ std::string still_needed(const cluster_view& view, std::int32_t node) {
   for (auto& broker : view.brokers)
     if (broker.id == node && broker.is_fenced && broker.replicas > 0)
       return "broker " + id + " has " + std::to_string(broker.replicas)
-             + " replicas: give them to others first, by `troupe cluster reassign --without " + id + "`";
+             + " replicas: move them first with `troupe cluster reassign --without " + id + "`";
   auto votes = view.quorum && std::any_of(view.quorum->voters.begin(), view.quorum->voters.end(), [node](auto& voter) {
                  return voter.id == node;
                });
-  return votes ? "node " + id + " votes in the quorum: `troupe cluster remove-controller " + id + "` comes first" : "";
+  return votes ? "node " + id + " is a voter in the controller quorum: run `troupe cluster remove-controller " + id
+                     + "` first"
+               : "";
 }
 
 int unregister(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
@@ -90,24 +92,23 @@ void add_change(CLI::App& cluster, invocation& chosen, const std::string& name, 
 
 void add_changes(CLI::App& cluster, invocation& chosen) {
   add_change(cluster, chosen, "add-controller",
-             "Give a node that follows the metadata log a vote in the quorum of controllers, once it has caught up.",
+             "Promote an observer to a voter in the controller quorum, once it has caught up with the metadata log.",
              add_controller);
   add_change(cluster, chosen, "remove-controller",
-             "Take a node's vote in the quorum of controllers away: before it leaves the cluster for good, "
-             "say. If it led,\n"
-             "another one leads. The last voter stays.",
+             "Remove a voter from the controller quorum, for example before decommissioning it. If it is the leader,\n"
+             "another voter takes over. The last voter cannot be removed.",
              remove_controller);
   add_change(cluster, chosen, "unregister",
-             "Forget a broker that has left for good, once it is stopped and `troupe cluster reassign --without` has "
-             "put\n"
-             "its replicas elsewhere.",
+             "Unregister a decommissioned broker. First move its replicas with `troupe cluster reassign --without`\n"
+             "and stop it.",
              unregister);
 }
 
 } // namespace
 
 void add_cluster_commands(CLI::App& app, invocation& chosen) {
-  auto* cluster = add_command(app, "cluster", "Look at a cluster as a whole, and change who is in it and who has what.",
+  auto* cluster = add_command(app, "cluster",
+                              "Inspect a cluster, change its membership, reassign partitions and finalize upgrades.",
                               "  troupe cluster status\n");
   cluster->require_subcommand(1);
   add_changes(*cluster, chosen);
@@ -115,10 +116,10 @@ void add_cluster_commands(CLI::App& app, invocation& chosen) {
   add_upgrade_command(*cluster, chosen);
   auto status = add_client_command(
       *cluster, chosen, "status",
-      "Show the quorum of controllers, the brokers, and partitions without a leader, with fewer replicas in\n"
-      "sync than acks=all needs, or with fewer than they should have. Fails if something has no leader.",
+      "Show the controller quorum, the brokers, and partitions that are leaderless, below min.insync.replicas\n"
+      "or under-replicated. Fails if the quorum or a partition has no leader.",
       "  troupe cluster status --server 127.0.0.1:9092,127.0.0.1:9093 --json\n", show_cluster);
-  add_json_flag(*status.app, status.arguments->is_json, "One JSON object");
+  add_json_flag(*status.app, status.arguments->is_json, "Print one JSON object");
 }
 
 } // namespace troupe::command

@@ -23,7 +23,7 @@ result<void> ask_for_nodes(kafka_client& client, cluster_status& into) {
     return fail(std::move(answer));
   if (answer->error_code != wire::number(wire::error_code::none))
     return fail(errc::invalid_request,
-                "the node does not describe its cluster: " + describe(answer->error_code, answer->error_message));
+                "DescribeCluster failed: " + describe(answer->error_code, answer->error_message));
   into.cluster_id = answer->cluster_id;
   into.controller = controller_of(look_at_quorum(client), answer->controller_id);
   for (auto& broker : answer->brokers)
@@ -53,7 +53,7 @@ void ask_for_disks(kafka_client& client, node_status& node) {
     return;
   }
   if (answer->error_code != wire::number(wire::error_code::none))
-    node.disk_problem = "it does not tell of its disks: " + describe(answer->error_code);
+    node.disk_problem = "DescribeLogDirs failed: " + describe(answer->error_code);
   for (auto& directory : answer->results)
     take_disk(directory, node);
 }

@@ -97,7 +97,7 @@ void add_upgrade_command(CLI::App& cluster, invocation& chosen) {
       "  troupe cluster upgrade\n",
       upgrade_cluster);
   added->add_flag("--dry-run", added.arguments->is_dry_run, "Check every node and show the levels, but change nothing");
-  add_json_flag(*added.app, added.arguments->is_json, "One JSON object");
+  add_json_flag(*added.app, added.arguments->is_json, "Print one JSON object");
 }
 
 } // namespace troupe::command

@@ -21,7 +21,7 @@ result<void> take_brokers(kafka_client& client, cluster_view& into) {
     return fail(std::move(answer));
   if (answer->error_code != wire::number(wire::error_code::none))
     return fail(errc::invalid_request,
-                "the node does not describe its cluster: " + describe(answer->error_code, answer->error_message));
+                "DescribeCluster failed: " + describe(answer->error_code, answer->error_message));
   into.cluster_id = answer->cluster_id;
   into.controller = answer->controller_id;
   for (auto& broker : answer->brokers)
@@ -75,7 +75,7 @@ std::vector<quorum_member> members_of(const std::vector<wire::describe_quorum_re
 void take_quorum(kafka_client& client, cluster_view& into) {
   auto quorum = look_at_quorum(client);
   if (!quorum)
-    into.quorum_missing = quorum.error() == errc::unsupported_version ? "the node does not know this question"
+    into.quorum_missing = quorum.error() == errc::unsupported_version ? "the broker does not support DescribeQuorum"
                                                                       : sentence_of(quorum.error());
   into.controller = controller_of(quorum, into.controller);
   if (quorum)
@@ -95,7 +95,7 @@ result<quorum_view> look_at_quorum(kafka_client& client) {
   if (code == wire::number(wire::error_code::cluster_authorization_failed))
     return fail(errc::permission_denied, describe(code, answer->error_message));
   if (code != 0 || !has_it)
-    return fail(errc::busy, code != 0 ? describe(code, answer->error_message) : "the answer has no quorum in it");
+    return fail(errc::busy, code != 0 ? describe(code, answer->error_message) : "the DescribeQuorum response is empty");
   auto& said = answer->topics[0].partitions[0];
   return quorum_view{said.leader_id, said.leader_epoch, said.high_watermark, members_of(said.current_voters),
                      members_of(said.observers)};

@@ -9,7 +9,7 @@ namespace troupe::command {
 
 namespace {
 
-constexpr std::string_view about_help = "\n`troupe COMMAND --help` tells more, with an example. ";
+constexpr std::string_view about_help = "\nRun `troupe COMMAND --help` for details and an example. ";
 
 /// The subcommand that the arguments name, as far as they do.
 const CLI::App* named_command(const CLI::App& app) {
@@ -36,12 +36,12 @@ void add_all_commands(CLI::App& app, invocation& chosen) {
 }
 
 const std::string_view first_steps =
-    R"(  troupe node                                  a node with its data in ./troupe-data, for Kafka clients on 127.0.0.1:9092
+    R"(  troupe node                                  run a node: data in ./troupe-data, Kafka listener on 127.0.0.1:9092
   troupe topic create greetings                then, in another terminal
   echo hello | troupe produce greetings
   troupe consume greetings --from beginning --until-end
-  troupe status                                what the node has, and whether all is well
-  troupe up config/topologies/three-nodes.toml a cluster of three nodes, with a table of how they are
+  troupe status                                show the node's topics, disks and health
+  troupe up config/topologies/three-nodes.toml run a three-node cluster with a live status table
 )";
 
 int run_command_line(std::vector<std::string> arguments, const streams& to) {

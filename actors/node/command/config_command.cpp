@@ -59,28 +59,29 @@ int check_file(const config_arguments& arguments, const streams& to) {
 } // namespace
 
 void add_config_commands(CLI::App& app, invocation& chosen) {
-  auto* config = add_command(app, "config", "List the options that there are, and check the file of a node or cluster.",
+  auto* config = add_command(app, "config", "List configuration options and validate configuration files.",
                              "  troupe config list retention\n");
   config->require_subcommand(1);
 
   auto arguments = std::make_shared<config_arguments>();
   auto* list = add_command(*config, "list",
-                           "List every option of nodes, listeners, clusters, topics and running brokers with its\n"
-                           "default, unit, range and meaning, one a line.",
+                           "List all node, listener, cluster, topic and dynamic broker options, one per line, with\n"
+                           "default, unit, range and description.",
                            "  troupe config list timestamp\n");
-  list->add_option("WORD", arguments->word, "Only options with this in their name");
-  auto* json = list->add_flag("--json", arguments->is_json, "One JSON object a line");
-  list->add_flag("--markdown", arguments->as_markdown, "As the page docs/options.md")->excludes(json);
+  list->add_option("WORD", arguments->word, "List only options whose name contains this text");
+  auto* json = list->add_flag("--json", arguments->is_json, "Print one JSON object per line");
+  list->add_flag("--markdown", arguments->as_markdown, "Print as Markdown (docs/options.md)")->excludes(json);
   list->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return list_all_options(*arguments, to); }; });
 
   arguments = std::make_shared<config_arguments>();
-  auto* check = add_command(*config, "check",
-                            "Read the configuration of a node or of a whole cluster and name every mistake in it\n"
-                            "with line and column. Nothing is started. Fails if there is one.",
-                            "  troupe config check /etc/troupe/troupe.toml\n");
-  check->add_option("FILE", arguments->file, "A configuration in TOML")->required();
-  add_json_flag(*check, arguments->is_json, "One JSON object for each mistake");
+  auto* check =
+      add_command(*config, "check",
+                  "Validate a node or cluster configuration without starting anything. Reports every error with\n"
+                  "its line and column, and fails if there is one.",
+                  "  troupe config check /etc/troupe/troupe.toml\n");
+  check->add_option("FILE", arguments->file, "TOML configuration file")->required();
+  add_json_flag(*check, arguments->is_json, "Print one JSON object per problem");
   check->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return check_file(*arguments, to); }; });
 }

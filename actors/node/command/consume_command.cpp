@@ -138,7 +138,7 @@ result<void> consume_run::open(const start_point& start) {
   for (auto& [partition, first] : *from)
     if (first > ends->at(partition))
       return fail(errc::offset_out_of_range, "offset " + std::to_string(first.value()) + " of partition "
-                                                 + std::to_string(partition.value()) + " is behind its end, "
+                                                 + std::to_string(partition.value()) + " is beyond the end offset "
                                                  + std::to_string(ends->at(partition).value()));
   ends_ = std::move(*ends);
   stop_at_ends();
@@ -240,7 +240,7 @@ result<void> consume_run::print_batch(const fetched_batches& fetched, const reco
   }
   if (!records->ok())
     return fail(errc::corrupt, "the batch at offset " + std::to_string(batch.base_offset().value()) + " of partition "
-                                   + std::to_string(fetched.partition.value()) + " is damaged");
+                                   + std::to_string(fetched.partition.value()) + " is corrupt");
   return {};
 }
 
@@ -271,15 +271,15 @@ void add_consume_command(CLI::App& app, invocation& chosen) {
   auto arguments = std::make_shared<consume_arguments>();
   auto* consume =
       add_command(app, "consume",
-                  "Print the records of a topic, from now on or from where --from says. Goes on until it has\n"
-                  "--count records, has reached the end (--until-end) or is interrupted.",
+                  "Print the records of a topic, starting at its end or at --from. Runs until it has printed\n"
+                  "--count records, reaches the end (--until-end) or is interrupted.",
                   "  troupe consume orders --from beginning --until-end --format '%p %o %k=%s\\n'\n");
   arguments->connection.add_to(*consume);
   consume->add_option("TOPIC", arguments->consuming.topic, "The topic")->required();
   auto* group = consume
                     ->add_option("-g,--group", arguments->group,
-                                 "Read as a member of this consumer group: its members share the partitions, and go on "
-                                 "where the group was. --from is for partitions that it has never read")
+                                 "Join this consumer group and resume from its committed offsets; --from applies only "
+                                 "to partitions without one")
                     ->type_name("NAME");
   consume
       ->add_option("-o,--from", arguments->from,
@@ -287,23 +287,23 @@ void add_consume_command(CLI::App& app, invocation& chosen) {
                    "@MILLISECONDS or "
                    "@2026-01-31T12:00:00Z for a time [end]")
       ->type_name("WHERE");
-  consume->add_option("-p,--partition", arguments->partitions, "Only this one; may be repeated")
+  consume->add_option("-p,--partition", arguments->partitions, "Only this partition; may be repeated")
       ->check(CLI::NonNegativeNumber)
       ->allow_extra_args(false)
       ->excludes(group)
       ->type_name("N");
-  consume->add_option("-c,--count", arguments->count, "Stop after so many records")
+  consume->add_option("-c,--count", arguments->count, "Stop after this many records")
       ->check(CLI::NonNegativeNumber)
       ->type_name("N");
-  consume->add_flag("-e,--until-end", arguments->until_end, "Stop at what is the end of each partition now");
+  consume->add_flag("-e,--until-end", arguments->until_end, "Stop at the current end offset of each partition");
   consume
       ->add_option("-f,--format", arguments->format,
                    "%t topic, %p partition, %o offset, %T timestamp, %k key, %K its size, %s value, %S its "
                    "size, %h headers, "
                    "%% a percent sign; \\n \\t \\r \\0 \\\\ \\xHH ['%s\\n']")
       ->type_name("TEXT");
-  add_json_flag(*consume, arguments->is_json, "Each record as one JSON object a line");
-  add_duration(*consume, "--give-up", arguments->consuming.give_up_ms, "How long a node may be away before this fails");
+  add_json_flag(*consume, arguments->is_json, "Print each record as one JSON object per line");
+  add_duration(*consume, "--give-up", arguments->consuming.give_up_ms, "Fail if no broker responds within this time");
   add_progress_flag(*consume, arguments->shows_progress);
   consume->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_consume(*arguments, to); }; });

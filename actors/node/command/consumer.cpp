@@ -41,7 +41,7 @@ result<std::vector<fetched_batches>> consumer::step(std::int64_t wait_ms) {
 result<std::vector<fetched_batches>> consumer::take_step(std::int64_t wait_ms) {
   auto now = monotonic_ms();
   if (now - heard_at_ms_ > options_.give_up_ms)
-    return fail(errc::timed_out, "no node has answered for " + std::to_string(options_.give_up_ms / 1000) + " s");
+    return fail(errc::timed_out, "no broker has responded for " + std::to_string(options_.give_up_ms / 1000) + " s");
   if (is_stale_ && now >= refresh_at_ms_)
     refresh_leaders();
   send_to_leaders();
@@ -125,9 +125,9 @@ result<void> consumer::exchange(std::int32_t node, std::vector<fetched_batches>&
 result<void> consumer::take_answer(const kafka_answer& answer, std::vector<fetched_batches>& to) {
   auto decoded = wire::decode<wire::fetch_response>(answer.body, answer.version);
   if (!decoded)
-    return fail(errc::malformed, "a node's answer cannot be read: " + decoded.error().detail);
+    return fail(errc::malformed, "cannot decode the Fetch response: " + decoded.error().detail);
   if (decoded->error_code != wire::number(wire::error_code::none))
-    return fail(errc::invalid_request, "the node refuses to be read: " + describe(decoded->error_code));
+    return fail(errc::invalid_request, "Fetch failed: " + describe(decoded->error_code));
   for (auto& topic : decoded->responses)
     for (auto& partition : topic.partitions) {
       auto state = partitions_.find(partition_id{partition.partition_index});
@@ -153,13 +153,13 @@ result<void> consumer::take_records(partition_id which, partition_state& state, 
       if (!batch->crc_ok())
         return fail(errc::corrupt, "the batch at offset " + std::to_string(batch->base_offset().value()) + " of "
                                        + options_.topic + "/" + std::to_string(which.value())
-                                       + " is damaged: its checksum does not match");
+                                       + " is corrupt: checksum mismatch");
       state.position = std::max(state.position, batch->next_offset());
     }
     // A last batch that is not whole comes again.
     if (!batches.ok() && !(batches.error() == errc::end_of_input))
-      return fail(errc::corrupt, "what the node sent of " + options_.topic + "/" + std::to_string(which.value())
-                                     + " is no record batch: " + batches.error().message());
+      return fail(errc::corrupt, "the data fetched from " + options_.topic + "/" + std::to_string(which.value())
+                                     + " is not a valid record batch: " + batches.error().message());
     if (batches.position() == 0)
       continue;
     fetched.data = slice.slice(0, batches.position());
@@ -193,9 +193,9 @@ result<void> consumer::out_of_range(partition_id which, partition_state& state) 
   auto name = options_.topic + "/" + std::to_string(which.value());
   auto wanted = std::to_string(state.position.value());
   if (state.position > end->at(which))
-    return fail(errc::offset_out_of_range,
-                "offset " + wanted + " of " + name + " is behind its end, " + std::to_string(end->at(which).value()));
-  warnings_.push_back("offset " + wanted + " of " + name + " has been deleted; going on at "
+    return fail(errc::offset_out_of_range, "offset " + wanted + " of " + name + " is beyond the end offset "
+                                               + std::to_string(end->at(which).value()));
+  warnings_.push_back("offset " + wanted + " of " + name + " has been deleted; resuming at "
                       + std::to_string(first->at(which).value()));
   state.position = std::max(first->at(which), state.position);
   return {};

@@ -47,7 +47,7 @@ result<std::vector<wire::list_groups_response::listed_group>> list_groups(kafka_
       return fail(std::move(answer));
     if (answer->error_code != no_error)
       return fail(errc::busy,
-                  "node " + std::to_string(node) + " cannot tell its groups: " + describe(answer->error_code));
+                  "node " + std::to_string(node) + " failed to list its groups: " + describe(answer->error_code));
     for (auto& group : answer->groups)
       found.emplace(group.group_id, group);
   }

@@ -16,8 +16,8 @@ namespace {
 void add_reset(CLI::App& group, invocation& chosen) {
   auto reset = add_listing_command(
       group, chosen, "reset-offsets",
-      "Let groups go on from another place: for the topics that are named, or for all that they have read.\n"
-      "A group must have no members then, which would go on from where they are.",
+      "Reset the committed offsets of consumer groups, for the given topics or all topics with committed\n"
+      "offsets. The groups must have no active members.",
       "  troupe group reset-offsets billing --topic orders --to @2026-01-31T12:00:00Z --dry-run\n", reset_offsets);
   reset->add_option("GROUP", reset.arguments->groups, "Names of groups")->required();
   reset
@@ -29,11 +29,11 @@ void add_reset(CLI::App& group, invocation& chosen) {
   reset->add_option("-t,--topic", reset.arguments->topics, "Only this topic; may be repeated")
       ->type_name("TOPIC")
       ->allow_extra_args(false);
-  reset->add_option("-p,--partition", reset.arguments->only_partitions, "Only this one; may be repeated")
+  reset->add_option("-p,--partition", reset.arguments->only_partitions, "Only this partition; may be repeated")
       ->check(CLI::NonNegativeNumber)
       ->type_name("N")
       ->allow_extra_args(false);
-  reset->add_flag("--dry-run", reset.arguments->only_shows, "Only show where they would go on");
+  reset->add_flag("--dry-run", reset.arguments->only_shows, "Show the new offsets without committing them");
 }
 
 } // namespace
@@ -77,21 +77,21 @@ int delete_groups(const group_arguments& arguments, const streams& to, kafka_cli
 }
 
 void add_group_commands(CLI::App& app, invocation& chosen) {
-  auto* group = add_command(app, "group", "See how far consumer groups have read, and set it.",
+  auto* group = add_command(app, "group", "List, describe and delete consumer groups, and reset their offsets.",
                             "  troupe group describe billing\n");
   group->require_subcommand(1);
   add_listing_command(*group, chosen, "list", "List the consumer groups of all nodes.", "  troupe group list --json\n",
                       show_groups);
   auto describe = add_listing_command(
       *group, chosen, "describe",
-      "Show the members of groups, or of all of them, and how far each partition is read: LAG is the number\n"
-      "of offsets between what was committed and the partition's end.",
+      "Show the members, committed offsets and lag of the given groups, or of all groups. LAG is the\n"
+      "partition's end offset minus the committed offset.",
       "  troupe group describe billing\n", describe_groups);
   describe->add_option("GROUP", describe.arguments->groups, "Names of groups");
   add_reset(*group, chosen);
-  auto remove = add_listing_command(*group, chosen, "delete",
-                                    "Delete groups that have no members, with all that they have committed.",
-                                    "  troupe group delete billing\n", delete_groups);
+  auto remove =
+      add_listing_command(*group, chosen, "delete", "Delete empty consumer groups and their committed offsets.",
+                          "  troupe group delete billing\n", delete_groups);
   remove->add_option("GROUP", remove.arguments->groups, "Names of the groups")->required();
 }
 

@@ -44,7 +44,7 @@ result<offsets_by_topic> choose_offsets(kafka_client& client, const group_argume
     for (auto& [topic, offsets] : committed)
       names.push_back(topic);
   if (names.empty())
-    return fail(errc::not_found, "the group has committed nothing: name topics with --topic");
+    return fail(errc::not_found, "the group has no committed offsets: specify topics with --topic");
   offsets_by_topic chosen;
   for (auto& name : names) {
     auto topic = client.topic(name, false);

@@ -37,10 +37,10 @@ std::vector<std::string> topics_at(const std::vector<std::string>& servers) {
 
 void add_help_commands(CLI::App& app, invocation& chosen) {
   auto* completion =
-      add_command(app, "completion", "Print what a shell needs to complete commands, options and the names of topics.",
+      add_command(app, "completion", "Print a shell completion script for commands, options and topic names.",
                   "  source <(troupe completion bash)\n");
   completion->require_subcommand(1);
-  auto* bash = add_command(*completion, "bash", "Print the completion for bash.",
+  auto* bash = add_command(*completion, "bash", "Print the bash completion script.",
                            "  troupe completion bash > ~/.local/share/bash-completion/completions/troupe\n");
   bash->callback([&chosen] {
     chosen = [](const streams& to) {

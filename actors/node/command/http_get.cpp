@@ -37,7 +37,7 @@ result<void> send_all(kafka_socket& socket, std::string_view data, std::int64_t 
       return fail(std::move(sent));
     data.remove_prefix(*sent);
     if (*sent == 0 && !socket.wait(true, deadline_ms))
-      return fail(errc::timed_out, "the admin listener does not take the question in time");
+      return fail(errc::timed_out, "timed out sending the request to the admin listener");
   }
   return {};
 }
@@ -53,9 +53,9 @@ result<std::string> receive_all(kafka_socket& socket, std::int64_t deadline_ms) 
     if (*received)
       text.append(part.data(), **received);
     if (text.size() > http_answer_max_bytes)
-      return fail(errc::too_large, "the admin listener's answer is larger than 1 MiB");
+      return fail(errc::too_large, "the admin listener's response is larger than 1 MiB");
     if (!*received && !socket.wait(false, deadline_ms))
-      return fail(errc::timed_out, "the admin listener did not answer in time");
+      return fail(errc::timed_out, "timed out waiting for the admin listener's response");
   }
 }
 
@@ -66,10 +66,10 @@ result<http_answer> parse_http_answer(std::string_view text) {
   auto is_http = text.starts_with("HTTP/1.") && end != text.npos && text.size() > 12 && text[8] == ' ';
   auto status = is_http ? config::parse_integer(text.substr(9, 3)) : std::nullopt;
   if (!status || *status < 100)
-    return fail(errc::malformed, "what answers is no admin listener");
+    return fail(errc::malformed, "the response is not HTTP: check the admin listener's address");
   http_answer answer{static_cast<int>(*status), std::string{text.substr(end + 4)}};
   if (auto length = content_length(text.substr(0, end + 2)); length && *length > answer.body.size())
-    return fail(errc::malformed, "the admin listener's answer is cut off");
+    return fail(errc::malformed, "the admin listener's response is truncated");
   return answer;
 }
 

@@ -56,7 +56,7 @@ result<kafka_connection*> kafka_client::connect_control(std::int64_t deadline_ms
   auto candidates = options_.servers;
   for (auto& [id, known] : nodes_)
     candidates.push_back(known.where);
-  result<kafka_connection*> last = fail(errc::invalid_argument, "there is no address to connect to");
+  result<kafka_connection*> last = fail(errc::invalid_argument, "no bootstrap server was given");
   auto left = static_cast<std::int64_t>(candidates.size());
   for (auto& candidate : candidates) {
     auto share_ms =
@@ -81,7 +81,7 @@ result<kafka_connection*> kafka_client::node(std::int32_t id) {
     return known.connection.get();
   auto now = monotonic_ms();
   if (now < known.retry_at_ms)
-    return fail(errc::busy, "node " + std::to_string(id) + " at " + to_string(known.where) + " is not there");
+    return fail(errc::busy, "node " + std::to_string(id) + " at " + to_string(known.where) + " is unreachable");
   auto opened = kafka_connection::open(known.where, options_.client_id, now + connect_timeout_ms);
   if (!opened) {
     known.retry_at_ms = monotonic_ms() + retry_after_ms;
@@ -143,13 +143,13 @@ result<topic_info> kafka_client::topic_now(const std::string& name, bool make_if
   if (!answer)
     return fail(std::move(answer));
   if (answer->topics.size() != 1)
-    return fail(errc::malformed, "the node did not say anything about topic '" + name + "'");
+    return fail(errc::malformed, "the Metadata response does not include topic '" + name + "'");
   auto& topic = answer->topics[0];
   auto code = static_cast<wire::error_code>(topic.error_code);
   if (code == wire::error_code::unknown_topic_or_partition)
-    return fail(errc::not_found, "there is no topic '" + name + "': make it with `troupe topic create " + name + "`");
+    return fail(errc::not_found, "there is no topic '" + name + "': create it with `troupe topic create " + name + "`");
   if (code == wire::error_code::invalid_topic_exception)
-    return fail(errc::invalid_topic, "'" + name + "' cannot be a topic's name: use letters, digits, '.', '_' and '-'");
+    return fail(errc::invalid_topic, "'" + name + "' is not a valid topic name: use letters, digits, '.', '_' and '-'");
   if (code == wire::error_code::leader_not_available)
     return fail(errc::busy, "topic '" + name + "' has no leader yet");
   if (code != wire::error_code::none)
@@ -185,7 +185,7 @@ result<std::int32_t> kafka_client::controller() {
   if (!answer)
     return fail(std::move(answer));
   if (answer->controller_id < 0)
-    return fail(errc::busy, "the cluster has no controller at the moment");
+    return fail(errc::busy, "the cluster has no active controller");
   return answer->controller_id;
 }
 

@@ -33,7 +33,7 @@ result<std::unique_ptr<kafka_connection>> kafka_connection::open(const config::a
   std::unique_ptr<kafka_connection> opened{new kafka_connection(to, std::move(client_id), std::move(*socket))};
   if (auto learned = opened->learn_versions(deadline_ms); !learned) {
     auto why = std::move(learned).error();
-    return fail(why.code, to_string(to) + " does not answer as a Kafka node does: " + why.detail);
+    return fail(why.code, to_string(to) + " did not send a valid Kafka response: " + why.detail);
   }
   return opened;
 }
@@ -109,14 +109,14 @@ result<void> kafka_connection::receive_some(std::vector<kafka_answer>& answers) 
 
 result<kafka_answer> kafka_connection::take_answer(const bytes& frame) {
   if (expected_.empty())
-    return fail(errc::malformed, "the node answered something that was not asked");
+    return fail(errc::malformed, "the broker sent a response with no request in flight");
   auto expected = expected_.front();
   expected_.pop_front();
   auto opened = wire::open_response(frame, expected.key, expected.version);
   if (!opened)
     return fail(std::move(opened));
   if (opened->correlation_id != expected.correlation_id)
-    return fail(errc::malformed, "the node's answers are not in the order of the requests");
+    return fail(errc::malformed, "correlation id mismatch: the broker's responses are out of order");
   return kafka_answer{expected.correlation_id, expected.version, std::move(opened->body)};
 }
 
@@ -128,13 +128,13 @@ result<kafka_answer> kafka_connection::wait_for_answer(std::int64_t deadline_ms)
     if (!answers->empty())
       return std::move(answers->back());
     if (!socket_.wait(wants_to_write(), deadline_ms))
-      return fail(errc::timed_out, to_string(peer_) + " did not answer in time");
+      return fail(errc::timed_out, to_string(peer_) + " did not respond within the request timeout");
   }
 }
 
 tl::unexpected<error> kafka_connection::no_common_version(wire::api_key key) {
   return fail(errc::unsupported_version,
-              "the node has no version of " + std::string{wire::info(key).name} + " that this client knows");
+              "the broker supports no version of " + std::string{wire::info(key).name} + " that this client supports");
 }
 
 } // namespace troupe::command

@@ -54,7 +54,7 @@ result<kafka_socket> kafka_socket::connect(const config::address& to, std::int64
   wanted.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
   if (auto problem = ::getaddrinfo(to.host.c_str(), std::to_string(to.port).c_str(), &wanted, &found); problem != 0)
-    return fail(errc::not_found, "cannot find " + to.host + ": " + ::gai_strerror(problem));
+    return fail(errc::not_found, "cannot resolve " + to.host + ": " + ::gai_strerror(problem));
   address_list owner{found, freeaddrinfo};
   auto problem = 0;
   for (auto* candidate = found; candidate; candidate = candidate->ai_next) {
@@ -64,10 +64,10 @@ result<kafka_socket> kafka_socket::connect(const config::address& to, std::int64
       return socket;
   }
   if (problem == ECONNREFUSED)
-    return fail(errc::busy, "no node answers at " + to_string(to)
-                                + ": name another one with --server, or start one with `troupe node`");
+    return fail(errc::busy, "cannot connect to " + to_string(to)
+                                + ": specify another broker with --server, or start one with `troupe node`");
   if (problem == ETIMEDOUT)
-    return fail(errc::timed_out, "no node answers at " + to_string(to) + " in time: is the address right?");
+    return fail(errc::timed_out, "timed out connecting to " + to_string(to) + ": check the address");
   return fail(errc::io_error, "cannot connect to " + to_string(to) + ": " + std::strerror(problem));
 }
 

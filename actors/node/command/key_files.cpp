@@ -72,12 +72,12 @@ std::string key_path(const std::string& directory, const std::string& name) { re
 result<void> write_key_pair(const std::string& directory, const std::string& name, const security::key_pair& pair,
                             bool force) {
   if (::mkdir(directory.c_str(), directory_mode) != 0 && errno != EEXIST)
-    return cannot("make the directory", directory);
+    return cannot("create the directory", directory);
   auto certificate = certificate_path(directory, name);
   auto key = key_path(directory, name);
   for (auto& path : {certificate, key})
     if (std::error_code ignored; !force && std::filesystem::exists(std::filesystem::symlink_status(path, ignored)))
-      return fail(errc::already_exists, path + " is there already; --force makes a new one in its place");
+      return fail(errc::already_exists, path + " already exists; use --force to overwrite it");
   if (auto done = write_whole(key, pair.key, for_owner, force); !done)
     return done;
   return write_whole(certificate, pair.certificate, for_everybody, force);

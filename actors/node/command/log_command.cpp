@@ -122,9 +122,9 @@ result<std::optional<topic_partition>> chosen_partition(const std::string& text)
   auto id = dash == std::string::npos ? std::nullopt : topic_id::parse(text.substr(0, dash));
   auto number = dash == std::string::npos ? std::nullopt : config::parse_integer(text.substr(dash + 1));
   if (!id || !number || *number < 0 || *number > INT32_MAX)
-    return fail(errc::invalid_argument, "'" + text
-                                            + "' is no partition: write TOPIC_ID-N as in the listing, for example "
-                                            + topic_partition{{}, partition_id{0}}.to_string());
+    return fail(errc::invalid_argument,
+                "'" + text + "' is not a valid partition: use TOPIC_ID-N as in the listing, for example "
+                    + topic_partition{{}, partition_id{0}}.to_string());
   return topic_partition{*id, partition_id{static_cast<std::int32_t>(*number)}};
 }
 
@@ -154,7 +154,7 @@ int dump_log(const log_arguments& arguments, const streams& to) {
                                        : storage::dump_segments(fs, arguments.directory, *only, sink, on_finding);
   if (!dumped)
     return report(to, "cannot read " + arguments.directory + ": " + dumped.error().message());
-  return damaged == 0 ? int{exit_done} : report(to, "damaged places: " + with_commas(damaged));
+  return damaged == 0 ? int{exit_done} : report(to, "corrupt locations: " + with_commas(damaged));
 }
 
 using log_action = int (*)(const log_arguments&, const streams&);
@@ -163,8 +163,8 @@ CLI::App* add_log_command(CLI::App& parent, invocation& chosen, const std::share
                           const std::string& name, const std::string& description, const std::string& example,
                           log_action action) {
   auto* app = add_command(parent, name, description, example);
-  app->add_option("DIR", arguments->directory, "The data directory of a node that does not run")->required();
-  add_json_flag(*app, arguments->is_json, "One JSON object a line");
+  app->add_option("DIR", arguments->directory, "The data directory of a stopped node")->required();
+  add_json_flag(*app, arguments->is_json, "Print one JSON object per line");
   app->callback([arguments, action, &chosen] {
     chosen = [arguments, action](const streams& to) { return action(*arguments, to); };
   });
@@ -174,21 +174,22 @@ CLI::App* add_log_command(CLI::App& parent, invocation& chosen, const std::share
 } // namespace
 
 void add_log_commands(CLI::App& app, invocation& chosen) {
-  auto* log = add_command(app, "log", "Look into the data directory of a node that does not run.",
-                          "  troupe log verify ./troupe-data\n");
+  auto* log =
+      add_command(app, "log", "Inspect the data directory of a stopped node.", "  troupe log verify ./troupe-data\n");
   log->require_subcommand(1);
   auto arguments = std::make_shared<log_arguments>();
-  auto* verify = add_log_command(*log, chosen, arguments, "verify",
-                                 "Check every checksum in a data directory; damage is named with file and position.",
-                                 "  troupe log verify ./troupe-data --json\n", verify_log);
+  auto* verify =
+      add_log_command(*log, chosen, arguments, "verify",
+                      "Verify every checksum in a data directory, and report corruption by file and position.",
+                      "  troupe log verify ./troupe-data --json\n", verify_log);
   add_progress_flag(*verify, arguments->shows_progress);
 
   arguments = std::make_shared<log_arguments>();
   auto* dump = add_log_command(*log, chosen, arguments, "dump", "List the record batches in a data directory.",
                                "  troupe log dump ./troupe-data --records\n", dump_log);
-  dump->add_option("--topic-partition", arguments->partition, "Only this one")->type_name("TOPIC_ID-N");
-  dump->add_flag("--records", arguments->with_records, "The records as well; with --json only them");
-  dump->add_flag("--journal", arguments->only_journal, "What is in the journal, and not in the segments");
+  dump->add_option("--topic-partition", arguments->partition, "Only this partition")->type_name("TOPIC_ID-N");
+  dump->add_flag("--records", arguments->with_records, "Also print the records; with --json, print only the records");
+  dump->add_flag("--journal", arguments->only_journal, "Dump the journal instead of the segments");
 }
 
 } // namespace troupe::command

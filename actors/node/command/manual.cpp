@@ -117,21 +117,20 @@ std::string manual_page(const CLI::App& program, const std::string& version) {
   text += heading("NAME") + "troupe \\- event\\-streaming node for Kafka clients, and its tools\n";
   text += heading("SYNOPSIS") + ".B troupe\n.I COMMAND\n.RI [ ARGUMENTS ...]\n";
   text += heading("DESCRIPTION") + escaped(program.get_description()) + '\n';
-  text +=
-      paragraph("Troupe does the job of Apache Kafka: clients of Kafka connect to it unchanged. What it acknowledges "
-                "is on disk, synced, before the acknowledgement leaves.");
+  text += paragraph("Troupe is compatible with Apache Kafka: Kafka clients connect to it unchanged. Records are synced "
+                    "to disk before they are acknowledged.");
   text += paragraph("First steps:") + as_typed(first_steps);
   text += heading("COMMANDS") + escaped("Every command takes --help.\n") + command_text(program);
-  text += heading("EXIT STATUS") + term("0", "Done; of status and config check: all is well.")
-          + term("1", "Failed, or not all is well; one sentence on standard error says why.")
-          + term("2", "Wrong usage, or a node's configuration with mistakes in it; nothing was done.")
-          + term("130", "A node that was told twice to stop, and so did not wait for the rest.");
-  text +=
-      heading("ENVIRONMENT")
-      + term("TROUPE_SERVER", "HOST:PORT of the nodes to talk to, in the place of --server; more with commas between.");
-  text += heading("FILES") + term("/etc/troupe/troupe.toml", "The configuration of the node that the system runs.")
-          + term("/var/lib/troupe", "Its data.");
-  text += heading("CONFIGURATION") + escaped("The file is TOML. Times and sizes may have a unit: \"36h\", \"64MiB\".\n")
+  text += heading("EXIT STATUS") + term("0", "Success; for status and config check, no problem was found.")
+          + term("1", "The command failed or found a problem; standard error gives the reason.")
+          + term("2", "Usage error or invalid node configuration; nothing was done.")
+          + term("130", "The node received a second stop signal and exited without finishing its shutdown.");
+  text += heading("ENVIRONMENT")
+          + term("TROUPE_SERVER", "Bootstrap servers as comma-separated HOST:PORT, used when --server is not given.");
+  text += heading("FILES") + term("/etc/troupe/troupe.toml", "Configuration of the systemd service.")
+          + term("/var/lib/troupe", "Data directory of the systemd service.");
+  text += heading("CONFIGURATION")
+          + escaped("The file is TOML. Durations and sizes accept a unit: \"36h\", \"64MiB\".\n")
           + configuration_text();
   text += heading("SEE ALSO") + ".BR kcat (1)\n";
   return text;

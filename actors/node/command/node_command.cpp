@@ -58,26 +58,28 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
 
 void add_node_command(CLI::App& app, invocation& chosen) {
   auto arguments = std::make_shared<node_arguments>();
-  auto* node = add_command(app, "node",
-                           "Run a node until SIGTERM or SIGINT. Without a FILE everything has its default: data in\n"
-                           "./troupe-data, Kafka clients on 127.0.0.1:9092. `troupe config list` tells all options.\n"
-                           "Topics of the file that are not there are made once the node is ready.",
-                           "  troupe node --data /var/lib/troupe --listen 127.0.0.1:9092 --set log_retention_ms=36h\n"
-                           "  troupe node config/topologies/three-nodes.toml --name n2\n");
-  node->add_option("FILE", arguments->file, "A configuration in TOML, such as config/topologies/single.toml");
-  node->add_option("--name", arguments->request.name, "Which node of the file, where it describes several")
+  auto* node =
+      add_command(app, "node",
+                  "Run a node until SIGTERM or SIGINT. Without FILE, it stores data in ./troupe-data and listens\n"
+                  "for Kafka clients on 127.0.0.1:9092. `troupe config list` lists all options.\n"
+                  "Missing topics declared in FILE are created once the node is ready.",
+                  "  troupe node --data /var/lib/troupe --listen 127.0.0.1:9092 --set log_retention_ms=36h\n"
+                  "  troupe node config/topologies/three-nodes.toml --name n2\n");
+  node->add_option("FILE", arguments->file, "TOML configuration file, such as config/topologies/single.toml");
+  node->add_option("--name", arguments->request.name, "The node to run, if the file defines several")
       ->type_name("NAME");
   auto& changes = arguments->request.changes;
   node->add_option("--data", changes.data_directory, "The data directory")->type_name("DIR");
   node->add_option("--listen", changes.listeners,
-                   "Listen here and not where the file says; may be repeated. Beyond loopback: HOST:PORT,insecure")
+                   "Kafka listener, replacing those in the file; may be repeated. For a non-loopback address: "
+                   "HOST:PORT,insecure")
       ->type_name("HOST:PORT[,insecure][,advertised=HOST:PORT]")
       ->allow_extra_args(false);
   node->add_option("--set", changes.settings, "Set one option of the node; may be repeated")
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
-  node->add_flag("--check", arguments->only_checks, "Only read the configuration and say what is wrong");
-  node->add_flag("--without-topics", arguments->without_topics, "Do not make the topics of the file");
+  node->add_flag("--check", arguments->only_checks, "Validate the configuration and exit");
+  node->add_flag("--without-topics", arguments->without_topics, "Do not create the topics declared in the file");
   node->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_node_command(*arguments, to); }; });
 }

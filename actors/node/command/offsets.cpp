@@ -62,7 +62,7 @@ result<void> take_offsets(const wire::list_offsets_response& answer, offsets_by_
         to[partition_id{partition.partition_index}] = offset{partition.offset};
       else
         missing = fail(wire::is_retriable(code) ? errc::busy : errc::invalid_request,
-                       "no offset of " + where + ": " + describe(partition.error_code));
+                       "ListOffsets failed for " + where + ": " + describe(partition.error_code));
     }
   return missing;
 }
@@ -100,10 +100,9 @@ result<start_point> parse_start(std::string_view text) {
   } else if (auto number = config::parse_integer(text); number && *number != INT64_MIN) {
     return *number < 0 ? start_point{before_end, -*number} : start_point{at_offset, *number};
   }
-  return fail(errc::invalid_argument,
-              "'" + std::string{text}
-                  + "' is no place to begin: write beginning, end, an offset, -N for the last N, "
-                    "@MILLISECONDS or @2026-01-31T12:00:00Z");
+  return fail(errc::invalid_argument, "'" + std::string{text}
+                                          + "' is not a valid position: use beginning, end, an offset, -N for the last "
+                                            "N, @MILLISECONDS or @2026-01-31T12:00:00Z");
 }
 
 result<offsets_by_partition> list_offsets(kafka_client& client, const topic_info& topic, timestamp_ms time) {
@@ -117,7 +116,7 @@ result<offsets_by_partition> list_offsets(kafka_client& client, const topic_info
     if (!asked && !(asked.error() == errc::busy))
       return fail(std::move(asked));
     if (monotonic_ms() >= deadline)
-      return asked ? fail(errc::timed_out, "the nodes do not tell where '" + topic.name + "' begins or ends")
+      return asked ? fail(errc::timed_out, "timed out listing the offsets of topic '" + topic.name + "'")
                    : fail(std::move(asked));
     sleep_ms(try_again_after_ms);
     if (auto refreshed = client.topic_now(topic.name, false)) {

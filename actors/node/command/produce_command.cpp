@@ -214,7 +214,7 @@ void produce_run::take_success(partition_id partition, const delivery_outcome& o
 }
 
 void produce_run::take_failure(partition_id partition, const delivery_outcome& outcome) {
-  auto why = outcome.refused.empty() ? sentence_of(outcome.what) : "another record of its batch was refused";
+  auto why = outcome.refused.empty() ? sentence_of(outcome.what) : "another record in the same batch was rejected";
   if (outcome.what.code == errc::timed_out)
     why = "not acknowledged within " + std::to_string(arguments_.producing.delivery_timeout_ms) + " ms; it may"
           + (outcome.may_be_written ? " or may not" : " not") + " be stored";
@@ -280,35 +280,41 @@ int produce_run::summary(const result<void>& ended) {
 }
 
 void add_options(CLI::App& produce, produce_arguments& arguments) {
-  produce.add_option("TOPIC", arguments.producing.topic, "Made if it is not there and the node allows it")->required();
   produce
-      .add_option("-p,--partition", arguments.partition, "All records to this one; by key, or in turns, if not given")
+      .add_option("TOPIC", arguments.producing.topic,
+                  "The topic; created if it is missing and auto-creation is enabled")
+      ->required();
+  produce
+      .add_option("-p,--partition", arguments.partition,
+                  "Send all records to this partition; by default, partition by key or round-robin")
       ->check(CLI::NonNegativeNumber)
       ->type_name("N");
-  produce.add_option("-k,--key-separator", arguments.key_separator, "What stands between key and value in a line")
+  produce
+      .add_option("-k,--key-separator", arguments.key_separator, "Separator between the key and the value in each line")
       ->type_name("TEXT");
-  produce.add_option("-H,--header", arguments.headers, "A header of every record; may be repeated")
+  produce.add_option("-H,--header", arguments.headers, "Add this header to every record; may be repeated")
       ->check([](const std::string& text) {
         return text.find('=') == std::string::npos ? "'" + text + "' has no value: write NAME=VALUE" : std::string{};
       })
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
   produce.add_flag("--empty-is-null", arguments.empty_is_null,
-                   "An empty value is null (deletes the key when compacted)");
+                   "Send empty values as null (tombstones in a compacted topic)");
   add_choice(produce, "-z,--compression", arguments.collecting.compression, compressions_by_name(),
              "none, gzip, snappy, lz4 or zstd [none]")
       ->type_name("CODEC");
   add_choice(produce, "--acks", arguments.producing.acks, acks_by_name(),
-             "all, 1 or 0: who must have a record before it counts [all]")
+             "Required acknowledgements: all, 1 or 0 [all]")
       ->type_name("WHO");
-  produce.add_flag("--no-idempotence", arguments.is_not_idempotent, "A retry may store a record twice");
-  add_size(produce, "--batch-size", arguments.collecting.batch_max_bytes, "The largest batch before compression");
+  produce.add_flag("--no-idempotence", arguments.is_not_idempotent,
+                   "Disable idempotence; retries may write duplicates");
+  add_size(produce, "--batch-size", arguments.collecting.batch_max_bytes, "Maximum batch size before compression");
   add_duration(produce, "--linger", arguments.collecting.linger_ms, "How long a batch waits for more records");
   add_duration(produce, "--delivery-timeout", arguments.producing.delivery_timeout_ms,
-               "How long a record is tried; a node may go away and come back in this time");
+               "Time limit for delivering a record, including retries");
   produce.add_flag("--show-records", arguments.shows_records,
                    "Print LINE PARTITION OFFSET for each acknowledged record; the summary goes to standard error");
-  add_json_flag(produce, arguments.is_json, "The summary as one JSON object");
+  add_json_flag(produce, arguments.is_json, "Print the summary as one JSON object");
   add_progress_flag(produce, arguments.shows_progress);
 }
 
@@ -318,8 +324,8 @@ void add_produce_command(CLI::App& app, invocation& chosen) {
   auto arguments = std::make_shared<produce_arguments>();
   auto* produce =
       add_command(app, "produce",
-                  "Send each line of standard input as a record; idempotent, so that each is stored once and\n"
-                  "in order even if the connection is lost. Refused records are named on standard error.",
+                  "Send each line of standard input as a record. The producer is idempotent: each record is stored\n"
+                  "once and in order, even after a reconnect. Rejected records are reported on standard error.",
                   "  printf 'alice:1\\nbob:2\\n' | troupe produce orders --key-separator : --compression zstd\n");
   arguments->connection.add_to(*produce);
   add_options(*produce, *arguments);

@@ -103,7 +103,7 @@ result<void> producer::give_identities() {
     if (wire::is_retriable(code))
       return {};
     if (code != wire::error_code::none)
-      return fail(errc::invalid_request, "the node gives no producer id: " + describe(answer->error_code));
+      return fail(errc::invalid_request, "InitProducerId failed: " + describe(answer->error_code));
     for (auto& other : partitions_)
       if (other.delivery.in_flight() == 0 && (other.delivery.needs_identity() || !other.delivery.has_identity()))
         other.delivery.set_identity(producer_id{answer->producer_id}, producer_epoch{answer->producer_epoch});
@@ -230,7 +230,7 @@ void producer::take_answer(std::int32_t node, const kafka_answer& answer, std::i
     }
     wire::produce_response::partition_produce_response missing;
     missing.error_code = wire::number(wire::error_code::unknown_server_error);
-    missing.error_message = "the node did not say what became of the batch";
+    missing.error_message = "the Produce response has no result for this batch";
     take_result(missing, batch, now_ms);
   }
   requests.erase(request);

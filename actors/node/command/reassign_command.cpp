@@ -43,10 +43,8 @@ result<std::vector<metadata::spread_broker>> targets(const reassign_arguments& a
     if (!broker.is_fenced)
       chosen.push_back({node_id{broker.id}, broker.rack.value_or("")});
     else if (has_replicas(all, broker.id))
-      return fail(errc::invalid_request, "broker " + id
-                                             + " has replicas and is not there: start it again, or give them "
-                                               "to others by --without "
-                                             + id);
+      return fail(errc::invalid_request,
+                  "broker " + id + " has replicas but is offline: restart it, or move them with --without " + id);
   }
   return chosen;
 }
@@ -95,9 +93,9 @@ result<void> wait_for_copies(const reassign_arguments& arguments, const streams&
       deadline_ms = monotonic_ms() + arguments.give_up_ms;
     }
     if (interrupted.has_come() || monotonic_ms() >= deadline_ms)
-      return fail(errc::timed_out,
-                  "partitions that are still being copied: " + with_commas(*left) + "; the cluster goes on with it");
-    shown.show([&] { return "partitions that are still being copied: " + with_commas(*left); });
+      return fail(errc::timed_out, "partitions still being reassigned: " + with_commas(*left)
+                                       + "; the reassignment continues in the background");
+    shown.show([&] { return "partitions still being reassigned: " + with_commas(*left); });
     sleep_ms(look_again_ms);
   }
 }
@@ -144,27 +142,27 @@ int reassign(const reassign_arguments& arguments, const streams& to, kafka_clien
 void add_reassign_command(CLI::App& cluster, invocation& chosen) {
   auto added = add_listing_command(
       cluster, chosen, "reassign",
-      "Spread the replicas of partitions evenly over brokers and racks, with as few copies as that takes: when a\n"
-      "broker has come, or before one leaves. Clients do not notice. Waits until the copies are in sync.",
+      "Balance partition replicas across brokers and racks with as few moves as possible, after adding a broker\n"
+      "or before removing one. Partitions stay available. Waits until the new replicas are in sync.",
       "  troupe cluster reassign --dry-run\n"
-      "  troupe cluster reassign --without 3                  broker 3 may leave then\n"
+      "  troupe cluster reassign --without 3                  drain broker 3\n"
       "  troupe cluster reassign orders --replication-factor 3\n",
       reassign);
   auto& arguments = *added.arguments;
   added->add_option("TOPIC", arguments.topics, "Names of topics; all if none is given");
-  added->add_option("--without", arguments.without, "Brokers that are to have no replica, with commas between")
+  added->add_option("--without", arguments.without, "Move all replicas off these brokers, comma-separated")
       ->check(CLI::NonNegativeNumber)
       ->delimiter(',')
       ->type_name("N")
       ->allow_extra_args(false);
   added
       ->add_option("-r,--replication-factor", arguments.replication_factor,
-                   "Replicas of each partition; as many as now if not given")
+                   "New replication factor; unchanged by default")
       ->check(CLI::Range(1, 32767))
       ->type_name("N");
-  added->add_flag("--dry-run", arguments.only_shows, "Only show where the replicas would go");
+  added->add_flag("--dry-run", arguments.only_shows, "Show the reassignment plan without executing it");
   add_duration(*added.app, "--give-up", arguments.give_up_ms,
-               "How long none may get ready before this fails; the cluster goes on with it");
+               "Fail if no partition finishes within this time; the reassignment continues in the background");
   add_progress_flag(*added.app, arguments.shows_progress);
 }
 

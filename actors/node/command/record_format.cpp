@@ -108,13 +108,12 @@ result<record_format> record_format::parse(std::string_view text) {
     if (c == '\\') {
       auto escaped = take_escape(text);
       if (!escaped)
-        return fail(errc::invalid_argument,
-                    "the format has an escape that there is not: write \\n \\r \\t \\0 \\\\ or \\xHH");
+        return fail(errc::invalid_argument, "unknown escape sequence in the format: use \\n \\r \\t \\0 \\\\ or \\xHH");
       literal += *escaped;
     } else if (c == '%') {
       if (text.empty() || placeholders.find(text.front()) == std::string_view::npos)
-        return fail(errc::invalid_argument, "the format has a placeholder '%" + std::string{text.substr(0, 1)}
-                                                + "' that there is not: write %t %p %o %T %k %K %s %S %h or %%");
+        return fail(errc::invalid_argument, "unknown placeholder '%" + std::string{text.substr(0, 1)}
+                                                + "' in the format: use %t %p %o %T %k %K %s %S %h or %%");
       format.pieces_.push_back({text.front(), std::exchange(literal, {})});
       text.remove_prefix(1);
     } else {

@@ -25,7 +25,7 @@ result<std::optional<config::address>> admin_address(const status_arguments& arg
     return config::address{client.options().servers.front().host, admin_port};
   auto address = config::parse_address(arguments.admin);
   if (!address)
-    return fail(errc::invalid_argument, "'" + arguments.admin + "' is no address: write HOST:PORT or none");
+    return fail(errc::invalid_argument, "'" + arguments.admin + "' is not a valid address: use HOST:PORT or none");
   return address;
 }
 
@@ -54,14 +54,14 @@ int show_status(const status_arguments& arguments, const streams& to, kafka_clie
 void add_status_command(CLI::App& app, invocation& chosen) {
   auto status =
       add_client_command(app, chosen, "status",
-                         "Show a cluster's nodes, topics, partitions and disks, and what is wrong with them. Fails if\n"
-                         "something is, or if no node answers.",
+                         "Show a cluster's nodes, topics, partitions and disks, and any problems. Fails if there is a\n"
+                         "problem or no broker responds.",
                          "  troupe status --server 127.0.0.1:9092 || echo 'not healthy'\n", show_status);
   status
       ->add_option("--admin", status.arguments->admin,
-                   "The node's admin listener, or none; else port 9644 of the node's host is tried")
+                   "Address of the admin listener, or none; defaults to port 9644 on the broker's host")
       ->type_name("HOST:PORT");
-  add_json_flag(*status.app, status.arguments->is_json, "One JSON object");
+  add_json_flag(*status.app, status.arguments->is_json, "Print one JSON object");
 }
 
 } // namespace troupe::command

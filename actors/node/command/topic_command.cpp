@@ -107,69 +107,69 @@ void add_settings(const topic_subcommand& to, const std::string& names, const st
 }
 
 void add_only_partitions(const topic_subcommand& to) {
-  to->add_option("-p,--partition", to.arguments->only_partitions, "Only this one; may be repeated")
+  to->add_option("-p,--partition", to.arguments->only_partitions, "Only this partition; may be repeated")
       ->check(CLI::NonNegativeNumber)
       ->type_name("N")
       ->allow_extra_args(false);
 }
 
 void add_internal_flag(const topic_subcommand& to) {
-  to->add_flag("--internal", to.arguments->with_internal, "Those that the cluster keeps for itself as well");
+  to->add_flag("--internal", to.arguments->with_internal, "Include internal topics");
 }
 
 void add_create(CLI::App& topic, invocation& chosen) {
   auto create = add_listing_command(
-      topic, chosen, "create", "Make topics. `troupe config list` tells the options that they can have.",
+      topic, chosen, "create", "Create topics. `troupe config list` lists the topic options.",
       "  troupe topic create orders --partitions 8 --option retention.ms=7d --option max.message.bytes=2MiB\n",
       create_topics);
   create->add_option("NAME", create.arguments->names, "Names of the topics")->required();
-  add_partition_count(create, "Partitions of each; the node's default if not given");
+  add_partition_count(create, "Number of partitions; defaults to num.partitions");
   create
       ->add_option("-r,--replication-factor", create.arguments->replication_factor,
-                   "Replicas; the node's default if not given")
+                   "Replication factor; defaults to default.replication.factor")
       ->check(CLI::Range(1, 32767))
       ->type_name("N");
   add_settings(create, "-o,--option,-c,--config",
-               "An option of the topic, with a unit if it is a time or a size; may be repeated");
-  create->add_flag("--if-not-exists", create.arguments->if_needed, "A topic that is there already is no failure");
-  create->add_flag("--dry-run", create.arguments->only_validates, "Only find out whether it would succeed");
+               "Set a topic option; durations and sizes accept a unit; may be repeated");
+  create->add_flag("--if-not-exists", create.arguments->if_needed, "Succeed if the topic already exists");
+  create->add_flag("--dry-run", create.arguments->only_validates, "Validate the request without applying it");
 }
 
 void add_describe(CLI::App& topic, invocation& chosen) {
-  auto describe = add_listing_command(topic, chosen, "describe",
-                                      "Show leaders, replicas, offsets and options of topics, or of all of them.",
-                                      "  troupe topic describe orders --options\n", describe_topics);
+  auto describe =
+      add_listing_command(topic, chosen, "describe",
+                          "Show the leaders, replicas, offsets and options of the given topics, or of all topics.",
+                          "  troupe topic describe orders --options\n", describe_topics);
   describe->add_option("TOPIC", describe.arguments->names, "Names of topics");
   describe->add_flag("--options", describe.arguments->with_options,
-                     "Every option, with its value and where that comes from; else only those that were set");
+                     "Show every option with its value and source, not only the overrides");
   add_internal_flag(describe);
 }
 
 void add_alter(CLI::App& topic, invocation& chosen) {
   auto alter = add_listing_command(
       topic, chosen, "alter",
-      "Change options of topics, take changes back, add partitions. A record stays where it is: with more\n"
-      "partitions, new records of a key can go to another partition than the older ones.",
+      "Set or reset topic options, or add partitions. Existing records are not moved, so after adding\n"
+      "partitions a key may map to a different partition.",
       "  troupe topic alter orders --option retention.ms=36h --reset segment.bytes --partitions 16\n", alter_topics);
   alter->add_option("TOPIC", alter.arguments->names, "Names of the topics")->required();
-  add_settings(alter, "-o,--option", "Set an option, with a unit if it is a time or a size; may be repeated");
-  alter->add_option("--reset", alter.arguments->resets, "Give an option its default again; may be repeated")
+  add_settings(alter, "-o,--option", "Set a topic option; durations and sizes accept a unit; may be repeated");
+  alter->add_option("--reset", alter.arguments->resets, "Reset an option to its default; may be repeated")
       ->type_name("NAME")
       ->allow_extra_args(false);
-  add_partition_count(alter, "How many partitions there are to be, more than now");
-  alter->add_flag("--dry-run", alter.arguments->only_validates, "Only find out whether it would succeed");
+  add_partition_count(alter, "Increase the number of partitions to this total");
+  alter->add_flag("--dry-run", alter.arguments->only_validates, "Validate the request without applying it");
 }
 
 void add_offsets(CLI::App& topic, invocation& chosen) {
   auto offsets = add_listing_command(
       topic, chosen, "offsets",
-      "Show the first offset and the end of each partition, and the offset at a time or place if asked for.",
+      "Show the start and end offsets of each partition and, with --at, the offset at a timestamp or position.",
       "  troupe topic offsets orders --at @2026-01-31T12:00:00Z\n", show_offsets);
   offsets->add_option("TOPIC", offsets.arguments->names, "Names of topics; all if none is given");
   offsets
       ->add_option("--at", offsets.arguments->where,
-                   "The first record that is not older than @MILLISECONDS or @2026-01-31T12:00:00Z, or the last N: "
-                   "--at=-N")
+                   "The first record at or after @MILLISECONDS or @2026-01-31T12:00:00Z, or the last N: --at=-N")
       ->type_name("WHERE");
   add_only_partitions(offsets);
   add_internal_flag(offsets);
@@ -177,9 +177,7 @@ void add_offsets(CLI::App& topic, invocation& chosen) {
 
 void add_delete_records(CLI::App& topic, invocation& chosen) {
   auto remove = add_listing_command(
-      topic, chosen, "delete-records",
-      "Delete the oldest records of topics, up to but without the one that --before names. They are gone\n"
-      "for good, for every reader.",
+      topic, chosen, "delete-records", "Permanently delete all records before the position given by --before.",
       "  troupe topic delete-records orders --before @2026-01-31T12:00:00Z\n", delete_records);
   remove->add_option("TOPIC", remove.arguments->names, "Names of the topics")->required();
   remove
@@ -227,7 +225,7 @@ result<std::vector<std::string>> chosen_topics(const topic_arguments& arguments,
 }
 
 void add_topic_commands(CLI::App& app, invocation& chosen) {
-  auto* topic = add_command(app, "topic", "Make, list, describe, alter and delete topics.", "  troupe topic list\n");
+  auto* topic = add_command(app, "topic", "Create, list, describe, alter and delete topics.", "  troupe topic list\n");
   topic->require_subcommand(1);
   add_create(*topic, chosen);
   auto list = add_listing_command(*topic, chosen, "list", "List the names of all topics.",
@@ -240,7 +238,7 @@ void add_topic_commands(CLI::App& app, invocation& chosen) {
   auto remove = add_listing_command(*topic, chosen, "delete", "Delete topics with all their records.",
                                     "  troupe topic delete orders\n", delete_topics);
   remove->add_option("TOPIC", remove.arguments->names, "Names of the topics")->required();
-  remove->add_flag("--if-exists", remove.arguments->if_needed, "A topic that is not there is no failure");
+  remove->add_flag("--if-exists", remove.arguments->if_needed, "Succeed if the topic does not exist");
 }
 
 } // namespace troupe::command

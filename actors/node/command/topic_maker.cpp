@@ -53,7 +53,7 @@ bool topic_maker::forget_those_there(kafka_client& client, std::vector<topic_new
   if (!there) {
     auto why = sentence_of(there.error());
     if (why != last_reason_)
-      news.push_back({"topics: " + why + "; asked again until somebody says which there are"});
+      news.push_back({"topics: " + why + "; retrying the topic listing"});
     last_reason_ = why;
     return false;
   }
@@ -96,11 +96,11 @@ std::vector<topic_news> topic_maker::make(kafka_client& client) {
     } else {
       auto why = answer && !answer->topics.empty()
                      ? describe(answer->topics[0].error_code, answer->topics[0].error_message)
-                 : answer ? "no answer"
+                 : answer ? "no response"
                           : sentence_of(answer.error());
       auto is_final = !may_pass(code);
       if (is_final || why != last_reason_)
-        news.push_back({"topic " + topic.name + ": " + why + (is_final ? "" : "; tried again until it can be made")});
+        news.push_back({"topic " + topic.name + ": " + why + (is_final ? "" : "; retrying until it can be created")});
       last_reason_ = why;
       if (!is_final)
         break;

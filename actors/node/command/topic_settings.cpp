@@ -78,11 +78,11 @@ result<std::vector<described_option>> describe_topic_options(kafka_client& clien
   if (!answer)
     return fail(std::move(answer));
   if (answer->results.size() != 1)
-    return fail(errc::malformed, "the node did not say anything about the options of topic '" + topic + "'");
+    return fail(errc::malformed, "the DescribeConfigs response does not include topic '" + topic + "'");
   auto& about = answer->results[0];
   if (about.error_code != wire::number(wire::error_code::none))
-    return fail(errc::invalid_request,
-                "the options of topic '" + topic + "': " + describe(about.error_code, about.error_message));
+    return fail(errc::invalid_request, "cannot describe the options of topic '" + topic
+                                           + "': " + describe(about.error_code, about.error_message));
   auto options = std::move(about.configs);
   std::sort(options.begin(), options.end(), [](auto& a, auto& b) { return a.name < b.name; });
   return options;

@@ -98,7 +98,7 @@ def the_leader_is_removed_and_added_back():
 
 
 def strangers_are_refused():
-    as_controller(9, "AAAAAAAAAAAAAAAAAAABAg", lambda *args: refused(["does not follow"], "metadata-quorum", *args))
+    as_controller(9, "AAAAAAAAAAAAAAAAAAABAg", lambda *args: refused(["is not replicating"], "metadata-quorum", *args))
     refused(["voter"], "metadata-quorum", "remove-controller", "--controller-id", 9, "--controller-directory-id", "AAAAAAAAAAAAAAAAAAABAg")
 
 

@@ -195,7 +195,7 @@ def reassignments():
         refused(["9"], "reassign-partitions", "--reassignment-json-file", plan.name, "--execute")
     holds(tool("reassign-partitions", "--list"), "No partition reassignments found")
     refused(["77", "no broker"], "cluster", "unregister", "--id", 77)
-    refused(["alive"], "cluster", "unregister", "--id", 1)
+    refused(["is still running"], "cluster", "unregister", "--id", 1)
 
 
 def versions():

@@ -76,7 +76,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
   ::execve(this_program, arguments, variables);
-  constexpr std::string_view sorry = "troupe: cannot start the program again\n";
+  constexpr std::string_view sorry = "troupe: cannot execute the node process\n";
   [[maybe_unused]] auto written = ::write(STDERR_FILENO, sorry.data(), sorry.size());
   ::_exit(exec_failed);
 }
@@ -102,7 +102,7 @@ result<child_process> start_child(const child_command& command) {
   if (pid == 0)
     become(log.descriptor, parent, argument_pointers.data(), variable_pointers.data());
   if (pid < 0)
-    return fail(errc::io_error, std::string{"the system gives no process: "} + std::strerror(errno));
+    return fail(errc::io_error, std::string{"cannot create a process: "} + std::strerror(errno));
   child.pid = pid;
   return child;
 }

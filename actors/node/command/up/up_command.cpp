@@ -51,21 +51,21 @@ void add_up_command(CLI::App& app, invocation& chosen) {
   auto arguments = std::make_shared<up_arguments>();
   auto* up = add_command(
       app, "up",
-      "Run the whole cluster that a file describes on this machine, each node a process of its own, until\n"
-      "SIGTERM or SIGINT; a second one kills. Nodes that die are started again. Each writes to the file `log`\n"
-      "in its data directory. Topics of the file are made once the cluster answers.\n"
-      "Gives 0 only if all nodes came up and stopped in order.",
+      "Run the cluster defined in FILE on this machine, one process per node, until SIGTERM or SIGINT; a second\n"
+      "signal kills the nodes. Nodes that exit are restarted. Each logs to the file `log` in its data directory.\n"
+      "Topics declared in FILE are created once the cluster is available.\n"
+      "Exits with 0 only if all nodes started and shut down cleanly.",
       "  troupe up config/topologies/three-nodes.toml --data /tmp/cluster\n");
-  up->add_option("FILE", arguments->file, "A configuration in TOML, such as config/topologies/three-nodes.toml")
+  up->add_option("FILE", arguments->file, "TOML configuration file, such as config/topologies/three-nodes.toml")
       ->required();
-  up->add_option("--nodes", arguments->nodes, "Only these nodes of the file, with commas between")
+  up->add_option("--nodes", arguments->nodes, "Run only these nodes, comma-separated")
       ->delimiter(',')
       ->type_name("NAME")
       ->allow_extra_args(false);
-  up->add_option("--data", arguments->data, "The data of each node goes to DIR/NAME, whatever the file says")
+  up->add_option("--data", arguments->data, "Store each node's data in DIR/NAME, overriding the file")
       ->type_name("DIR");
-  up->add_flag("--once", arguments->only_once, "Start each node once: one that ends is not started again");
-  up->add_flag("--plain", arguments->is_plain, "A line for each event, without a table, also on a terminal");
+  up->add_flag("--once", arguments->only_once, "Do not restart nodes that exit");
+  up->add_flag("--plain", arguments->is_plain, "Print one line per event instead of a table, even on a terminal");
   up->callback([arguments, &chosen] { chosen = [arguments](const streams& to) { return bring_up(*arguments, to); }; });
 }
 
