@@ -253,7 +253,7 @@ void disk_state::out_of_room() {
   }
   if (!refusing_ && now - full_since_ >= refuse_when_full_for) {
     refusing_ = true;
-    spdlog::warn("disk: the journal has no room: producers are refused until there is");
+    spdlog::warn("disk: the journal is full; produce requests are rejected until space is freed");
     for (auto& [partition, member] : members_)
       say_full(member);
   }
@@ -271,7 +271,7 @@ void disk_state::room_again() {
   metrics_->wait->full_since_ns.store(0, std::memory_order_relaxed);
   if (!std::exchange(refusing_, false))
     return;
-  spdlog::info("disk: the journal has room again");
+  spdlog::info("disk: the journal has free space again; accepting produce requests");
   for (auto& [partition, member] : members_)
     if (std::exchange(member.knows_full, false))
       self_->send(member.actor, journal_room{true});
@@ -365,7 +365,7 @@ void disk_state::stop(const caf::error& reason) {
     if (auto sealed = journal_->seal(); !sealed)
       done = tl::unexpected<error>(std::move(sealed.error()));
   if (!done)
-    spdlog::error("disk: the last write before the stop failed: {}", done.error().message());
+    spdlog::error("disk: failed to write the journal during shutdown: {}", done.error().message());
   self_->quit(reason);
 }
 
@@ -373,7 +373,7 @@ void disk_state::stop(const caf::error& reason) {
 void disk_state::die(const error& why) {
   if (std::exchange(is_broken_, true))
     return;
-  spdlog::critical("disk: the journal cannot be written any more: {}", why.message());
+  spdlog::critical("disk: fatal error writing the journal: {}", why.message());
   self_->quit(caf::exit_reason::unhandled_exception);
 }
 

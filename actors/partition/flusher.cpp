@@ -191,7 +191,7 @@ void flusher_state::stop(const caf::error& reason) {
 }
 
 void flusher_state::die(const error& why) {
-  spdlog::critical("flusher: segments cannot be written any more: {}", why.message());
+  spdlog::critical("flusher: fatal error writing segments: {}", why.message());
   self_->quit(caf::exit_reason::unhandled_exception);
 }
 

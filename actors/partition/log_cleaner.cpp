@@ -49,7 +49,7 @@ void log_cleaner_state::count(const storage::compaction_run& run) {
 void log_cleaner_state::give_up(const error& why) {
   auto& reply_to = orders_.front().reply_to;
   if (why != errc::not_found) // retention was quicker, or the topic is deleted
-    spdlog::warn("log_cleaner: partition {} is not compacted: {}", run_->order().partition.to_string(), why.message());
+    spdlog::warn("log_cleaner: failed to compact partition {}: {}", run_->order().partition.to_string(), why.message());
   if (run_->rot())
     self_->send(reply_to, rot_found{*run_->rot()});
   self_->send(reply_to, segment_compacted{run_->order().round, tl::unexpected<error>(why)});

@@ -1,6 +1,6 @@
 #include "actors/partition/max_timestamp_search.hpp"
 
-#include "actors/partition/found_record.hpp"
+#include "actors/partition/reader.hpp"
 
 namespace troupe {
 

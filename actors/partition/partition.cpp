@@ -1,313 +1,333 @@
 #include "actors/partition/partition.hpp"
 
-#include "runtime/base/check.hpp"
+#include "actors/partition/late_answer.hpp"
 
-#include <algorithm>
-
-#include <spdlog/spdlog.h>
+#include <utility>
 
 namespace troupe {
 
-namespace {
-
-/// Of each partition that this node does not lead.
-constexpr std::uint64_t follower_cache_bytes = 4 * limits::mib;
-
-std::uint64_t unsigned_size(std::int64_t value) { return static_cast<std::uint64_t>(std::max<std::int64_t>(value, 0)); }
-
-} // namespace
-
-storage::log_options log_options_of(const metadata::topic_options& topic, storage::log_options options) {
-  options.segment_bytes = unsigned_size(topic.segment_bytes);
-  // What is written to is not compacted: a record that has to be soon enough needs a new segment behind it.
-  options.segment_ms =
-      topic.cleanup_compact ? std::min(topic.segment_ms, topic.max_compaction_lag_ms) : topic.segment_ms;
-  options.segment_jitter_ms = topic.segment_jitter_ms;
-  // Without "delete" in cleanup.policy nothing expires.
-  options.retention_ms = topic.cleanup_delete ? topic.retention_ms : -1;
-  options.retention_bytes = topic.cleanup_delete ? topic.retention_bytes : -1;
-  options.compacts = topic.cleanup_compact;
-  options.dirty_ratio_min = topic.min_cleanable_dirty_ratio;
-  options.compaction_lag_min_ms = topic.min_compaction_lag_ms;
-  options.compaction_lag_max_ms = topic.max_compaction_lag_ms;
-  options.delete_retention_ms = topic.delete_retention_ms;
-  options.index_interval_bytes = unsigned_size(topic.index_interval_bytes);
-  if (topic.producer_id_expiration_ms)
-    options.producer_expiration_ms = *topic.producer_id_expiration_ms;
-  return options;
-}
-
-partition_state::~partition_state() {
-  if (memory_)
-    environment_.cache->leave(memory_);
-}
+// --- life cycle and roles ---
 
 void partition_state::start(partition_environment environment, partition_start from) {
-  environment_ = std::move(environment);
-  manager_ = from.manager;
-  options_ = from.options;
-  counters_ = std::move(from.counters);
-  auto settled = from.recovered.checkpoint.settled;
-  auto begins_at = from.recovered.begins_at;
-  log_.emplace(from.name, log_options_of(options_, environment_.log), std::move(from.recovered));
-  connected_ = std::move(from.connected);
+  context_.environment = std::move(environment);
+  context_.name = from.name;
+  context_.manager = from.manager;
+  context_.options = from.options;
+  context_.counters = std::move(from.counters);
+  context_.connected = std::move(from.connected);
   resumes_ = from.revived;
-  known_high_watermark_ = begins_at.value_or(std::clamp(settled, log_->log_start(), log_->log_end()));
-  log_->settle(known_high_watermark_);
-  if (begins_at) { // first of all: its role waits
-    cutting_ = cutting{*begins_at, true};
-    go_on_cutting();
-  }
+  auto begins_at = from.recovered.begins_at;
+  replica_.open(std::move(from.recovered));
+  clear_leader_metrics(); // an earlier actor may have crashed as the leader
+  if (begins_at)          // first of all: its role waits
+    truncation_.begin(*begins_at, true);
   play(from.role);
-  counters_->log_start.set(log_->log_start().value());
-  flush_until_ = log_->flushed_end();
-  memory_ = environment_.cache->join(self_->address());
-  touch();
-  if (log_->unflushed_bytes() > 0)
-    self_->send(environment_.disk, journal_member{from.name, self_});
+  replica_.attach();
   account_for_memory();
 }
 
-void partition_state::durable(const journal_durable& message) {
-  if (cutting_) { // nothing else was on its way
-    go_on_cutting();
+// The leader's epoch tells roles apart; what changes within one is for the leader.
+void partition_state::play(const partition_role& role) {
+  if (truncation_.active()) {
+    next_role_ = role;
     return;
   }
-  log_->mark_durable(message.end);
-  if (leader_) {
-    auto effects = leader_->durable(message.end, now_ms());
-    show(); // first: whoever is answered and then looks must find it there
-    carry_out(effects);
-  } else {
-    if (follower_)
-      carry_out(follower_->durable(message.end, now_ms()));
-    show();
-  }
-  write_out();
-  flush_if_due(false);
-  empty_former_replica();
-}
-
-void partition_state::carry_out(replication::effects effects) {
-  for (auto& effect : effects)
-    switch (effect.what) {
-    case replication::effect::kind::high_watermark:
-      if (is_replicated())
-        log_->settle(effect.at);
-      break; // else read from the core when it is needed
-    case replication::effect::kind::produce_done: {
-      auto& parked = parked_[effect.who];
-      parked.reply.code = effect.code;
-      self_->send(parked.reply_to, std::move(parked.reply));
-      parked.reply_to = nullptr;
-      free_parked_.push_back(effect.who);
-      break;
-    }
-    case replication::effect::kind::fetch_ready: {
-      auto& client = waiting_.at(effect.who);
-      self_->send(client.reply_to, fetch_wakeup{client.tag});
-      client.reply_to = nullptr;
-      break;
-    }
-    case replication::effect::kind::answer_replica:
-      answer_replica(leader_->answer(effect.who));
-      break;
-    case replication::effect::kind::propose_isr:
-      propose();
-      break;
-    case replication::effect::kind::lost_records:
-      spdlog::error(
-          "partition {}: node {} has its log only up to {}, and had said that it has more on disk: it does not "
-          "count as in sync",
-          log_->name().to_string(), effect.who, effect.at.value());
-      break;
-    }
-}
-
-// --- the journal, and moving batches from there to segments ---
-
-void partition_state::write_out() {
-  while (auto order = log_->next_for_journal())
-    self_->send(environment_.disk,
-                journal_append{log_->name(), order->base, order->end, std::move(order->batch), self_, order->flushed});
-  // Followers write it meanwhile. One answer takes along what is still in the mailbox.
-  if (leader_ && is_replicated() && self_->mailbox().empty())
-    carry_out(leader_->handed_over(log_->handed_end(), now_ms()));
-}
-
-void partition_state::flush_if_due(bool force) {
-  force |= flush_until_ > log_->flushed_end();
-  send_order(log_->next_flush(environment_.clock->wall(), force));
-}
-
-void partition_state::send_order(std::optional<storage::flush_request> order) {
-  if (order)
-    self_->send(environment_.flusher, flush_order{std::move(*order), self_});
-}
-
-void partition_state::flushed(flush_done& message) {
-  if (retention_ == retention_check::removing)
-    retention_ = message.outcome ? retention_check::idle : retention_check::failed;
-  auto log_start = log_->log_start();
-  if (log_->on_flushed(message.outcome)) // no file stays open that is to go
-    self_->send(environment_.reader, partitions_forgotten{{log_->name()}});
-  write_out();
-  account_for_memory();
-  if (log_->log_start() > log_start)
-    log_start_moved();
-  if (!message.outcome && !follower_) // whose leader has deleted them
-    give_up_deletions(message.outcome.error().code);
-  if (cutting_) {
-    if (message.outcome || cutting_->where == cutting::step::waits)
-      go_on_cutting();
-    else
-      fail_to_cut(message.outcome.error());
+  if (role.state.leader_epoch < context_.role.state.leader_epoch)
     return;
+  auto goes_on = (leader_ || follower_) && is_same_part(role);
+  if (!goes_on)
+    leave_role();
+  context_.role = role;
+  context_.counters->moved_away.set(context_.is_replica() ? 0 : 1);
+  replica_.assignment_changed();
+  if (goes_on) {
+    if (leader_)
+      leader_->metadata_changed();
+  } else if (role.state.leader == context_.environment.self) {
+    leader_.emplace(context_, replica_, reads_, std::exchange(resumes_, false));
+  } else if (role.state.leader != metadata::no_leader && context_.environment.gate) {
+    follower_.emplace(context_, replica_, truncation_, reads_, rounds_);
   }
-  expire_if_due(); // also after a failed flush: it may free the space
-  // After a failure the order is given again by keep_house or when the journal asks, not at once: the disk is full.
-  if (message.outcome) {
-    send_order(log_->next_deletion(high_watermark()));
-    send_order(log_->next_replacement());
-    flush_if_due(false);
-  }
-  empty_former_replica();
+  truncation_.empty_former_replica();
 }
 
-void partition_state::flush_wanted(flush_now how) {
-  if (cutting_) { // it takes every answer of the flusher for its own
-    if (!deferred_flush_ || !how.spares_unsettled)
-      deferred_flush_ = how;
+bool partition_state::is_same_part(const partition_role& role) const {
+  return role.state.leader_epoch == context_.role.state.leader_epoch && role.state.leader == context_.role.state.leader
+         && role.self_epoch == context_.role.self_epoch;
+}
+
+void partition_state::leave_role() {
+  forwarder_.give_up();
+  if (follower_) {
+    rounds_ = follower_->resign();
+    follower_.reset();
+  }
+  if (!leader_)
     return;
-  }
-  if (how.spares_unsettled)
-    log_->make_flush_due();
-  else
-    flush_until_ = log_->durable_end();
-  flush_if_due(false);
-  send_order(log_->repeat_flushed());
+  auto held = leader_->resign();
+  leader_.reset();
+  forwarder_.leadership_ended();
+  clear_leader_metrics();
+  for (auto& request : held)
+    append(request); // refused
 }
 
-void partition_state::keep_house(const housekeep& message) {
-  if (message.expire)
-    log_->expire_producers(environment_.clock->wall());
-  if (retention_ == retention_check::failed || (message.expire && retention_ != retention_check::flushing))
-    retention_ = retention_check::due;
-  if (cutting_)
-    return;
-  expire_if_due();
-  send_order(log_->next_deletion(high_watermark()));
-  compact_if_due();
-  flush_if_due(false);
-  account_for_memory();
-}
-
-void partition_state::expire_if_due() {
-  auto is_due = retention_ == retention_check::due || retention_ == retention_check::flushing;
-  // Followers go by the leader's log start; one whose disk is full hears of none before there is room.
-  if (!is_due || log_->flush_outstanding() || (!leader_ && has_room_))
-    return;
-  auto now = environment_.clock->wall();
-  if (retention_ == retention_check::due && log_->has_expired_unflushed(now)) {
-    retention_ = retention_check::flushing;
-    log_->make_flush_due();
-    flush_if_due(false);
-    if (log_->flush_outstanding())
-      return;
-  }
-  auto order = log_->expire(now, high_watermark());
-  retention_ = order ? retention_check::removing : retention_check::idle;
-  send_order(std::move(order));
-}
-
-// Every partition pays into one account; when it is overdrawn, whoever was not used for longest gives back. A
-// follower's cache is for consumers that go on here when the leader has died: memory that is used again costs less than
-// fresh one.
-void partition_state::account_for_memory() {
-  if (!leader_ && log_->cached_bytes() > follower_cache_bytes)
-    log_->evict(log_->cached_bytes() - follower_cache_bytes);
-  for (auto& demand : environment_.cache->hold(*memory_, static_cast<std::int64_t>(log_->cached_bytes())))
-    if (auto from = caf::actor_cast<partition_internal>(demand.from))
-      self_->send(from, give_back_memory{demand.size_bytes});
-  show();
-}
-
-/// For those who watch.
-void partition_state::show() const {
-  auto& counters = *counters_;
-  auto log_start = log_->log_start().value();
-  if (auto shown = counters.log_start.value(); log_start > shown)
-    counters.expired_records.add_alone(static_cast<std::uint64_t>(log_start - shown));
-  counters.log_start.set(log_start);
-  counters.high_watermark.set(high_watermark().value());
-  counters.log_end.set(log_->log_end().value());
-  counters.size_bytes.set(static_cast<std::int64_t>(log_->size_bytes()));
-  counters.unflushed_bytes.set(static_cast<std::int64_t>(log_->unflushed_bytes()));
-  counters.cached_bytes.set(static_cast<std::int64_t>(log_->cached_bytes()));
-  counters.segments.set(static_cast<std::int64_t>(log_->segment_count()));
-  show_followers();
-}
-
-void partition_state::show_followers() const {
-  std::size_t count = 0;
-  if (leader_ && leader_->has_followers())
-    leader_->for_each_follower([&](node_id node, offset durable_end) {
-      if (count == metrics::followers_shown_max)
-        return;
-      auto& shown = counters_->followers[count++];
-      shown.node.set(node.value());
-      shown.log_end.set(durable_end.value());
-    });
-  counters_->followers_shown.set(static_cast<std::int64_t>(count));
-  counters_->below_minimum.set(leader_ && leader_->below_minimum());
-}
-
-void partition_state::give_back(const give_back_memory& message) {
-  log_->evict(unsigned_size(message.size_bytes));
-  account_for_memory();
-}
-
-void partition_state::touch() {
-  memory_->used_at_ns.store(environment_.clock->monotonic_ns(), std::memory_order_relaxed);
+void partition_state::clear_leader_metrics() const {
+  context_.counters->followers_shown.set(0);
+  context_.counters->below_minimum.set(0);
 }
 
 void partition_state::change(const options_changed& message) {
-  options_ = message.options;
-  log_->options(log_options_of(options_, environment_.log));
-  throttle_anew();
-  tell_leader();
+  context_.options = message.options;
+  replica_.options_changed();
+  if (leader_)
+    leader_->options_changed();
+  if (follower_)
+    follower_->options_changed();
 }
 
 void partition_state::on_down(const caf::down_msg& down) {
-  if (down.source == manager_) {
+  if (down.source == context_.manager)
     stop(down.reason);
-    return;
-  }
-  auto client = waiting_.find(down.source.id());
-  if (client == waiting_.end())
-    return;
-  if (client->second.reply_to && leader_)
-    leader_->stop_waiting(client->second.place);
-  waiting_.erase(client);
+  else if (leader_)
+    leader_->forget_client(down.source);
+  else
+    reads_.forget(down.source, nullptr);
 }
 
 // Whoever waits must hear that no answer will come: the topic is deleted, or the node stops.
 void partition_state::stop(const caf::error& reason) {
   leave_role();
   // Whoever monitors stays in memory as long as the one that is monitored, until he says that he is done.
-  if (manager_)
-    self_->demonitor(manager_);
-  for (auto& [id, client] : waiting_)
-    self_->demonitor(client.address);
-  self_->quit(reason);
+  if (context_.manager)
+    context_.self->demonitor(context_.manager);
+  reads_.demonitor_all();
+  context_.self->quit(reason);
 }
 
-errc partition_state::check_epoch(leader_epoch asked) const {
-  if (!leader_)
-    return errc::not_leader;
-  if (asked == no_leader_epoch || asked == leader_->epoch())
-    return errc::none;
-  return asked < leader_->epoch() ? errc::fenced_leader_epoch : errc::unknown_leader_epoch;
+// --- clients ---
+
+void partition_state::append(append_request& request) {
+  if (leader_) {
+    leader_->append(request);
+  } else if (follower_ && forwarder_.may_pass_on(request)) {
+    forwarder_.pass_on(request);
+  } else {
+    append_reply reply;
+    reply.tag = request.tag;
+    reply.code = errc::not_leader;
+    reply.log_start = log().log_start();
+    replica_.touch();
+    context_.counters->refused_batches.add_alone();
+    context_.self->send(request.reply_to, std::move(reply));
+  }
+}
+
+void partition_state::fetch(const fetch_request& request) {
+  if (leader_)
+    leader_->fetch(request);
+  else
+    reads_.fetch_as_follower(request, follower_ && !truncation_.active());
+}
+
+void partition_state::delete_records(const delete_records_request& request) {
+  if (leader_)
+    leader_->delete_records(request);
+  else
+    context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::not_leader});
+}
+
+void partition_state::tell_size(const partition_size_request& request) {
+  context_.self->send(request.reply_to, partition_size_reply{request.tag, log().size_bytes()});
+}
+
+void partition_state::tell_producers(const active_producers_request& request) {
+  active_producers_reply reply;
+  reply.tag = request.tag;
+  for (auto& [id, producer] : log().producers().producers()) {
+    auto& known = reply.producers.emplace_back(active_producer{id, producer.epoch});
+    if (producer.batches.empty())
+      continue;
+    known.last_sequence = producer.batches.back().last_sequence;
+    known.last_timestamp = producer.batches.back().timestamp;
+  }
+  context_.self->send(request.reply_to, std::move(reply));
+}
+
+// --- other replicas and the controller ---
+
+void partition_state::on_fetch(const replica_asked& message) {
+  auto& fetch = message.fetch;
+  if (leader_) {
+    leader_->on_fetch(fetch);
+    return;
+  }
+  replication::replica_records refusal;
+  refusal.partition = context_.name;
+  refusal.epoch = fetch.epoch;
+  refusal.round = fetch.round;
+  refusal.code = replication::replica_code::not_leader;
+  context_.send_to_replica(fetch.follower, refusal);
+}
+
+void partition_state::on_answer(const replica_answered& message) {
+  if (follower_)
+    follower_->on_answer(message);
+}
+
+/// From the append_forwarder of a former leader.
+void partition_state::on_late_append(const late_append_asked& message) {
+  auto& what = message.what;
+  replication::late_appended answer{context_.name, what.epoch, what.round};
+  if (!leader_) {
+    answer.code = replication::replica_code::not_leader;
+    context_.send_to_replica(message.from, answer);
+    return;
+  }
+  append_request request;
+  request.batch = bytes::copy_of(message.batch.view());
+  request.acks = what.acks;
+  request.zstd_allowed = what.zstd_allowed;
+  request.reply_to = context_.self->spawn(late_answer, context_.environment.gate, message.from, answer,
+                                          partition_internal{context_.self});
+  append(request);
+}
+
+void partition_state::on_connection(const replica_connection& message) {
+  if (message.connected == context_.is_connected(message.node))
+    return;
+  if (message.connected)
+    context_.connected.push_back(message.node);
+  else
+    std::erase(context_.connected, message.node);
+  if (leader_) {
+    leader_->on_connection(message);
+  } else if (follower_ && message.node == context_.role.state.leader) {
+    if (!message.connected)
+      forwarder_.give_up();
+    follower_->on_leader_connection(message.connected);
+  }
+}
+
+void partition_state::on_proposal(const isr_answered& message) {
+  if (leader_)
+    leader_->on_proposal(message);
+}
+
+void partition_state::on_alarm(const replication_alarm& message) {
+  if (leader_)
+    leader_->on_alarm(message);
+  if (follower_)
+    follower_->on_alarm(message);
+}
+
+// --- storage: an active truncation takes every response for its own, so no other order is sent meanwhile ---
+
+void partition_state::durable(const journal_durable& message) {
+  if (truncation_.active()) {
+    on_truncation(truncation_.on_durable());
+    return;
+  }
+  replica_.mark_durable(message.end);
+  if (leader_) {
+    leader_->on_durable(message.end);
+  } else {
+    if (follower_)
+      follower_->on_durable(message.end);
+    replica_.publish_metrics();
+  }
+  write_out();
+  replica_.flush_if_due();
+  truncation_.empty_former_replica();
+}
+
+void partition_state::flushed(flush_done& message) {
+  auto log_start = log().log_start();
+  replica_.on_flushed(message);
+  write_out();
+  account_for_memory();
+  if (log().log_start() > log_start) {
+    if (leader_)
+      leader_->log_start_moved();
+    if (follower_)
+      follower_->log_start_moved();
+  }
+  if (!message.outcome) {
+    if (leader_)
+      leader_->give_up_deletions(message.outcome.error().code);
+    else if (!follower_) // whose leader has deleted them
+      replica_.forget_deletions();
+  }
+  if (truncation_.active()) {
+    on_truncation(truncation_.on_flushed(message));
+    return;
+  }
+  replica_.continue_flushing(message.outcome.has_value(), leader_.has_value());
+  truncation_.empty_former_replica();
+}
+
+void partition_state::on_truncation(log_truncation::progress progress) {
+  if (progress == log_truncation::progress::failed)
+    stop(caf::exit_reason::unhandled_exception);
+  if (progress != log_truncation::progress::finished)
+    return;
+  account_for_memory();
+  auto next = std::exchange(next_role_, std::nullopt);
+  if (next && !is_same_part(*next)) {
+    play(*next);
+    return;
+  }
+  if (next)
+    play(*next);
+  if (follower_)
+    follower_->on_truncated();
+  truncation_.empty_former_replica();
+}
+
+void partition_state::flush_wanted(flush_now how) {
+  if (truncation_.active())
+    truncation_.defer(how);
+  else
+    replica_.flush(how);
+}
+
+void partition_state::keep_house(const housekeep& message) {
+  replica_.schedule_housekeeping(message);
+  if (truncation_.active())
+    return;
+  replica_.run_housekeeping(leader_.has_value());
+  account_for_memory();
+}
+
+void partition_state::on_compacted(segment_compacted& message) {
+  replica_.on_compacted(message);
+  if (!truncation_.active())
+    replica_.replace_compacted();
+}
+
+void partition_state::on_rot(const rot_found& message) {
+  if (!truncation_.active())
+    repair_.on_corruption(message);
+}
+
+void partition_state::give_back(const give_back_memory& message) {
+  replica_.evict(message.size_bytes);
+  account_for_memory();
+}
+
+void partition_state::write_out() {
+  if (leader_)
+    leader_->write_out();
+  else
+    replica_.write_out();
+}
+
+void partition_state::account_for_memory() {
+  replica_.account_for_memory(leader_.has_value());
+  if (leader_)
+    leader_->publish_metrics();
+  else
+    replica_.publish_metrics();
 }
 
 partition_internal::behavior_type partition(partition_internal::stateful_pointer<partition_state> self,

@@ -1,7 +1,5 @@
 #include "actors/partition/reader.hpp"
 
-#include "actors/partition/found_record.hpp"
-
 #include <chrono>
 
 #include <spdlog/spdlog.h>
@@ -16,6 +14,20 @@ constexpr auto repeat_after = std::chrono::seconds{10};
 errc seen_by_clients(const error& what) { return what == errc::not_found ? errc::offset_not_available : what.code; }
 
 } // namespace
+
+list_offset_reply reply_of(request_tag tag, const record::batch_view& batch,
+                           const result<std::optional<record::record_position>>& found) {
+  list_offset_reply reply;
+  reply.tag = tag;
+  if (!found) {
+    reply.code = found.error().code;
+  } else if (*found) {
+    reply.found = (*found)->offset;
+    reply.timestamp = (*found)->timestamp;
+    reply.epoch = batch.partition_leader_epoch();
+  }
+  return reply;
+}
 
 void reader_state::start(storage::file_system& files, storage::segment_reader_options options,
                          reader_keeper_actor keeper, storage_metrics_ptr metrics) {

@@ -3,11 +3,16 @@
 
 #include "actors/partition/disk_messages.hpp"
 #include "actors/partition/storage_metrics.hpp"
+#include "runtime/record/inspect.hpp"
 #include "runtime/storage/segment_reader.hpp"
 
 #include <memory>
 
 namespace troupe {
+
+/// What a search within one batch has found, as the answer to whoever asked for an offset.
+list_offset_reply reply_of(request_tag tag, const record::batch_view& batch,
+                           const result<std::optional<record::record_position>>& found);
 
 class reader_state {
 public:

@@ -42,8 +42,8 @@ partition_client::behavior_type charged_replica_read(partition_client::pointer s
             [&](auto& all) {
               if (read.code != errc::none || read.batches.empty()) {
                 if (read.code != errc::none || read.from_disk) // otherwise the allowance was used up
-                  spdlog::error("replica_read: {} cannot be read for another replica: {}", all.partition.to_string(),
-                                read.message);
+                  spdlog::error("replica_read: failed to read partition {} for another replica: {}",
+                                all.partition.to_string(), read.message);
                 all.code = replication::replica_code::failed;
                 read.batches.clear();
                 read.size_bytes = 0;

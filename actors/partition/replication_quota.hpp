@@ -1,6 +1,7 @@
 // The rates at which a node's throttled replicas are copied (KIP-73), shared by all of its partitions.
 #pragma once
 
+#include "runtime/base/clock.hpp"
 #include "runtime/replication/token_bucket.hpp"
 
 #include <mutex>
@@ -22,6 +23,8 @@ public:
     std::lock_guard lock{mutex_};
     return bucket_.free_at_ns();
   }
+  /// Rounded up.
+  std::int64_t free_at_ms() const { return (free_at_ns() + ns_per_ms - 1) / ns_per_ms; }
 
 private:
   mutable std::mutex mutex_;

@@ -104,7 +104,7 @@ CAF_TEST(a journal that breaks says so once) {
   files.fail_always("open", "/journal/", errc::io_error); // the next file
   zeros_written_by_appends(20, 10'000);
   CAF_CHECK(has_ended());
-  CAF_CHECK_EQUAL(log.count("cannot be written any more"), 1u);
+  CAF_CHECK_EQUAL(log.count("fatal error writing the journal"), 1u);
 }
 
 CAF_TEST(a disk that is full while nobody writes is no reason to end) {

@@ -144,7 +144,7 @@ def rot_at_a_leader(_):
         done = process.run([*kcat, "-C", "-o", "beginning", "-e", "-f", "%s\\n"], deadline_s=60)
         check(done.stdout == lines, f"{len(done.stdout)} of {len(lines)} bytes are read: {done.stderr[-500:]}")
         process.wait_until(lambda: segment.read_bytes()[:len(sound)] == sound, 20, "the segment to be as it was")
-        mended = victim.log_text().count("is back in its place")
+        mended = victim.log_text().count("repaired a corrupt segment")
     return f"{flips} bits flipped in {len(sound) >> 20} MiB, {mended} places mended, {len(lines) >> 20} MiB read"
 
 

@@ -1,7 +1,6 @@
-// What producers still send to the leader of before: it passes their batches on to the one of now. A change of leaders
-// costs them one retry then, and not the time until they have found out who leads: librdkafka asks only 250 ms after it
-// was refused, and each further refusal doubles that.
-#include "actors/partition/late_answer.hpp"
+#include "actors/partition/append_forwarder.hpp"
+
+#include "runtime/record/batch_view.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -27,46 +26,28 @@ bool is_idempotent(const bytes& batch) {
 
 } // namespace
 
-bool partition_state::may_pass_on(const append_request& request) const {
-  if (!follower_ || !led_until_ms_ || !is_connected(role_.state.leader))
+bool append_forwarder::may_pass_on(const append_request& request) const {
+  if (!led_until_ms_ || !context_.is_connected(context_.role.state.leader))
     return false;
-  auto since = now_ms() - *led_until_ms_;
+  auto since = context_.now_ms() - *led_until_ms_;
   return since >= refused_for_ms && since < passed_on_for_ms && passed_.size() < passed_max && request.acks != 0
          && request.current_epoch == no_leader_epoch && request.batch.size() <= limits::batch_max_bytes
          && is_idempotent(request.batch);
 }
 
-void partition_state::pass_on(append_request& request) {
+void append_forwarder::pass_on(append_request& request) {
   // Also above what an earlier actor of this partition has used: its answers may still come.
-  auto round = std::max(last_passed_ + 1, static_cast<std::uint64_t>(environment_.clock->monotonic_ns()));
+  auto round = std::max(last_passed_ + 1, static_cast<std::uint64_t>(context_.now_ns()));
   last_passed_ = round;
   passed_[round] = {std::move(request.reply_to), request.tag};
-  replication::late_append what{log_->name(), role_.state.leader_epoch, round, request.acks, request.zstd_allowed};
-  self_->send(
-      environment_.gate,
-      peer_send{role_.state.leader, peer_service::replication, replication::encode(what), {std::move(request.batch)}});
-  self_->delayed_send(self_, answer_max, late_append_overdue{round});
-}
-
-/// The leader's side.
-void partition_state::on_late_append(const late_append_asked& message) {
-  auto& what = message.what;
-  replication::late_appended answer{log_->name(), what.epoch, what.round};
-  if (!leader_) {
-    answer.code = replication::replica_code::not_leader;
-    self_->send(environment_.gate, peer_send{message.from, peer_service::replication, replication::encode(answer), {}});
-    return;
-  }
-  append_request request;
-  request.batch = bytes::copy_of(message.batch.view());
-  request.acks = what.acks;
-  request.zstd_allowed = what.zstd_allowed;
-  request.reply_to = self_->spawn(late_answer, environment_.gate, message.from, answer, partition_internal{self_});
-  append(request);
+  replication::late_append what{context_.name, context_.role.state.leader_epoch, round, request.acks,
+                                request.zstd_allowed};
+  context_.send_to_replica(context_.role.state.leader, what, {std::move(request.batch)});
+  context_.self->delayed_send(context_.self, answer_max, late_append_overdue{round});
 }
 
 // What the leader refuses it tells the producer itself, once that has found it.
-void partition_state::on_late_answer(const replication::late_appended& answer) {
+void append_forwarder::on_response(const replication::late_appended& answer) {
   append_reply reply;
   if (answer.code != replication::replica_code::none)
     reply.code = answer.code == replication::replica_code::not_leader ? errc::not_leader : errc::timed_out;
@@ -77,23 +58,23 @@ void partition_state::on_late_answer(const replication::late_appended& answer) {
 }
 
 /// It may have been appended.
-void partition_state::on_late_overdue(late_append_overdue message) {
+void append_forwarder::on_timeout(late_append_overdue message) {
   append_reply reply;
   reply.code = errc::timed_out;
   answer_late(message.round, std::move(reply));
 }
 
-void partition_state::answer_late(std::uint64_t round, append_reply reply) {
+void append_forwarder::answer_late(std::uint64_t round, append_reply reply) {
   auto passed = passed_.extract(round);
   if (!passed)
     return; // given up
   reply.tag = passed.mapped().tag;
-  self_->send(passed.mapped().reply_to, std::move(reply));
+  context_.self->send(passed.mapped().reply_to, std::move(reply));
 }
 
-void partition_state::give_up_late() {
+void append_forwarder::give_up() {
   while (!passed_.empty())
-    on_late_overdue({passed_.begin()->first});
+    on_timeout({passed_.begin()->first});
 }
 
 } // namespace troupe

@@ -1,0 +1,176 @@
+#include "actors/partition/follower_role.hpp"
+
+#include "actors/partition/replicated_batches.hpp"
+#include "runtime/record/thin_batch.hpp"
+#include "runtime/storage/batch_facts.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+namespace {
+
+replication::follower_start follower_start_of(const partition_context& context, const local_replica& replica,
+                                              std::uint64_t last_round) {
+  replication::follower_start start;
+  start.partition = context.name;
+  start.self = context.environment.self;
+  start.broker_epoch = context.role.self_epoch;
+  start.epoch = context.role.state.leader_epoch;
+  start.log_start = replica.log().log_start();
+  start.log_end = replica.log().log_end();
+  start.durable_end = replica.log().durable_end();
+  start.last_epoch = replica.log().last_record_epoch();
+  start.high_watermark = replica.high_watermark();
+  // Also above what an earlier actor of this partition has used. Another process has another broker epoch.
+  start.first_round = std::max(last_round + 1, static_cast<std::uint64_t>(context.now_ns()));
+  start.connected = context.is_connected(context.role.state.leader);
+  start.seed = start.first_round;
+  return start;
+}
+
+} // namespace
+
+follower_role::follower_role(const partition_context& context, local_replica& replica, log_truncation& truncation,
+                             consumer_reads& reads, std::uint64_t last_round)
+    : context_(context), replica_(replica), truncation_(truncation), reads_(reads),
+      core_(follower_start_of(context, replica, last_round)) {
+  replica_.settle(replica_.high_watermark());
+  carry_out(core_.begin(context_.now_ms()));
+}
+
+std::uint64_t follower_role::resign() {
+  replica_.set_high_watermark(core_.high_watermark());
+  reads_.wake_all(); // they ask again, whoever answers then
+  return core_.round();
+}
+
+void follower_role::on_alarm(const replication_alarm& message) {
+  if (timer_.fire(message))
+    carry_out(core_.tick(context_.now_ms()));
+}
+
+// It stays throttled no longer than the new options require.
+void follower_role::options_changed() {
+  auto until_ms =
+      context_.throttles_follower() ? context_.environment.quotas->follower.free_at_ms() : context_.now_ms();
+  carry_out(core_.release(until_ms, context_.now_ms()));
+}
+
+/// One empty batch may stand for all that the leader has compacted away, below the end of this log and behind it.
+void follower_role::take_rest_of_empty(std::vector<storage::tail_batch>& batches) const {
+  auto end = log().log_end();
+  if (batches.empty() || batches.front().facts.base >= end || batches.front().facts.last < end)
+    return;
+  auto& [data, facts] = batches.front();
+  if (record::batch_view::parse(data.view())->record_count() > 0)
+    return;
+  data = record::empty_batch(end, facts.last, facts.epoch);
+  facts = storage::facts_of(*record::batch_view::parse(data.view()));
+}
+
+void follower_role::on_answer(const replica_answered& message) {
+  auto& answer = message.answer;
+  auto is_notice = answer.code == replication::replica_code::ask_again;
+  if (!is_notice && !core_.expects(answer)) {
+    carry_out(core_.answered(answer, {}, {}, context_.now_ms()));
+    return;
+  }
+  if (answer.code == replication::replica_code::none || answer.code == replication::replica_code::marks)
+    context_.counters->leader_high_watermark.set(answer.high_watermark.value());
+  auto batches = split_replicated(message.body, answer.batches);
+  if (!batches) {
+    carry_out(core_.unreadable(answer, context_.now_ms()));
+    return;
+  }
+  take_rest_of_empty(*batches);
+  auto extents = extents_of(*batches);
+  replication::epoch_end own;
+  if (answer.code == replication::replica_code::diverged) {
+    auto found = log().end_in_history(answer.diverging.epoch);
+    own = {found.epoch, found.end};
+  }
+  if (!extents.empty() && !is_up_to_date(extents.back().last + 1, answer.high_watermark)
+      && context_.throttles_follower()) {
+    auto& quota = context_.environment.quotas->follower;
+    quota.pay(message.body.size(), context_.now_ns());
+    core_.hold(quota.free_at_ms());
+  }
+  carry_out(core_.answered(answer, extents, own, context_.now_ms()), *batches);
+}
+
+/// Whether it is in sync, or is about to be: it has what is committed.
+bool follower_role::is_up_to_date(offset end, offset high_watermark) const {
+  auto& isr = context_.role.state.isr;
+  return end >= high_watermark || std::find(isr.begin(), isr.end(), context_.environment.self) != isr.end();
+}
+
+void follower_role::carry_out(replication::follower_effects effects, std::span<storage::tail_batch> batches) {
+  using kind = replication::follower_effect::kind;
+  for (auto& effect : effects)
+    switch (effect.what) {
+    case kind::fetch:
+      context_.send_to_replica(context_.role.state.leader, core_.fetch());
+      break;
+    case kind::append:
+      append_replicated(batches);
+      break;
+    case kind::high_watermark:
+      replica_.set_high_watermark(effect.at);
+      replica_.settle(effect.at);
+      reads_.wake_all();
+      replica_.flush_if_due();
+      replica_.publish_metrics();
+      break;
+    case kind::log_start:
+      // It goes there when it may: nothing above the high watermark is removed.
+      if (!truncation_.active() && replica_.delete_before(std::min(effect.at, replica_.high_watermark())))
+        replica_.delete_if_due();
+      break;
+    case kind::truncate:
+      begin_cut(effect.at, false);
+      break;
+    case kind::begin_at:
+      begin_cut(effect.at, true);
+      break;
+    case kind::ask_again_at:
+      timer_.cancel(); // of this follower there is one alarm
+      timer_.arm(core_.wake_at_ms());
+      break;
+    case kind::loses_committed:
+      spdlog::critical(
+          "partition {}: log diverges from the leader of epoch {}; committed records from offset {} on are lost",
+          context_.name.to_string(), context_.role.state.leader_epoch.value(), effect.at.value());
+      break;
+    case kind::refused_answer:
+      spdlog::error("partition {}: invalid fetch response from broker {}: {}", context_.name.to_string(),
+                    context_.role.state.leader.value(), core_.complaint());
+      break;
+    }
+}
+
+void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
+  auto now = context_.wall();
+  for (auto& batch : batches)
+    replica_.append(std::move(batch.data), batch.facts, now);
+  replica_.write_out();
+  if (log().goes_straight())
+    replica_.flush_if_due();
+  replica_.touch();
+  replica_.publish_metrics();
+}
+
+// The core asks for nothing else meanwhile, and roles wait.
+void follower_role::begin_cut(offset at, bool anew) {
+  // Truncating unacknowledged records is routine after a failover. A loss of committed ones has been logged already.
+  spdlog::log(anew ? spdlog::level::warn : spdlog::level::info,
+              "partition {}: {} offset {} (log end offset {}) to match the leader of epoch {}",
+              context_.name.to_string(), anew ? "truncating fully and starting at" : "truncating to", at.value(),
+              log().log_end().value(), context_.role.state.leader_epoch.value());
+  truncation_.begin(at, anew);
+}
+
+} // namespace troupe

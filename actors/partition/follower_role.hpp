@@ -1,0 +1,50 @@
+// Follows one leader in one epoch. What the leader sends is checked, appended unchanged, made durable and acknowledged
+// by the next fetch. Records that diverge from the leader's log are truncated.
+#pragma once
+
+#include "actors/partition/consumer_reads.hpp"
+#include "actors/partition/local_replica.hpp"
+#include "actors/partition/log_truncation.hpp"
+#include "actors/partition/replication_timer.hpp"
+#include "runtime/replication/follower_core.hpp"
+
+#include <span>
+#include <vector>
+
+namespace troupe {
+
+class follower_role {
+public:
+  /// Starts to fetch from the leader of `context.role`, numbering its fetches above `last_round`.
+  follower_role(const partition_context& context, local_replica& replica, log_truncation& truncation,
+                consumer_reads& reads, std::uint64_t last_round);
+
+  /// The last call. Wakes the waiting consumers and returns the number of the last fetch.
+  [[nodiscard]] std::uint64_t resign();
+
+  void on_answer(const replica_answered& message);
+  void on_leader_connection(bool connected) { carry_out(core_.connected(connected, context_.now_ms())); }
+  void on_alarm(const replication_alarm& message);
+  void options_changed();
+
+  void on_durable(offset end) { carry_out(core_.durable(end, context_.now_ms())); }
+  void on_truncated() { carry_out(core_.truncated(log().log_end(), log().last_record_epoch(), context_.now_ms())); }
+  void log_start_moved() { carry_out(core_.log_start_durable(log().log_start(), context_.now_ms())); }
+
+private:
+  void carry_out(replication::follower_effects effects, std::span<storage::tail_batch> batches = {});
+  void take_rest_of_empty(std::vector<storage::tail_batch>& batches) const;
+  bool is_up_to_date(offset end, offset high_watermark) const;
+  void append_replicated(std::span<storage::tail_batch> batches);
+  void begin_cut(offset at, bool anew);
+  const storage::partition_log& log() const { return replica_.log(); }
+
+  const partition_context& context_;
+  local_replica& replica_;
+  log_truncation& truncation_;
+  consumer_reads& reads_;
+  replication::follower_core core_;
+  replication_timer timer_{context_};
+};
+
+} // namespace troupe

@@ -1,0 +1,188 @@
+#include "actors/partition/local_replica.hpp"
+
+#include <algorithm>
+
+namespace troupe {
+
+namespace {
+
+/// Of each partition that this node does not lead.
+constexpr std::uint64_t follower_cache_bytes = 4 * limits::mib;
+
+std::uint64_t unsigned_size(std::int64_t value) { return static_cast<std::uint64_t>(std::max<std::int64_t>(value, 0)); }
+
+} // namespace
+
+storage::log_options log_options_of(const metadata::topic_options& topic, storage::log_options options) {
+  options.segment_bytes = unsigned_size(topic.segment_bytes);
+  // What is written to is not compacted: a record that has to be soon enough needs a new segment behind it.
+  options.segment_ms =
+      topic.cleanup_compact ? std::min(topic.segment_ms, topic.max_compaction_lag_ms) : topic.segment_ms;
+  options.segment_jitter_ms = topic.segment_jitter_ms;
+  // Without "delete" in cleanup.policy nothing expires.
+  options.retention_ms = topic.cleanup_delete ? topic.retention_ms : -1;
+  options.retention_bytes = topic.cleanup_delete ? topic.retention_bytes : -1;
+  options.compacts = topic.cleanup_compact;
+  options.dirty_ratio_min = topic.min_cleanable_dirty_ratio;
+  options.compaction_lag_min_ms = topic.min_compaction_lag_ms;
+  options.compaction_lag_max_ms = topic.max_compaction_lag_ms;
+  options.delete_retention_ms = topic.delete_retention_ms;
+  options.index_interval_bytes = unsigned_size(topic.index_interval_bytes);
+  if (topic.producer_id_expiration_ms)
+    options.producer_expiration_ms = *topic.producer_id_expiration_ms;
+  return options;
+}
+
+local_replica::~local_replica() {
+  if (memory_)
+    context_.environment.cache->leave(memory_);
+}
+
+void local_replica::open(storage::recovered_partition recovered) {
+  auto settled = recovered.checkpoint.settled;
+  auto begins_at = recovered.begins_at;
+  log_.emplace(context_.name, log_options_of(context_.options, context_.environment.log), std::move(recovered));
+  high_watermark_ = begins_at.value_or(std::clamp(settled, log_->log_start(), log_->log_end()));
+  log_->settle(high_watermark_);
+}
+
+void local_replica::attach() {
+  context_.counters->log_start.set(log_->log_start().value());
+  flush_until_ = log_->flushed_end();
+  memory_ = context_.environment.cache->join(context_.self->address());
+  touch();
+  if (log_->unflushed_bytes() > 0)
+    context_.self->send(context_.environment.disk, journal_member{context_.name, context_.self});
+}
+
+// --- the journal and the flusher ---
+
+void local_replica::write_out() {
+  while (auto order = log_->next_for_journal())
+    context_.self->send(
+        context_.environment.disk,
+        journal_append{context_.name, order->base, order->end, std::move(order->batch), context_.self, order->flushed});
+}
+
+void local_replica::flush_if_due() {
+  auto force = flush_until_ > log_->flushed_end();
+  send_order(log_->next_flush(context_.wall(), force));
+}
+
+void local_replica::send_order(std::optional<storage::flush_request> order) {
+  if (order)
+    context_.self->send(context_.environment.flusher, flush_order{std::move(*order), context_.self});
+}
+
+void local_replica::flush(flush_now how) {
+  if (how.spares_unsettled)
+    log_->make_flush_due();
+  else
+    flush_until_ = log_->durable_end();
+  flush_if_due();
+  send_order(log_->repeat_flushed());
+}
+
+void local_replica::on_flushed(const flush_done& message) {
+  if (retention_ == retention_check::removing)
+    retention_ = message.outcome ? retention_check::idle : retention_check::failed;
+  if (log_->on_flushed(message.outcome)) // no file stays open that is to go
+    context_.self->send(context_.environment.reader, partitions_forgotten{{context_.name}});
+}
+
+void local_replica::continue_flushing(bool last_succeeded, bool leads) {
+  expire_if_due(leads); // also after a failed flush: it may free the space
+  // After a failure the order is given again by housekeeping or when the journal asks, not at once: the disk is full.
+  if (!last_succeeded)
+    return;
+  delete_if_due();
+  replace_compacted();
+  flush_if_due();
+}
+
+// --- retention, deletion and compaction ---
+
+void local_replica::schedule_housekeeping(const housekeep& message) {
+  if (message.expire)
+    log_->expire_producers(context_.wall());
+  if (retention_ == retention_check::failed || (message.expire && retention_ != retention_check::flushing))
+    retention_ = retention_check::due;
+}
+
+void local_replica::run_housekeeping(bool leads) {
+  expire_if_due(leads);
+  delete_if_due();
+  compact_if_due();
+  flush_if_due();
+}
+
+void local_replica::expire_if_due(bool leads) {
+  auto is_due = retention_ == retention_check::due || retention_ == retention_check::flushing;
+  // Followers go by the leader's log start; one whose disk is full hears of none before there is room.
+  if (!is_due || log_->flush_outstanding() || (!leads && has_room_))
+    return;
+  auto now = context_.wall();
+  if (retention_ == retention_check::due && log_->has_expired_unflushed(now)) {
+    retention_ = retention_check::flushing;
+    log_->make_flush_due();
+    flush_if_due();
+    if (log_->flush_outstanding())
+      return;
+  }
+  auto order = log_->expire(now, high_watermark());
+  retention_ = order ? retention_check::removing : retention_check::idle;
+  send_order(std::move(order));
+}
+
+// Compaction: the log says what is due, the log cleaner does it, the flusher puts the new segments in their place.
+// Nobody who writes or reads waits for any of it.
+void local_replica::compact_if_due() {
+  replace_compacted(); // after a failure
+  auto now = context_.wall();
+  auto order = log_->next_compaction(now, high_watermark());
+  if (!order)
+    return;
+  if (auto manager = caf::actor_cast<compaction_sink>(context_.manager))
+    context_.self->send(manager, compaction_wanted{std::move(*order), context_.self});
+  else
+    log_->compaction_failed(order->round, now);
+}
+
+void local_replica::on_compacted(segment_compacted& message) {
+  auto now = context_.wall();
+  if (!message.segment)
+    log_->compaction_failed(message.round, now);
+  else
+    log_->add_compacted(std::move(*message.segment), now);
+}
+
+// --- memory and metrics ---
+
+void local_replica::evict(std::int64_t size_bytes) { log_->evict(unsigned_size(size_bytes)); }
+
+// Every partition pays into one account; when it is overdrawn, whoever was not used for longest gives back. A
+// follower's cache is for consumers that go on here when the leader has died: memory that is used again costs less than
+// fresh one.
+void local_replica::account_for_memory(bool leads) {
+  if (!leads && log_->cached_bytes() > follower_cache_bytes)
+    log_->evict(log_->cached_bytes() - follower_cache_bytes);
+  for (auto& demand : context_.environment.cache->hold(*memory_, static_cast<std::int64_t>(log_->cached_bytes())))
+    if (auto from = caf::actor_cast<partition_internal>(demand.from))
+      context_.self->send(from, give_back_memory{demand.size_bytes});
+}
+
+void local_replica::publish_metrics() const {
+  auto& counters = *context_.counters;
+  auto log_start = log_->log_start().value();
+  if (auto shown = counters.log_start.value(); log_start > shown)
+    counters.expired_records.add_alone(static_cast<std::uint64_t>(log_start - shown));
+  counters.log_start.set(log_start);
+  counters.high_watermark.set(high_watermark().value());
+  counters.log_end.set(log_->log_end().value());
+  counters.size_bytes.set(static_cast<std::int64_t>(log_->size_bytes()));
+  counters.unflushed_bytes.set(static_cast<std::int64_t>(log_->unflushed_bytes()));
+  counters.cached_bytes.set(static_cast<std::int64_t>(log_->cached_bytes()));
+  counters.segments.set(static_cast<std::int64_t>(log_->segment_count()));
+}
+
+} // namespace troupe

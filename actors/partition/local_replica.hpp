@@ -1,0 +1,104 @@
+// The log on this node, in any role. Every change to it goes through this class, which sends the resulting work to the
+// journal, the flusher and the log cleaner, and accounts for the log's memory.
+#pragma once
+
+#include "actors/partition/partition_context.hpp"
+
+#include <optional>
+#include <utility>
+
+namespace troupe {
+
+/// `options` with what the topic says in its place.
+storage::log_options log_options_of(const metadata::topic_options& topic, storage::log_options options);
+
+class local_replica {
+public:
+  explicit local_replica(const partition_context& context) : context_(context) {}
+  local_replica(const local_replica&) = delete;
+  local_replica& operator=(const local_replica&) = delete;
+  ~local_replica();
+
+  /// Precedes every other call.
+  void open(storage::recovered_partition recovered);
+  /// Joins the cache budget and the journal, after the first role has been applied.
+  void attach();
+  void options_changed() { log_->options(log_options_of(context_.options, context_.environment.log)); }
+  void assignment_changed() { log_->may_be_cut(context_.is_replicated()); }
+  const storage::partition_log& log() const { return *log_; }
+
+  // --- replication ---
+
+  /// Maintained by the current role, and kept between roles.
+  offset high_watermark() const { return high_watermark_; }
+  void set_high_watermark(offset at) { high_watermark_ = at; }
+  /// Records below `end` will not be truncated.
+  void settle(offset end) { log_->settle(end); }
+  void start_epoch(leader_epoch epoch) { log_->start_epoch(epoch); }
+  void stop_leading() { log_->stop_leading(); }
+
+  // --- the journal and the flusher ---
+
+  /// In memory only, until write_out().
+  void append(bytes&& batch, const storage::batch_facts& facts, timestamp_ms now) {
+    context_.counters->appended_at_ms.set(now.value());
+    log_->append(std::move(batch), facts, now);
+  }
+  void write_out();
+  void mark_durable(offset end) { log_->mark_durable(end); }
+  bool has_room() const { return has_room_; }
+  void set_room(bool available) { has_room_ = available; }
+  void flush_if_due();
+  void flush(flush_now how);
+  void on_flushed(const flush_done& message);
+  /// Gives the flusher its next order, after on_flushed().
+  void continue_flushing(bool last_succeeded, bool leads);
+
+  // --- retention, deletion and compaction ---
+
+  /// Notes what is due. Sends nothing, so it is safe during a truncation.
+  void schedule_housekeeping(const housekeep& message);
+  void run_housekeeping(bool leads);
+  /// Takes effect with delete_if_due(). errc::offset_out_of_range above the high watermark.
+  result<void> delete_before(offset before) { return log_->delete_records_before(before, high_watermark_); }
+  void delete_if_due() { send_order(log_->next_deletion(high_watermark_)); }
+  void forget_deletions() { log_->forget_deletions(); }
+  void on_compacted(segment_compacted& message);
+  void replace_compacted() { send_order(log_->next_replacement()); }
+
+  // --- the steps of a log_truncation ---
+
+  std::optional<storage::segment_cut> truncate(offset end) { return log_->truncate(end); }
+  void on_truncated(const cut_done& message) { log_->on_cut(message.outcome); }
+  void begin_at(offset start, leader_epoch last_epoch) { send_order(log_->begin_at(start, last_epoch)); }
+
+  // --- memory and metrics ---
+
+  /// Marks the cache as recently used.
+  void touch() { memory_->used_at_ns.store(context_.now_ns(), std::memory_order_relaxed); }
+  void evict(std::int64_t size_bytes);
+  void account_for_memory(bool leads);
+  void publish_metrics() const;
+
+private:
+  void send_order(std::optional<storage::flush_request> order);
+  void expire_if_due(bool leads);
+  void compact_if_due();
+
+  const partition_context& context_;
+  std::optional<storage::partition_log> log_;
+  offset high_watermark_;
+  bool has_room_ = true; ///< in the journal
+  cache_budget::share_ptr memory_;
+  offset flush_until_; ///< flushing goes on, whatever is due, until here
+  /// A retention check stays due until the flusher is free for it.
+  enum class retention_check : std::uint8_t {
+    idle,
+    due,
+    flushing, ///< expired batches are moved to a segment first
+    removing,
+    failed, ///< due again at the next housekeeping
+  } retention_ = retention_check::idle;
+};
+
+} // namespace troupe

@@ -1,0 +1,57 @@
+// Truncates the local log durably: waits for the flusher, records the new end in the journal, then shortens the
+// segments. While it is active, every response of the journal and the flusher belongs to it.
+#pragma once
+
+#include "actors/partition/local_replica.hpp"
+#include "actors/partition/segment_repair.hpp"
+
+#include <optional>
+
+namespace troupe {
+
+class log_truncation {
+public:
+  /// After `failed`, memory and disk disagree: the actor must stop and be reloaded from disk.
+  enum class progress { running, finished, failed };
+
+  log_truncation(const partition_context& context, local_replica& replica, segment_repair& repair)
+      : context_(context), replica_(replica), repair_(repair) {}
+
+  bool active() const { return cutting_.has_value(); }
+
+  /// Removes the records from `at` on. With `whole_log`, removes all: the log then starts and ends at `at`.
+  void begin(offset at, bool whole_log);
+  /// Begins to remove all records if this node is no longer a replica and no write is in flight.
+  void empty_former_replica();
+
+  // Only while active():
+  [[nodiscard]] progress on_durable() { return advance(); }
+  [[nodiscard]] progress on_flushed(const flush_done& message);
+  [[nodiscard]] progress on_cut(const cut_done& message);
+  /// The request is sent to the actor again when the truncation has finished.
+  void defer(flush_now how);
+
+private:
+  /// What is to go from the end of the log, step by step.
+  struct cutting {
+    offset at;
+    bool anew = false;                         ///< all goes: the log begins and ends at `at`
+    leader_epoch last_epoch = no_leader_epoch; ///< then: of the record before, if that is known
+    enum class step { waits, in_journal, in_segments } where = step::waits;
+    std::optional<storage::segment_cut> order = {}; ///< for the flusher, once the journal has it
+  };
+
+  progress advance();
+  progress finish();
+  progress fail(const error& why) const;
+  bool is_clean() const;
+  const storage::partition_log& log() const { return replica_.log(); }
+
+  const partition_context& context_;
+  local_replica& replica_;
+  segment_repair& repair_;
+  std::optional<cutting> cutting_;
+  std::optional<flush_now> deferred_flush_;
+};
+
+} // namespace troupe

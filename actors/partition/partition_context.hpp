@@ -1,0 +1,87 @@
+// What a partition actor knows about its node, its topic and its assignment.
+#pragma once
+
+#include "actors/interface/broker_lease.hpp"
+#include "actors/interface/lost_peers.hpp"
+#include "actors/partition/cache_budget.hpp"
+#include "actors/partition/catch_up_window.hpp"
+#include "actors/partition/disk_messages.hpp"
+#include "actors/partition/replication_quota.hpp"
+#include "runtime/base/clock.hpp"
+#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metrics/partition_table.hpp"
+#include "runtime/storage/partition_log.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace troupe {
+
+/// What a partition needs of its node.
+struct partition_environment {
+  disk_actor disk;
+  flusher_actor flusher;
+  reader_actor reader;
+  const clock_port* clock = nullptr; ///< outlives every actor
+  std::shared_ptr<cache_budget> cache;
+  std::shared_ptr<replication_quotas> quotas = std::make_shared<replication_quotas>();
+  std::shared_ptr<catch_up_window> catching_up = std::make_shared<catch_up_window>();
+  /// Of replicas that throttle themselves: they keep their share while they rest, and only each other waiting.
+  std::shared_ptr<catch_up_window> catching_up_slowly = std::make_shared<catch_up_window>();
+  node_id self;
+  peer_gate_actor gate;                      ///< null: the node has no peers
+  lost_peers_ptr lost;                       ///< null: nobody asks
+  std::shared_ptr<const broker_lease> lease; ///< null: nobody else could lead what it leads
+  std::int64_t lag_max_ms = 30'000;          ///< replica.lag.time.max.ms
+  storage::log_options log; ///< what no topic says for itself: when to flush, how long producers are remembered
+  /// Whether metadata.version allows producing large batches. Set by the partition manager.
+  std::shared_ptr<std::atomic<bool>> large_batches = std::make_shared<std::atomic<bool>>(false);
+};
+
+/// Written only by the partition actor. Its components hold a const reference.
+struct partition_context {
+  explicit partition_context(partition_internal::pointer actor) : self(actor) {}
+
+  partition_internal::pointer self;
+  partition_environment environment;
+  topic_partition name;
+  caf::actor_addr manager;
+  metadata::topic_options options;
+  partition_role role;
+  std::vector<node_id> connected; ///< of the nodes with other replicas
+  metrics::partition_counters_ptr counters;
+
+  timestamp_ms wall() const { return environment.clock->wall(); }
+  std::int64_t now_ns() const { return environment.clock->monotonic_ns(); }
+  std::int64_t now_ms() const { return now_ns() / ns_per_ms; }
+
+  bool is_replicated() const { return role.state.replicas.size() > 1; }
+  bool is_replica() const { return std::ranges::count(role.state.replicas, environment.self) > 0; }
+  bool is_connected(node_id node) const { return std::ranges::count(connected, node) > 0; }
+
+  /// Whether `replicas`, the value of a *.replication.throttled.replicas option, lists the replica on `node`.
+  bool throttles(const std::string& replicas, node_id node) const {
+    return !replicas.empty() && metadata::lists_replica(replicas, name.partition, node);
+  }
+  bool throttles_leader() const { return throttles(options.leader_throttled_replicas, environment.self); }
+  bool throttles_follower() const { return throttles(options.follower_throttled_replicas, environment.self); }
+
+  template <class Message>
+  void send_to_replica(node_id to, const Message& message, std::vector<bytes> batches = {}) const {
+    self->send(environment.gate,
+               peer_send{to, peer_service::replication, replication::encode(message), std::move(batches)});
+  }
+};
+
+/// Compares the leader epoch of a request, which is optional, with the replica's.
+inline errc check_leader_epoch(leader_epoch asked, leader_epoch own) {
+  if (asked == no_leader_epoch || asked == own)
+    return errc::none;
+  return asked < own ? errc::fenced_leader_epoch : errc::unknown_leader_epoch;
+}
+
+} // namespace troupe
