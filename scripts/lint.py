@@ -1,4 +1,4 @@
-"""`make lint`: clang-tidy, ruff, mypy and shellcheck on the files that the first release did not have.
+"""`make lint`: clang-tidy, ruff, mypy, shellcheck and go vet on the files that the first release did not have.
 
 Needs the git history and a configured build/release. clang-tidy's results are cached by content.
 """
@@ -113,6 +113,8 @@ def main() -> int:
         "mypy": passes([str(tools / "mypy"), "--strict", f"--cache-dir={WORK}/mypy"],
                        [path for path in python if not path.startswith("tests/")]),
         "shellcheck": passes(["shellcheck", "--external-sources"], shell),
+        "go vet": all(subprocess.run(["go", "vet", "./..."], cwd=Path(path).parent).returncode == 0
+                      for path in new if path.endswith("/go.mod")),
     }
     with ThreadPoolExecutor(int(os.environ.get("JOBS", "2"))) as pool:
         results["clang-tidy"] = all(list(pool.map(lambda unit: tidy(unit, cpp), translation_units(cpp))))
