@@ -12,6 +12,7 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support_py"))
+import admin_http  # noqa: E402
 import cluster  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
@@ -38,13 +39,7 @@ class Admin:
 
     def get(self, path, method="GET", headers=None, deadline_s=20):
         """(status, headers, body)"""
-        c = http.client.HTTPConnection("127.0.0.1", self.port, timeout=deadline_s)
-        try:
-            c.request(method, path, headers=headers or {})
-            answer = c.getresponse()
-            return answer.status, answer.headers, answer.read()
-        finally:
-            c.close()
+        return admin_http.get(self.port, path, method, headers, deadline_s)
 
     def json(self, path, status=200):
         got, headers, body = self.get(path)

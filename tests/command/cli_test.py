@@ -211,7 +211,7 @@ def refused_records_are_named_by_their_line(broker):
 
 @cases.case
 def batches_beyond_a_segment_go_in_parts(broker):
-    troupe(broker, "topic", "create", "small", "-o", "segment.bytes=1MiB", "-o", "max.message.bytes=8MiB", code=1)
+    troupe(broker, "topic", "create", "small", "-o", "segment.bytes=1MiB", "-o", "max.message.bytes=2GiB", code=1)
     troupe(broker, "topic", "create", "small", "-o", "segment.bytes=1MiB", "-o", "max.message.bytes=7MiB")
     lines = [(str(i) * 10_000)[:10_000].encode() for i in range(400)]
     sent = json.loads(troupe(broker, "produce", "small", "--batch-size", "4MiB", "--linger", "10s", "--json", input=b"\n".join(lines) + b"\n"))

@@ -148,16 +148,20 @@ CAF_TEST(the leader assigns and members are told their part) {
 }
 
 CAF_TEST(while a coordinator loads members hear what they understand) {
-  send(sync_group_request{"g"}, 5);
+  sync_group_request sync;
+  sync.group_id = "g";
+  send(sync, 5);
   asked_for<coordinator::sync_group>("g");
   answer(errc::coordinator_loading);
   CAF_CHECK_EQUAL(take<sync_group_response>().error_code, number(error_code::rebalance_in_progress));
-  send(heartbeat_request{"g"}, 4);
+  heartbeat_request heartbeat;
+  heartbeat.group_id = "g";
+  send(heartbeat, 4);
   asked_for<coordinator::heartbeat>("g");
   answer(errc::coordinator_loading);
   CAF_CHECK_EQUAL(take<heartbeat_response>().error_code, 0);
   offset_fetch_request request;
-  request.groups.push_back({"g"});
+  request.groups.emplace_back().group_id = "g";
   send(request, 8);
   asked_for<coordinator::fetch_offsets>("g");
   answer(errc::coordinator_not_available); // clients look for it anew, and some never ask again

@@ -1,4 +1,4 @@
-troupe_test(raft SOURCES codec.cpp core.cpp log.cpp members.cpp random_runs.cpp scenarios.cpp
+troupe_test(raft OPTIMIZE SOURCES codec.cpp core.cpp log.cpp members.cpp random_runs.cpp scenarios.cpp
           cluster.cpp scenario_player.cpp
   ROOMS runtime/raft)
 

@@ -1,4 +1,4 @@
-troupe_test(replication
+troupe_test(replication OPTIMIZE
   SOURCES follower_core.cpp leader_core.cpp leader_followers.cpp leader_in_sync.cpp offset_heap.cpp refused_producers.cpp replica_messages.cpp
     repair_core.cpp token_bucket.cpp
     replica_runs.cpp

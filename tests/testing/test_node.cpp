@@ -86,7 +86,10 @@ CAF_TEST(time passes only when it is told to) {
 }
 
 CAF_TEST(old records go when their time has come) {
-  test_node node{{.node = {.log_retention_ms = 60'000, .log_roll_ms = 1'000}}};
+  config::node_options options;
+  options.log_retention_ms = 60'000;
+  options.log_roll_ms = 1'000;
+  test_node node{{.node = options}};
   CAF_REQUIRE(node.create_topic("orders"));
   CAF_REQUIRE(node.write("orders", {{"a", "old"}}));
   node.advance(20min);
