@@ -75,11 +75,11 @@ CAF_TEST(bytes may come one by one) {
 CAF_TEST(requests that are sent ahead are answered one after the other) {
   client one;
   one.send(simple + "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  CAF_CHECK_EQUAL(one.session.take_request().value().path, "/health");
+  CAF_CHECK(one.session.take_request().value().path == "/health");
   CAF_CHECK(!one.session.take_request());
   one.session.answer({});
   CAF_CHECK_EQUAL(one.status(), 200u);
-  CAF_CHECK_EQUAL(one.session.take_request().value().path, "/metrics");
+  CAF_CHECK(one.session.take_request().value().path == "/metrics");
 }
 
 CAF_TEST(HEAD brings the header alone) {

@@ -216,14 +216,14 @@ CAF_TEST(a silent broker is fenced when its session is over) {
   now_ms += 1000;
   heartbeat(1);
   heartbeat(2);
-  CAF_CHECK_EQUAL(core.next_due_ms().value(), session_ms);
+  CAF_CHECK_EQUAL(core.next_due_ms().value_or(-1), session_ms);
   now_ms = session_ms - 1;
   CAF_CHECK_EQUAL(fence_due(), 0u);
   now_ms = session_ms;
   CAF_CHECK_EQUAL(fence_due(), 1u);
   CAF_CHECK(is_fenced(3) && !is_fenced(1) && !is_fenced(2));
   CAF_CHECK_EQUAL(fence_due(), 0u);
-  CAF_CHECK_EQUAL(core.next_due_ms().value(), 1000 + session_ms);
+  CAF_CHECK_EQUAL(core.next_due_ms().value_or(-1), 1000 + session_ms);
   CAF_CHECK(!heartbeat(3).is_fenced); // it was only slow
   CAF_CHECK(!is_fenced(3));
 }
@@ -245,7 +245,7 @@ CAF_TEST(a new leader of the quorum goes on from what it knows of silent nodes) 
   next.lead(now_ms);
   next.report_silent(node_id{3}, now_ms - 300);
   next.report_silent(node_id{9}, now_ms - 300);
-  CAF_CHECK_EQUAL(next.next_due_ms().value(), now_ms - 300 + session_ms);
+  CAF_CHECK_EQUAL(next.next_due_ms().value_or(-1), now_ms - 300 + session_ms);
   CAF_CHECK(next.due(now_ms - 300 + session_ms - 1).empty());
   auto due = next.due(now_ms - 300 + session_ms);
   CAF_REQUIRE_EQUAL(due.size(), 1u);

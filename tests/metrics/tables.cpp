@@ -72,7 +72,7 @@ CAF_TEST(topics beyond the limit share one label) {
   CAF_CHECK_EQUAL(by_topic["t6"], 6);
   CAF_CHECK_EQUAL(by_topic["_other"], 12);
   table.remove(topic(5)); // which had no label
-  CAF_CHECK_EQUAL(appended(table)["_other"], 12);
+  CAF_CHECK(appended(table)["_other"] == 12);
 }
 
 CAF_TEST(a partition that was moved away is not there and what it counted stays) {
