@@ -78,6 +78,13 @@ struct fixture : test::load_run {
       auto done = one.get();
       CAF_REQUIRE_EQUAL(done ? "" : done.error().message(), "");
     }
+    test::asker observer{node(1)->system(), node(1)->access()};
+    // A broker is unfenced a moment after its start, and until then gets only followers of a new topic.
+    CAF_REQUIRE(wait_until([&] {
+      std::int32_t active = 0;
+      observer.view()->image->for_each_broker([&](const metadata::broker& one) { active += !one.fenced; });
+      return active == nodes;
+    }));
   }
   ~fixture() {
     members.clear();
@@ -174,12 +181,6 @@ CAF_TEST_FIXTURE_SCOPE(clusters_tests, fixture)
 CAF_TEST(clients in one node reach every partition and ride through the loss of each leader) {
   auto& first = *node(1);
   watcher.emplace(first.system(), first.access());
-  // A broker is unfenced a moment after its start, and until then gets only followers of a new topic.
-  CAF_REQUIRE(wait_until([&] {
-    std::int32_t active = 0;
-    watcher->view()->image->for_each_broker([&](const metadata::broker& one) { active += !one.fenced; });
-    return active == nodes;
-  }));
   begin(first.system(), first.access());
   live();
   CAF_REQUIRE(wait_until([&] { return all_in_sync(); }));
