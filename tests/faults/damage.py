@@ -133,13 +133,18 @@ def a_bit_in_an_index():
     specimen = Specimen("index", killed=False)
     dice = random.Random(4)
     told = ""
-    for path in [p for p in specimen.files(r"index$") if p.stat().st_size][:4]:
-        position = dice.randrange(path.stat().st_size)
-        flip(path, position)
-        told = specimen.verify_reports(path, position, path.stat().st_size)
-        specimen.broker.start()
-        check_equal(specimen.served(), [], "batches that are refused")
-        specimen.restore()
+    entry_bytes = 32
+    paths = [p for p in specimen.files(r"index$") if p.stat().st_size > entry_bytes][:4]
+    check(paths, "no index has two entries")
+    for path in paths:
+        last_entry = path.stat().st_size - entry_bytes
+        for position in (dice.randrange(last_entry), last_entry + dice.randrange(entry_bytes)):
+            flip(path, position)
+            if position < last_entry:  # a bad last entry counts as an interrupted write (docs/formats.md)
+                told = specimen.verify_reports(path, position, path.stat().st_size)
+            specimen.broker.start()
+            check_equal(specimen.served(), [], "batches that are refused")
+            specimen.restore()
     return told
 
 
