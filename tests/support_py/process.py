@@ -1,5 +1,6 @@
 """Processes under a deadline: started with their own log, found out about through /proc, and never left behind."""
 import atexit
+import collections
 import os
 import random
 import shutil
@@ -51,6 +52,10 @@ def wait_until(predicate, deadline_s, what, step_s=0.01):
         time.sleep(step_s)
 
 
+# An abstract socket for each recent port, so that a test running in parallel does not pick it before its node listens.
+_port_claims = collections.deque(maxlen=64)
+
+
 def free_port():
     """A port that nobody listens on, below the range that the system gives to outgoing connections."""
     low, high = map(int, os.environ.get("TROUPE_TEST_PORTS", "20000-29999").split("-"))
@@ -60,6 +65,9 @@ def free_port():
             probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             try:
                 probe.bind(("127.0.0.1", port))
+                claim = socket.socket(socket.AF_UNIX)
+                claim.bind(f"\0troupe-test-port-{port}")
+                _port_claims.append(claim)
                 return port
             except OSError:
                 continue
