@@ -1,4 +1,4 @@
-foreach(room interface scheduler simulated peer controller partition coordinator kafka client remote admin node testing)
+foreach(room supervision interface scheduler simulated peer controller partition coordinator kafka client remote admin broker node testing)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})
   endif()

@@ -12,14 +12,9 @@ namespace {
 
 constexpr auto review_every = std::chrono::seconds{10};
 constexpr std::size_t early_wishes_max = 100'000;
+constexpr supervision::child_spec handler_spec{.name = "handler", .policy = supervision::restart_policy::restart};
 
 } // namespace
-
-// No link: it would take the consumer along when its handler is killed.
-consumer_state::~consumer_state() {
-  if (handler_) // the consumer was killed
-    caf::anon_send_exit(handler_, caf::exit_reason::user_shutdown);
-}
 
 void consumer_state::start(const cluster_access& cluster, consumer_options options, handler_factory make_handler) {
   cluster_ = cluster;
@@ -29,7 +24,9 @@ void consumer_state::start(const cluster_access& cluster, consumer_options optio
   added_.resize(options_.assignments.size());
   self_->send(cluster_.views, view_subscription{self_});
   self_->delayed_send(self_, review_every, consumer_review{});
-  start_handler();
+  handler_id_ = supervisor_.add(handler_spec, {.start = [this] { return start_handler(); },
+                                               .on_failure = [this](const std::string&) { handler_ended(); },
+                                               .backoff_ms = [this] { return core_->handler_ended(); }});
 }
 
 std::int64_t consumer_state::now_ms() const {
@@ -38,37 +35,26 @@ std::int64_t consumer_state::now_ms() const {
 
 // --- the handler ---
 
-void consumer_state::start_handler() {
-  if (handler_ || !closing_.empty())
-    return;
+result<caf::actor> consumer_state::start_handler() {
   try {
     handler_ = make_handler_(self_->system());
   } catch (const std::exception& thrown) {
-    return handler_ended(std::string{"it cannot be started: "} + thrown.what());
+    return fail(errc::invalid_argument, std::string{"the factory threw an exception: "} + thrown.what());
   } catch (...) {
-    return handler_ended("it cannot be started");
+    return fail(errc::invalid_argument, "the factory threw an exception");
   }
   if (!handler_)
-    return handler_ended("the factory made none");
-  self_->monitor(handler_);
+    return fail(errc::invalid_argument, "the factory returned a null handle");
   complained_ = false;
   core_->handler_started(now_ms());
   step();
+  return supervision::untyped(handler_);
 }
 
-void consumer_state::handler_ended(const std::string& why) {
+void consumer_state::handler_ended() {
   handler_ = nullptr;
-  auto delay_ms = core_->handler_ended();
   if (!closing_.empty())
-    return end();
-  spdlog::warn("consumer: the handler ended ({}): another one starts in {} ms and is handed {} batches again", why,
-               delay_ms, core_->unanswered());
-  self_->delayed_send(self_, std::chrono::milliseconds{delay_ms}, handler_restart{});
-}
-
-void consumer_state::on_down(const caf::down_msg& down) {
-  if (handler_ && down.source == handler_.address())
-    handler_ended(self_->system().render(down.reason));
+    end();
 }
 
 void consumer_state::batch_done(const client::batch_done& message) {
@@ -155,11 +141,7 @@ void consumer_state::end() {
 }
 
 void consumer_state::stop(const caf::error& reason) {
-  if (handler_) {
-    self_->demonitor(handler_.address());
-    self_->send_exit(handler_, caf::exit_reason::user_shutdown);
-    handler_ = nullptr;
-  }
+  supervisor_.abandon();
   self_->quit(reason);
 }
 
@@ -345,11 +327,8 @@ void consumer_state::set_alarm() {
 void consumer_state::on_alarm(consumer_alarm alarm) {
   if (alarm.at_ms == alarm_at_ms_)
     alarm_at_ms_.reset();
-  if (handler_ && core_->handler_is_overdue(now_ms())) {
-    self_->demonitor(handler_.address());
-    self_->send_exit(handler_, caf::exit_reason::kill);
-    handler_ended("it has answered nothing for max_poll_interval_ms");
-  }
+  if (handler_ && core_->handler_is_overdue(now_ms()))
+    supervisor_.kill(handler_id_, "no batch was acknowledged within max_poll_interval_ms");
   step();
 }
 
@@ -374,7 +353,6 @@ consumer_internal::behavior_type consumer(consumer_internal::stateful_pointer<co
       [state](const list_offset_reply& m) { state->on_offset(m); },
       [](const epoch_end_reply&) {},
       [state](consumer_alarm m) { state->on_alarm(m); },
-      [state](handler_restart) { state->start_handler(); },
       [state](consumer_overdue) { state->end(); },
       [state](consumer_review) { state->review(); },
   };

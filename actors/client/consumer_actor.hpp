@@ -3,6 +3,7 @@
 
 #include "actors/client/consumer.hpp"
 #include "actors/client/consumer_core.hpp"
+#include "actors/supervision/supervisor.hpp"
 
 #include <optional>
 #include <string>
@@ -16,29 +17,23 @@ struct consumer_alarm {
   std::int64_t at_ms = 0;
 };
 
-/// INTERNAL: the handler's back-off is over.
-struct handler_restart {};
-
 /// INTERNAL: the closing has taken its time.
 struct consumer_overdue {};
 
 /// INTERNAL: time has come to say what is waited for in vain.
 struct consumer_review {};
 
-using consumer_internal = consumer_actor::extend<caf::reacts_to<view_update>, caf::reacts_to<append_reply>,
-                                                 caf::reacts_to<fetch_reply>, caf::reacts_to<fetch_wakeup>,
-                                                 caf::reacts_to<list_offset_reply>, caf::reacts_to<epoch_end_reply>,
-                                                 caf::reacts_to<consumer_alarm>, caf::reacts_to<handler_restart>,
-                                                 caf::reacts_to<consumer_overdue>, caf::reacts_to<consumer_review>>;
+using consumer_internal =
+    consumer_actor::extend<caf::reacts_to<view_update>, caf::reacts_to<append_reply>, caf::reacts_to<fetch_reply>,
+                           caf::reacts_to<fetch_wakeup>, caf::reacts_to<list_offset_reply>,
+                           caf::reacts_to<epoch_end_reply>, caf::reacts_to<consumer_alarm>,
+                           caf::reacts_to<consumer_overdue>, caf::reacts_to<consumer_review>>;
 
 class consumer_state {
 public:
   static inline const char* name = "consumer";
 
   explicit consumer_state(consumer_internal::pointer self) : self_(self) {}
-  consumer_state(const consumer_state&) = delete;
-  consumer_state& operator=(const consumer_state&) = delete;
-  ~consumer_state();
 
   void start(const cluster_access& cluster, consumer_options options, handler_factory make_handler);
 
@@ -54,8 +49,7 @@ public:
   void on_woken(const fetch_wakeup& wakeup);
   void on_offset(const list_offset_reply& reply);
   void on_alarm(consumer_alarm alarm);
-  void on_down(const caf::down_msg& down);
-  void start_handler();
+  void on_down(const caf::down_msg& down) { supervisor_.on_down(down); }
   void end();
   void stop(const caf::error& reason);
 
@@ -77,7 +71,8 @@ private:
   void send_questions();
   void ask_for_records(const consumer_core::fetch_order& order, const disk_allowance& from_disk);
   void hand_out();
-  void handler_ended(const std::string& why);
+  result<caf::actor> start_handler();
+  void handler_ended();
   void set_alarm();
   /// To pause or not, or to go on elsewhere.
   struct wish {
@@ -94,6 +89,8 @@ private:
   cluster_access cluster_;
   consumer_options options_;
   handler_factory make_handler_;
+  supervision::supervisor supervisor_{self_, name};
+  supervision::child_id handler_id_ = 0;
   std::optional<consumer_core> core_;
   view_ptr view_;
   std::vector<route> routes_;               ///< by lane
@@ -114,6 +111,5 @@ consumer_internal::behavior_type consumer(consumer_internal::stateful_pointer<co
 } // namespace troupe::client
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::consumer_alarm)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::handler_restart)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::consumer_overdue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::consumer_review)

@@ -1,11 +1,11 @@
 #include "actors/coordinator/coordinator_host.hpp"
 
 #include "actors/coordinator/group_listing.hpp"
+#include "actors/supervision/tree.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
-#include <chrono>
 
 #include <spdlog/spdlog.h>
 
@@ -15,12 +15,11 @@ namespace {
 
 const std::string topic_name{metadata::offsets_topic_name};
 
-std::string label_of(std::int32_t partition) { return "group_coordinator " + std::to_string(partition); }
-
 } // namespace
 
 void coordinator_host_state::start(coordinator_host_settings settings) {
   settings_ = std::move(settings);
+  supervisor_.log_to(settings_.supervision);
   self_->send(settings_.cache, metadata_subscription{self_});
   self_->send(settings_.partitions, view_subscription{self_});
 }
@@ -38,7 +37,7 @@ void coordinator_host_state::on(const view_update& update) {
     auto known = shards_.find(i);
     if (!here) {
       if (known != shards_.end()) {
-        end(known->second);
+        supervisor_.remove(known->second.id);
         shards_.erase(known);
       }
       continue;
@@ -47,15 +46,23 @@ void coordinator_host_state::on(const view_update& update) {
     auto& mine = known != shards_.end() ? known->second : shards_[i];
     if (mine.of == now)
       continue;
-    end(mine);
+    supervisor_.remove(mine.id);
     mine.of = now;
-    launch(i, mine);
+    mine.id = supervise(i);
   }
   for (auto gone = shards_.lower_bound(count); gone != shards_.end(); gone = shards_.erase(gone))
-    end(gone->second);
+    supervisor_.remove(gone->second.id);
 }
 
-void coordinator_host_state::launch(std::int32_t partition, shard& into) {
+supervision::child_id coordinator_host_state::supervise(std::int32_t partition) {
+  supervision::child_options options{std::to_string(partition)};
+  options.start = [this, partition] { return launch(partition, shards_.at(partition)); };
+  options.on_failure = [this, partition](const std::string&) { shards_.at(partition).actor = nullptr; };
+  options.stop = [](const caf::actor& child) { caf::anon_send(child, shard_lost{}); };
+  return supervisor_.add(supervision::tree::group_coordinator, std::move(options));
+}
+
+caf::actor coordinator_host_state::launch(std::int32_t partition, shard& into) {
   auto* all = topic();
   group_coordinator_settings settings;
   settings.host = self_->address();
@@ -68,42 +75,8 @@ void coordinator_host_state::launch(std::int32_t partition, shard& into) {
   settings.clock = settings_.clock;
   settings.lease = settings_.lease;
   settings.metrics = settings_.metrics;
-  into.actor = self_->spawn<caf::monitored>(group_coordinator, std::move(settings));
-}
-
-/// In order: what it was asked before is answered.
-void coordinator_host_state::end(const shard& which) {
-  if (which.actor)
-    self_->send(which.actor, shard_lost{});
-}
-
-void coordinator_host_state::on_down(const caf::down_msg& down) {
-  auto dead = std::find_if(shards_.begin(), shards_.end(), [&](auto& entry) {
-    return entry.second.actor && entry.second.actor.address() == down.source;
-  });
-  if (dead == shards_.end())
-    return; // it was told to end
-  auto& [partition, which] = *dead;
-  which.actor = nullptr;
-  auto why = self_->system().render(down.reason);
-  std::chrono::milliseconds delay{which.backoff.died(settings_.clock->monotonic_ns() / ns_per_ms)};
-  spdlog::error("coordinator_host: coordinator {} ended ({}): it starts anew in {} ms", partition, why, delay.count());
-  settings_.supervision->ended(name, label_of(partition), why, delay.count());
-  self_->delayed_send(self_, delay, revive_coordinator{partition});
-}
-
-void coordinator_host_state::revive(revive_coordinator message) {
-  auto known = shards_.find(message.partition);
-  if (known == shards_.end() || known->second.actor)
-    return; // another node leads now, or another one has been started
-  launch(message.partition, known->second);
-  settings_.supervision->restarted(name, label_of(message.partition));
-}
-
-void coordinator_host_state::stop(const caf::error& reason) {
-  for (auto& [partition, which] : shards_)
-    end(which);
-  self_->quit(reason);
+  into.actor = self_->spawn(group_coordinator, std::move(settings));
+  return supervision::untyped(into.actor);
 }
 
 /// Topics come and go, and with them what was committed.
@@ -208,9 +181,10 @@ coordinator_host(coordinator_host_actor::stateful_pointer<coordinator_host_state
   self->set_exit_handler([state](const caf::exit_msg& message) { state->stop(message.reason); });
   state->start(std::move(settings));
   return {
-      [state](group_request& m) { state->ask(m); },        [state](const view_update& m) { state->on(m); },
-      [state](const metadata_update& m) { state->on(m); }, [state](const controller_reply& m) { state->on(m); },
-      [state](revive_coordinator m) { state->revive(m); },
+      [state](group_request& m) { state->ask(m); },
+      [state](const view_update& m) { state->on(m); },
+      [state](const metadata_update& m) { state->on(m); },
+      [state](const controller_reply& m) { state->on(m); },
   };
 }
 

@@ -7,8 +7,7 @@
 
 #include "actors/coordinator/group_coordinator.hpp"
 #include "actors/interface/broker_view.hpp"
-#include "actors/interface/supervision_log.hpp"
-#include "runtime/base/restart_backoff.hpp"
+#include "actors/supervision/supervisor.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -18,14 +17,8 @@
 
 namespace troupe {
 
-/// INTERNAL: a coordinator that died is to be started anew.
-struct revive_coordinator {
-  std::int32_t partition = 0;
-};
-
 using coordinator_host_actor =
-    group_actor::extend<caf::reacts_to<view_update>, caf::reacts_to<metadata_update>, caf::reacts_to<controller_reply>,
-                        caf::reacts_to<revive_coordinator>>;
+    group_actor::extend<caf::reacts_to<view_update>, caf::reacts_to<metadata_update>, caf::reacts_to<controller_reply>>;
 
 struct coordinator_host_settings {
   controller_actor controller;
@@ -54,9 +47,8 @@ public:
   void on(const view_update& update);
   void on(const metadata_update& update);
   void on(const controller_reply& reply);
-  void revive(revive_coordinator message);
-  void on_down(const caf::down_msg& down);
-  void stop(const caf::error& reason);
+  void on_down(const caf::down_msg& down) { supervisor_.on_down(down); }
+  void stop(const caf::error& reason) { self_->quit(reason); }
 
 private:
   /// By what a coordinator is bound.
@@ -68,7 +60,7 @@ private:
   struct shard {
     leadership of;
     group_coordinator_actor actor; ///< null: it died and is being brought back
-    restart_backoff backoff;
+    supervision::child_id id = 0;
   };
   using shard_map = std::map<std::int32_t, shard>;
 
@@ -76,14 +68,15 @@ private:
   void find(const group_request& request);
   void list(const group_request& request);
   void create_topic();
-  void launch(std::int32_t partition, shard& into);
-  void end(const shard& which);
+  supervision::child_id supervise(std::int32_t partition);
+  caf::actor launch(std::int32_t partition, shard& into);
 
   coordinator_host_actor::pointer self_;
   coordinator_host_settings settings_;
   view_ptr view_ = std::make_shared<broker_view>();
   metadata::image_ptr newest_; ///< may be ahead of the view: what it lacks, nobody tells a coordinator that begins
   shard_map shards_;
+  supervision::supervisor supervisor_{self_, name};
   bool is_creating_ = false;
   std::int32_t warned_at_brokers_ = -1; ///< the broker count that was last logged as too low
 };
@@ -93,5 +86,3 @@ coordinator_host(coordinator_host_actor::stateful_pointer<coordinator_host_state
                  coordinator_host_settings settings);
 
 } // namespace troupe
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::revive_coordinator)

@@ -1,7 +1,7 @@
 find_package(nlohmann_json REQUIRED)
 troupe_library(actors/node
-  SOURCES broker_settings.cpp embedded_node.cpp logging.cpp memory_heir.cpp node_front.cpp node_parts.cpp node_peers.cpp node_startup.cpp node_supervisor.cpp node_supervisor_admin.cpp node_supervisor_groups.cpp node_supervisor_metadata.cpp node_watch.cpp node_system.cpp peer_book.cpp peer_directory.cpp run_node.cpp service_manager.cpp
-  DEPENDS actors/admin actors/controller actors/coordinator actors/interface actors/kafka actors/partition actors/peer actors/remote actors/scheduler config runtime/base runtime/metadata runtime/metrics runtime/raft
+  SOURCES broker_settings.cpp embedded_node.cpp logging.cpp memory_heir.cpp node_admin.cpp node_broker.cpp node_front.cpp node_metadata.cpp node_parts.cpp node_peers.cpp node_startup.cpp node_supervisor.cpp node_watch.cpp node_system.cpp peer_book.cpp peer_directory.cpp run_node.cpp service_manager.cpp
+  DEPENDS actors/admin actors/broker actors/controller actors/coordinator actors/interface actors/kafka actors/partition actors/peer actors/remote actors/scheduler actors/supervision config runtime/base runtime/metadata runtime/metrics runtime/raft
           runtime/storage
   LINK CAF::io spdlog::spdlog nlohmann_json::nlohmann_json)
 target_compile_definitions(troupe_actors_node PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")

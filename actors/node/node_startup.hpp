@@ -6,8 +6,7 @@
 
 namespace troupe {
 
-/// Holds the admin listener while no supervisor does: during recovery, at the start and at a restart of all actors.
-/// Stops the listener unless a supervisor takes it.
+/// Holds the admin listener during the first recovery. Stops it unless a supervisor takes it.
 class admin_handover {
 public:
   explicit admin_handover(caf::actor listener) : listener_(std::move(listener)) {}

@@ -302,11 +302,12 @@ struct stamp_order {
 using reader_actor = caf::typed_actor<caf::reacts_to<read_order>, caf::reacts_to<search_order>,
                                       caf::reacts_to<stamp_order>, caf::reacts_to<partitions_forgotten>>;
 
-/// INTERNAL: the reader to its keeper: one order more is done; the keeper to itself: a new reader is due.
+/// INTERNAL: the reader to its keeper: one order more is done.
 struct order_done {};
+/// Unused; kept for source compatibility.
 struct restart_reader {};
 
-using reader_keeper_actor = reader_actor::extend<caf::reacts_to<order_done>, caf::reacts_to<restart_reader>>;
+using reader_keeper_actor = reader_actor::extend<caf::reacts_to<order_done>>;
 
 // --- to the log cleaner, through the partition manager ---
 
@@ -332,6 +333,7 @@ struct isr_proposed {
 
 /// INTERNAL: the manager to itself.
 struct housekeeping_tick {};
+/// Unused; kept for source compatibility.
 struct revive_partition {
   topic_partition partition;
 };
@@ -339,12 +341,11 @@ struct proposals_due {};
 
 using isr_proposal_sink = caf::typed_actor<caf::reacts_to<isr_proposed>>;
 
-using partition_manager_actor =
-    caf::typed_actor<caf::reacts_to<metadata_update>, caf::reacts_to<view_subscription>,
-                     caf::reacts_to<housekeeping_tick>, caf::reacts_to<revive_partition>,
-                     caf::reacts_to<partition_recalled>, caf::reacts_to<peer_received>, caf::reacts_to<peer_status>,
-                     caf::reacts_to<isr_proposed>, caf::reacts_to<proposals_due>, caf::reacts_to<controller_reply>,
-                     caf::reacts_to<compaction_wanted>>;
+using partition_manager_actor = caf::typed_actor<caf::reacts_to<metadata_update>, caf::reacts_to<view_subscription>,
+                                                 caf::reacts_to<housekeeping_tick>, caf::reacts_to<partition_recalled>,
+                                                 caf::reacts_to<peer_received>, caf::reacts_to<peer_status>,
+                                                 caf::reacts_to<isr_proposed>, caf::reacts_to<proposals_due>,
+                                                 caf::reacts_to<controller_reply>, caf::reacts_to<compaction_wanted>>;
 
 } // namespace troupe
 

@@ -1,5 +1,7 @@
 #include "actors/partition/partition_manager.hpp"
 
+#include "actors/supervision/tree.hpp"
+
 #include <algorithm>
 #include <chrono>
 
@@ -20,17 +22,13 @@ bool holds_replica(const metadata::partition& partition, node_id node) {
   return std::find(partition.replicas.begin(), partition.replicas.end(), node) != partition.replicas.end();
 }
 
-/// "partition orders-3": for the log of supervision.
-std::string label_of(const metadata::topic& topic, partition_id partition) {
-  return "partition " + topic.name + "-" + std::to_string(partition.value());
-}
-
 } // namespace
 
 void partition_manager_state::start(partition_manager_settings settings,
                                     std::shared_ptr<recovered_partitions> recovered) {
   settings_ = std::move(settings);
   recovered_ = std::move(recovered);
+  supervisor_.log_to(settings_.supervision);
   last_expiry_ns_ = settings_.environment.clock->monotonic_ns();
   if (settings_.environment.gate)
     self_->send(settings_.environment.gate, peer_subscription{peer_service::replication, self_});
@@ -146,7 +144,29 @@ partition_internal partition_manager_state::launch(const metadata::topic& topic,
     recovered_->erase(found);
   }
   from->counters = settings_.table->add(topic.id, topic.name, id);
-  return self_->spawn<caf::monitored>(partition, settings_.environment, std::move(from));
+  auto child = self_->spawn(partition, settings_.environment, std::move(from));
+  if (revived)
+    supervisor_.restarted(child_ids_.at({topic.id, id}), supervision::untyped(child));
+  else
+    supervise(topic, id, child);
+  return child;
+}
+
+// All that a partition acknowledged is on disk. The flusher reads it back, and its response completes the restart.
+void partition_manager_state::supervise(const metadata::topic& topic, partition_id id,
+                                        const partition_internal& child) {
+  const topic_partition name{topic.id, id};
+  supervision::child_options options{topic.name + "-" + std::to_string(id.value())};
+  options.on_failure = [this, name](const std::string&) {
+    children_[name] = nullptr;
+    route(name, {});
+    publish();
+  };
+  options.start = [this, name] {
+    self_->send(settings_.environment.flusher, recall_partition{name, self_});
+    return caf::actor{};
+  };
+  child_ids_[name] = supervisor_.add(supervision::tree::partition, std::move(options), supervision::untyped(child));
 }
 
 void partition_manager_state::remove_topic(const metadata::topic& topic) {
@@ -158,14 +178,13 @@ void partition_manager_state::remove_topic(const metadata::topic& topic) {
     if (child == children_.end())
       continue;
     leaves->gone.partitions.push_back(name);
-    settings_.supervision->stopped(partition_manager_state::name, label_of(topic, name.partition));
+    supervisor_.remove(child_ids_.at(name));
     if (child->second) {
-      self_->send_exit(child->second, caf::exit_reason::user_shutdown);
       leaving_[child->second->id()] = leaves;
       ++leaves->running;
     }
     children_.erase(child);
-    backoffs_.erase(name);
+    child_ids_.erase(name);
   }
   next_.erase_routes(topic.id);
   if (leaves->running == 0 && !leaves->gone.partitions.empty())
@@ -213,28 +232,23 @@ void partition_manager_state::tick() {
 
 /// The log cleaner has a thread of its own, which a node without compacted topics does not need.
 void partition_manager_state::pass_on(compaction_wanted& order) {
-  if (!cleaner_) {
-    cleaner_ = settings_.make_cleaner(self_->address());
-    self_->monitor(cleaner_);
-  }
+  if (!cleaner_)
+    cleaner_ = supervisor_.adopt(supervision::tree::log_cleaner, settings_.make_cleaner(self_->address()),
+                                 {.on_failure = [this](const std::string& why) { on_cleaner_failure(why); }});
   self_->send(cleaner_, std::move(order));
 }
 
 // Another one starts when a partition asks for it; what was ordered of this one is lost.
-void partition_manager_state::on_cleaner_down(const caf::down_msg& down) {
+void partition_manager_state::on_cleaner_failure(const std::string& why) {
   cleaner_ = nullptr;
-  auto why = self_->system().render(down.reason);
-  spdlog::error("partition_manager: the log cleaner ended ({})", why);
   for (auto& [name, child] : children_)
     if (child)
       self_->send(child, segment_compacted{0, fail(errc::shutting_down, why)});
 }
 
 void partition_manager_state::on_down(const caf::down_msg& down) {
-  if (cleaner_ && down.source == cleaner_.address()) {
-    on_cleaner_down(down);
+  if (supervisor_.on_down(down))
     return;
-  }
   if (std::erase_if(subscribers_, [&](auto& one) { return one.address() == down.source; }) > 0)
     return;
   if (auto leaving = leaving_.find(down.source.id()); leaving != leaving_.end()) {
@@ -242,32 +256,7 @@ void partition_manager_state::on_down(const caf::down_msg& down) {
     leaving_.erase(leaving);
     if (--leaves->running == 0)
       self_->send(settings_.environment.flusher, std::move(leaves->gone));
-    return;
   }
-  auto child = std::find_if(children_.begin(), children_.end(),
-                            [&](auto& entry) { return entry.second && entry.second.address() == down.source; });
-  if (child != children_.end())
-    on_death(child->first, self_->system().render(down.reason));
-}
-
-// What the partition had in memory is in the journal, as far as anybody was told so: it comes back from there, after a
-// while that grows as long as it keeps dying.
-void partition_manager_state::on_death(const topic_partition& name, const std::string& why) {
-  auto now_ms = settings_.environment.clock->monotonic_ns() / ns_per_ms;
-  std::chrono::milliseconds delay{backoffs_[name].died(now_ms)};
-  spdlog::error("partition_manager: partition {} ended ({}): it starts anew in {} ms", name.to_string(), why,
-                delay.count());
-  if (auto* topic = next_.image->find_topic(name.topic))
-    settings_.supervision->ended(partition_manager_state::name, label_of(*topic, name.partition), why, delay.count());
-  self_->delayed_send(self_, delay, revive_partition{name});
-  children_[name] = nullptr;
-  route(name, {});
-  publish();
-}
-
-void partition_manager_state::revive(const revive_partition& message) {
-  if (children_.contains(message.partition))
-    self_->send(settings_.environment.flusher, recall_partition{message.partition, self_});
 }
 
 void partition_manager_state::restart(partition_recalled& message) {
@@ -292,7 +281,6 @@ void partition_manager_state::restart(partition_recalled& message) {
   }
   (*recovered_)[message.partition] = std::move(*message.state);
   child->second = launch(*topic, message.partition.partition, state, true);
-  settings_.supervision->restarted(partition_manager_state::name, label_of(*topic, message.partition.partition));
   route(message.partition, child->second);
   publish();
 }
@@ -310,15 +298,6 @@ void partition_manager_state::route(const topic_partition& name, const partition
     next_.set_followers(name.topic, std::move(changed));
 }
 
-void partition_manager_state::stop(const caf::error& reason) {
-  for (auto& [name, child] : children_)
-    if (child) {
-      self_->demonitor(child.address());
-      self_->send_exit(child, reason);
-    }
-  self_->quit(reason);
-}
-
 partition_manager_actor::behavior_type
 partition_manager(partition_manager_actor::stateful_pointer<partition_manager_state> self,
                   partition_manager_settings settings, std::shared_ptr<recovered_partitions> recovered) {
@@ -330,7 +309,6 @@ partition_manager(partition_manager_actor::stateful_pointer<partition_manager_st
       [state](const metadata_update& m) { state->update(m); },
       [state](const view_subscription& m) { state->subscribe(m); },
       [state](housekeeping_tick) { state->tick(); },
-      [state](const revive_partition& m) { state->revive(m); },
       [state](partition_recalled& m) { state->restart(m); },
       [state](const peer_received& m) { state->on_peer(m); },
       [state](const peer_status& m) { state->on_peer_status(m); },

@@ -2,11 +2,10 @@
 // where they are. Tells its partitions when to keep house.
 #pragma once
 
-#include "actors/interface/supervision_log.hpp"
 #include "actors/partition/log_cleaner.hpp"
 #include "actors/partition/partition.hpp"
 #include "actors/partition/proposal_desk.hpp"
-#include "runtime/base/restart_backoff.hpp"
+#include "actors/supervision/supervisor.hpp"
 
 #include <map>
 #include <memory>
@@ -42,7 +41,6 @@ public:
   void subscribe(const view_subscription& subscription);
   void tick();
   void on_down(const caf::down_msg& down);
-  void revive(const revive_partition& message);
   void restart(partition_recalled& message);
   void on_peer(const peer_received& message);
   void on_peer_status(const peer_status& status);
@@ -50,7 +48,7 @@ public:
   void pass_on(compaction_wanted& order);
   void ask_controller();
   void on_answer(const controller_reply& reply);
-  void stop(const caf::error& reason);
+  void stop(const caf::error& reason) { self_->quit(reason); }
 
 private:
   void set_quotas();
@@ -65,8 +63,8 @@ private:
   void refuse(node_id to, const replication::replica_fetch& fetch);
   void remove_topic(const metadata::topic& topic);
   void remove_leftovers();
-  void on_cleaner_down(const caf::down_msg& down);
-  void on_death(const topic_partition& name, const std::string& why);
+  void on_cleaner_failure(const std::string& why);
+  void supervise(const metadata::topic& topic, partition_id id, const partition_internal& child);
   void route(const topic_partition& name, const partition_internal& to);
   void publish();
 
@@ -81,7 +79,8 @@ private:
   };
 
   std::map<topic_partition, partition_internal> children_; ///< an empty handle: it died and is being brought back
-  std::map<topic_partition, restart_backoff> backoffs_;    ///< of those that ever died
+  std::map<topic_partition, supervision::child_id> child_ids_;
+  supervision::supervisor supervisor_{self_, name};
   std::unordered_map<caf::actor_id, std::shared_ptr<departure>> leaving_;
   std::shared_ptr<const broker_view> view_ = std::make_shared<broker_view>();
   broker_view next_;

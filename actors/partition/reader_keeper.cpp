@@ -1,39 +1,27 @@
 #include "actors/partition/reader_keeper.hpp"
 
-#include <chrono>
-
-#include <spdlog/spdlog.h>
+#include "actors/supervision/tree.hpp"
 
 namespace troupe {
 
 namespace {
 
-constexpr auto child = "reader";
 constexpr auto what_clients_are_told = errc::io_error;
-
-std::int64_t now_ms(const reader_keeper_actor::pointer self) {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(self->clock().now().time_since_epoch()).count();
-}
 
 } // namespace
 
 void reader_keeper_state::start(make_reader make, supervision_log_ptr supervision) {
   make_ = std::move(make);
-  supervision_ = std::move(supervision);
-  employ();
-  supervision_->started(name, child);
+  supervisor_.log_to(std::move(supervision));
+  supervisor_.add(supervision::tree::reader,
+                  {.start = [this] { return employ(); }, .on_failure = [this](const std::string&) { on_failure(); }});
 }
 
-void reader_keeper_state::restart() {
-  employ();
-  supervision_->restarted(name, child);
-}
-
-void reader_keeper_state::employ() {
+caf::actor reader_keeper_state::employ() {
   worker_ = make_(self_);
-  self_->monitor(worker_);
   for (auto& order : open_)
     hand_out(order);
+  return supervision::untyped(worker_);
 }
 
 void reader_keeper_state::take(task order) {
@@ -56,19 +44,12 @@ void reader_keeper_state::done() {
     open_.pop_front();
 }
 
-void reader_keeper_state::on_down(const caf::down_msg& down) {
-  if (!worker_ || down.source != worker_.address())
-    return;
+void reader_keeper_state::on_failure() {
   worker_ = nullptr;
-  auto delay_ms = backoff_.died(now_ms(self_));
-  auto why = self_->system().render(down.reason);
-  spdlog::error("reader: ended ({}): it starts anew in {} ms", why, delay_ms);
-  supervision_->ended(name, child, why, delay_ms);
   if (!open_.empty()) {
     give_up(open_.front());
     open_.pop_front();
   }
-  self_->delayed_send(self_, std::chrono::milliseconds{delay_ms}, restart_reader{});
 }
 
 void reader_keeper_state::give_up(task& order) {
@@ -95,7 +76,6 @@ reader_keeper_actor::behavior_type reader_keeper(reader_keeper_actor::stateful_p
       [state](stamp_order& m) { state->take(std::move(m)); },
       [state](const partitions_forgotten& m) { state->forget(m); },
       [state](order_done) { state->done(); },
-      [state](restart_reader) { state->restart(); },
   };
 }
 

@@ -2,9 +2,8 @@
 // and hands it what was not done yet. The order that the reader died of is answered with an error, not tried again.
 #pragma once
 
-#include "actors/interface/supervision_log.hpp"
 #include "actors/partition/reader.hpp"
-#include "runtime/base/restart_backoff.hpp"
+#include "actors/supervision/supervisor.hpp"
 
 #include <deque>
 #include <functional>
@@ -27,20 +26,19 @@ public:
   void take(task order);
   void forget(const partitions_forgotten& message);
   void done();
-  void restart();
-  void on_down(const caf::down_msg& down);
+  void on_down(const caf::down_msg& down) { supervisor_.on_down(down); }
 
 private:
-  void employ();
+  caf::actor employ();
+  void on_failure();
   void hand_out(const task& order);
   void give_up(task& order);
 
   reader_keeper_actor::pointer self_;
   make_reader make_;
-  supervision_log_ptr supervision_;
   reader_actor worker_;   ///< null while it is dead
   std::deque<task> open_; ///< what the worker was given, or will be, in order
-  restart_backoff backoff_;
+  supervision::supervisor supervisor_{self_, name};
 };
 
 reader_keeper_actor::behavior_type reader_keeper(reader_keeper_actor::stateful_pointer<reader_keeper_state> self,

@@ -1,9 +1,8 @@
 #include "actors/peer/peer_gate.hpp"
 
-#include <algorithm>
-#include <chrono>
+#include "actors/supervision/tree.hpp"
 
-#include <spdlog/spdlog.h>
+#include <chrono>
 
 namespace troupe::peer {
 
@@ -16,6 +15,7 @@ constexpr std::size_t links_max = 1'000;
 
 void peer_gate_state::start(std::shared_ptr<const link_environment> environment) {
   environment_ = std::move(environment);
+  supervisor_.log_to(environment_->supervision);
   environment_->entrance->run([me = self_->address()](door_event event) {
     if (auto gate = caf::actor_cast<gate_internal_actor>(me))
       caf::anon_send(gate, std::move(event));
@@ -28,25 +28,40 @@ peer_gate_state::~peer_gate_state() {
     environment_->entrance->close();
 }
 
-peer_link_actor& peer_gate_state::link_with(node_id node) {
-  auto& link = links_[node];
-  if (!link) {
-    link = self_->spawn(peer_link, node, environment_, subscribers_, self_->address());
-    self_->link_to(link);
-  }
+peer_gate_state::link_slot& peer_gate_state::link_with(node_id node) {
+  auto [place, is_new] = links_.try_emplace(node);
+  auto& link = place->second;
+  if (!is_new)
+    return link;
+  supervision::child_options options{std::to_string(node.value())};
+  options.start = [this, node, &link] {
+    link.actor = self_->spawn(peer_link, node, environment_, subscribers_, self_->address());
+    self_->send(link.actor, link.target);
+    return supervision::untyped(link.actor);
+  };
+  options.on_failure = [&link](const std::string&) { link.actor = nullptr; };
+  options.stop = [](const caf::actor& child) { caf::anon_send(child, link_stop{}); };
+  supervisor_.add(supervision::tree::peer_link, std::move(options));
   return link;
+}
+
+caf::actor peer_gate_state::start_seed_dialer() {
+  seeds_ = self_->spawn(seed_dialer, environment_);
+  self_->send(seeds_, wanted_seeds_);
+  return supervision::untyped(seeds_);
 }
 
 template <class Message>
 void peer_gate_state::tell_links(const Message& message) {
   for (auto& [node, link] : links_)
-    self_->send(link, message);
+    if (link.actor)
+      self_->send(link.actor, message);
 }
 
 void peer_gate_state::send(peer_send& message) {
   auto found = links_.find(message.to);
-  if (found != links_.end())
-    self_->send(found->second, std::move(message));
+  if (found != links_.end() && found->second.actor)
+    self_->send(found->second.actor, std::move(message));
   else
     environment_->metrics->of(message.to)->dropped_messages.add();
 }
@@ -60,22 +75,21 @@ void peer_gate_state::want(const peers_wanted& wanted) {
   if (stopping_)
     return;
   environment_->entrance->set_finalized(wanted.finalized);
-  std::map<node_id, link_target> targets;
   for (auto& [node, link] : links_)
-    targets[node];
+    link.target.where.clear();
   for (auto& one : wanted.peers)
     if (one.node != environment_->self.node)
-      targets[one.node].where.push_back(one);
-  for (auto& [node, target] : targets) {
-    target.finalized = wanted.finalized;
-    self_->send(link_with(node), target);
+      link_with(one.node).target.where.push_back(one);
+  for (auto& [node, link] : links_) {
+    link.target.finalized = wanted.finalized;
+    if (link.actor)
+      self_->send(link.actor, link.target);
   }
-  if (!wanted.seeds.empty() && !seeds_) {
-    seeds_ = self_->spawn(seed_dialer, environment_);
-    self_->link_to(seeds_);
-  }
+  wanted_seeds_ = {wanted.seeds};
   if (seeds_)
-    self_->send(seeds_, seeds_wanted{wanted.seeds});
+    self_->send(seeds_, wanted_seeds_);
+  else if (!wanted.seeds.empty())
+    supervisor_.add(supervision::tree::seed_dialer, {.start = [this] { return start_seed_dialer(); }});
 }
 
 void peer_gate_state::on_cluster(const cluster_known& known) {
@@ -95,42 +109,30 @@ void peer_gate_state::on_door(door_event& event) {
       environment_->entrance->answer(event.attempt, verdict_code::refused, "it knows too many nodes already");
     return;
   }
-  self_->send(link_with(event.node), std::move(event));
+  if (auto& link = link_with(event.node).actor)
+    self_->send(link, std::move(event));
+  else
+    environment_->entrance->drop(event.attempt); // the other node dials again
 }
 
-void peer_gate_state::on_exit(const caf::exit_msg& message) {
-  auto is_it = [&](auto& one) { return one.second == message.source; };
-  if (seeds_ && message.source == seeds_) {
-    self_->quit(message.reason);
+void peer_gate_state::on_exit(const caf::exit_msg&) {
+  if (std::exchange(stopping_, true))
     return;
-  }
-  if (auto link = std::find_if(links_.begin(), links_.end(), is_it); link != links_.end()) {
-    if (!stopping_) {
-      spdlog::error("peer_gate: the link with node {} has failed: all links begin anew", link->first.value());
-      self_->quit(message.reason);
-      return;
-    }
-    links_.erase(link);
-  } else if (!std::exchange(stopping_, true)) {
-    environment_->entrance->close();
-    tell_links(link_stop{});
-    self_->delayed_send(self_, std::chrono::milliseconds{2 * environment_->timeouts.stop_ms}, gate_overdue{});
-  }
-  if (stopping_ && links_.empty())
-    self_->quit(caf::exit_reason::user_shutdown);
+  environment_->entrance->close();
+  supervisor_.stop(std::chrono::milliseconds{2 * environment_->timeouts.stop_ms},
+                   [this] { self_->quit(caf::exit_reason::user_shutdown); });
 }
-
-void peer_gate_state::on_overdue() { self_->quit(caf::exit_reason::user_shutdown); }
 
 gate_internal_actor::behavior_type peer_gate(gate_internal_actor::stateful_pointer<peer_gate_state> self,
                                              std::shared_ptr<const link_environment> environment) {
   auto* state = &self->state;
+  self->set_down_handler([state](caf::down_msg& down) { state->on_down(down); });
   self->set_exit_handler([state](caf::exit_msg& message) { state->on_exit(message); });
   state->start(std::move(environment));
   return {
       [state](peer_send& m) { state->send(m); },          [state](const peer_subscription& m) { state->subscribe(m); },
       [state](const peers_wanted& m) { state->want(m); }, [state](const cluster_known& m) { state->on_cluster(m); },
-      [state](door_event& m) { state->on_door(m); },      [state](gate_overdue) { state->on_overdue(); },
+      [state](door_event& m) { state->on_door(m); },
   };
 }
 

@@ -1,18 +1,16 @@
-// The one address of a node's actors for other nodes: passes messages to the link of each, and starts the links. Ends
-// with them: when one dies, all do, and whoever supervises the gate starts it anew.
+// The one address of a node's actors for other nodes: passes messages to the link of each, and supervises the links.
+// A link that fails restarts alone; subscribers see a lost connection.
 #pragma once
 
 #include "actors/peer/peer_link.hpp"
 #include "actors/peer/seed_dialer.hpp"
+#include "actors/supervision/supervisor.hpp"
 
 #include <map>
 
 namespace troupe::peer {
 
-/// INTERNAL: links take too long to end.
-struct gate_overdue {};
-
-using gate_internal_actor = started_gate_actor::extend<caf::reacts_to<door_event>, caf::reacts_to<gate_overdue>>;
+using gate_internal_actor = started_gate_actor::extend<caf::reacts_to<door_event>>;
 
 class peer_gate_state {
 public:
@@ -30,17 +28,25 @@ public:
   void on_cluster(const cluster_known& known);
   void on_door(door_event& event);
   void on_exit(const caf::exit_msg& message);
-  void on_overdue();
+  void on_down(const caf::down_msg& down) { supervisor_.on_down(down); }
 
 private:
-  peer_link_actor& link_with(node_id node);
+  struct link_slot {
+    peer_link_actor actor; ///< null while it waits for its restart
+    link_target target;
+  };
+
+  link_slot& link_with(node_id node);
+  caf::actor start_seed_dialer();
   template <class Message>
   void tell_links(const Message& message);
 
   gate_internal_actor::pointer self_;
   std::shared_ptr<const link_environment> environment_;
-  std::map<node_id, peer_link_actor> links_;
+  std::map<node_id, link_slot> links_;
   seed_dialer_actor seeds_; ///< null: nobody has asked for one yet
+  seeds_wanted wanted_seeds_;
+  supervision::supervisor supervisor_{self_, name};
   peer_clients subscribers_;
   bool stopping_ = false;
 };
@@ -49,5 +55,3 @@ gate_internal_actor::behavior_type peer_gate(gate_internal_actor::stateful_point
                                              std::shared_ptr<const link_environment> environment);
 
 } // namespace troupe::peer
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::gate_overdue)

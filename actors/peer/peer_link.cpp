@@ -57,8 +57,10 @@ peer_link_state::~peer_link_state() {
     connection_->over->cut();
   if (environment_)
     drop_attempts();
-  if (counters_)
+  if (counters_) {
     counters_->connected.set(0);
+    counters_->queued_bytes.set(0);
+  }
   if (announced_ && announced_->connected) {
     announced_->connected = false;
     announced_->why = "the connections to other nodes have ended";

@@ -32,6 +32,7 @@ struct link_environment {
   peer_timeouts timeouts;
   peer_metrics_ptr metrics;
   welcome_ptr welcome;
+  supervision_log_ptr supervision{};
 };
 
 /// Where to dial, one address after the other; none: not at all.

@@ -4,6 +4,7 @@
 #include "actors/peer/peer_metrics.hpp"
 #include "actors/peer/tls.hpp"
 #include "actors/peer/welcome.hpp"
+#include "actors/supervision/supervision_log.hpp"
 
 #include <string>
 
@@ -32,6 +33,7 @@ struct peer_settings {
   peer_metrics_ptr metrics = std::make_shared<peer_metrics>();
   welcome_ptr welcome = std::make_shared<peer::welcome>(); ///< filled in
   std::size_t handshakes_max = SIZE_MAX; ///< file descriptors for incoming connections that have not been identified
+  supervision_log_ptr supervision{};     ///< records the restarts of links; may be null
 };
 
 /// INTERNAL to whoever starts the gate: this node has learnt which cluster it belongs to. Those of others are cut off.

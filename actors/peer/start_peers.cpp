@@ -107,6 +107,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   environment->timeouts = settings.timeouts;
   environment->metrics = settings.metrics;
   environment->welcome = settings.welcome;
+  environment->supervision = settings.supervision;
   environment->loopback_only = !*tls;
   door_settings entrance;
   entrance.self = environment->self;

@@ -44,7 +44,7 @@ struct fixture {
     auto parts = open_node(options, ports);
     CAF_REQUIRE(parts);
     node_events events;
-    events.ready = [this](const node_access&) { ++times_ready; };
+    events.ready = [this](const node_access& node) { ++times_ready, sessions = node.sessions; };
     events.ended = [this](const std::string& why) { end = why; };
     times_ready = 0;
     supervisor = system.spawn(node_supervisor, std::make_shared<node_parts>(std::move(*parts)), events);
@@ -104,6 +104,7 @@ struct fixture {
   int times_locked = 0;
   int times_ready = 0;
   std::optional<std::string> end;
+  kafka::session_environment sessions;
   node_supervisor_actor supervisor;
 };
 
@@ -149,6 +150,26 @@ CAF_TEST(who is told to stop does not wait to begin anew) {
   run(); // no time passes
   CAF_REQUIRE(end);
   CAF_CHECK(end->empty());
+}
+
+CAF_TEST(requests are served while the root or the broker is stalled and also after a restart) {
+  for (auto* stalled : {"node_supervisor", "broker"}) {
+    caf::scoped_actor client{system, true};
+    caf::anon_send(sessions.groups,
+                   group_request{{}, "g", coordinator::list_groups{}, caf::actor_cast<group_client>(client)});
+    caf::anon_send(sessions.producer_ids,
+                   producer_id_request{{}, caf::actor_cast<decltype(producer_id_request::reply_to)>(client)});
+    pass(100ms, stalled);
+    int served = 0;
+    for (int i = 0; i < 2; ++i)
+      client->receive([&](const group_reply& reply) { served += reply.code == errc::none; },
+                      [&](const producer_id_reply& reply) { served += reply.code == errc::none; },
+                      caf::after(0s) >> [] {});
+    CAF_CHECK_EQUAL(served, 2);
+    kill("coordinator_host");
+    kill("producer_ids");
+    pass(100ms);
+  }
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

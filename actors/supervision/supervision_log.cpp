@@ -1,4 +1,4 @@
-#include "actors/interface/supervision_log.hpp"
+#include "actors/supervision/supervision_log.hpp"
 
 #include <algorithm>
 #include <tuple>

@@ -1,0 +1,206 @@
+#include "actors/broker/broker.hpp"
+
+#include "actors/kafka/producer_ids.hpp"
+#include "actors/supervision/stable_address.hpp"
+#include "actors/supervision/supervisor.hpp"
+#include "actors/supervision/tree.hpp"
+#include "runtime/storage/file_system.hpp"
+
+#include <utility>
+
+#include <caf/io/middleman.hpp>
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+namespace {
+
+namespace tree = supervision::tree;
+using supervision::restart_policy;
+using supervision::untyped;
+
+class broker_state {
+public:
+  static inline const char* name = "broker";
+
+  // The /v1 pages and metric labels promise the root's name as the supervisor of these children.
+  explicit broker_state(broker_actor::pointer self)
+      : self_(self), children_(self, tree::node.name, std::bind_front(&broker_state::escalate, this)) {}
+
+  broker_actor::behavior_type start(broker_parent parent, broker_plan plan) {
+    parent_ = std::move(parent);
+    plan_ = std::move(plan);
+    awaits_vote_ = plan_.has_peers;
+    children_.log_to(plan_.supervision);
+    self_->set_down_handler([this](caf::down_msg& down) { children_.on_down(down); });
+    plan_.registration.owner = self_;
+    registration_ = children_.adopt(tree::broker_registration, self_->spawn(broker_registration, plan_.registration));
+    return {
+        [this](const broker_registered& m) { on_registered(m); },
+        [this](const broker_refused& m) { escalate(restart_policy::exit, m.why); },
+        [this](broker_released) { stop_children(); },
+        [this](const view_update& m) { on_view(m); },
+        [this](const quorum_leader& m) {
+          awaits_vote_ = m.awaits_vote;
+          serve_when_ready();
+        },
+        [this](stop_broker m) { stop(m.controlled); },
+        [this](const find_child& m) { return children_.find(m.name); },
+    };
+  }
+
+private:
+  enum class phase : std::uint8_t { starting, serving, leaving, stopping };
+
+  bool is_ending() const { return phase_ >= phase::leaving; }
+
+  void on_registered(const broker_registered& message) {
+    if (is_ending())
+      return;
+    if (auto stored = plan_.store_registration(message); !stored) {
+      escalate(policy_for(stored.error()), stored.error().message());
+      return;
+    }
+    stored_ = message;
+    if (!manager_)
+      start_storage();
+    else if (phase_ == phase::serving)
+      self_->send(registration_, broker_can_serve{stored_.epoch});
+  }
+
+  void start_storage() {
+    auto settings = std::move(plan_.partitions);
+    auto& shared = settings.environment;
+    shared.disk = children_.adopt(tree::disk, plan_.spawn_disk());
+    shared.reader =
+        children_.adopt(tree::reader_keeper, self_->spawn(reader_keeper, plan_.spawn_reader, plan_.supervision));
+    shared.flusher = children_.adopt(tree::flusher, plan_.spawn_flusher(shared.disk, shared.reader));
+    settings.plays_from = stored_.version;
+    manager_ =
+        children_.adopt(tree::partition_manager, self_->spawn(partition_manager, std::move(settings), plan_.recovered));
+    self_->send(plan_.registration.cache, metadata_subscription{manager_});
+    self_->send(manager_, view_subscription{self_});
+  }
+
+  void on_view(const view_update& update) {
+    if (is_ending() || update.view->image->version() < stored_.version)
+      return;
+    self_->send(parent_, update);
+    plan_.store_level(update.view->image->level());
+    if (std::exchange(view_, update.view))
+      return;
+    plan_.coordinators.partitions = manager_;
+    plan_.sessions.producer_ids = start_service(tree::producer_ids, kafka::producer_ids, plan_.sessions.controller);
+    plan_.sessions.groups = start_service(tree::coordinator_host, coordinator_host, plan_.coordinators);
+    opening_ = plan_.listeners.size();
+    for (auto& listener : plan_.listeners)
+      children_.add(tree::kafka_listener, {.start = [this, &listener] { return open_listener(listener); }});
+    serve_when_ready();
+  }
+
+  /// Starts a child whose handle sessions keep across its restarts.
+  template <class Behavior, class Settings>
+  caf::infer_handle_from_fun_t<Behavior> start_service(const supervision::child_spec& spec, Behavior behavior,
+                                                       const Settings& settings) {
+    supervision::stable_address address{self_->system()};
+    auto spawn = [=, this]() mutable { return address.point_to(untyped(self_->spawn(behavior, Settings{settings}))); };
+    children_.add(spec, {.start = spawn});
+    return address.as<caf::infer_handle_from_fun_t<Behavior>>();
+  }
+
+  caf::actor open_listener(const broker_plan::listener& which) {
+    auto options = std::make_shared<kafka::session_options>(*plan_.sessions.options);
+    options->listener_name = which.name;
+    auto sessions = plan_.sessions;
+    sessions.options = std::move(options);
+    auto listener =
+        self_->system().middleman().spawn_broker(kafka::kafka_listener, which.settings, std::move(sessions));
+    // The first connection must already see every topic.
+    self_->send(caf::actor_cast<view_subscriber>(listener), view_update{view_});
+    self_->send(manager_, view_subscription{caf::actor_cast<view_subscriber>(listener)});
+    auto address = which.settings.host + ":" + std::to_string(which.settings.port);
+    self_->request(listener, caf::infinite, kafka::open_listener{})
+        .then(
+            [this, address](std::uint16_t) {
+              spdlog::info("kafka_listener: Kafka clients are served at {}", address);
+              if (opening_ > 0 && --opening_ == 0)
+                serve_when_ready();
+            },
+            [this, listener, address](const caf::error& cause) {
+              auto why = "cannot listen at " + address + ": the port is in use or the address is not this machine's";
+              if (opening_ > 0) {
+                escalate(restart_policy::exit, why);
+              } else if (cause != caf::sec::request_receiver_down) {
+                spdlog::error("kafka_listener: {}", why);
+                self_->send_exit(listener, caf::sec::cannot_open_port);
+              }
+            });
+    return listener;
+  }
+
+  void serve_when_ready() {
+    if (phase_ != phase::starting || !view_ || opening_ > 0 || awaits_vote_)
+      return;
+    phase_ = phase::serving;
+    self_->send(registration_, broker_can_serve{stored_.epoch});
+    self_->send(parent_, broker_ready{{manager_, view_, plan_.sessions}});
+  }
+
+  void escalate(restart_policy policy, const std::string& why) {
+    if (is_ending())
+      return;
+    self_->send(parent_, broker_failed{policy, why});
+    if (policy == restart_policy::exit)
+      self_->quit(caf::exit_reason::user_shutdown);
+    else
+      stop_children();
+  }
+
+  void stop(bool controlled) {
+    if (is_ending() || !controlled || !plan_.has_peers) {
+      stop_children();
+      return;
+    }
+    phase_ = phase::leaving;
+    self_->send(registration_, leave_cluster{});
+    supervision::run_after(self_, plan_.stage_timeout, [this] {
+      if (phase_ == phase::leaving)
+        spdlog::warn("broker: controlled shutdown timed out after {} ms: stopping anyway", plan_.stage_timeout.count());
+      stop_children();
+    });
+  }
+
+  void stop_children() {
+    phase_ = phase::stopping;
+    children_.stop(plan_.stage_timeout, [this] { self_->quit(); });
+  }
+
+  broker_actor::pointer self_;
+  broker_parent parent_;
+  broker_plan plan_;
+  supervision::supervisor children_;
+  phase phase_ = phase::starting;
+  broker_registration_actor registration_;
+  partition_manager_actor manager_;
+  broker_registered stored_; ///< the last registration that is on disk
+  view_ptr view_;            ///< the newest; the first one has every partition that the node had when it started
+  std::size_t opening_ = 0;  ///< listeners that have not opened their port yet
+  bool awaits_vote_ = false; ///< an operator who replaces disks one by one must not take the next one yet
+};
+
+broker_actor::behavior_type broker_behavior(broker_actor::stateful_pointer<broker_state> self, broker_parent parent,
+                                            broker_plan plan) {
+  return self->state.start(std::move(parent), std::move(plan));
+}
+
+} // namespace
+
+restart_policy policy_for(const error& storage_error) {
+  return storage::may_pass(storage_error) ? restart_policy::restart_all : restart_policy::exit;
+}
+
+broker_actor spawn_broker(caf::actor_system& system, broker_parent parent, broker_plan plan) {
+  return system.spawn(broker_behavior, std::move(parent), std::move(plan));
+}
+
+} // namespace troupe

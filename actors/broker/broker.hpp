@@ -1,0 +1,92 @@
+// The broker of a node: supervises its subtree (actors/supervision/tree.hpp) and starts it in three steps.
+//
+//   broker_registration
+//   -> registered, and the epoch is on disk -> disk, reader_keeper, flusher, partition_manager
+//   -> the first view with all partitions   -> producer_ids, coordinator_host, kafka_listener -> ready
+#pragma once
+
+#include "actors/controller/broker_registration.hpp"
+#include "actors/controller/raft_messages.hpp"
+#include "actors/coordinator/coordinator_host.hpp"
+#include "actors/kafka/kafka_listener.hpp"
+#include "actors/partition/partition_manager.hpp"
+#include "actors/partition/reader_keeper.hpp"
+#include "actors/supervision/child_spec.hpp"
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace troupe {
+
+/// A node that is ready, to whoever talks to it without a socket.
+struct node_access {
+  partition_manager_actor partitions;
+  view_ptr view;                       ///< every topic of before; `partitions` tells of newer ones
+  kafka::session_environment sessions; ///< to host a kafka::session with; `self` is for the host to fill in
+};
+
+/// To the parent, once: the broker serves clients.
+struct broker_ready {
+  node_access access;
+};
+
+/// To the parent: the broker is stopping because of a failure that concerns the whole node.
+struct broker_failed {
+  supervision::restart_policy policy = supervision::restart_policy::exit;
+  std::string why;
+};
+
+/// Stops the subtree in order. An exit message stops it at once instead.
+struct stop_broker {
+  bool controlled = false; ///< first move the partition leaderships to other brokers
+};
+
+/// Asks for a child of the node or its broker by name ("controller"). The response is null unless it is running.
+struct find_child {
+  std::string name;
+};
+
+using broker_parent =
+    caf::typed_actor<caf::reacts_to<broker_ready>, caf::reacts_to<broker_failed>, caf::reacts_to<view_update>>;
+
+using broker_actor =
+    registration_owner::extend<caf::reacts_to<view_update>, caf::reacts_to<quorum_leader>, caf::reacts_to<stop_broker>,
+                               caf::replies_to<find_child>::with<caf::strong_actor_ptr>>;
+
+/// The settings of a broker's children. The broker fills in their handles to each other, and calls the functions.
+struct broker_plan {
+  struct listener {
+    std::string name;
+    kafka::listener_settings settings;
+  };
+
+  bool has_peers = false; ///< if so, the parent forwards every quorum_leader
+  std::chrono::milliseconds stage_timeout{};
+  supervision_log_ptr supervision;
+  broker_registration_settings registration;
+  std::function<result<void>(const broker_registered&)> store_registration;
+  std::function<void(metadata::metadata_level)> store_level;
+  std::function<disk_actor()> spawn_disk;
+  make_reader spawn_reader;
+  std::function<flusher_actor(const disk_actor&, const reader_actor&)> spawn_flusher;
+  partition_manager_settings partitions;
+  std::shared_ptr<recovered_partitions> recovered;
+  coordinator_host_settings coordinators;
+  kafka::session_environment sessions;
+  std::vector<listener> listeners;
+};
+
+/// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.
+supervision::restart_policy policy_for(const error& storage_error);
+
+broker_actor spawn_broker(caf::actor_system& system, broker_parent parent, broker_plan plan);
+
+} // namespace troupe
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::broker_ready)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::broker_failed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::stop_broker)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::find_child)

@@ -1,0 +1,51 @@
+#include "actors/node/node_admin.hpp"
+
+#include "actors/admin/admin_listener.hpp"
+#include "actors/node/node_startup.hpp"
+#include "actors/supervision/tree.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+void node_admin::start() {
+  auto where = config::parse_admin_listener(parts_->options.admin_listener, {});
+  if (!parts_->ports.open_listeners || !where || !*where)
+    return;
+  if (auto running = std::exchange(parts_->admin_listener, nullptr))
+    listener_ = running->take();
+  if (id_ == 0)
+    id_ = children_.add(supervision::tree::admin_listener, {.start = [this, where = **where] { return open(where); }},
+                        listener_);
+  caf::anon_send(listener_, admin::environment_update{parts_->watch});
+}
+
+void node_admin::show(view_ptr view) {
+  view_ = std::move(view);
+  if (listener_)
+    caf::anon_send(listener_, view_update{view_});
+}
+
+caf::actor node_admin::open(const config::admin_address& where) {
+  listener_ = spawn_admin_listener(root_->system(), *parts_, where);
+  show(view_);
+  root_->request(listener_, caf::infinite, admin::open_admin_listener{})
+      .then([](std::uint16_t) {},
+            [this, where](const caf::error& why) {
+              if (why == caf::sec::request_receiver_down)
+                return; // it is restarted
+              auto address = config::to_string(config::listener_options{where.host, where.port, {}, 0, false});
+              if (!where.may_fail) {
+                fail_("cannot listen at " + address + ": the port is in use or the address is not this machine's");
+                return;
+              }
+              spdlog::info("admin_listener: {} is in use: no health, metrics and dashboard; set admin_listener to a "
+                           "free address",
+                           address);
+              children_.remove(std::exchange(id_, 0));
+              listener_ = nullptr;
+            });
+  return listener_;
+}
+
+} // namespace troupe

@@ -1,0 +1,176 @@
+// The settings of a broker's actors, from the node's options.
+#include "actors/node/node_peers.hpp"
+#include "actors/node/node_wiring.hpp"
+#include "actors/partition/disk.hpp"
+#include "actors/partition/flusher.hpp"
+#include "actors/partition/reader.hpp"
+
+namespace troupe {
+
+namespace {
+
+coordinator::group_settings group_settings_of(const config::node_options& options) {
+  coordinator::group_settings settings;
+  settings.initial_rebalance_delay_ms = options.group_initial_rebalance_delay_ms;
+  settings.min_session_timeout_ms = options.group_min_session_timeout_ms;
+  settings.max_session_timeout_ms = options.group_max_session_timeout_ms;
+  settings.max_size = static_cast<std::size_t>(options.group_max_size);
+  settings.offset_metadata_max_bytes = static_cast<std::size_t>(options.offset_metadata_max_bytes);
+  settings.offsets_retention_ms = options.offsets_retention_minutes * std::int64_t{60'000};
+  settings.offsets_retention_check_interval_ms = options.offsets_retention_check_interval_ms;
+  return settings;
+}
+
+coordinator_host_settings coordinator_settings_of(const node_parts& parts, const node_shared& shared,
+                                                  const metadata_actors& cluster) {
+  auto& options = parts.options;
+  coordinator_host_settings settings;
+  settings.controller = cluster.controller;
+  settings.cache = cluster.cache;
+  settings.groups = group_settings_of(options);
+  settings.topic_partitions = options.offsets_topic_num_partitions;
+  settings.topic_replicas = options.offsets_topic_replication_factor;
+  settings.requires_all_replicas = options.offsets_topic_replication_factor_is_set
+                                   || settings.topic_replicas != config::replicas_by_default; // by a program
+  settings.seed = parts.ports.seed ^ cluster.incarnation.value();
+  settings.clock = parts.ports.clock;
+  if (cluster.gate)
+    settings.lease = shared.lease;
+  settings.metrics = shared.group_metrics;
+  settings.supervision = parts.watch.supervision;
+  return settings;
+}
+
+broker_registration_settings registration_settings_of(const node_parts& parts, const node_shared& shared,
+                                                      const metadata_actors& cluster) {
+  broker_registration_settings settings;
+  settings.controller = cluster.controller;
+  settings.cache = cluster.cache;
+  settings.clock = parts.ports.clock;
+  settings.broker.node = node_id{parts.options.node_id};
+  settings.broker.incarnation = metadata::broker_incarnation{cluster.incarnation.value()};
+  settings.broker.last_epoch = parts.last_epoch;
+  settings.broker.endpoints = endpoints_of(parts.options);
+  if (!parts.options.rack.empty())
+    settings.broker.rack = parts.options.rack;
+  settings.broker.cluster_id = parts.cluster_id;
+  settings.broker.storage_kept = !cluster.gate || parts.storage_kept; // who is alone has nobody to turn to
+  if (cluster.gate)
+    settings.heartbeat_interval = std::chrono::milliseconds{parts.options.broker_heartbeat_interval_ms};
+  settings.lease = shared.lease;
+  settings.disk = parts.storage_metrics->wait;
+  // The next controller may count from a sign of life that is a little older than the last heartbeat, and the one of
+  // before may have answered that for a moment without leading any more.
+  settings.lease_time = std::chrono::milliseconds{parts.options.broker_session_timeout_ms / 2};
+  return settings;
+}
+
+partition_manager_settings partition_settings_of(const node_parts& parts, const node_shared& shared,
+                                                 const metadata_actors& cluster) {
+  partition_manager_settings settings;
+  auto& environment = settings.environment;
+  environment.clock = parts.ports.clock;
+  environment.cache = parts.cache;
+  environment.self = node_id{parts.options.node_id};
+  environment.gate = cluster.gate;
+  environment.lag_max_ms = parts.options.replica_lag_time_max_ms;
+  environment.log = parts.ports.sizes.log;
+  environment.log.producer_expiration_ms = parts.options.producer_id_expiration_ms;
+  if (cluster.gate) {
+    settings.controller = cluster.controller;
+    environment.lease = shared.lease;
+    environment.lost = shared.lost;
+  }
+  settings.defaults = parts.defaults;
+  settings.retention_check_interval_ms = parts.options.log_retention_check_interval_ms;
+  settings.table = parts.watch.partitions;
+  settings.supervision = parts.watch.supervision;
+  return settings;
+}
+
+kafka::session_environment session_environment_of(const node_parts& parts, const node_shared& shared,
+                                                  const metadata_actors& cluster) {
+  auto options = std::make_shared<kafka::session_options>();
+  options->self = node_id{parts.options.node_id};
+  options->data_directory = parts.options.data_directory;
+  options->auto_create_topics = parts.options.auto_create_topics_enable;
+  options->request_max_bytes = parts.options.socket_request_max_bytes;
+  options->fetch_max_bytes = parts.options.fetch_max_bytes;
+  options->idle_max_ms = parts.options.connections_max_idle_ms;
+  options->defaults = parts.defaults;
+  options->peers = configured_peers_of(parts.options);
+  kafka::fetch_session_limits sessions;
+  sessions.sessions_max = static_cast<std::size_t>(parts.options.max_incremental_fetch_session_cache_slots);
+  kafka::session_environment environment;
+  environment.clock = parts.ports.clock;
+  environment.controller = cluster.controller;
+  environment.budget = shared.budget;
+  environment.metrics = shared.kafka_metrics;
+  environment.fetch_sessions = std::make_shared<kafka::fetch_session_cache>(parts.ports.seed, sessions);
+  environment.options = std::move(options);
+  if (cluster.gate) {
+    environment.lease = shared.lease;
+    environment.lost = shared.lost;
+  }
+  return environment;
+}
+
+/// Each function holds its own reference to the lock, so the node does not restart while one can still be called.
+void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts& parts) {
+  auto spawn = [&system, own_thread = parts.ports.own_threads, lock = parts.lock,
+                metrics = parts.storage_metrics](auto behavior, const auto&... arguments) {
+    return spawn_for_disk(system, own_thread, lock, behavior, arguments..., metrics);
+  };
+  auto* files = parts.ports.files;
+  plan.spawn_disk = [&system, files, own_thread = parts.ports.own_threads, lock = parts.lock, journal = parts.journal,
+                     directory = parts.options.data_directory, metrics = parts.storage_metrics]() -> disk_actor {
+    return with_lock(lock, own_thread ? system.spawn<threaded_disk, caf::detached>(journal, files, directory, metrics)
+                                      : system.spawn(disk, journal, files, directory, metrics));
+  };
+  plan.spawn_flusher = [spawn, segments = parts.segments](const disk_actor& journal, const reader_actor& reads) {
+    return spawn(flusher, segments, journal, reads);
+  };
+  auto reading = parts.ports.sizes.reading;
+  reading.directory = parts.options.data_directory;
+  plan.spawn_reader = [=](const reader_keeper_actor& keeper) { return spawn(reader, files, reading, keeper); };
+  auto compaction = parts.ports.sizes.compaction;
+  compaction.directory = parts.options.data_directory;
+  compaction.memory_bytes = static_cast<std::size_t>(parts.options.log_cleaner_dedupe_buffer_size);
+  compaction.seed = parts.ports.seed;
+  plan.partitions.make_cleaner = [=](const caf::actor_addr& owner) {
+    return spawn(log_cleaner, owner, files, compaction);
+  };
+}
+
+} // namespace
+
+broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<const node_parts>& parts,
+                           const node_shared& shared, const metadata_actors& cluster) {
+  const auto& options = parts->options;
+  broker_plan plan;
+  plan.has_peers = has_peers(options);
+  plan.stage_timeout = stage_timeout_of(options);
+  plan.supervision = parts->watch.supervision;
+  plan.registration = registration_settings_of(*parts, shared, cluster);
+  auto meta = std::make_shared<meta_file_writer>(parts, cluster.gate);
+  plan.store_registration = [meta, parts](const broker_registered& registered) {
+    auto joined = meta->join(registered.cluster_id, registered.epoch);
+    return joined ? storage::forget_damage(*parts->ports.files, parts->options.data_directory) : joined;
+  };
+  plan.store_level = [meta](metadata::metadata_level level) { meta->store_level(level); };
+  plan.partitions = partition_settings_of(*parts, shared, cluster);
+  plan.recovered = parts->recovered;
+  plan_storage(plan, system, *parts);
+  plan.coordinators = coordinator_settings_of(*parts, shared, cluster);
+  plan.sessions = session_environment_of(*parts, shared, cluster);
+  plan.sessions.system = &system;
+  auto endpoints = kafka_endpoints_of(options);
+  for (std::size_t i = 0; parts->ports.open_listeners && i < endpoints.size(); ++i)
+    plan.listeners.push_back(
+        {endpoints[i].listener,
+         {options.listeners[i].host, options.listeners[i].port, static_cast<std::size_t>(options.connections_max),
+          parts->ports.descriptors.client_connections}});
+  return plan;
+}
+
+} // namespace troupe

@@ -1,0 +1,125 @@
+// The first half of a node's start: its peers and its part of the metadata quorum.
+#include "actors/controller/controller.hpp"
+#include "actors/controller/controller_access.hpp"
+#include "actors/controller/metadata_cache.hpp"
+#include "actors/node/node_peers.hpp"
+#include "actors/node/node_wiring.hpp"
+#include "actors/node/peer_directory.hpp"
+#include "actors/supervision/tree.hpp"
+#include "runtime/base/random.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+namespace {
+
+metadata::controller_config controller_config_of(const node_parts& parts) {
+  metadata::controller_config config;
+  config.default_partitions = parts.options.num_partitions;
+  config.default_replication_factor = static_cast<std::int16_t>(parts.options.default_replication_factor);
+  config.may_have_fewer_replicas = parts.options.joins();
+  config.defaults = parts.defaults;
+  config.self = node_id{parts.options.node_id};
+  config.seed = parts.ports.seed;
+  config.session_timeout_ms = parts.options.broker_session_timeout_ms;
+  config.auto_leader_rebalance_enable = parts.options.auto_leader_rebalance_enable;
+  config.internal_topics.emplace(metadata::offsets_topic_name, parts.options.offsets_topic_replication_factor);
+  return config;
+}
+
+result<peer_gate_actor> open_gate(caf::actor_system& system, const node_parts& parts, const node_shared& shared,
+                                  peer_incarnation incarnation) {
+  if (parts.ports.open_peers)
+    return parts.ports.open_peers(system, incarnation);
+  auto settings = peer_settings_of(parts.options, incarnation, parts.cluster_id);
+  settings.handshakes_max = parts.ports.descriptors.peer_handshakes;
+  settings.welcome = shared.welcome;
+  settings.metrics = shared.peer_metrics;
+  settings.supervision = parts.watch.supervision;
+  auto started = peer::start_peers(system, std::move(settings));
+  if (!started)
+    return fail(std::move(started));
+  return peer_gate_actor{started->gate};
+}
+
+} // namespace
+
+result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervision::supervisor& root,
+                                              const node_parts& parts, const node_shared& shared) {
+  namespace tree = supervision::tree;
+  random_source random{parts.ports.seed ^ static_cast<std::uint64_t>(parts.ports.clock->monotonic_ns())};
+  const peer_incarnation incarnation{random.next()};
+  peer_gate_actor gate;
+  if (has_peers(parts.options)) {
+    auto opened = open_gate(system, parts, shared, incarnation);
+    if (!opened)
+      return fail(std::move(opened));
+    gate = root.adopt(tree::peer_gate, *opened);
+  }
+  auto cache = root.adopt(tree::metadata_cache, system.spawn(metadata_cache));
+  if (gate)
+    root.adopt(tree::peer_directory,
+               system.spawn(peer_directory, peer_directory_settings{gate, cache, book_of(parts.options)}));
+  auto driver = root.adopt(tree::raft_driver,
+                           spawn_for_disk(system, parts.ports.own_threads, parts.lock, raft_driver, parts.raft, gate));
+  controller_settings settings{controller_config_of(parts), driver, cache, parts.ports.clock, gate != nullptr};
+  auto core = root.adopt(tree::controller, system.spawn(controller, std::move(settings)));
+  controller_access_settings access{core, gate, node_id{parts.options.node_id}, parts.ports.clock};
+  auto found = root.adopt(tree::controller_access, system.spawn(controller_access, std::move(access)));
+  caf::anon_send(driver, quorum_subscription{found});
+  return metadata_actors{incarnation, gate, cache, driver, found};
+}
+
+void log_awaited_nodes(const node_parts& parts) {
+  std::string voters;
+  for (auto& voter : parts.options.voters)
+    voters += (voters.empty() ? "" : ", ") + std::to_string(voter.node_id);
+  if (voters.empty())
+    spdlog::info("node: not ready yet: waiting for a node of the cluster to join");
+  else if (parts.watch.cluster->get().empty() && voters == std::to_string(parts.options.node_id))
+    spdlog::warn("node: not ready yet: the data directory is new, but other nodes report an existing cluster: waiting "
+                 "for its quorum leader; to create a new cluster, stop all nodes and empty all data directories");
+  else
+    spdlog::info("node: not ready yet: waiting for the controllers (nodes {}): the first start needs all of them, "
+                 "later starts a majority",
+                 voters);
+}
+
+/// Two sessions may pass before all others have noticed the death of an earlier process of this node.
+std::string admission_error(const node_parts& parts, const peer::welcome& welcome) {
+  auto others = book_of(parts.options).wanted();
+  auto verdict = welcome.verdict(others.peers.size() + others.seeds.size(), 2 * parts.options.broker_session_timeout_ms,
+                                 parts.ports.clock->monotonic_ns() / ns_per_ms);
+  if (!verdict.empty())
+    verdict += "; a data directory belongs to one cluster and one node: start with an empty one, or correct the node "
+               "id or the peer addresses";
+  return verdict;
+}
+
+/// The node belongs to this cluster from now on, whatever it is told later. By the epoch its controller tells an older
+/// copy of the directory; that of a node which is alone would be as old.
+result<void> meta_file_writer::join(const std::string& cluster_id, metadata::broker_epoch epoch) {
+  auto joined = storage::join_cluster(*parts_->ports.files, parts_->options.data_directory, cluster_id,
+                                      gate_ ? epoch.value() : 0);
+  if (!joined)
+    return fail(std::move(joined));
+  parts_->watch.cluster->set(cluster_id);
+  if (gate_ && !parts_->ports.open_peers)
+    caf::anon_send(caf::actor_cast<peer::started_gate_actor>(gate_), peer::cluster_known{cluster_id});
+  return {};
+}
+
+/// From then on older releases refuse the directory. A write that fails is retried at the next metadata change.
+void meta_file_writer::store_level(metadata::metadata_level level) {
+  if (level <= stored_level_)
+    return;
+  auto number = static_cast<std::int16_t>(level);
+  if (auto stored = storage::raise_metadata_level(*parts_->ports.files, parts_->options.data_directory, number))
+    stored_level_ = level;
+  else
+    spdlog::warn("node: cannot record metadata.version {} in the data directory: {}", number, stored.error().message());
+}
+
+} // namespace troupe

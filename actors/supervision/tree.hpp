@@ -1,0 +1,61 @@
+// The supervision tree of a node.
+//
+// An actor restarts alone if its state can be rebuilt and its users can find its replacement. If others depend on its
+// state, all actors restart. One that writes to the disk ends the node: after a failed write, what is on disk is
+// unknown.
+#pragma once
+
+#include "actors/supervision/child_spec.hpp"
+
+#include <array>
+
+namespace troupe::supervision::tree {
+
+using enum restart_policy;
+using enum child_type;
+
+/// A link that keeps failing may be a symptom of the state that it shares with the gate.
+inline constexpr restart_intensity ten_a_minute{10, 60'000};
+
+// clang-format off
+inline constexpr child_spec
+//                          name                   parent              on failure   stage
+  node                     {"node_supervisor",     nullptr,            exit},
+    admin_listener         {"admin_listener",      &node,              restart,     0},
+      admin_pages          {"admin_pages",         &admin_listener,    escalate},
+      admin_connection     {"admin_connection",    &admin_listener,    temporary,   0, dynamic},
+    peer_gate              {"peer_gate",           &node,              restart_all, 1},
+      peer_link            {"peer_link",           &peer_gate,         restart,     0, dynamic, ten_a_minute},
+      seed_dialer          {"seed_dialer",         &peer_gate,         restart,     0, dynamic, ten_a_minute},
+    metadata_cache         {"metadata_cache",      &node,              restart_all, 2},
+    peer_directory         {"peer_directory",      &node,              restart_all, 2},
+    raft_driver            {"raft_driver",         &node,              exit,        2},
+    controller             {"controller",          &node,              restart_all, 2},
+    controller_access      {"controller_access",   &node,              restart_all, 2},
+    broker                 {"broker",              &node,              restart_all, 3, subtree},
+      broker_registration  {"broker_registration", &broker,            restart_all, 0},
+      disk                 {"disk",                &broker,            exit,        1},
+      reader_keeper        {"reader_keeper",       &broker,            restart_all, 1},
+        reader             {"reader",              &reader_keeper,     restart},
+      flusher              {"flusher",             &broker,            exit,        1},
+      partition_manager    {"partition_manager",   &broker,            restart_all, 2},
+        partition          {"partition",           &partition_manager, restart,     0, dynamic},
+        log_cleaner        {"log_cleaner",         &partition_manager, temporary,   0, dynamic},
+      producer_ids         {"producer_ids",        &broker,            restart,     3},
+      coordinator_host     {"coordinator_host",    &broker,            restart,     3},
+        group_coordinator  {"group_coordinator",   &coordinator_host,  restart,     0, dynamic},
+      kafka_listener       {"kafka_listener",      &broker,            restart,     3},
+        connection         {"connection",          &kafka_listener,    temporary,   0, dynamic};
+
+/// Every row below the root.
+inline constexpr std::array all{
+  &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,
+  &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
+  &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,
+  &kafka_listener, &connection};
+// clang-format on
+
+/// restart_all spares the root's children below this stage.
+inline constexpr int restart_all_stage = 1;
+
+} // namespace troupe::supervision::tree
