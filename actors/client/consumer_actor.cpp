@@ -59,7 +59,7 @@ void consumer_state::handler_ended() {
 
 void consumer_state::batch_done(const client::batch_done& message) {
   if (!core_->batch_done(message.id, now_ms()) && !std::exchange(complained_, true))
-    spdlog::warn("consumer: the handler answered batch {}, which it does not have (any more)", message.id);
+    spdlog::warn("consumer: the handler acknowledged batch {}, which is not outstanding", message.id);
   if (!closing_.empty() && core_->unanswered() == 0)
     return end();
   step();
@@ -93,7 +93,7 @@ bool consumer_state::carry_out(const wish& what) {
 // Who has just started a consumer may seek at once: its topics are known a little later.
 void consumer_state::carry_out_or_keep(wish what) {
   if (!is_assigned(what)) {
-    spdlog::warn("consumer: partition {} of topic '{}' is not assigned: it can't be paused or sought in",
+    spdlog::warn("consumer: partition {} of topic '{}' is not assigned: cannot pause, resume or seek",
                  what.partition.value(), what.topic);
     return;
   }
@@ -263,7 +263,7 @@ void consumer_state::review() {
   if (now != hindrance_ || now.empty())
     told_hindrance_ = false;
   else if (!std::exchange(told_hindrance_, true))
-    spdlog::warn("consumer: {}; it goes on once that is over", now);
+    spdlog::warn("consumer: {}; still retrying", now);
   hindrance_ = std::move(now);
   self_->delayed_send(self_, review_every, consumer_review{});
 }

@@ -160,7 +160,7 @@ void coordinator_host_state::create_topic() {
                     {"segment.bytes", "104857600"},
                     {"compression.type", "producer"},
                     {"max.message.bytes", std::to_string(limits::batch_max_bytes)}};
-  spdlog::info("coordinator_host: making {} with {} partitions and {} replicas", topic_name, wanted.partitions,
+  spdlog::info("coordinator_host: creating {} with {} partitions and {} replicas", topic_name, wanted.partitions,
                wanted.replication_factor);
   self_->send(settings_.controller, controller_request{{}, metadata::create_topics{{std::move(wanted)}, false}, self_});
 }
@@ -170,7 +170,7 @@ void coordinator_host_state::on(const controller_reply& reply) {
   auto* made = std::get_if<metadata::create_topics_reply>(&reply.what);
   auto why = reply.code != errc::none ? error{reply.code, {}} : made ? made->topics.at(0).what : error{};
   if (why.code != errc::none && why.code != errc::topic_already_exists)
-    spdlog::warn("coordinator_host: {} was not made: {}", topic_name, why.message());
+    spdlog::warn("coordinator_host: cannot create {}: {}", topic_name, why.message());
 }
 
 coordinator_host_actor::behavior_type

@@ -8,7 +8,8 @@ void coordinator_metrics::collect(metrics::sink& to) const {
   auto of = [](const metrics::gauge& gauge) { return static_cast<double>(gauge.value()); };
   to.gauge("troupe_coordinator_partitions", "Partitions of __consumer_offsets whose groups this node coordinates.",
            of(partitions));
-  to.gauge("troupe_coordinator_loading_partitions", "Those that are still being read.", of(loading));
+  to.gauge("troupe_coordinator_loading_partitions", "Partitions of __consumer_offsets that are still loading.",
+           of(loading));
   to.gauge("troupe_groups", "Groups that this node coordinates.", of(groups));
   to.gauge("troupe_committed_offsets", "Committed offsets of these groups.", of(offsets));
 }

@@ -161,7 +161,7 @@ void group_coordinator_state::on(const append_reply& reply) {
       forget_all_that_is_gone();
     return;
   }
-  spdlog::info("group_coordinator: __consumer_offsets-{} is read anew: {}", settings_.partition, sentence(reply.code));
+  spdlog::info("group_coordinator: __consumer_offsets-{} is reloading: {}", settings_.partition, sentence(reply.code));
   begin_anew();
 }
 

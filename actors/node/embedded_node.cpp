@@ -116,7 +116,7 @@ public:
 
   result<void> start(std::chrono::milliseconds deadline) {
     if (is_running())
-      return fail(errc::in_use, "this node runs already");
+      return fail(errc::in_use, "this node is already running");
     if (auto ended = leave(end_at_once_time); !ended)
       return ended;
     if (options_.listen && !system_->has_middleman())
@@ -133,7 +133,7 @@ public:
     supervisor_ = system_->spawn(node_supervisor, std::make_shared<node_parts>(std::move(*opened)),
                                  events_of(life_, front_, options_.on_failure));
     result<void> ready = fail(errc::timed_out, "the node was not ready within " + std::to_string(deadline.count())
-                                                   + " ms: do most of the controllers that it was told of run?");
+                                                   + " ms: check that a majority of the controllers is running");
     if (life_->ready.wait_for(deadline) == std::future_status::ready)
       ready = life_->ready.get();
     if (!ready)
@@ -150,7 +150,7 @@ public:
     auto left = leave(end_at_once_time);
     if (!in_time)
       return fail(errc::timed_out, "the node did not stop within " + std::to_string(deadline.count())
-                                       + " ms: it was ended as by a crash");
+                                       + " ms: it was shut down uncleanly");
     return left;
   }
 
@@ -167,7 +167,7 @@ private:
       caf::anon_send(front_, node_detached{});
     caf::anon_send_exit(supervisor_, caf::exit_reason::user_shutdown);
     if (life_->left.wait_for(deadline) != std::future_status::ready)
-      return fail(errc::in_use, "the node's disk does not answer: the node cannot be ended");
+      return fail(errc::in_use, "cannot stop the node: a disk operation has not returned");
     supervisor_ = nullptr;
     life_ = nullptr;
     return {};

@@ -20,10 +20,9 @@ void collect_node(const admin::admin_environment& watch, metrics::sink& to) {
 
 void collect_supervision(const supervision_log& log, metrics::sink& to) {
   auto totals = log.count();
-  to.gauge("troupe_actors_waiting_for_restart", "Actors that failed and are not back yet.",
+  to.gauge("troupe_actors_waiting_for_restart", "Actors that failed and are waiting for their restart.",
            static_cast<double>(totals.waiting));
-  if (to.family("troupe_actor_restarts_total", metrics::family_kind::counter,
-                "Actors that failed and were started anew."))
+  if (to.family("troupe_actor_restarts_total", metrics::family_kind::counter, "Actors that failed and were restarted."))
     for (auto& [who, restarts] : log.restarts_by_kind())
       to.sample({{"supervisor", who.first}, {"actor", who.second}}, static_cast<double>(restarts));
 }

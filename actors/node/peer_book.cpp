@@ -48,7 +48,7 @@ result<bool> decode_directory(std::string_view message, directory_answer& answer
       in.fail();
   }
   if (!in.ok() || in.remaining() != 0 || (kind != question_kind && kind != answer_kind))
-    return fail(errc::malformed, "what came is no word about where nodes are");
+    return fail(errc::malformed, "invalid peer directory message");
   return kind == question_kind;
 }
 

@@ -37,8 +37,7 @@ void peer_directory_state::on_peer(const peer_received& message) {
   directory_answer answer;
   auto asked = decode_directory(message.head.view(), answer);
   if (!asked) {
-    spdlog::warn("peer_directory: node {} sent what cannot be understood: {}", message.from.value(),
-                 asked.error().message());
+    spdlog::warn("peer_directory: node {} sent a malformed message: {}", message.from.value(), asked.error().message());
   } else if (*asked) {
     self_->send(gate_, peer_send{message.from, peer_service::directory, encode(book_->known()), {}});
   } else if (book_->joins()) {

@@ -127,12 +127,12 @@ int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t li
     if (ready == 0) {
       if (clock.monotonic_ns() < until_ns)
         continue;
-      spdlog::error("node: not everything has stopped within shutdown_timeout_ms: ending at once");
+      spdlog::error("node: shutdown did not finish within shutdown_timeout_ms: exiting immediately");
       return exit_failed;
     }
     signals.take();
     if (until_ns != forever) {
-      spdlog::warn("node: a second signal: ending at once");
+      spdlog::warn("node: received a second signal: exiting immediately");
       return exit_forced;
     }
     until_ns = clock.monotonic_ns() + limit_ms * ns_per_ms;

@@ -265,7 +265,7 @@ void partition_manager_state::restart(partition_recalled& message) {
   if (child == children_.end() || !topic)
     return; // deleted meanwhile
   if (!message.state) {
-    spdlog::critical("partition_manager: partition {} cannot be read back: {}", message.partition.to_string(),
+    spdlog::critical("partition_manager: partition {} cannot be recovered: {}", message.partition.to_string(),
                      message.state.error().message());
     stop(caf::exit_reason::unhandled_exception);
     return;
@@ -273,8 +273,8 @@ void partition_manager_state::restart(partition_recalled& message) {
   auto& state = *topic->find_partition(message.partition.partition);
   // Followers may have what is lost here, in this same leader epoch: only another one tells both apart.
   if (message.lost_some && state.leader == settings_.environment.self && state.replicas.size() > 1) {
-    spdlog::critical("partition_manager: partition {} cannot go on leading: the journal had no room for what other "
-                     "replicas may have of it",
+    spdlog::critical("partition_manager: partition {} cannot remain leader: the full journal lost records that other "
+                     "replicas may have",
                      message.partition.to_string());
     stop(caf::exit_reason::unhandled_exception);
     return;

@@ -48,7 +48,7 @@ void partition_manager_state::tell_roles(const std::vector<node_id>& brokers) {
 void partition_manager_state::on_peer(const peer_received& message) {
   auto decoded = replication::decode(message.head.view(), message.body.size());
   if (!decoded) {
-    spdlog::warn("partition_manager: node {} sent what cannot be read: {}", message.from.value(),
+    spdlog::warn("partition_manager: node {} sent a malformed message: {}", message.from.value(),
                  decoded.error().message());
     return;
   }

@@ -37,7 +37,7 @@ result<std::shared_ptr<door>> door::open(door_settings settings) {
   opened->port_ = port_of(*listener);
   opened->wakeup_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
   if (opened->wakeup_ < 0)
-    return fail(errc::io_error, std::string{"cannot make an eventfd: "} + std::strerror(errno));
+    return fail(errc::io_error, std::string{"cannot create an eventfd: "} + std::strerror(errno));
   return opened;
 }
 
@@ -97,8 +97,7 @@ void door::loop() {
     run_posted();
     for (auto& one : attempts_)
       if (!one.over && one.deadline_ns <= now_ns())
-        end(one, one.at == phase::connecting ? "it does not answer: the connection timed out"
-                                             : "it does not answer: the greeting timed out");
+        end(one, one.at == phase::connecting ? "the connection timed out" : "the handshake timed out");
     attempts_.remove_if([](auto& one) { return one.over; });
   }
   attempts_.clear();
@@ -229,7 +228,7 @@ void door::make_room() {
   auto silent = std::count_if(attempts_.begin(), attempts_.end(), is_silent);
   if (static_cast<std::size_t>(silent) > settings_.attempts_max)
     end(*std::find_if(attempts_.begin(), attempts_.end(), is_silent),
-        "too many connections are open that have not greeted");
+        "too many connections have not completed the handshake");
 }
 
 void door::start_dial(attempt_id id, node_id to, std::vector<socket_address> addresses, std::uint64_t session) {
@@ -345,7 +344,7 @@ void door::say(attempt& one, verdict_code code, std::string sentence) {
     return;
   if (code == verdict_code::welcome && own_dial_goes_first(one.node)) {
     code = verdict_code::later;
-    sentence = "the two nodes dialed each other; the other connection goes first";
+    sentence = "the two nodes dialed each other; the other connection takes precedence";
   }
   if (code == verdict_code::welcome) {
     give_way(one);
@@ -377,13 +376,13 @@ void door::say(attempt& one, verdict_code code, std::string sentence) {
 void door::give_way(const attempt& to) {
   for (auto& one : attempts_)
     if (&one != &to && !one.over && one.node == to.node && one.at != phase::refusing)
-      end(one, "another connection with the same node goes first", true);
+      end(one, "another connection with the same node takes precedence", true);
 }
 
 void door::hand_over(attempt& one) {
   one.over = true;
   if (one.shake.connection()->has_pending()) { // CAF would not hear of them
-    end(one, "it did not wait for the end of the greeting");
+    end(one, "the peer sent data before the end of the handshake");
     return;
   }
   tell_({one.outgoing ? door_event::kind::ready : door_event::kind::committed,

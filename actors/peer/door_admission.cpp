@@ -20,7 +20,7 @@ void door::on_greeting(attempt& one) {
   if (!objection.empty()) {
     say(one, verdict_code::refused, std::move(objection));
   } else if (own_dial_goes_first(one.node)) {
-    say(one, verdict_code::later, "the two nodes dialed each other; the other connection goes first");
+    say(one, verdict_code::later, "the two nodes dialed each other; the other connection takes precedence");
   } else {
     one.at = phase::deciding;
     tell_({door_event::kind::greeted, one.id, one.node, one.who, nullptr, false, false, {}, false});

@@ -119,12 +119,12 @@ struct frame_start {
 
 result<frame_start> take_start(read_cursor& in) {
   if (in.number<std::uint32_t>() != greeting_magic)
-    return fail(errc::malformed, "what came is no greeting of a Troupe node");
+    return fail(errc::malformed, "the data received is not a Troupe peer handshake");
   frame_start start;
   start.version = in.number<std::uint16_t>();
   start.kind = static_cast<frame_kind>(in.number<std::uint8_t>());
   if (!in.ok())
-    return fail(errc::malformed, "the greeting is cut short");
+    return fail(errc::malformed, "the handshake message is truncated");
   if (start.version != greeting_version && start.version != ranged_greeting_version)
     return fail(errc::unsupported_version,
                 "it speaks version " + std::to_string(start.version) + " of the handshake, this node versions "
@@ -132,9 +132,7 @@ result<frame_start> take_start(read_cursor& in) {
   return start;
 }
 
-tl::unexpected<error> unexpected_frame() {
-  return fail(errc::malformed, "what came is not what comes next in a greeting");
-}
+tl::unexpected<error> unexpected_frame() { return fail(errc::malformed, "unexpected handshake message"); }
 
 bool well_formed(const read_cursor& in, const greeting& from) {
   return in.ok() && in.remaining() == 0 && from.node.value() >= 0;
@@ -168,7 +166,7 @@ result<std::size_t> body_size(std::string_view frame_header) {
   if (frame_header.starts_with("\x15\x03"))
     return fail(errc::malformed, "it wants TLS, and this node does not speak it (peer TLS is not configured here)");
   if (size > greeting_max_bytes)
-    return fail(errc::too_large, "what came is no greeting of a Troupe node");
+    return fail(errc::too_large, "the data received is not a Troupe peer handshake");
   return std::size_t{size};
 }
 
@@ -181,7 +179,7 @@ result<greeting> decode_greeting(std::string_view body) {
     return unexpected_frame();
   auto from = take_greeting(in, start->version);
   if (!well_formed(in, from))
-    return fail(errc::malformed, "the greeting is damaged");
+    return fail(errc::malformed, "malformed handshake message");
   return from;
 }
 
@@ -200,7 +198,7 @@ result<verdict> decode_verdict(std::string_view body) {
     return said;
   said.mine = take_greeting(in, start->version);
   if (!well_formed(in, said.mine))
-    return fail(errc::malformed, "the answer to the greeting is damaged");
+    return fail(errc::malformed, "malformed handshake response");
   return said;
 }
 

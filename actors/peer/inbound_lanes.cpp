@@ -21,7 +21,7 @@ result<std::vector<inbound_message>> split(lane which, peer_service service, std
     auto whole = from.take(message_size);
     if (!from.ok() || head_size > message_size || service >= peer_service{peer_service_count}
         || lane_of(service) != which)
-      return fail(errc::malformed, "it sent messages in one piece whose sizes contradict each other");
+      return fail(errc::malformed, "the peer sent a frame with inconsistent message sizes");
     found.push_back(message_of(service, bytes::copy_of(whole), head_size, message_size + piece_cost_bytes));
     if (from.remaining() == 0)
       return found;
@@ -35,7 +35,7 @@ result<std::vector<inbound_message>> split(lane which, peer_service service, std
 
 result<inbound_lanes::taken> inbound_lanes::take(piece&& from) {
   if (from.service >= peer_service_count || from.content.parts.size() != 1)
-    return fail(errc::malformed, "it sent a piece of a message for nobody");
+    return fail(errc::malformed, "the peer sent a frame for an unknown service");
   auto service = static_cast<peer_service>(from.service);
   auto& content = from.content.parts.front();
   auto cost_bytes = content.size() + piece_cost_bytes;
@@ -51,7 +51,7 @@ result<inbound_lanes::taken> inbound_lanes::take(piece&& from) {
     }
     if (from.head_size > from.message_size || (content.empty() && from.message_size != 0)
         || from.message_size > message_max_bytes)
-      return fail(errc::malformed, "it sent a message whose sizes contradict each other");
+      return fail(errc::malformed, "the peer sent a message with inconsistent sizes");
     if (content.size() == from.message_size) { // the whole message, not copied
       result_of.messages.push_back(message_of(service, content, from.head_size, cost_bytes));
       return result_of;
@@ -59,7 +59,7 @@ result<inbound_lanes::taken> inbound_lanes::take(piece&& from) {
     into = {service, from.head_size, bytes::allocate(from.message_size), 0, true};
   } else if (into.service != service || from.message_size != 0 || content.empty()
              || content.size() > into.whole.size() - into.filled_bytes) {
-    return fail(errc::malformed, "it sent a piece that is not the next one of its message");
+    return fail(errc::malformed, "the peer sent a frame out of order");
   }
   if (!content.empty())
     std::memcpy(into.whole.mutable_data() + into.filled_bytes, content.data(), content.size());

@@ -106,7 +106,7 @@ void peer_gate_state::on_door(door_event& event) {
   auto is_new = event.what == door_event::kind::greeted || (event.by_seed && event.what == door_event::kind::welcomed);
   if (known == links_.end() && (!is_new || stopping_ || links_.size() >= links_max)) {
     if (event.what == door_event::kind::greeted)
-      environment_->entrance->answer(event.attempt, verdict_code::refused, "it knows too many nodes already");
+      environment_->entrance->answer(event.attempt, verdict_code::refused, "the limit of peer links is reached");
     return;
   }
   if (auto& link = link_with(event.node).actor)

@@ -63,7 +63,7 @@ peer_link_state::~peer_link_state() {
   }
   if (announced_ && announced_->connected) {
     announced_->connected = false;
-    announced_->why = "the connections to other nodes have ended";
+    announced_->why = "the peer link has terminated";
     tell_all(subscribers_, *announced_);
   }
 }
@@ -244,7 +244,7 @@ void peer_link_state::on_greeted(const door_event& event) {
     return;
   }
   if (!parse_machine_id(self_->system(), event.who.machine_id)) {
-    entrance.answer(event.attempt, verdict_code::refused, "the greeting is damaged");
+    entrance.answer(event.attempt, verdict_code::refused, "malformed handshake message");
     return;
   }
   welcoming_ = event.attempt;
@@ -292,7 +292,7 @@ void peer_link_state::on_connection(door_event& event) {
     return; // nobody wants it any more: it is closed with the event
   drop_attempts();
   if (connection_)
-    lose(node_name(peer_) + " has connected anew");
+    lose(node_name(peer_) + " has reconnected");
   if (closing_)
     next_ = std::move(event);
   else
@@ -335,7 +335,7 @@ void peer_link_state::ask() {
             if (!is_it())
               return;
             if (!remote || machine != connection_->machine) {
-              lose("it does not answer as the process that greeted");
+              lose("the CAF node id differs from the one in the handshake");
               return;
             }
             up(std::move(remote));
@@ -353,7 +353,7 @@ void peer_link_state::on_hello(const hello& message) {
       || !remote)
     return;
   if (remote->node() != connection_->machine)
-    lose("it does not answer as the process that greeted");
+    lose("the CAF node id differs from the one in the handshake");
   else
     up(remote);
 }
@@ -373,7 +373,7 @@ void peer_link_state::up(caf::strong_actor_ptr remote) {
 void peer_link_state::on_down(const caf::down_msg& down) {
   if (is_up() && down.source == connection_->remote)
     lose(down.reason == caf::exit_reason::remote_link_unreachable ? "the connection was lost"
-                                                                  : "it has ended its side");
+                                                                  : "the peer closed the link");
 }
 
 void peer_link_state::lose(const std::string& why) {

@@ -29,7 +29,7 @@ void peer_link_state::send(peer_send& message) {
     counters_->dropped_messages.add();
     // Replicas ask again when a connection is lost, and only then.
     if (!ends && which == lane::bulk)
-      lose("more records wait for it than a queue may hold");
+      lose("the replication send queue is full");
     return;
   }
   // Whatever else is in the mailbox by now comes first: what is small and waits together goes together.
@@ -161,7 +161,7 @@ void peer_link_state::on_heartbeat(const heartbeat& message) {
   }
   counters_->round_trips.observe(traffic_now_ns() - message.sent_ns);
   if (drain_mark_ns_ != 0 && message.sent_ns == drain_mark_ns_)
-    lose("this node stops");
+    lose("this node is stopping");
 }
 
 void peer_link_state::on_tick() {

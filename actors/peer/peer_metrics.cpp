@@ -33,7 +33,7 @@ std::shared_ptr<peer_counters> peer_metrics::of(node_id node) {
 
 void peer_metrics::collect(metrics::sink& to) const {
   using metrics::family_kind;
-  to.counter("troupe_peer_refused_connections_total", "Connections to the peer listener that were not let in.",
+  to.counter("troupe_peer_refused_connections_total", "Connections to the peer listener that were refused.",
              static_cast<double>(refused.value()));
   if (auto end = certificate_expires_s.value(); end > 0)
     to.gauge("troupe_peer_certificate_expiry_seconds",
@@ -51,7 +51,7 @@ void peer_metrics::collect(metrics::sink& to) const {
     for (auto& [node, counters] : peers_)
       to.sample({{"peer", std::to_string(node.value())}}, static_cast<double>(counters->queued_bytes.value()));
   if (to.family("troupe_peer_round_trip_seconds", family_kind::histogram,
-                "How long a heartbeat to another node and back takes."))
+                "Round-trip time of a heartbeat to another node."))
     for (auto& [node, counters] : peers_) {
       auto values = counters->round_trips.values();
       to.sample({{"peer", std::to_string(node.value())}}, values);

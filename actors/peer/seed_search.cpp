@@ -33,8 +33,8 @@ std::string seed_search::report(std::int64_t now_ms) {
   if (seeds_.empty() || !silent || now_ms - told_ms_ < report_after_ms)
     return {};
   told_ms_ = now_ms;
-  auto text =
-      "no seed has let this node in for " + std::to_string((now_ms - since_ms_) / 1'000) + " s; it tries on. Tried:";
+  auto text = "no seed has accepted this node for " + std::to_string((now_ms - since_ms_) / 1'000)
+              + " s; still retrying. Tried:";
   for (auto& one : seeds_)
     text += (&one == &seeds_.front() ? " " : "; ") + to_string(one.where.host, one.where.port) + ": " + one.why;
   return text;

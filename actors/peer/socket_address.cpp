@@ -82,7 +82,7 @@ result<std::vector<socket_address>> only_loopback(result<std::vector<socket_addr
 result<int> begin_connect(const socket_address& to) {
   auto descriptor = ::socket(to.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (descriptor < 0)
-    return fail(errc::io_error, std::string{"cannot make a socket: "} + std::strerror(errno));
+    return fail(errc::io_error, std::string{"cannot create a socket: "} + std::strerror(errno));
   auto on = 1;
   ::setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   if (::connect(descriptor, reinterpret_cast<const sockaddr*>(&to.storage), to.size) == 0 || errno == EINPROGRESS)
@@ -95,7 +95,7 @@ result<int> begin_connect(const socket_address& to) {
 result<int> listen_at(const socket_address& where) {
   auto descriptor = ::socket(where.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (descriptor < 0)
-    return fail(errc::io_error, std::string{"cannot make a socket: "} + std::strerror(errno));
+    return fail(errc::io_error, std::string{"cannot create a socket: "} + std::strerror(errno));
   auto on = 1;
   ::setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   if (::bind(descriptor, reinterpret_cast<const sockaddr*>(&where.storage), where.size) == 0

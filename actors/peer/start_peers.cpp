@@ -18,9 +18,9 @@ constexpr auto piece_name = "tP";
 result<void> check_system(caf::actor_system& system) {
   if (!system.has_middleman())
     return fail(errc::invalid_argument,
-                "the actor system has no middleman, by which nodes talk: load caf::io::middleman");
+                "the actor system has no middleman, which peer connections need: load caf::io::middleman");
   if (!system.types().make_value(piece_name))
-    return fail(errc::invalid_argument, "the actor system does not know what nodes send each other: call "
+    return fail(errc::invalid_argument, "the actor system lacks the peer message types: call "
                                         "troupe::peer::add_peer_messages for its configuration");
   return {};
 }
@@ -34,7 +34,7 @@ result<socket_address> listening_address(const peer_settings& settings) {
     return fail(
         errc::invalid_argument,
         "refusing to listen for other nodes at " + to_string(settings.host, settings.port)
-            + " without TLS, which anybody who reaches it could misuse: give the peer listener a certificate, a key "
+            + " without TLS, which would allow unauthenticated access: give the peer listener a certificate, a key "
               "and a CA (`troupe cert` makes them), or a loopback address such as 127.0.0.1");
   auto& where = addresses->front();
   if (where.is_loopback() && where.host() != settings.host && settings.host != "localhost")

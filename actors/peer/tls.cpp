@@ -24,7 +24,7 @@ std::string last_reason() {
   auto code = ERR_peek_last_error();
   ERR_clear_error();
   auto* reason = code == 0 ? nullptr : ERR_reason_error_string(code);
-  return reason ? reason : "OpenSSL does not say why";
+  return reason ? reason : "unknown OpenSSL error";
 }
 
 tl::unexpected<error> bad_file(const std::string& what, const std::string& path) {
@@ -32,7 +32,7 @@ tl::unexpected<error> bad_file(const std::string& what, const std::string& path)
   auto reason = ERR_SYSTEM_ERROR(first) ? std::generic_category().message(ERR_GET_REASON(first)) : last_reason();
   ERR_clear_error();
   return fail(errc::invalid_argument, "cannot read the " + what + " of the peer listener from " + path + ": " + reason
-                                          + " (`troupe cert` makes what a node needs)");
+                                          + " (`troupe cert` creates these files)");
 }
 
 /// No renegotiation, no resumption: what is shown at the beginning holds to the end, and each connection shows it anew.
@@ -107,10 +107,10 @@ result<std::shared_ptr<const tls_context>> tls_context::load(const tls_files& fi
                 "the certificate " + files.certificate + " is "
                     + (made_for ? "for node " + std::to_string(made_for->value()) : "for no node") + ", and this is "
                     + name + ": it needs the URI " + security::node_uri(self)
-                    + " as a subject alternative name (`troupe cert node` makes such ones)");
+                    + " as a subject alternative name (`troupe cert node` adds it)");
   auto expiry_s = verify_own_chain(context);
   if (!expiry_s)
-    return fail(errc::invalid_argument, "no other node would take the certificate " + files.certificate
+    return fail(errc::invalid_argument, "other nodes would reject the certificate " + files.certificate
                                             + " with the CA in " + files.ca + ": " + expiry_s.error().detail
                                             + " (`troupe cert node DIRECTORY --node " + std::to_string(self.value())
                                             + " --force` makes a new one where the CA has its key)");
@@ -152,7 +152,7 @@ std::string tls_trouble(const SSL* connection) {
   auto code = ERR_peek_last_error();
   ERR_clear_error();
   if (auto verified = SSL_get_verify_result(connection); verified != X509_V_OK)
-    return std::string{"its certificate is not good: "} + X509_verify_cert_error_string(verified);
+    return std::string{"its certificate is invalid: "} + X509_verify_cert_error_string(verified);
   if (code == 0 || ERR_GET_LIB(code) != ERR_LIB_SSL)
     return {};
   auto reason = ERR_GET_REASON(code);

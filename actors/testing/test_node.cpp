@@ -112,7 +112,7 @@ public:
 
   result<void> start() {
     if (life_)
-      return fail(errc::in_use, "this node runs already");
+      return fail(errc::in_use, "this node is already running");
     ++lives_;
     node_ports ports;
     ports.files = &disk_;
@@ -128,7 +128,7 @@ public:
     run_until([this] { return life_->ready || life_->ended; }, answer_time);
     if (life_->ready)
       return {};
-    auto why = life_->ended ? life_->why : "the node does not get ready";
+    auto why = life_->ended ? life_->why : "the node did not become ready";
     crash(false);
     return fail(errc::io_error, why);
   }
@@ -139,7 +139,7 @@ public:
     caf::anon_send(supervisor_, stop_node{});
     auto in_time = run_until([this] { return life_->ended; }, answer_time);
     crash(false);
-    return in_time ? result<void>{} : fail(errc::timed_out, "the node does not end");
+    return in_time ? result<void>{} : fail(errc::timed_out, "the node did not stop");
   }
 
   void crash(bool power_cut) {
@@ -170,7 +170,7 @@ public:
     answers_->controller.reset();
     caf::anon_send(access_.controller, controller_request{{}, std::move(what), reader_});
     if (!run_until([this] { return answers_->controller.has_value(); }, answer_time))
-      return fail(errc::timed_out, "the controller does not answer");
+      return fail(errc::timed_out, "the controller did not respond");
     auto& reply = *answers_->controller;
     if (reply.code != errc::none)
       return fail(reply.code);
@@ -195,7 +195,7 @@ public:
     answers_->append.reset();
     caf::anon_send(*actor, append_request{{}, builder.build(), -1, true, reader_});
     if (!run_until([this] { return answers_->append.has_value(); }, answer_time))
-      return fail(errc::timed_out, "the partition does not answer");
+      return fail(errc::timed_out, "the partition did not respond");
     auto& reply = *answers_->append;
     return reply.code == errc::none ? result<offset>{reply.base_offset} : fail(reply.code, reply.message);
   }

@@ -49,7 +49,7 @@ CAF_TEST(a frame that is cut or longer is refused) {
 CAF_TEST(what is no greeting at all is named) {
   auto http = body_size(std::string_view{"GET "});
   CAF_REQUIRE(!http);
-  CAF_CHECK_EQUAL(http.error().detail, "what came is no greeting of a Troupe node");
+  CAF_CHECK_EQUAL(http.error().detail, "the data received is not a Troupe peer handshake");
   CAF_CHECK(body_size(std::string_view{"\x16\x03\x01\x02", 4}).error().detail.find("TLS") != std::string::npos);
   CAF_CHECK(body_size(std::string_view{"\x00\x00\x10\x00", 4}).error() == errc::too_large);
 }

@@ -39,10 +39,10 @@ CAF_TEST(who was tried in vain is told once in a while) {
   CAF_CHECK_EQUAL(search.report(999 + seed_search::report_after_ms), "");
   CAF_CHECK_EQUAL(
       search.report(1'000 + seed_search::report_after_ms),
-      "no seed has let this node in for 5 s; it tries on. Tried: a:1: nobody listens; [::1]:2: it is silent");
+      "no seed has accepted this node for 5 s; still retrying. Tried: a:1: nobody listens; [::1]:2: it is silent");
   CAF_CHECK_EQUAL(search.report(1'001 + seed_search::report_after_ms), "");
   CAF_CHECK(
-      search.report(1'000 + 2 * seed_search::report_after_ms).starts_with("no seed has let this node in for 10 s"));
+      search.report(1'000 + 2 * seed_search::report_after_ms).starts_with("no seed has accepted this node for 10 s"));
   search.answered();
   CAF_CHECK_EQUAL(search.report(1'000 + 3 * seed_search::report_after_ms), "");
 }

@@ -164,7 +164,7 @@ CAF_TEST(a certificate of another authority is refused by both sides) {
   peer_node two{stranger};
   CAF_REQUIRE_EQUAL(two.problem(), "");
   two.want({one.address()});
-  CAF_CHECK(two.in().wait_for_sentence(one.id(), "its certificate is not good"));
+  CAF_CHECK(two.in().wait_for_sentence(one.id(), "its certificate is invalid"));
   tls_intruder intruder{one.port(), stranger.tls};
   CAF_CHECK(!intruder.greet_as(2));
   CAF_CHECK(one.in().statuses().empty());
@@ -239,7 +239,7 @@ CAF_TEST(a configuration that cannot be safe does not start) {
   CAF_CHECK(says(problem_with(settings), "`troupe cert node DIRECTORY --node 1 --force`"));
   settings = secured(1);
   settings.tls.ca = certificates().theirs.files(1).ca;
-  CAF_CHECK(says(problem_with(settings), "no other node would take the certificate"));
+  CAF_CHECK(says(problem_with(settings), "other nodes would reject the certificate"));
 }
 
 CAF_TEST(a chain expires with its earliest certificate) {
