@@ -48,31 +48,31 @@ deb: build ## build a Debian package with a systemd service: build/deb/*.deb
 	@scripts/deb/build.sh
 
 deb-test: deb ## install that package on this machine, use it, purge it
-	@tests/deb/run.sh
+	@tests/system/deb/run.sh
 
 # CASES selects cases of clients, dashboard, faults, failover and fuzz by name.
 clients: build ## test unmodified clients from PyPI, npm, Go and Maven; CASES=--sample for a short run
 	@$(install) $(if $(filter --sample,$(CASES)),clients-sample,clients)
-	@tests/clients/run.sh $(CASES)
+	@tests/system/clients/run.sh $(CASES)
 
 dashboard: build ## test the dashboard in headless Chromium
 	@$(install) dashboard
-	@tests/dashboard/run.sh $(CASES)
+	@tests/system/dashboard/run.sh $(CASES)
 
 faults: build ## test kill -9, power failures, corruption and full disks
 	@$(install) faults
-	@$(call programs,faults)
-	@tests/faults/run.sh $(CASES)
+	@$(call programs,system/faults)
+	@tests/system/faults/run.sh $(CASES)
 
 failover: build ## test a cluster under crashes, pauses, power failures and network partitions; FAILOVERS=200, CUTS=50 set the rounds, CASES the cases
 	@$(install) faults
-	@$(call programs,faults)
-	@tests/faults/run.sh $(or $(CASES),failover cluster)
+	@$(call programs,system/faults)
+	@tests/system/faults/run.sh $(or $(CASES),failover cluster)
 
 upgrade: build ## test a rolling upgrade from the first release, back and forward again, under load
 	@$(install) upgrade
 	@cmake --build --preset release -j $(JOBS) --target faults-writer faults-verifier
-	@tests/upgrade/run.sh
+	@tests/system/upgrade/run.sh
 
 soak: ## run the long form of every job that CI samples, and the rolling upgrade; takes hours
 	@.ci/run --soak
@@ -83,7 +83,7 @@ simulate: ## simulate one cluster per seed in SEEDS, injecting faults for VIRTUA
 	@$(install) test
 	@mkdir -p build && $(call configure,release)
 	@cmake --build --preset release -j $(JOBS) --target simulation-cluster
-	@build/release/tests/simulation_cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
+	@build/release/tests/simulation/cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
 
 FUZZ_SECONDS ?= 30
 fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each
@@ -96,12 +96,12 @@ mutants: ## run mutation tests: find the seed that detects each planted bug; rew
 
 compat: build ## run librdkafka's test suite; rewrites the table in docs/compatibility.md
 	@$(install) compat
-	@tests/compat/run.sh
+	@tests/system/compat/run.sh
 
 compare: build ## benchmark against Apache Kafka; rewrites docs/performance.md
 	@$(install) compare
-	@$(call programs,compare)
-	@tests/compare/run.sh
+	@$(call programs,bench)
+	@tests/bench/run.sh
 
 sanitize: ## run every test with the address and undefined-behaviour sanitizers
 	@$(install) test

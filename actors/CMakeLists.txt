@@ -1,5 +1,1 @@
-foreach(room supervision interface scheduler simulated peer controller partition coordinator kafka client remote admin broker node testing)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
-    add_subdirectory(${room})
-  endif()
-endforeach()
+troupe_add_subdirectories()

@@ -4,7 +4,9 @@ include(build_speed)
 
 add_library(troupe_flags INTERFACE)
 target_include_directories(troupe_flags INTERFACE
-  $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/troupe>)
+  $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/troupe>
+  $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>
+  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/forwarding>)
 target_compile_features(troupe_flags INTERFACE cxx_std_20)
 target_compile_options(troupe_flags INTERFACE $<BUILD_INTERFACE:-Wall;-Wextra;-Wpedantic>)
 if(TROUPE_SANITIZE)
@@ -24,16 +26,37 @@ endif()
 set_target_properties(troupe_flags PROPERTIES EXPORT_NAME flags)
 install(TARGETS troupe_flags EXPORT troupe)
 
-# troupe_library(runtime/wire SOURCES a.cpp ... DEPENDS runtime/base ... LINK lib ...)
+# Adds the nearest folders below this one that have a CMakeLists.txt.
+function(troupe_add_subdirectories)
+  file(GLOB_RECURSE folders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS CMakeLists.txt)
+  list(TRANSFORM folders REPLACE "/?CMakeLists.txt$" "")
+  foreach(folder ${folders})
+    list(FILTER folders EXCLUDE REGEX "^${folder}/")
+  endforeach()
+  foreach(folder ${folders})
+    add_subdirectory(${folder})
+  endforeach()
+endfunction()
+
+# The .cpp files in and below this folder, except those named after `result`.
+function(troupe_folder_sources result)
+  file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cpp)
+  list(REMOVE_ITEM sources ${ARGN})
+  set(${result} ${sources} PARENT_SCOPE)
+endfunction()
+
+# troupe_library(runtime/wire DEPENDS runtime/base ... LINK lib ...): the folder's sources, plus SOURCES, minus EXCEPT.
 # The target is called troupe_runtime_wire. DEPENDS names rooms; the layer check knows which ones are allowed.
 function(troupe_library room)
-  cmake_parse_arguments(arg "" "" "SOURCES;DEPENDS;LINK" ${ARGN})
+  cmake_parse_arguments(arg "" "" "SOURCES;EXCEPT;DEPENDS;LINK" ${ARGN})
+  troupe_folder_sources(sources ${arg_EXCEPT})
+  list(PREPEND arg_SOURCES ${sources})
   string(REPLACE "/" "_" name ${room})
   set(target troupe_${name})
   add_library(${target} STATIC ${arg_SOURCES})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
   troupe_group_sources(${target})
-  if(room MATCHES "^actors/")
+  if(room MATCHES "^(actors/|cli)")
     troupe_precompile(${target} optimized)
   endif()
   target_link_libraries(${target} PUBLIC troupe_flags ${arg_LINK})
@@ -45,13 +68,15 @@ function(troupe_library room)
   install(TARGETS ${target} EXPORT troupe ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
 endfunction()
 
-# troupe_test(wire SOURCES a.cpp ... ROOMS runtime/wire ...): one program of CAF tests, one CTest test for each suite.
+# troupe_test(wire ROOMS runtime/wire ...): one program of CAF tests, one CTest test for each suite.
 # Every source file defines one suite: its first line is  #define CAF_SUITE name.
 # Test code is compiled without optimization unless OPTIMIZE is given; the libraries under test are the shipped ones.
 # A program whose rooms are all below actors/ is also built by the target runtime-tests; its tests carry the label runtime.
 add_custom_target(runtime-tests)
 function(troupe_test name)
-  cmake_parse_arguments(arg "OPTIMIZE" "TIMEOUT" "SOURCES;ROOMS;LINK" ${ARGN})
+  cmake_parse_arguments(arg "OPTIMIZE" "TIMEOUT" "SOURCES;EXCEPT;ROOMS;LINK" ${ARGN})
+  troupe_folder_sources(sources ${arg_EXCEPT})
+  list(PREPEND arg_SOURCES ${sources})
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
   endif()
@@ -69,7 +94,7 @@ function(troupe_test name)
     target_link_libraries(test-${name} PRIVATE ${other})
   endforeach()
   set(label actors)
-  if(NOT arg_ROOMS MATCHES "actors/")
+  if(NOT arg_ROOMS MATCHES "actors/|^cli")
     set(label runtime)
     add_dependencies(runtime-tests test-${name})
   endif()
@@ -82,5 +107,16 @@ function(troupe_test name)
     # The runner exits 0 when nothing matched: a run must have executed at least one check.
     set_tests_properties(${name}/${suite} PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS ${label}
       FAIL_REGULAR_EXPRESSION "suites: +0[\r\n];tests: +0[\r\n];checks: +0[\r\n]")
+  endforeach()
+endfunction()
+
+# troupe_system_tests(cli): each NAME_test.py of this folder becomes the test cli/NAME, run against the built binary.
+function(troupe_system_tests group)
+  file(GLOB scripts RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.py)
+  foreach(script ${scripts})
+    string(REPLACE "_test.py" "" name ${group}/${script})
+    add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script})
+    set_tests_properties(${name} PROPERTIES TIMEOUT 400 FAIL_REGULAR_EXPRESSION "(^|\n)0 passed"
+      ENVIRONMENT "TROUPE_BIN=$<TARGET_FILE:troupe>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support")
   endforeach()
 endfunction()

@@ -1,5 +1,1 @@
-foreach(room base security record storage simulated wire raft metadata replication coordinator metrics)
-  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
-    add_subdirectory(${room})
-  endif()
-endforeach()
+troupe_add_subdirectories()

@@ -7,7 +7,6 @@ add_custom_command(OUTPUT ${embedded}
 # Boost.Beast from headers, without the library Boost.System, is heavy and warns: it gets a file of its own.
 set_source_files_properties(http_session.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_library(actors/admin
-  SOURCES admin_connection.cpp admin_listener.cpp ${embedded} health.cpp http.cpp http_session.cpp pages.cpp
-          recent_records.cpp v1_cluster.cpp v1_pages.cpp
-  DEPENDS actors/interface runtime/base runtime/metadata runtime/metrics runtime/record
+  SOURCES ${embedded}
+  DEPENDS actors/interface actors/supervision runtime/base runtime/metadata runtime/metrics runtime/record
   LINK CAF::io spdlog::spdlog nlohmann_json::nlohmann_json)

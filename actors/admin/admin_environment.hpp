@@ -1,7 +1,7 @@
 // What the admin pages show, and what they are told of the node. All of it is shared with those who write it.
 #pragma once
 
-#include "actors/interface/supervision_log.hpp"
+#include "actors/supervision/supervision_log.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metrics/connection_table.hpp"
 #include "runtime/metrics/partition_table.hpp"

@@ -1,10 +1,10 @@
 #include "actors/broker/broker.hpp"
 
-#include "actors/kafka/producer_ids.hpp"
+#include "actors/kafka/handlers/producer_ids.hpp"
 #include "actors/supervision/stable_address.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"
-#include "runtime/storage/file_system.hpp"
+#include "runtime/storage/fs/file_system.hpp"
 
 #include <utility>
 

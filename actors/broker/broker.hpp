@@ -8,9 +8,9 @@
 #include "actors/controller/broker_registration.hpp"
 #include "actors/controller/raft_messages.hpp"
 #include "actors/coordinator/coordinator_host.hpp"
-#include "actors/kafka/kafka_listener.hpp"
+#include "actors/kafka/server/kafka_listener.hpp"
 #include "actors/partition/partition_manager.hpp"
-#include "actors/partition/reader_keeper.hpp"
+#include "actors/storage/reader_keeper.hpp"
 #include "actors/supervision/child_spec.hpp"
 
 #include <chrono>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/raft/core.hpp"
-#include "runtime/storage/durable_log.hpp"
+#include "runtime/storage/raft_store/durable_log.hpp"
 
 #include <memory>
 #include <string>

@@ -1,4 +1,3 @@
 troupe_library(actors/interface
-  SOURCES interface.cpp
   DEPENDS actors/supervision runtime/base runtime/record runtime/raft runtime/metadata runtime/coordinator
   LINK CAF::core)

@@ -3,4 +3,4 @@
 #include "actors/interface/controller_messages.hpp"
 #include "actors/interface/group_messages.hpp"
 #include "actors/interface/session_messages.hpp"
-#include "actors/interface/supervision_log.hpp"
+#include "actors/supervision/supervision_log.hpp"

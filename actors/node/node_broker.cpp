@@ -1,9 +1,9 @@
 // The settings of a broker's actors, from the node's options.
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_wiring.hpp"
-#include "actors/partition/disk.hpp"
-#include "actors/partition/flusher.hpp"
-#include "actors/partition/reader.hpp"
+#include "actors/storage/disk.hpp"
+#include "actors/storage/flusher.hpp"
+#include "actors/storage/reader.hpp"
 
 namespace troupe {
 

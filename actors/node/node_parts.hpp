@@ -7,14 +7,14 @@
 #include "actors/interface/peer_messages.hpp"
 #include "actors/node/descriptor_budget.hpp"
 #include "actors/partition/partition_manager.hpp"
-#include "actors/partition/storage_metrics.hpp"
+#include "actors/storage/storage_metrics.hpp"
 #include "config/node_options.hpp"
 #include "runtime/base/clock.hpp"
-#include "runtime/storage/compaction_run.hpp"
+#include "runtime/storage/compaction/compaction_run.hpp"
 #include "runtime/storage/data_directory.hpp"
-#include "runtime/storage/file_system.hpp"
-#include "runtime/storage/partition_log.hpp"
-#include "runtime/storage/segment_reader.hpp"
+#include "runtime/storage/fs/file_system.hpp"
+#include "runtime/storage/log/partition_log.hpp"
+#include "runtime/storage/segment/segment_reader.hpp"
 
 #include <functional>
 #include <memory>

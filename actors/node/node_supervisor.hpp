@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/controller/controller_access.hpp"
-#include "actors/kafka/producer_ids.hpp"
+#include "actors/kafka/handlers/producer_ids.hpp"
 #include "actors/node/node_admin.hpp"
 #include "actors/node/node_wiring.hpp"
 

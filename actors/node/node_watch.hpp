@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/coordinator/coordinator_metrics.hpp"
-#include "actors/kafka/session.hpp"
+#include "actors/kafka/server/session.hpp"
 #include "actors/node/node_parts.hpp"
 #include "actors/peer/peer_metrics.hpp"
 

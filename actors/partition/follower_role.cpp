@@ -2,7 +2,7 @@
 
 #include "actors/partition/replicated_batches.hpp"
 #include "runtime/record/thin_batch.hpp"
-#include "runtime/storage/batch_facts.hpp"
+#include "runtime/storage/log/batch_facts.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
 // Forwarding header: reply_of() is declared with the reader.
 #pragma once
 
-#include "actors/partition/reader.hpp"
+#include "actors/storage/reader.hpp"

@@ -4,7 +4,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/record/batch_view.hpp"
-#include "runtime/storage/batch_facts.hpp"
+#include "runtime/storage/log/batch_facts.hpp"
 
 namespace troupe {
 

@@ -1,6 +1,6 @@
 #include "actors/partition/max_timestamp_search.hpp"
 
-#include "actors/partition/reader.hpp"
+#include "actors/storage/reader.hpp"
 
 namespace troupe {
 

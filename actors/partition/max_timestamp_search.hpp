@@ -2,7 +2,7 @@
 // one known of the rest of the log. An actor of its own: it may take a while, and everybody else reads in between.
 #pragma once
 
-#include "actors/partition/disk_messages.hpp"
+#include "actors/storage/disk_messages.hpp"
 
 namespace troupe {
 

@@ -1,7 +1,7 @@
 #include "actors/partition/offset_lookup.hpp"
 
 #include "actors/partition/max_timestamp_search.hpp"
-#include "actors/partition/reader.hpp"
+#include "actors/storage/reader.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/record/inspect.hpp"
 

@@ -3,14 +3,14 @@
 
 #include "actors/interface/broker_lease.hpp"
 #include "actors/interface/lost_peers.hpp"
-#include "actors/partition/cache_budget.hpp"
 #include "actors/partition/catch_up_window.hpp"
-#include "actors/partition/disk_messages.hpp"
 #include "actors/partition/replication_quota.hpp"
+#include "actors/storage/cache_budget.hpp"
+#include "actors/storage/disk_messages.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metadata/topic_config.hpp"
 #include "runtime/metrics/partition_table.hpp"
-#include "runtime/storage/partition_log.hpp"
+#include "runtime/storage/log/partition_log.hpp"
 
 #include <algorithm>
 #include <atomic>

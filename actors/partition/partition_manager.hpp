@@ -2,9 +2,9 @@
 // where they are. Tells its partitions when to keep house.
 #pragma once
 
-#include "actors/partition/log_cleaner.hpp"
 #include "actors/partition/partition.hpp"
 #include "actors/partition/proposal_desk.hpp"
+#include "actors/storage/log_cleaner.hpp"
 #include "actors/supervision/supervisor.hpp"
 
 #include <map>

@@ -2,7 +2,7 @@
 // answer is for.
 #pragma once
 
-#include "actors/partition/disk_messages.hpp"
+#include "actors/storage/disk_messages.hpp"
 
 #include <map>
 #include <optional>

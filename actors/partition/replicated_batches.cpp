@@ -1,7 +1,7 @@
 #include "actors/partition/replicated_batches.hpp"
 
 #include "runtime/record/batch_view.hpp"
-#include "runtime/storage/batch_facts.hpp"
+#include "runtime/storage/log/batch_facts.hpp"
 
 namespace troupe {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/replication/follower_core.hpp"
-#include "runtime/storage/log_types.hpp"
+#include "runtime/storage/log/log_types.hpp"
 
 #include <optional>
 #include <vector>

@@ -8,7 +8,7 @@
 // its state good for nothing: begin anew with another one. The members that join at the moment are not stored.
 #pragma once
 
-#include "runtime/coordinator/classic_group.hpp"
+#include "runtime/coordinator/classic/classic_group.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -3,7 +3,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/simulated/simulated_nodes.hpp"
-#include "runtime/storage/aligned_buffer.hpp"
+#include "runtime/storage/fs/aligned_buffer.hpp"
 
 #include <algorithm>
 

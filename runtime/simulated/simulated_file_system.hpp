@@ -7,7 +7,7 @@
 
 #include "runtime/base/random.hpp"
 #include "runtime/simulated/simulated_content.hpp"
-#include "runtime/storage/file_system.hpp"
+#include "runtime/storage/fs/file_system.hpp"
 
 #include <cstdint>
 #include <functional>

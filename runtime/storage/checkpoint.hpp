@@ -3,8 +3,8 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
-#include "runtime/storage/file_system.hpp"
-#include "runtime/storage/log_types.hpp"
+#include "runtime/storage/fs/file_system.hpp"
+#include "runtime/storage/log/log_types.hpp"
 
 #include <map>
 #include <set>

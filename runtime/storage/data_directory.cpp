@@ -1,8 +1,8 @@
 #include "runtime/storage/data_directory.hpp"
 
-#include "runtime/storage/journal_replay.hpp"
-#include "runtime/storage/segment_files.hpp"
-#include "runtime/storage/segment_scan.hpp"
+#include "runtime/storage/journal/journal_replay.hpp"
+#include "runtime/storage/segment/segment_files.hpp"
+#include "runtime/storage/segment/segment_scan.hpp"
 
 #include <algorithm>
 #include <set>

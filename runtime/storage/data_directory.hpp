@@ -12,9 +12,9 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/checkpoint.hpp"
-#include "runtime/storage/file_system.hpp"
-#include "runtime/storage/journal.hpp"
-#include "runtime/storage/segment_store.hpp"
+#include "runtime/storage/fs/file_system.hpp"
+#include "runtime/storage/journal/journal.hpp"
+#include "runtime/storage/segment/segment_store.hpp"
 
 #include <array>
 #include <cstdint>

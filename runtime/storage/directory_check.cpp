@@ -1,12 +1,12 @@
 #include "runtime/storage/directory_check.hpp"
 
 #include "runtime/storage/checkpoint.hpp"
-#include "runtime/storage/durable_log.hpp"
-#include "runtime/storage/index_file.hpp"
-#include "runtime/storage/journal_replay.hpp"
-#include "runtime/storage/segment_files.hpp"
-#include "runtime/storage/segment_scan.hpp"
-#include "runtime/storage/segment_walk.hpp"
+#include "runtime/storage/journal/journal_replay.hpp"
+#include "runtime/storage/raft_store/durable_log.hpp"
+#include "runtime/storage/segment/index_file.hpp"
+#include "runtime/storage/segment/segment_files.hpp"
+#include "runtime/storage/segment/segment_scan.hpp"
+#include "runtime/storage/segment/segment_walk.hpp"
 
 #include <algorithm>
 

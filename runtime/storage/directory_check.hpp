@@ -5,7 +5,7 @@
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/storage/data_directory.hpp"
-#include "runtime/storage/file_system.hpp"
+#include "runtime/storage/fs/file_system.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -5,7 +5,7 @@
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
-#include "runtime/storage/log_types.hpp"
+#include "runtime/storage/log/log_types.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 // Whole small files: settings, checkpoints, identities.
 #include "runtime/base/limits.hpp"
-#include "runtime/storage/file_system.hpp"
+#include "runtime/storage/fs/file_system.hpp"
 
 namespace troupe::storage {
 

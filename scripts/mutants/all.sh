@@ -5,14 +5,19 @@
 # Usage: all.sh [ROOM...]: only these; the rows of the others stay as they are.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-all=(raft metadata replication coordinator simulation simulation_cluster)
+all=()
+declare -A folders
+for script in $(find tests -name mutants.sh | sort); do
+  all+=("$(basename "$(dirname "$script")")")
+  folders[${all[-1]}]=$(dirname "$script")
+done
 rooms=("$@")
 (($# > 0)) || rooms=("${all[@]}")
 table=docs/mutants.md
 
 failed=0
 for room in "${rooms[@]}"; do
-  "tests/$room/mutants.sh" || failed=1
+  "${folders[$room]}/mutants.sh" || failed=1
 done
 
 rows_of() {
@@ -22,7 +27,7 @@ rows_of() {
     return
   fi
   while IFS=$'\t' read -r mutant listed judge seed verdict; do
-    patch=tests/$room/mutants/${mutant#*/}.patch
+    patch=${folders[$room]}/mutants/${mutant#*/}.patch
     echo "| [$mutant](../$patch) | $(head -n 1 "$patch") | $listed | $judge | $seed | $verdict |"
   done < "build/mutants/$room.tsv"
 }

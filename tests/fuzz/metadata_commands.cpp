@@ -4,7 +4,7 @@
 #include "runtime/metadata/commands_archive.hpp"
 #include "runtime/metadata/controller_core.hpp"
 #include "tests/fuzz/fuzz.hpp"
-#include "tests/metadata/random_commands.hpp"
+#include "tests/unit/runtime/metadata/random_commands.hpp"
 
 #include <string>
 

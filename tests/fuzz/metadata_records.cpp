@@ -5,7 +5,7 @@
 #include "runtime/metadata/framing.hpp"
 #include "runtime/metadata/image.hpp"
 #include "tests/fuzz/fuzz.hpp"
-#include "tests/metadata/random_records.hpp"
+#include "tests/unit/runtime/metadata/random_records.hpp"
 
 #include <cstring>
 #include <string>

@@ -2,7 +2,7 @@
 // snapshots, changes of the members. The cluster itself checks what Raft promises (one leader a term, matching logs,
 // nothing committed is lost).
 #include "tests/fuzz/fuzz.hpp"
-#include "tests/raft/cluster.hpp"
+#include "tests/unit/runtime/raft/cluster.hpp"
 
 using namespace troupe;
 using namespace troupe::raft;

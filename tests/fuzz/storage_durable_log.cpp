@@ -2,7 +2,7 @@
 // change. If it opens at all, then hard state and snapshot are those that were saved last, and the entries
 // are those of the end or, where a write looks torn, of a moment before; but never fewer than were committed.
 #include "runtime/simulated/simulated_file_system.hpp"
-#include "runtime/storage/durable_log.hpp"
+#include "runtime/storage/raft_store/durable_log.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 #include <algorithm>

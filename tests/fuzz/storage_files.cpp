@@ -4,8 +4,8 @@
 #include "runtime/base/cursor.hpp"
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/data_directory.hpp"
-#include "runtime/storage/index_file.hpp"
-#include "runtime/storage/journal_format.hpp"
+#include "runtime/storage/journal/journal_format.hpp"
+#include "runtime/storage/segment/index_file.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 #include <string>

@@ -1,9 +1,9 @@
 // A journal whose files were changed behind its back. The input says what is appended and committed and which
 // bytes change afterwards. Whatever comes back must be what was appended, byte for byte and in order; without
 // a change all of it must come back; and the journal must open again and go on.
-#include "runtime/storage/journal_format.hpp"
+#include "runtime/storage/journal/journal_format.hpp"
 #include "tests/fuzz/fuzz.hpp"
-#include "tests/storage_journal/journal_workshop.hpp"
+#include "tests/unit/runtime/storage/journal/journal_workshop.hpp"
 
 #include <algorithm>
 

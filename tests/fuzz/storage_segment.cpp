@@ -1,8 +1,8 @@
 // A segment whose bytes were changed. Every batch that the walk gives must be one that was written; and if
 // one single byte changed, it costs no more than the batch that it is in.
-#include "runtime/storage/segment_walk.hpp"
+#include "runtime/storage/segment/segment_walk.hpp"
 #include "tests/fuzz/fuzz.hpp"
-#include "tests/storage_log/log_workshop.hpp"
+#include "tests/unit/runtime/storage/log/log_workshop.hpp"
 
 #include <algorithm>
 

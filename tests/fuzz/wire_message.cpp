@@ -2,7 +2,7 @@
 // or answer and the version. What decodes must encode to bytes that decode to the same, and to these bytes
 // again.
 #include "tests/fuzz/fuzz.hpp"
-#include "tests/wire/all_messages.hpp"
+#include "tests/unit/runtime/wire/all_messages.hpp"
 
 using namespace troupe;
 using namespace troupe::wire;

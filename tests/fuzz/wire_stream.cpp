@@ -3,7 +3,7 @@
 #include "runtime/wire/frame.hpp"
 #include "runtime/wire/header.hpp"
 #include "tests/fuzz/fuzz.hpp"
-#include "tests/wire/all_messages.hpp"
+#include "tests/unit/runtime/wire/all_messages.hpp"
 
 using namespace troupe;
 using namespace troupe::wire;

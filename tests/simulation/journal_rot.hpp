@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/simulated/simulated_file_system.hpp"
-#include "runtime/storage/journal_format.hpp"
+#include "runtime/storage/journal/journal_format.hpp"
 
 #include <vector>
 

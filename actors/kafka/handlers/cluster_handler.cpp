@@ -1,0 +1,80 @@
+// ApiVersions and DescribeCluster: what a client asks before it begins.
+#include "actors/kafka/handlers/cluster_facts.hpp"
+#include "actors/kafka/server/handlers.hpp"
+#include "runtime/metadata/features.hpp"
+#include "runtime/wire/api_versions.hpp"
+#include "runtime/wire/describe_cluster.hpp"
+#include "runtime/wire/error_code.hpp"
+
+namespace troupe::kafka {
+
+namespace {
+
+wire::api_versions_response supported_versions() {
+  wire::api_versions_response response;
+  for (auto& api : wire::catalog())
+    response.api_keys.push_back({static_cast<std::int16_t>(api.key), api.advertised_min, api.max});
+  return response;
+}
+
+void add_features(const metadata::metadata_image& image, wire::api_version version, wire::api_versions_response& to) {
+  constexpr wire::api_version level_zero_since = 4; // older Java clients reject a range that starts at 0
+  to.finalized_features_epoch = static_cast<std::int64_t>(image.version().value());
+  for (auto& [feature, range] : metadata::supported_features()) {
+    if (range.min > 0 || version >= level_zero_since)
+      to.supported_features.push_back({feature, range.min, range.max});
+    if (auto level = metadata::level_of(image.features(), feature); level > 0)
+      to.finalized_features.push_back({feature, level, level});
+  }
+}
+
+/// Answers in version 0, which every client can read (KIP-511).
+class version_refusal final : public operation {
+public:
+  bool done() const override { return true; }
+  void write(const wire::request_header& request, std::vector<char>& out) override {
+    auto response = supported_versions();
+    response.error_code = wire::number(wire::error_code::unsupported_version);
+    wire::append_response(request.correlation_id, 0, response, out);
+  }
+};
+
+} // namespace
+
+result<operation_ptr> handle_api_versions(const operation_context& context, const wire::request_header& header,
+                                          const bytes& body) {
+  if (!wire::info(header.key).knows(header.version))
+    return std::make_unique<version_refusal>();
+  auto request = wire::decode<wire::api_versions_request>(body, header.version);
+  if (!request)
+    return fail(std::move(request));
+  auto response = supported_versions();
+  add_features(*context.view.image, header.version, response);
+  return answer(std::move(response));
+}
+
+result<operation_ptr> handle_describe_cluster(const operation_context& context, const wire::request_header& header,
+                                              const bytes& body) {
+  auto request = wire::decode<wire::describe_cluster_request>(body, header.version);
+  if (!request)
+    return fail(std::move(request));
+  wire::describe_cluster_response response;
+  if (request->endpoint_type != 1) {
+    response.error_code = wire::number(request->endpoint_type == 2 ? wire::error_code::mismatched_endpoint_type
+                                                                   : wire::error_code::unsupported_endpoint_type);
+    response.error_message = "only the broker endpoint type is supported";
+    return answer(std::move(response));
+  }
+  response.cluster_id = context.view.image->cluster_id();
+  response.controller_id = live_brokers{context}.controller(context.environment.options->self);
+  context.view.image->for_each_broker([&](const metadata::broker& b) {
+    auto* e = b.find_endpoint(context.environment.options->listener_name);
+    if (e && (!b.fenced || request->include_fenced_brokers))
+      response.brokers.push_back({b.node.value(), e->host, e->port, b.rack, b.fenced});
+  });
+  if (request->include_cluster_authorized_operations)
+    response.cluster_authorized_operations = all_cluster_operations;
+  return answer(std::move(response));
+}
+
+} // namespace troupe::kafka

@@ -1,0 +1,214 @@
+// FindCoordinator, DescribeGroups, ListGroups and DeleteGroups: where groups are, which there are and how they do.
+#include "actors/kafka/handlers/cluster_facts.hpp"
+#include "actors/kafka/handlers/group_operation.hpp"
+#include "actors/kafka/server/handlers.hpp"
+#include "runtime/metadata/config_option.hpp"
+#include "runtime/wire/delete_groups.hpp"
+#include "runtime/wire/describe_groups.hpp"
+#include "runtime/wire/find_coordinator.hpp"
+#include "runtime/wire/list_groups.hpp"
+
+#include <set>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::kafka {
+
+namespace {
+
+/// Of the operations in cluster_facts.hpp: read 3, delete 6, describe 8, describe configs 10, alter configs 11.
+constexpr std::int32_t all_group_operations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
+/// From this version on a group that is not there is an error.
+constexpr wire::api_version unknown_group_is_error_since = 6;
+constexpr std::string_view group_type = "classic";
+
+bool same_word(std::string_view a, std::string_view b) {
+  auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
+  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [&](char x, char y) { return lower(x) == lower(y); });
+}
+
+/// Whether a filter lets it pass; an empty one does with everything.
+bool passes(const std::vector<std::string>& filter, std::string_view word) {
+  return filter.empty() || std::any_of(filter.begin(), filter.end(), [&](auto& wanted) {
+           return same_word(metadata::trimmed(wanted), word);
+         });
+}
+
+class find_coordinator_operation final : public group_operation<wire::find_coordinator_response> {
+public:
+  void start(const operation_context& context, const wire::request_header& header,
+             wire::find_coordinator_request& request) {
+    is_alone_ = header.version < several_since;
+    if (is_alone_)
+      request.coordinator_keys = {std::move(request.key)};
+    auto is_unsupported =
+        request.key_type == transactions || (request.key_type == share_groups && header.version >= share_groups_since);
+    for (auto& key : request.coordinator_keys) {
+      response_.coordinators.push_back({key, -1, "", -1, 0, {}});
+      if (request.key_type == groups)
+        ask(context, key, coordinator::find_coordinator{});
+      else
+        refuse(response_.coordinators.back(), is_unsupported ? errc::coordinator_not_available : errc::invalid_request);
+    }
+    if (is_unsupported)
+      warn(context, header);
+    if (done())
+      tell_alone();
+  }
+
+private:
+  static constexpr wire::api_version several_since = 4;
+  static constexpr wire::api_version share_groups_since = 6;
+  static constexpr std::int8_t groups = 0;
+  static constexpr std::int8_t transactions = 1;
+  static constexpr std::int8_t share_groups = 2;
+
+  // The retriable error is the honest one. Its client says nothing and tries again for ever, so that the log has to
+  // say it.
+  static void warn(const operation_context& context, const wire::request_header& header) {
+    if (auto client = context.environment.without_coordinator->first(header.client_id.value_or("")))
+      spdlog::warn("kafka: client '{}' requested a transaction or share group coordinator; neither is supported, and "
+                   "the client may retry indefinitely",
+                   *client);
+  }
+
+  static void refuse(wire::find_coordinator_response::coordinator& answer, errc code) {
+    answer.error_code = group_error_number(code);
+    answer.error_message = sentence(code);
+  }
+
+  void fill(const operation_context& context, std::size_t part, errc code, coordinator::group_answer& what) override {
+    auto& answer = response_.coordinators[part];
+    auto* found = std::get_if<coordinator::find_coordinator_reply>(&what);
+    if (code == errc::none && found)
+      for_each_live_broker(context, [&](const metadata::broker& broker, const metadata::endpoint& at) {
+        if (broker.node == found->node)
+          answer = {answer.key, broker.node.value(), at.host, at.port, 0, {}};
+      });
+    if (answer.node_id < 0)
+      refuse(answer, code == errc::none ? errc::coordinator_not_available : code);
+    if (done())
+      tell_alone();
+  }
+
+  /// Where the version's answer has room for one coordinator.
+  void tell_alone() {
+    if (!is_alone_)
+      return;
+    auto& only = response_.coordinators.front();
+    response_.error_code = only.error_code;
+    response_.error_message = only.error_message;
+    response_.node_id = only.node_id;
+    response_.host = only.host;
+    response_.port = only.port;
+  }
+
+  bool is_alone_ = false;
+};
+
+class describe_groups_operation final : public group_operation<wire::describe_groups_response> {
+public:
+  void start(const operation_context& context, const wire::request_header& header,
+             wire::describe_groups_request& request) {
+    version_ = header.version;
+    // Once each, however often the client names it: an answer is much longer than a name.
+    std::set<std::string_view> told;
+    for (auto& group : request.groups) {
+      if (!told.insert(group).second)
+        continue;
+      auto& answer = response_.groups.emplace_back();
+      answer.group_id = group;
+      if (request.include_authorized_operations)
+        answer.authorized_operations = all_group_operations;
+      ask(context, group, coordinator::describe_group{});
+    }
+  }
+
+private:
+  void fill(const operation_context&, std::size_t part, errc code, coordinator::group_answer& what) override {
+    auto& answer = response_.groups[part];
+    auto* found = std::get_if<coordinator::describe_group_reply>(&what);
+    if (code != errc::none || !found) {
+      if (code == errc::group_not_found)
+        answer.group_state = coordinator::name(coordinator::group_state::dead);
+      if (code == errc::group_not_found && version_ < unknown_group_is_error_since)
+        return;
+      answer.error_code = group_error_number(code);
+      answer.error_message = sentence(code);
+      return;
+    }
+    answer.group_state = coordinator::name(found->state);
+    answer.protocol_type = std::move(found->protocol_type);
+    answer.protocol_data = std::move(found->protocol);
+    for (auto& member : found->members)
+      answer.members.push_back({std::move(member.who.member), std::move(member.who.instance),
+                                std::move(member.client_id), std::move(member.client_host), std::move(member.metadata),
+                                std::move(member.assignment)});
+  }
+
+  wire::api_version version_ = 0;
+};
+
+class list_groups_operation final : public group_operation<wire::list_groups_response> {
+public:
+  void start(const operation_context& context, const wire::request_header&, wire::list_groups_request& request) {
+    if (!passes(request.types_filter, group_type))
+      return;
+    states_ = std::move(request.states_filter);
+    ask(context, {}, coordinator::list_groups{});
+  }
+
+private:
+  void fill(const operation_context&, std::size_t, errc code, coordinator::group_answer& what) override {
+    response_.error_code = group_error_number(code);
+    if (auto* found = std::get_if<coordinator::list_groups_reply>(&what))
+      for (auto& group : found->groups)
+        if (auto state = coordinator::name(group.state); passes(states_, state))
+          response_.groups.push_back(
+              {std::move(group.id), std::move(group.protocol_type), std::string{state}, std::string{group_type}});
+  }
+
+  std::vector<std::string> states_;
+};
+
+class delete_groups_operation final : public group_operation<wire::delete_groups_response> {
+public:
+  void start(const operation_context& context, const wire::request_header&, wire::delete_groups_request& request) {
+    std::set<std::string> seen;
+    for (auto& group : request.groups_names) {
+      if (!seen.insert(group).second)
+        continue;
+      response_.results.push_back({group, 0});
+      ask(context, std::move(group), coordinator::delete_group{});
+    }
+  }
+
+private:
+  void fill(const operation_context&, std::size_t part, errc code, coordinator::group_answer&) override {
+    response_.results[part].error_code = group_error_number(code);
+  }
+};
+
+} // namespace
+
+result<operation_ptr> handle_find_coordinator(const operation_context& context, const wire::request_header& header,
+                                              const bytes& body) {
+  return ask_groups<find_coordinator_operation, wire::find_coordinator_request>(context, header, body);
+}
+
+result<operation_ptr> handle_describe_groups(const operation_context& context, const wire::request_header& header,
+                                             const bytes& body) {
+  return ask_groups<describe_groups_operation, wire::describe_groups_request>(context, header, body);
+}
+
+result<operation_ptr> handle_list_groups(const operation_context& context, const wire::request_header& header,
+                                         const bytes& body) {
+  return ask_groups<list_groups_operation, wire::list_groups_request>(context, header, body);
+}
+
+result<operation_ptr> handle_delete_groups(const operation_context& context, const wire::request_header& header,
+                                           const bytes& body) {
+  return ask_groups<delete_groups_operation, wire::delete_groups_request>(context, header, body);
+}
+
+} // namespace troupe::kafka

@@ -1,0 +1,444 @@
+#include "actors/storage/disk.hpp"
+
+#include "actors/scheduler/blocking_section.hpp"
+#include "runtime/storage/journal/journal_format.hpp"
+#include "runtime/storage/log/partition_recovery.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto idle_after = 100ms;
+constexpr auto retry_when_full = 100ms;
+/// The flusher may only be behind: producers wait for so long before they are refused.
+constexpr auto refuse_when_full_for = 1s;
+/// What is written by whoever hands it over: so small, if the last write was as short as that, and if its group was a
+/// single batch or such a pause has passed.
+constexpr std::size_t small_bytes = 32 * limits::kib;
+constexpr auto idle_for = 500us;
+constexpr auto soon = 1ms;
+/// So many actors pass a message on before it leaves the node: peer_gate and peer_link.
+constexpr int way_to_followers = 2;
+/// A start reads whatever the journal holds. So a file is left when it holds so much, or is full to this part, but not
+/// sooner than this after the last one, as each partition has to flush for it; and flushed once all that it holds is
+/// committed.
+constexpr std::uint64_t left_at_bytes = 4 * limits::mib;
+constexpr std::uint64_t left_at_part = 8;
+constexpr auto left_after = 1s;
+constexpr auto left_after_for_each_partition = 5ms;
+constexpr auto committed_after = 100ms;
+/// How many of the newest entries of a group are looked through for one of the same partition.
+constexpr std::size_t lookback = 8;
+
+/// Replicas write the same records, and each record waits for all of them. So that they do not leave their files at the
+/// same one, with all the work that follows, what is enough differs between nodes by up to a quarter.
+std::uint64_t enough_bytes(const storage::journal_options& options) {
+  auto least = std::min(left_at_bytes, options.file_size_bytes / left_at_part);
+  return least + least / 1024 * options.directory_id.back();
+}
+
+std::size_t body_size_bytes(const journal_append& message) {
+  return message.flushed ? storage::journal_flushed_size_bytes : message.batch.size();
+}
+
+} // namespace
+
+void disk_state::start(std::shared_ptr<storage::journal> journal, storage::file_system* files, std::string directory,
+                       storage_metrics_ptr metrics) {
+  journal_ = std::move(journal);
+  files_ = files;
+  directory_ = std::move(directory);
+  metrics_ = std::move(metrics);
+  metrics_->journal_files_limit.set(static_cast<std::int64_t>(journal_->options().files_max));
+  metrics_->journal_file_bytes.set(static_cast<std::int64_t>(journal_->options().file_size_bytes));
+  count_files();
+}
+
+void disk_state::append(journal_append& message) {
+  auto& member = members_[message.partition];
+  if (member.actor != message.reply_to)
+    member = {message.reply_to};
+  if (goes_ahead(message))
+    cuts_.push_back(std::move(message));
+  else if (full_ || !waiting_.empty() || !journal_->fits(body_size_bytes(message)))
+    waiting_.push_back(std::move(message));
+  else
+    add_to_group(message);
+  if (refusing_)
+    say_full(member);
+  else if (!full_ && !commit_armed_ && self_->mailbox().empty())
+    commit();
+  else if (!full_)
+    arm();
+}
+
+// What a partition gives up may be just what holds the journal's files: a full journal takes it all the same.
+bool disk_state::goes_ahead(const journal_append& message) const {
+  return message.is_cut() && !has_some_of(message.partition);
+}
+
+/// That is not written yet.
+bool disk_state::has_some_of(const topic_partition& partition) const {
+  return journal_->has_pending(partition)
+         || std::any_of(waiting_.begin(), waiting_.end(),
+                        [&](const journal_append& one) { return one.partition == partition; });
+}
+
+result<void> disk_state::write_cuts() {
+  if (cuts_.empty())
+    return {};
+  std::vector<std::pair<topic_partition, offset>> ends;
+  for (auto& cut : cuts_)
+    ends.emplace_back(cut.partition, cut.base_offset);
+  if (auto written = journal_->cut(ends); !written)
+    return written;
+  for (auto& cut : std::exchange(cuts_, {}))
+    self_->send(cut.reply_to, journal_durable{cut.next_offset});
+  return {};
+}
+
+// A partition that was recovered has entries in the journal that nobody else flushes.
+void disk_state::add_member(journal_member& message) {
+  members_[message.partition] = {std::move(message.reply_to)};
+  wake_when_idle();
+}
+
+// Where more is waiting, the message to itself lands behind every append that is queued by then: groups form by
+// themselves.
+void disk_state::arm() {
+  if (!commit_armed_) {
+    commit_armed_ = true;
+    self_->send(self_, commit_group{});
+  }
+}
+
+void disk_state::add_to_group(journal_append& message) {
+  if (message.flushed)
+    journal_->flushed(message.partition, message.base_offset, message.next_offset, *message.flushed);
+  else if (message.is_cut())
+    journal_->truncate(message.partition, message.base_offset);
+  else
+    journal_->append(message.partition, message.base_offset, message.next_offset, message.batch.view());
+  remember_acknowledgement(message);
+}
+
+void disk_state::remember_acknowledgement(journal_append& message) {
+  auto last = group_.rbegin();
+  for (std::size_t i = 0; i < lookback && last != group_.rend(); ++i, ++last)
+    if (last->partition == message.reply_to) {
+      last->end = message.next_offset;
+      return;
+    }
+  group_.push_back({std::move(message.reply_to), message.next_offset});
+}
+
+/// Others see since when.
+template <class Work>
+auto disk_state::wait_for_disk(Work work) {
+  auto& since_ns = metrics_->wait->since_ns;
+  since_ns.store(self_->clock().now().time_since_epoch().count(), std::memory_order_relaxed);
+  blocking_section waiting{self_->context()};
+  auto done = work();
+  since_ns.store(0, std::memory_order_relaxed);
+  return done;
+}
+
+void disk_state::commit() {
+  commit_armed_ = false;
+  auto entries = journal_->pending_entries();
+  auto size_bytes = entries > 0 ? journal_->pending_bytes() : 0;
+  auto begin = self_->clock().now();
+  auto done = wait_for_disk([this] { return write_cuts().and_then([this] { return journal_->commit(); }); });
+  if (!done) {
+    if (storage::may_pass(done.error()))
+      out_of_room();
+    else
+      die(done.error());
+    return;
+  }
+  auto end = self_->clock().now();
+  pace_.last_write_ns.store((end - begin).count(), std::memory_order_relaxed);
+  pace_.idle_since_ns.store(end.time_since_epoch().count(), std::memory_order_relaxed);
+  pace_.last_was_alone.store(entries <= 1, std::memory_order_relaxed);
+  if (size_bytes > 0) {
+    metrics_->journal_writes.add_alone();
+    metrics_->journal_bytes.add_alone(size_bytes);
+    metrics_->journal_write_duration.observe(std::chrono::nanoseconds{end - begin}.count());
+    count_files();
+  }
+  acknowledge();
+  for (auto& [partition, end] : given_up_)
+    journal_->truncated(partition, end);
+  given_up_.clear();
+  if (full_)
+    room_again();
+  active_ = true;
+  wake_when_idle();
+  if (journal_->pressure())
+    ask_for_flushes();
+  keep_starts_short(end);
+  fill_next_group();
+  if (!commit_armed_ && size_bytes <= small_bytes && !journal_->has_block_ready())
+    prepare_for_small_groups();
+}
+
+// Nobody waits for this group any more, and by all appearances the next one is not here yet.
+void disk_state::prepare_for_small_groups() {
+  if (auto filled = wait_for_disk([this] { return journal_->fill_ahead(); });
+      !filled && !storage::may_pass(filled.error()))
+    die(filled.error());
+}
+
+// Only while flushing keeps up: a file that is left early is room that the journal may need.
+void disk_state::keep_starts_short(caf::actor_clock::time_point now) {
+  auto& options = journal_->options();
+  if (now < leave_at_ || journal_->newest_file_bytes() < enough_bytes(options)
+      || journal_->ledger().files() * 4 > options.files_max)
+    return;
+  leave_at_ = now + std::max<caf::timespan>(left_after, members_.size() * left_after_for_each_partition);
+  if (auto left = wait_for_disk([this] { return journal_->begin_next_file(); });
+      !left && !storage::may_pass(left.error()))
+    die(left.error());
+  else
+    self_->delayed_send(self_, committed_after, older_files_due{});
+}
+
+void disk_state::flush_older_files() {
+  for (auto& partition : journal_->ledger().partitions_holding(1))
+    if (auto member = members_.find(partition); member != members_.end())
+      self_->send(member->second.actor, flush_now{.spares_unsettled = true});
+}
+
+void disk_state::count_files() { metrics_->journal_files.set(static_cast<std::int64_t>(journal_->ledger().files())); }
+
+void disk_state::wake_when_idle() {
+  if (!std::exchange(idle_armed_, true))
+    self_->delayed_send(self_, idle_after, idle_check{});
+}
+
+void disk_state::say_full(member& to) {
+  if (!std::exchange(to.knows_full, true))
+    self_->send(to.actor, journal_room{false});
+}
+
+void disk_state::acknowledge() {
+  for (auto& to : group_)
+    self_->send(to.partition, journal_durable{to.end});
+  group_.clear();
+}
+
+void disk_state::fill_next_group() {
+  while (!waiting_.empty() && journal_->fits(body_size_bytes(waiting_.front()))) {
+    add_to_group(waiting_.front());
+    waiting_.pop_front();
+  }
+  if (!group_.empty())
+    arm();
+}
+
+// Nothing was written and nothing is lost: the group stays pending, and the partitions refuse what comes next.
+void disk_state::out_of_room() {
+  metrics_->journal_full.add_alone();
+  auto now = self_->clock().now();
+  if (!std::exchange(full_, true)) {
+    full_since_ = now;
+    metrics_->wait->full_since_ns.store(now.time_since_epoch().count(), std::memory_order_relaxed);
+  }
+  if (!refusing_ && now - full_since_ >= refuse_when_full_for) {
+    refusing_ = true;
+    spdlog::warn("disk: the journal is full; produce requests are rejected until space is freed");
+    for (auto& [partition, member] : members_)
+      say_full(member);
+  }
+  ask_for_flushes();
+  if (!commit_armed_) {
+    commit_armed_ = true;
+    self_->delayed_send(self_, retry_when_full, commit_group{});
+  }
+  // A log that was cut and written anew may have left a file that nobody needs: no flush would tell of it.
+  release();
+}
+
+void disk_state::room_again() {
+  full_ = false;
+  metrics_->wait->full_since_ns.store(0, std::memory_order_relaxed);
+  if (!std::exchange(refusing_, false))
+    return;
+  spdlog::info("disk: the journal has free space again; accepting produce requests");
+  for (auto& [partition, member] : members_)
+    if (std::exchange(member.knows_full, false))
+      self_->send(member.actor, journal_room{true});
+}
+
+void disk_state::synced(const segments_synced& message) {
+  for (auto& [partition, end] : message.ends)
+    journal_->checkpointed(partition, end);
+  release();
+}
+
+void disk_state::forget(const partitions_forgotten& message) {
+  for (auto& partition : message.partitions) {
+    drop_waiting(partition);
+    journal_->forget(partition);
+    members_.erase(partition);
+  }
+  release();
+}
+
+void disk_state::drop_waiting(const topic_partition& partition) {
+  auto is_its = [&](const journal_append& one) { return one.partition == partition; };
+  std::erase_if(waiting_, is_its);
+  std::erase_if(cuts_, is_its);
+}
+
+void disk_state::release() {
+  auto recycled = wait_for_disk([this] { return journal_->release(); });
+  count_files();
+  if (!recycled) {
+    if (!storage::may_pass(recycled.error()))
+      die(recycled.error());
+    return;
+  }
+  if (*recycled > 0 && full_)
+    commit();
+  else if (*recycled > 0 && journal_->pressure())
+    ask_for_flushes();
+}
+
+void disk_state::ask_for_flushes() {
+  auto oldest = journal_->ledger().oldest();
+  if (asked_for_ == oldest && !full_)
+    return;
+  asked_for_ = oldest;
+  // All older files at once: a partition flushes once for all that it has in them.
+  for (auto& partition : journal_->ledger().partitions_holding(journal_->options().files_max / 2))
+    if (auto member = members_.find(partition); member != members_.end())
+      self_->send(member->second.actor, flush_now{});
+}
+
+void disk_state::idle() {
+  idle_armed_ = false;
+  if (journal_->pressure())
+    ask_for_flushes();
+  if (std::exchange(active_, false)) {
+    wake_when_idle();
+    return;
+  }
+  if (auto sealed = wait_for_disk([this] { return journal_->seal(); }); !sealed) {
+    if (!storage::may_pass(sealed.error()))
+      die(sealed.error());
+    return;
+  }
+  auto more = wait_for_disk([this] { return journal_->prepare_next_file(); });
+  if (!more && !storage::may_pass(more.error()))
+    die(more.error());
+  else if (more && *more)
+    wake_when_idle(); // a piece at a time: others may need the disk
+}
+
+// What the dead actor handed over is written first: other replicas may have it already. If there is no room for it, it
+// was not acknowledged and is given up: it will reach the journal, but nobody will flush it.
+void disk_state::recall(const recall_partition& message) {
+  do
+    commit();
+  while (!full_ && !is_broken_ && has_some_of(message.partition));
+  auto lost_some = has_some_of(message.partition);
+  drop_waiting(message.partition);
+  auto found = storage::recover_partition(*files_, directory_, journal_->options(), message.partition,
+                                          [](const std::string& damage) { spdlog::error("disk: {}", damage); });
+  if (found && lost_some)
+    given_up_[message.partition] = found->tail.empty() ? found->checkpoint.flushed_end : found->tail.back().facts.end();
+  self_->send(message.reply_to, partition_recalled{message.partition, std::move(found), lost_some});
+}
+
+// What partitions have handed over becomes durable, though nobody is left to tell.
+void disk_state::stop(const caf::error& reason) {
+  auto done = write_cuts().and_then([this] { return journal_->commit(); });
+  if (done)
+    if (auto sealed = journal_->seal(); !sealed)
+      done = tl::unexpected<error>(std::move(sealed.error()));
+  if (!done)
+    spdlog::error("disk: failed to write the journal during shutdown: {}", done.error().message());
+  self_->quit(reason);
+}
+
+// What else this step tries may fail for the same reason.
+void disk_state::die(const error& why) {
+  if (std::exchange(is_broken_, true))
+    return;
+  spdlog::critical("disk: fatal error writing the journal: {}", why.message());
+  self_->quit(caf::exit_reason::unhandled_exception);
+}
+
+disk_actor::behavior_type disk(disk_actor::stateful_pointer<disk_state> self, std::shared_ptr<storage::journal> journal,
+                               storage::file_system* files, std::string directory, storage_metrics_ptr metrics) {
+  auto* state = &self->state;
+  state->start(std::move(journal), files, std::move(directory), std::move(metrics));
+  self->set_exit_handler([state](caf::exit_msg& message) { state->stop(message.reason); });
+  // CAF tries one after the other: what comes with each batch stands first.
+  return {
+      [state](journal_append& m) { state->append(m); },
+      [state](commit_group) { state->commit(); },
+      [state](journal_member& m) { state->add_member(m); },
+      [state](const segments_synced& m) { state->synced(m); },
+      [state](const partitions_forgotten& m) { state->forget(m); },
+      [state](const recall_partition& m) { state->recall(m); },
+      [state](idle_check) { state->idle(); },
+      [state](older_files_due) { state->flush_older_files(); },
+  };
+}
+
+// --- the actor with a thread of its own ---
+
+threaded_disk::threaded_disk(caf::actor_config& config, std::shared_ptr<storage::journal> journal,
+                             storage::file_system* files, std::string directory, storage_metrics_ptr metrics)
+    : super(config), begin_([this, journal = std::move(journal), files, directory = std::move(directory),
+                             metrics = std::move(metrics)] { return disk(this, journal, files, directory, metrics); }) {
+}
+
+threaded_disk::behavior_type threaded_disk::make_behavior() { return std::exchange(begin_, {})(); }
+
+/// A partition hands over a small batch, and nothing has been written for a moment.
+bool threaded_disk::is_written_by_sender(const caf::mailbox_element& what, caf::execution_unit* context) const {
+  if (!what.content().match_elements<journal_append>() || !is_worker(context))
+    return false;
+  auto& message = what.content().get_as<journal_append>(0);
+  if (message.flushed || message.batch.size() > small_bytes)
+    return false;
+  auto& pace = state.pace();
+  if (pace.last_write_ns.load(std::memory_order_relaxed) > std::chrono::nanoseconds{soon}.count())
+    return false;
+  if (pace.last_was_alone.load(std::memory_order_relaxed))
+    return true;
+  auto now = home_system().clock().now().time_since_epoch().count();
+  return now - pace.idle_since_ns.load(std::memory_order_relaxed) >= std::chrono::nanoseconds{idle_for}.count();
+}
+
+void threaded_disk::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) {
+  if (!what || !is_written_by_sender(*what, context)) {
+    super::enqueue(std::move(what), context);
+    return;
+  }
+  if (mailbox().push_back(std::move(what)) == caf::intrusive::inbox_result::unblocked_reader) {
+    caf::intrusive_ptr_add_ref(ctrl());
+    lets_pass_ = way_to_followers;
+    context->exec_later(this);
+  }
+}
+
+// The thread waits for the disk in a moment: what the sender has for other nodes is on its way before that.
+caf::resumable::resume_result threaded_disk::resume(caf::execution_unit* context, std::size_t max_throughput) {
+  if (lets_pass_ == 0)
+    return super::resume(context, max_throughput);
+  --lets_pass_;
+  return caf::resumable::resume_later;
+}
+
+} // namespace troupe

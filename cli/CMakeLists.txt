@@ -1,0 +1,18 @@
+# The command line: everything but the node itself, whose run_node() the executable brings along.
+find_package(nlohmann_json REQUIRED)
+troupe_library(cli EXCEPT main.cpp
+  DEPENDS actors/client actors/node actors/remote config runtime/base runtime/metadata runtime/security runtime/record runtime/storage runtime/wire
+  LINK nlohmann_json::nlohmann_json)
+target_compile_definitions(troupe_cli PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")
+
+add_executable(troupe main.cpp)
+target_link_libraries(troupe PRIVATE troupe_cli troupe_actors_node)
+troupe_precompile(troupe optimized)
+# Commands spend their time in the libraries below them, and -O1 compiles a third faster.
+target_compile_options(troupe_cli PRIVATE $<$<CONFIG:Release>:-O1>)
+set_target_properties(troupe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+install(TARGETS troupe RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
+
+# The released names of this library.
+set_target_properties(troupe_cli PROPERTIES OUTPUT_NAME troupe_actors_node_command EXPORT_NAME actors_node_command)
+add_library(troupe_actors_node_command ALIAS troupe_cli)

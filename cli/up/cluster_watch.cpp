@@ -1,0 +1,136 @@
+#include "cli/up/cluster_watch.hpp"
+
+#include "runtime/base/check.hpp"
+
+#include <algorithm>
+
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::int64_t look_interval_ms = 1000;
+/// While topics wait for the brokers that their replicas need.
+constexpr std::int64_t make_interval_ms = 200;
+constexpr std::int64_t question_timeout_ms = 1500;
+
+void wake(int descriptor) {
+  std::uint64_t one = 1;
+  [[maybe_unused]] auto written = ::write(descriptor, &one, sizeof one);
+}
+
+std::string partitions(std::int64_t count) {
+  return std::to_string(count) + (count == 1 ? " partition" : " partitions");
+}
+
+} // namespace
+
+std::vector<std::string> changes_between(const std::optional<cluster_view>& before,
+                                         const std::optional<cluster_view>& after) {
+  std::vector<std::string> changes;
+  if (before.has_value() != after.has_value())
+    changes.push_back(after ? "answers Kafka clients" : "no node answers Kafka clients");
+  if (!after)
+    return changes;
+  static const cluster_view nothing;
+  auto& old = before ? *before : nothing;
+  if (old.controller != after->controller)
+    changes.push_back(after->controller < 0 ? "no controller" : "controller " + std::to_string(after->controller));
+  if (old.leaderless.count != after->leaderless.count)
+    changes.push_back(partitions(after->leaderless.count) + " without a leader");
+  if (old.under_replicated.count != after->under_replicated.count)
+    changes.push_back(partitions(after->under_replicated.count) + " under-replicated");
+  return changes;
+}
+
+cluster_watch::cluster_watch(std::vector<config::address> servers, std::vector<config::topic_entry> topics)
+    : servers_(std::move(servers)), maker_(std::move(topics), servers_.size()),
+      descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
+      stop_descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
+  CHECK(descriptor_ >= 0 && stop_descriptor_ >= 0, "the kernel has eventfd");
+  now_.topics_to_make = maker_.left();
+  if (!servers_.empty())
+    thread_ = std::thread{[this] { run(); }};
+}
+
+cluster_watch::~cluster_watch() {
+  stop();
+  if (thread_.joinable())
+    thread_.join();
+  ::close(descriptor_);
+  ::close(stop_descriptor_);
+}
+
+void cluster_watch::stop() { wake(stop_descriptor_); }
+
+watched_cluster cluster_watch::now() const {
+  std::lock_guard guard{mutex_};
+  return now_;
+}
+
+std::vector<std::string> cluster_watch::news() {
+  std::uint64_t count = 0;
+  [[maybe_unused]] auto taken = ::read(descriptor_, &count, sizeof count);
+  std::lock_guard guard{mutex_};
+  return std::exchange(news_, {});
+}
+
+void cluster_watch::tell(std::string text) {
+  {
+    std::lock_guard guard{mutex_};
+    news_.push_back(std::move(text));
+  }
+  wake(descriptor_);
+}
+
+bool cluster_watch::pause(std::int64_t duration_ms) {
+  pollfd stop{stop_descriptor_, POLLIN, 0};
+  return ::poll(&stop, 1, static_cast<int>(duration_ms)) <= 0;
+}
+
+void cluster_watch::run() {
+  client_options options;
+  options.servers = servers_;
+  options.client_id = "troupe-up";
+  options.timeout_ms = question_timeout_ms;
+  std::optional<kafka_client> client;
+  do {
+    if (!client) {
+      client.emplace(options);
+      client->set_patience_ms(0);
+    }
+    look(*client);
+    if (!now().view) {
+      // A node that hangs still takes connections: the next attempt begins with another one.
+      std::rotate(options.servers.begin(), options.servers.begin() + 1, options.servers.end());
+      client.reset();
+    } else if (maker_.left() > 0) {
+      make_topics(*client);
+    }
+  } while (pause(maker_.left() == 0 && now().view ? look_interval_ms : make_interval_ms));
+}
+
+void cluster_watch::look(kafka_client& client) {
+  auto seen = look_at_partitions(client);
+  auto view = seen ? std::optional{std::move(*seen)} : std::nullopt;
+  auto changes = changes_between(now().view, view);
+  {
+    std::lock_guard guard{mutex_};
+    now_.view = std::move(view);
+  }
+  for (auto& change : changes)
+    tell("cluster: " + change);
+}
+
+void cluster_watch::make_topics(kafka_client& client) {
+  for (auto& one : maker_.make(client))
+    tell(std::move(one.text));
+  std::lock_guard guard{mutex_};
+  now_.topic_refused = maker_.was_refused();
+  now_.topics_to_make = maker_.left();
+}
+
+} // namespace troupe::command

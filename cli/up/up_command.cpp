@@ -1,0 +1,72 @@
+// troupe up
+#include "cli/cluster_file.hpp"
+#include "cli/commands.hpp"
+#include "cli/up/run_cluster.hpp"
+
+#include <algorithm>
+
+namespace troupe::command {
+
+namespace {
+
+struct up_arguments {
+  std::string file;
+  std::vector<std::string> nodes;
+  std::string data;
+  bool only_once = false;
+  bool is_plain = false;
+};
+
+/// What is wrong with a name in --nodes.
+std::string unknown_node(const std::string& name, const config::topology& file) {
+  return "there is no node '" + name + "' in the file: there " + (file.nodes.size() == 1 ? "is only " : "are ")
+         + file.names();
+}
+
+int bring_up(const up_arguments& arguments, const streams& to) {
+  config::topology_request request;
+  request.data_base = arguments.data;
+  auto file = load_cluster_file(arguments.file, request);
+  if (!file) {
+    report(to, file.error());
+    return exit_usage;
+  }
+  report_warnings(to, *file);
+  for (auto& name : arguments.nodes)
+    if (!file->find(name)) {
+      report(to, unknown_node(name, *file));
+      return exit_usage;
+    }
+  cluster_run run{arguments.file, {}, file->topics, !arguments.data.empty(), arguments.only_once, arguments.is_plain};
+  for (auto& node : file->nodes)
+    if (arguments.nodes.empty()
+        || std::find(arguments.nodes.begin(), arguments.nodes.end(), node.name) != arguments.nodes.end())
+      run.nodes.push_back(node);
+  return run_cluster(run, to);
+}
+
+} // namespace
+
+void add_up_command(CLI::App& app, invocation& chosen) {
+  auto arguments = std::make_shared<up_arguments>();
+  auto* up = add_command(
+      app, "up",
+      "Run the cluster defined in FILE on this machine, one process per node, until SIGTERM or SIGINT; a second\n"
+      "signal kills the nodes. Nodes that exit are restarted. Each logs to the file `log` in its data directory.\n"
+      "Topics declared in FILE are created once the cluster is available.\n"
+      "Exits with 0 only if all nodes started and shut down cleanly.",
+      "  troupe up config/topologies/three-nodes.toml --data /tmp/cluster\n");
+  up->add_option("FILE", arguments->file, "TOML configuration file, such as config/topologies/three-nodes.toml")
+      ->required();
+  up->add_option("--nodes", arguments->nodes, "Run only these nodes, comma-separated")
+      ->delimiter(',')
+      ->type_name("NAME")
+      ->allow_extra_args(false);
+  up->add_option("--data", arguments->data, "Store each node's data in DIR/NAME, overriding the file")
+      ->type_name("DIR");
+  up->add_flag("--once", arguments->only_once, "Do not restart nodes that exit");
+  up->add_flag("--plain", arguments->is_plain, "Print one line per event instead of a table, even on a terminal");
+  up->callback([arguments, &chosen] { chosen = [arguments](const streams& to) { return bring_up(*arguments, to); }; });
+}
+
+} // namespace troupe::command

@@ -1,0 +1,62 @@
+#include "runtime/storage/journal/journal_replay.hpp"
+
+#include "runtime/record/batch_view.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe::storage {
+
+bool journal_tail::add(const journal_entry& entry, offset flushed_end) {
+  while (!batches_.empty() && batches_.back().facts.end() > entry.base_offset)
+    batches_.pop_back();
+  cut_ = entry.is_truncation() ? std::optional{entry.next_offset} : std::nullopt;
+  if (entry.flushed) {
+    flushed_ = flushed_segments{entry.next_offset, entry.flushed->base};
+    return true;
+  }
+  if (entry.is_truncation()) {
+    if (flushed_)
+      flushed_->end = std::min(flushed_->end, entry.next_offset);
+    return true;
+  }
+  if (entry.next_offset <= flushed_end)
+    return true;
+  auto view = record::batch_view::parse(entry.batch.view());
+  if (!view || view->base_offset() != entry.base_offset || view->next_offset() != entry.next_offset)
+    return false;
+  batches_.push_back({entry.batch, facts_of(*view)});
+  return true;
+}
+
+void journal_tail::drop_below(offset end) {
+  std::erase_if(batches_, [&](const tail_batch& batch) { return batch.facts.base < end; });
+}
+
+offset journal_tail::begin_of_batch_at(offset end) const noexcept {
+  return batches_.empty() ? end : std::min(end, batches_.front().facts.base);
+}
+
+// The journal hears of a cut first. If the process ended before the checkpoint did, and nothing is left, the log may
+// start behind its end, or where those records were that were cut off.
+std::optional<std::string> journal_tail::complete(const topic_partition& name, recovered_partition& found) {
+  found.tail = std::move(batches_);
+  auto end = found.tail.empty() ? found.checkpoint.flushed_end : found.tail.back().facts.end();
+  auto log_start = found.checkpoint.log_start;
+  auto begin = std::min(log_start, cut_.value_or(log_start));
+  if (end > log_start || (end == log_start && begin == log_start))
+    return std::nullopt;
+  found.checkpoint.log_start = end;
+  found.begins_at = begin;
+  if (cut_)
+    return std::nullopt;
+  return name.to_string() + ": offsets " + std::to_string(end.value()) + " to " + std::to_string(log_start.value() - 1)
+         + " are missing";
+}
+
+std::string damaged_batch_sentence(const journal_entry& entry) {
+  return "the journal's batch of " + entry.partition.to_string() + " at offset "
+         + std::to_string(entry.base_offset.value()) + " does not match its entry header";
+}
+
+} // namespace troupe::storage

@@ -1,0 +1,43 @@
+// What the journal says of one partition, gathered while it is replayed.
+#pragma once
+
+#include "runtime/storage/journal/journal.hpp"
+#include "runtime/storage/log/log_types.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace troupe::storage {
+
+/// Segments that the checkpoint may not know yet.
+struct flushed_segments {
+  offset end; ///< everything below is in them, synced
+  offset last_segment;
+};
+
+class journal_tail {
+public:
+  /// The next entry. `flushed_end`: what lies below is in segments, by the checkpoint, and not kept here. False if the
+  /// batch is not what its frame says: it is skipped.
+  bool add(const journal_entry& entry, offset flushed_end);
+  /// All below `end` turned out to be in segments.
+  void drop_below(offset end);
+
+  const std::vector<tail_batch>& batches() const noexcept { return batches_; }
+  /// Puts it behind what the checkpoint says. A sentence for a person if records are missing there.
+  std::optional<std::string> complete(const topic_partition& name, recovered_partition& found);
+  const std::optional<flushed_segments>& flushed() const noexcept { return flushed_; }
+  /// Where the batch begins that goes on behind `end`; `end` if there is none. The log may start within a batch.
+  offset begin_of_batch_at(offset end) const noexcept;
+
+private:
+  std::vector<tail_batch> batches_; ///< by offset
+  std::optional<flushed_segments> flushed_;
+  std::optional<offset> cut_; ///< by the newest entry: to there
+};
+
+/// For a person: that the entry's batch was skipped.
+std::string damaged_batch_sentence(const journal_entry& entry);
+
+} // namespace troupe::storage

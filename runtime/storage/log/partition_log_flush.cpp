@@ -1,0 +1,257 @@
+// The part of the partition log that gives orders to the flusher: flush, roll, retention.
+#include "runtime/base/check.hpp"
+#include "runtime/base/random.hpp"
+#include "runtime/storage/log/partition_log.hpp"
+
+#include <algorithm>
+
+namespace troupe::storage {
+
+namespace {
+
+/// Derived from the segment's identity, so that it is the same for every batch and after a restart.
+std::int64_t roll_jitter_ms(const log_options& options, const topic_partition& partition, offset base) noexcept {
+  auto bound = std::min(options.segment_jitter_ms, options.segment_ms);
+  if (bound <= 0)
+    return 0;
+  auto seed = random_source{std::hash<topic_partition>{}(partition)}.next() + static_cast<std::uint64_t>(base.value());
+  return static_cast<std::int64_t>(random_source{seed}.below(static_cast<std::uint64_t>(bound)));
+}
+
+} // namespace
+
+std::optional<flush_request> partition_log::next_flush(timestamp_ms now, bool force) {
+  auto straight = goes_straight();
+  if (flush_outstanding() || tail_.unflushed_bytes() == 0 || !(straight || force || flush_is_due(now)))
+    return std::nullopt;
+  auto limit = straight ? log_end_ : force ? durable_end_ : std::min(durable_end_, settled_end_);
+  auto i = tail_.flushed_count();
+  if (tail_[i].facts.end() > limit)
+    return std::nullopt;
+  flush_request order;
+  order.checkpoint.segments = segments_;
+  auto index_gap = index_gap_bytes_;
+  if (segments_.empty() || must_roll(segments_.back(), tail_[i].facts, tail_[i].data.size())) {
+    begin_segment(order, tail_[i].facts.base);
+    index_gap = 0;
+  }
+  auto& target = order.checkpoint.segments.back();
+  order.segment = target.name();
+  order.position = target.size_bytes;
+  order.creates_segment = order.position == 0;
+  for (; i < tail_.size() && tail_[i].facts.end() <= limit; ++i) {
+    auto& batch = tail_[i];
+    auto full = order.size_bytes + batch.data.size() > options_.flush_max_bytes;
+    if (!order.batches.empty() && (full || must_roll(target, batch.facts, batch.data.size())))
+      break;
+    take_batch(order, batch, index_gap);
+    target.appended_at = batch.facts.came_at == no_timestamp ? now : batch.facts.came_at;
+  }
+  order.checkpoint.flushed_end = tail_[i - 1].facts.end();
+  auto placed = place_order(std::move(order), log_start_, index_gap, now);
+  outstanding_->is_straight = straight;
+  if (!straight && i < tail_.size() && tail_[i].facts.end() <= limit) // what did not fit stays due
+    make_flush_due();
+  return placed;
+}
+
+void partition_log::make_flush_due() noexcept {
+  unflushed_since_ = no_timestamp;
+  if (outstanding_)
+    outstanding_->since = no_timestamp;
+}
+
+bool partition_log::has_expired_unflushed(timestamp_ms now) const noexcept {
+  return options_.retention_ms >= 0 && tail_.unflushed_bytes() > 0
+         && now - tail_[tail_.flushed_count()].facts.time() > options_.retention_ms;
+}
+
+/// A segment whose age is not known ages from now on.
+void partition_log::date_segments(timestamp_ms now) noexcept {
+  for (auto& segment : segments_)
+    if (segment.newest_time() == no_timestamp)
+      segment.appended_at = now;
+}
+
+bool partition_log::flush_is_due(timestamp_ms now) const noexcept {
+  return tail_.unflushed_bytes() >= options_.flush_bytes || unflushed_since_ == no_timestamp
+         || now - unflushed_since_ >= options_.flush_ms;
+}
+
+bool partition_log::must_roll(const segment_info& segment, const batch_facts& next, std::size_t size) const noexcept {
+  if (next.base < flushed_end_)
+    return true;
+  if (segment.size_bytes == 0)
+    return false;
+  // What compaction wrote stays as it is, even where a cut has made it the last one.
+  if (segment.revision > 0 || segment.size_bytes + size > options_.segment_bytes)
+    return true;
+  if (segment.first_timestamp == no_timestamp) // of before a crash: nobody knows how old it is
+    return next.time() != no_timestamp;
+  return next.time() - segment.first_timestamp > options_.segment_ms - roll_jitter_ms(options_, name_, segment.base);
+}
+
+// Where the log starts within its first batch, that takes the place of whatever lay below.
+void partition_log::begin_segment(flush_request& order, offset base) const {
+  if (base < flushed_end_) {
+    for (auto& segment : segments_)
+      if (segment.name() != base)
+        order.removed.push_back(segment.name());
+    order.checkpoint.segments.clear();
+  } else if (!segments_.empty()) {
+    order.finished = finished_segment{segments_.back().name(), segments_.back().size_bytes};
+  }
+  order.checkpoint.segments.push_back({base, 0, no_timestamp, {}});
+}
+
+void partition_log::take_batch(flush_request& order, const tail_batch& batch, std::uint64_t& index_gap_bytes) const {
+  auto& target = order.checkpoint.segments.back();
+  auto& facts = batch.facts;
+  if (target.size_bytes == 0 || index_gap_bytes >= options_.index_interval_bytes) {
+    order.index.push_back({facts.base, target.size_bytes, target.max_timestamp.timestamp});
+    index_gap_bytes = 0;
+  }
+  if (target.size_bytes == 0)
+    target.first_timestamp = facts.time();
+  if (facts.max_timestamp > target.max_timestamp.timestamp)
+    target.max_timestamp = {facts.max_timestamp, facts.base};
+  target.size_bytes += batch.data.size();
+  index_gap_bytes += batch.data.size();
+  order.size_bytes += batch.data.size();
+  order.batches.push_back(batch.data);
+}
+
+flush_request partition_log::place_order(flush_request order, offset log_start, std::uint64_t index_gap_bytes,
+                                         timestamp_ms now) {
+  order.partition = name_;
+  order.checkpoint.log_start = log_start;
+  complete_checkpoint(order.checkpoint);
+  outstanding_ =
+      outstanding_order{order.checkpoint.flushed_end, log_start, order.checkpoint.segments, index_gap_bytes, now};
+  outstanding_->compacted = compacted_;
+  outstanding_->removes = !order.removed.empty();
+  return order;
+}
+
+// Epochs are kept as far back as the segments reach.
+void partition_log::complete_checkpoint(partition_checkpoint& out) const {
+  auto epochs = epochs_;
+  if (!out.segments.empty())
+    epochs.truncate_front(out.segments.front().base);
+  for (auto& e : epochs.starts())
+    if (e.start < out.flushed_end)
+      out.epochs.push_back(e);
+  out.settled = std::min(settled_end_, out.flushed_end);
+  out.producers = producers_.snapshot(out.flushed_end);
+  out.compacted = compacted_;
+}
+
+bool partition_log::on_flushed(const result<flush_result>& done) {
+  CHECK(outstanding_.has_value(), "an answer belongs to an order");
+  auto order = std::move(*outstanding_);
+  outstanding_.reset();
+  flush_failed_ = !done;
+  if (!done && order.replaced_end > offset{0})
+    rest_from_compaction(order.compacted_at);
+  if (!done)
+    return false;
+  CHECK(done->partition == name_ && done->flushed_end == order.end, "the answer belongs to the order");
+  segments_ = std::move(order.segments);
+  segments_size_bytes_ = 0;
+  for (auto& s : segments_)
+    segments_size_bytes_ += s.size_bytes;
+  index_gap_bytes_ = order.index_gap_bytes;
+  flushed_end_ = order.end;
+  for (auto i = tail_.find(handed_end_); i < tail_.size() && tail_[i].facts.end() <= flushed_end_; ++i)
+    unhanded_bytes_ -= tail_[i].data.size();
+  log_start_ = order.log_start;
+  unflushed_since_ = order.since;
+  if (!segments_.empty())
+    epochs_.truncate_front(segments_.front().base);
+  compacted_ = std::move(order.compacted);
+  tail_.mark_flushed(flushed_end_);
+  tail_.drop_below(std::max(log_start_, order.replaced_end));
+  return order.removes || order.replaced_end > offset{0};
+}
+
+std::optional<flush_request> partition_log::repeat_flushed() {
+  if (flush_outstanding() || segments_.empty() || (may_be_cut_ && tail_.unflushed_bytes() > 0))
+    return std::nullopt;
+  flush_request order;
+  order.checkpoint.segments = segments_;
+  order.segment = segments_.back().name();
+  order.position = segments_.back().size_bytes;
+  order.checkpoint.flushed_end = flushed_end_;
+  return place_order(std::move(order), log_start_, index_gap_bytes_, unflushed_since_);
+}
+
+std::optional<flush_request> partition_log::expire(timestamp_ms now, offset high_watermark) {
+  date_segments(now);
+  return flush_outstanding() ? std::nullopt : order_removal(removable_segments(now, high_watermark));
+}
+
+std::optional<flush_request> partition_log::next_deletion(offset high_watermark) {
+  if (flush_outstanding() || log_start_wanted_ <= log_start_)
+    return std::nullopt;
+  return order_removal(removable_segments(no_timestamp, high_watermark));
+}
+
+std::optional<flush_request> partition_log::order_removal(std::size_t segments) {
+  auto log_start = std::max(log_start_, log_start_wanted_);
+  if (segments > 0)
+    log_start = std::max(log_start, segment_end(segments - 1));
+  if (segments == 0 && log_start == log_start_)
+    return std::nullopt;
+  flush_request order;
+  order.moves_log_start = true;
+  auto kept = segments_.begin() + static_cast<std::ptrdiff_t>(segments);
+  for (auto it = segments_.begin(); it != kept; ++it)
+    order.removed.push_back(it->name());
+  auto& left = order.checkpoint.segments;
+  left.assign(kept, segments_.end());
+  auto index_gap = index_gap_bytes_;
+  if (left.empty() && flushed_end_ > offset{0}) {
+    // An empty segment says where the log ends, should the checkpoint ever be lost.
+    left.push_back({flushed_end_, 0, no_timestamp, {}});
+    index_gap = 0;
+  }
+  if (!left.empty()) {
+    order.segment = left.back().name();
+    order.position = left.back().size_bytes;
+    order.creates_segment = order.position == 0;
+  }
+  order.checkpoint.flushed_end = flushed_end_;
+  return place_order(std::move(order), log_start, index_gap, unflushed_since_);
+}
+
+std::size_t partition_log::removable_segments(timestamp_ms now, offset high_watermark) const noexcept {
+  auto log_size = size_bytes();
+  auto log_start = std::max(log_start_, log_start_wanted_);
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < segments_.size(); ++i) {
+    auto& segment = segments_[i];
+    auto is_last = i + 1 == segments_.size();
+    if (is_last && segment.size_bytes == 0) // of another one the log goes on in a new one
+      break;
+    auto goes = segment_end(i) <= log_start || is_expired(segment, log_size, now);
+    // Where compaction has left no record there is no time either: that goes together with what follows it.
+    auto is_empty = segment.max_timestamp.timestamp == no_timestamp && segment.first_timestamp == no_timestamp
+                    && (segment.revision > 0 || segment.size_bytes == 0);
+    if (segment_end(i) > high_watermark || !(goes || is_empty))
+      break;
+    count = goes ? i + 1 : count;
+    log_size -= segment.size_bytes;
+  }
+  return count;
+}
+
+bool partition_log::is_expired(const segment_info& segment, std::uint64_t log_size, timestamp_ms now) const noexcept {
+  if (now == no_timestamp)
+    return false;
+  if (options_.retention_ms >= 0 && now - segment.newest_time() > options_.retention_ms)
+    return true;
+  return options_.retention_bytes >= 0
+         && log_size >= static_cast<std::uint64_t>(options_.retention_bytes) + segment.size_bytes;
+}
+
+} // namespace troupe::storage

@@ -1,1 +1,0 @@
-troupe_test(base SOURCES bytes.cpp cursor.cpp restart_backoff.cpp text.cpp values.cpp ROOMS runtime/base)

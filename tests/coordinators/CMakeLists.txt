@@ -1,5 +1,0 @@
-troupe_test(coordinators SOURCES failover.cpp
-          ../replicas/replica_workshop.cpp ../replicas/workshop_clients.cpp group_workshop.cpp
-  ROOMS actors/controller actors/coordinator actors/partition actors/simulated actors/interface runtime/coordinator runtime/simulated
-        runtime/metadata runtime/base
-  LINK spdlog::spdlog)

@@ -1,0 +1,3 @@
+troupe_test(native
+  SOURCES ../remote/asker.cpp ../remote/relay.cpp
+  ROOMS actors/client actors/node actors/remote actors/testing actors/interface runtime/record runtime/base)

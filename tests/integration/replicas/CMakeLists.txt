@@ -1,0 +1,3 @@
+troupe_test(replicas
+  ROOMS actors/partition actors/simulated actors/interface runtime/simulated runtime/metadata runtime/base
+  LINK spdlog::spdlog)

@@ -1,3 +1,0 @@
-troupe_test(security
-  SOURCES certificates.cpp
-  ROOMS runtime/security runtime/base)

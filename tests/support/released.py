@@ -1,0 +1,70 @@
+"""The fixtures that the released version made (tests/system/release/make_fixtures.py), and steps that tests across versions share."""
+import contextlib
+import pathlib
+import tarfile
+
+import cluster
+import node
+import process
+import wire
+from report import check, check_equal
+
+DATA = node.ROOT / "tests/system/release/data"
+DATA_FIXTURES = ("single-stopped", "single-killed", "cluster-stopped", "cluster-killed")
+# Nothing in a fixture may expire, however old it gets, and no leader may move during a check.
+SETTINGS = {"log_retention_ms": -1, "offsets_retention_minutes": 2**31 - 1, "producer_id_expiration_ms": 10**14,
+            "offsets_topic_num_partitions": 3, "group_initial_rebalance_delay_ms": 0, "auto_leader_rebalance_enable": "false"}
+
+
+def unpack(name):
+    folder = pathlib.Path(process.workdir(name))
+    with tarfile.open(DATA / f"{name}.tar.xz") as archive:
+        archive.extractall(folder)
+    return folder
+
+
+def deployment(name, folder):
+    """The node or the cluster of a data fixture, not started."""
+    if name.startswith("cluster"):
+        return cluster.Cluster(folder, settings=SETTINGS)
+    return node.Node(folder, settings={**SETTINGS, "admin_listener": "off"})
+
+
+def nodes_of(broker):
+    return broker.members if isinstance(broker, cluster.Cluster) else [broker]
+
+
+def await_settled(broker):
+    """Waits until every node advertises the current ports, and every partition has a leader and all replicas in sync."""
+    def is_settled(one):
+        with one.connect() as c:
+            brokers, topics = c.metadata()
+            return {port for _, port in brokers.values()} == {n.port for n in nodes_of(broker)} and all(
+                leader >= 0 and len(in_sync) == len(replicas) for topic in topics for leader, replicas, in_sync in c.replicas(topic).values())
+    process.wait_until(lambda: all(map(is_settled, nodes_of(broker))), 60, "leaders, and all replicas in sync", step_s=0.05)
+
+
+def force_snapshot(broker, topic):
+    """Changes a config of the topic until every node has written a new metadata snapshot."""
+    files = [one.data / "metadata/snapshot" for one in nodes_of(broker)]
+    before = {file: file.exists() and file.read_bytes() for file in files}
+    with nodes_of(broker)[0].connect(30) as c:
+        for change in range(5000):
+            if all(file.exists() and file.read_bytes() != before[file] for file in files):
+                return
+            check_equal(c.set_config(wire.TOPIC_RESOURCE, topic, "file.delete.delay.ms", change)[0], 0, "error of a config change")
+    raise AssertionError("no metadata snapshot after 5000 changes")
+
+
+def verify_files(one):
+    """Checks every checksum in the data directory of a stopped node."""
+    done = one.tool("log", "verify", one.data, deadline_s=120)
+    check(done.returncode == 0, f"troupe log verify: {(done.stdout + done.stderr).decode()[-800:]}")
+
+
+@contextlib.contextmanager
+def restore(name):
+    """Runs the binary under test on a copy of a data fixture."""
+    with deployment(name, unpack(name)) as broker:
+        await_settled(broker)
+        yield broker

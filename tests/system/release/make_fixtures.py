@@ -1,0 +1,66 @@
+"""Records the fixtures in data/ from the released version. Run it when a fixture must cover more, never to make a test pass.
+
+  tests/system/upgrade/build_release.sh
+  make -C build/released install PREFIX="$PWD/build/released/prefix"
+  TROUPE_BIN="$PWD/build/released/prefix/bin/troupe" PYTHONPATH=tests/support \\
+    python3 tests/system/release/make_fixtures.py build/released [part of a fixture's name ...]
+"""
+import functools
+import json
+import os
+import pathlib
+import subprocess
+import sys
+
+import node
+import process
+import released
+import stored_state
+import surface
+from report import Cases, check, check_equal
+
+SOURCE = pathlib.Path(sys.argv[1])
+fixtures = Cases("fixtures")
+# The fixtures store listener ports; these are outside the range that running tests use.
+os.environ["TROUPE_TEST_PORTS"] = "30000-30999"
+
+
+def pack(name, folder, paths):
+    subprocess.run(["tar", "--create", "--xz", "--sparse", "--hole-detection=raw", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",
+                    "--file", released.DATA / f"{name}.tar.xz", "--directory", folder, *(path.relative_to(folder) for path in paths)], check=True)
+
+
+def record(part, lines):
+    lines = set(lines)
+    lines -= {line.rpartition(" ")[0] for line in lines if ": $" in line}  # a JSON key's type implies the key
+    (released.DATA / f"{part}.txt").write_text("".join(f"{line}\n" for line in sorted(lines)))
+
+
+def data_directories(name):
+    with released.deployment(name, process.workdir(name)) as broker:
+        nodes, producer = released.nodes_of(broker), stored_state.populate(broker)
+        with broker.connect_leader("idempotent") as c:
+            for sequence in range(8):
+                check_equal(c.produce("idempotent", 0, stored_state.idempotent_batch(producer, sequence)), (0, sequence), "write")
+        expected = broker.folder / "expected.json"
+        expected.write_text(json.dumps({"producer": producer, "state": stored_state.observe(nodes[0])}, indent=1))
+        if name.endswith("stopped"):
+            check_equal(broker.stop(), 0, "exit code")
+    for one in nodes:  # leaving the block has killed them
+        check(not stored_state.in_segments(one, b"number 7"), "the last records must be in the journal alone")
+        for file in one.data.glob("journal/*.journal"):
+            subprocess.run(["fallocate", "--dig-holes", file], check=True)
+    pack(name, broker.folder, [expected, *(one.data for one in nodes)])
+
+
+for fixture in released.DATA_FIXTURES:
+    fixtures.add(fixture, functools.partial(data_directories, fixture))
+fixtures.add("sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.cpp")), SOURCE / "examples/check.py",
+                                                         SOURCE / "config/topologies"]))
+fixtures.add("package", lambda: record("package", surface.package(pathlib.Path(node.BINARY).parents[1])))
+fixtures.add("command_line", lambda: record("command_line", surface.command_line()))
+# Only what every run shows: a key that depends on timing is no promise.
+fixtures.add("running_cluster", lambda: record("running_cluster", set.intersection(*(set(surface.running_cluster()) for _ in range(5)))))
+
+if __name__ == "__main__":
+    sys.exit(fixtures.run(only=sys.argv[2:]))

@@ -1,0 +1,1 @@
+troupe_test(testing ROOMS actors/testing runtime/simulated runtime/base)

@@ -1,0 +1,1 @@
+troupe_test(config ROOMS config)

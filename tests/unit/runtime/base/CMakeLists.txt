@@ -1,0 +1,1 @@
+troupe_test(base ROOMS runtime/base)

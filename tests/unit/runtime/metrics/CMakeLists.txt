@@ -1,0 +1,1 @@
+troupe_test(metrics ROOMS runtime/metrics runtime/base)

@@ -1,0 +1,2 @@
+troupe_test(record
+  ROOMS runtime/record)

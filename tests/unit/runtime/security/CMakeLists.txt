@@ -1,0 +1,2 @@
+troupe_test(security
+  ROOMS runtime/security runtime/base)

@@ -1,0 +1,2 @@
+troupe_test(storage-journal OPTIMIZE
+  ROOMS runtime/storage runtime/simulated)

@@ -1,0 +1,2 @@
+troupe_test(storage-log OPTIMIZE
+  ROOMS runtime/storage runtime/simulated)
