@@ -1,7 +1,7 @@
 // The command `troupe`: parses its arguments and runs the subcommand that they name.
 #pragma once
 
-#include "cli/outcome.hpp"
+#include "cli/common/outcome.hpp"
 
 #include <string>
 #include <vector>

@@ -1,7 +1,7 @@
 // The subcommands, one file each. Each adds itself to the command line and says what to run when it is named.
 #pragma once
 
-#include "cli/arguments.hpp"
+#include "cli/common/arguments.hpp"
 
 namespace troupe::command {
 

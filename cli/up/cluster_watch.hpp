@@ -2,8 +2,8 @@
 // how it is.
 #pragma once
 
-#include "cli/cluster_view.hpp"
-#include "cli/topic_maker.hpp"
+#include "cli/cluster/cluster_view.hpp"
+#include "cli/node/topic_maker.hpp"
 #include "config/cluster_options.hpp"
 
 #include <mutex>

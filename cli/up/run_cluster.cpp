@@ -1,7 +1,7 @@
 #include "cli/up/run_cluster.hpp"
 
-#include "cli/cluster_file.hpp"
-#include "cli/moment.hpp"
+#include "cli/common/moment.hpp"
+#include "cli/config/cluster_file.hpp"
 #include "cli/up/child_process.hpp"
 #include "cli/up/status_board.hpp"
 #include "runtime/base/check.hpp"

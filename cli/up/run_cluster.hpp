@@ -1,7 +1,7 @@
 // The nodes of a cluster as processes of this machine: started, watched, started again and stopped.
 #pragma once
 
-#include "cli/outcome.hpp"
+#include "cli/common/outcome.hpp"
 #include "config/topology.hpp"
 
 #include <string>

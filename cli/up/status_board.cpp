@@ -1,6 +1,6 @@
 #include "cli/up/status_board.hpp"
 
-#include "cli/text_table.hpp"
+#include "cli/common/text_table.hpp"
 
 #include <algorithm>
 

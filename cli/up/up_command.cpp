@@ -1,6 +1,6 @@
 // troupe up
-#include "cli/cluster_file.hpp"
 #include "cli/commands.hpp"
+#include "cli/config/cluster_file.hpp"
 #include "cli/up/run_cluster.hpp"
 
 #include <algorithm>

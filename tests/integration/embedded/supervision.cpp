@@ -3,8 +3,8 @@
 
 #include "actors/node/node_supervisor.hpp"
 #include "actors/node/node_system.hpp"
-#include "cli/http_get.hpp"
-#include "cli/moment.hpp"
+#include "cli/common/http_get.hpp"
+#include "cli/common/moment.hpp"
 #include "tests/integration/remote/asker.hpp"
 #include "tests/integration/remote/relay.hpp"
 

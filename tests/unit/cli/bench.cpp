@@ -1,6 +1,6 @@
 #define CAF_SUITE command_bench
 
-#include "cli/bench_load.hpp"
+#include "cli/bench/bench_load.hpp"
 
 #include "caf/test/unit_test.hpp"
 

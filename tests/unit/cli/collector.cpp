@@ -1,7 +1,7 @@
 #define CAF_SUITE command_collector
 
-#include "cli/line_input.hpp"
-#include "cli/record_collector.hpp"
+#include "cli/produce/line_input.hpp"
+#include "cli/produce/record_collector.hpp"
 
 #include "caf/test/unit_test.hpp"
 

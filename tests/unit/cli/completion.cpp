@@ -1,6 +1,6 @@
 #define CAF_SUITE completion
 
-#include "cli/completion.hpp"
+#include "cli/help/completion.hpp"
 
 #include "cli/command_line.hpp"
 #include "cli/commands.hpp"

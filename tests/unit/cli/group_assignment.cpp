@@ -1,6 +1,6 @@
 #define CAF_SUITE group_assignment
 
-#include "cli/group_assignment.hpp"
+#include "cli/group/group_assignment.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -1,6 +1,6 @@
 #define CAF_SUITE group_membership
 
-#include "cli/group_membership.hpp"
+#include "cli/group/group_membership.hpp"
 
 #include "runtime/wire/error_code.hpp"
 

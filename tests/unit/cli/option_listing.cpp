@@ -1,6 +1,6 @@
 #define CAF_SUITE option_listing
 
-#include "cli/option_listing.hpp"
+#include "cli/config/option_listing.hpp"
 
 #include "config/kafka_names.hpp"
 #include "config/option_table.hpp"

@@ -1,8 +1,8 @@
 #define CAF_SUITE command_output
 
-#include "cli/json_line.hpp"
-#include "cli/progress.hpp"
-#include "cli/record_format.hpp"
+#include "cli/common/json_line.hpp"
+#include "cli/common/progress.hpp"
+#include "cli/consume/record_format.hpp"
 
 #include "caf/test/unit_test.hpp"
 

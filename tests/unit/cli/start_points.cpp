@@ -1,6 +1,6 @@
 #define CAF_SUITE command_start
 
-#include "cli/offsets.hpp"
+#include "cli/common/offsets.hpp"
 #include "runtime/record/partitioner.hpp"
 
 #include "caf/test/unit_test.hpp"

@@ -1,7 +1,7 @@
 #define CAF_SUITE status
 
-#include "cli/cluster_status.hpp"
-#include "cli/http_get.hpp"
+#include "cli/cluster/cluster_status.hpp"
+#include "cli/common/http_get.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -1,9 +1,9 @@
 #define CAF_SUITE topic_settings
 
-#include "cli/topic_settings.hpp"
+#include "cli/topic/topic_settings.hpp"
 
-#include "cli/text_table.hpp"
-#include "cli/topic_actions.hpp"
+#include "cli/common/text_table.hpp"
+#include "cli/topic/topic_actions.hpp"
 #include "runtime/metadata/topic_config.hpp"
 
 #include "caf/test/unit_test.hpp"

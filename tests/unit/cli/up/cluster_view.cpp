@@ -1,6 +1,6 @@
 #define CAF_SUITE up_cluster_view
 
-#include "cli/cluster_view.hpp"
+#include "cli/cluster/cluster_view.hpp"
 
 #include "caf/test/unit_test.hpp"
 

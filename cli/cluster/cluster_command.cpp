@@ -1,0 +1,125 @@
+// troupe cluster status, add-controller, remove-controller, unregister
+#include "cli/cluster/cluster_view.hpp"
+#include "cli/commands.hpp"
+#include "cli/common/client_command.hpp"
+#include "runtime/wire/raft_voters.hpp"
+#include "runtime/wire/unregister_broker.hpp"
+
+#include <algorithm>
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+struct cluster_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  std::int32_t node = 0;
+};
+
+int show_cluster(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
+  auto view = look_at_everything(client);
+  if (!view)
+    return report(to, view.error());
+  if (arguments.is_json)
+    to.out << view_as_json(*view) << '\n';
+  else
+    to.out << view_as_text(*view);
+  return is_led(*view) ? exit_done : exit_failed;
+}
+
+constexpr std::int32_t change_timeout_ms = 5'000;
+
+/// Prints what was done, or why not.
+template <class Response>
+int tell(const cluster_arguments& arguments, const streams& to, const result<Response>& answer, const char* done) {
+  if (!answer)
+    return report(to, answer.error());
+  if (answer->error_code != 0)
+    return report(to, describe(answer->error_code, answer->error_message));
+  to.out << "node " << arguments.node << done << '\n';
+  return exit_done;
+}
+
+// Asked a second time because the first answer was lost, the cluster says that it is so already: true, and no
+// harm done.
+int add_controller(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
+  wire::add_raft_voter_request request;
+  request.timeout_ms = change_timeout_ms;
+  request.voter_id = arguments.node;
+  return tell(arguments, to, client.call_any<wire::add_raft_voter_response>(request), " votes in the quorum now");
+}
+
+int remove_controller(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
+  wire::remove_raft_voter_request request;
+  request.voter_id = arguments.node;
+  return tell(arguments, to, client.call_any<wire::remove_raft_voter_response>(request),
+              " does not vote any more; it follows the log as an observer");
+}
+
+/// What the cluster would miss of a broker that is not there; empty: nothing.
+std::string still_needed(const cluster_view& view, std::int32_t node) {
+  auto id = std::to_string(node);
+  for (auto& broker : view.brokers)
+    if (broker.id == node && broker.is_fenced && broker.replicas > 0)
+      return "broker " + id + " has " + std::to_string(broker.replicas)
+             + " replicas: move them first with `troupe cluster reassign --without " + id + "`";
+  auto votes = view.quorum && std::any_of(view.quorum->voters.begin(), view.quorum->voters.end(), [node](auto& voter) {
+                 return voter.id == node;
+               });
+  return votes ? "node " + id + " is a voter in the controller quorum: run `troupe cluster remove-controller " + id
+                     + "` first"
+               : "";
+}
+
+int unregister(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
+  auto view = look_at_everything(client);
+  if (!view)
+    return report(to, view.error());
+  if (auto why = still_needed(*view, arguments.node); !why.empty())
+    return report(to, why);
+  wire::unregister_broker_request request;
+  request.broker_id = arguments.node;
+  return tell(arguments, to, client.call_any<wire::unregister_broker_response>(request), " is forgotten");
+}
+
+void add_change(CLI::App& cluster, invocation& chosen, const std::string& name, const std::string& description,
+                client_action<cluster_arguments> action) {
+  auto change = add_client_command(cluster, chosen, name, description, "  troupe cluster " + name + " 3\n", action);
+  change->add_option("NODE", change.arguments->node, "The id of the node")->required();
+}
+
+void add_changes(CLI::App& cluster, invocation& chosen) {
+  add_change(cluster, chosen, "add-controller",
+             "Promote an observer to a voter in the controller quorum, once it has caught up with the metadata log.",
+             add_controller);
+  add_change(cluster, chosen, "remove-controller",
+             "Remove a voter from the controller quorum, for example before decommissioning it. If it is the leader,\n"
+             "another voter takes over. The last voter cannot be removed.",
+             remove_controller);
+  add_change(cluster, chosen, "unregister",
+             "Unregister a decommissioned broker. First move its replicas with `troupe cluster reassign --without`\n"
+             "and stop it.",
+             unregister);
+}
+
+} // namespace
+
+void add_cluster_commands(CLI::App& app, invocation& chosen) {
+  auto* cluster = add_command(app, "cluster",
+                              "Inspect a cluster, change its membership, reassign partitions and finalize upgrades.",
+                              "  troupe cluster status\n");
+  cluster->require_subcommand(1);
+  add_changes(*cluster, chosen);
+  add_reassign_command(*cluster, chosen);
+  add_upgrade_command(*cluster, chosen);
+  auto status = add_client_command(
+      *cluster, chosen, "status",
+      "Show the controller quorum, the brokers, and partitions that are leaderless, below min.insync.replicas\n"
+      "or under-replicated. Fails if the quorum or a partition has no leader.",
+      "  troupe cluster status --server 127.0.0.1:9092,127.0.0.1:9093 --json\n", show_cluster);
+  add_json_flag(*status.app, status.arguments->is_json, "Print one JSON object");
+}
+
+} // namespace troupe::command

@@ -1,0 +1,103 @@
+// troupe cluster upgrade: finalizes a rolling upgrade by raising every feature to the newest level.
+#include "cli/commands.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/json_line.hpp"
+#include "cli/common/text_table.hpp"
+#include "runtime/wire/api_versions.hpp"
+#include "runtime/wire/update_features.hpp"
+
+#include <algorithm>
+#include <map>
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+struct upgrade_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  bool is_dry_run = false;
+};
+
+struct level_change {
+  std::int16_t from = 0;
+  std::int16_t to = 0;
+};
+using upgrade_plan = std::map<std::string, level_change>;
+
+/// Aims at the newest level of any broker, so that an unfinished roll is an error whichever broker was asked first.
+result<upgrade_plan> plan_upgrade(kafka_client& client) {
+  auto brokers = client.nodes();
+  if (!brokers)
+    return fail(std::move(brokers));
+  upgrade_plan changes;
+  error unreachable{errc::timed_out, "no broker is available"};
+  for (auto broker : *brokers) {
+    auto versions =
+        client.call_node<wire::api_versions_response>(broker, wire::api_versions_request{"troupe", TROUPE_VERSION});
+    if (!versions) {
+      unreachable = versions.error(); // the controller still checks this broker
+      continue;
+    }
+    if (versions->supported_features.empty())
+      return fail(errc::unsupported_version,
+                  "node " + std::to_string(broker) + " does not support feature updates: run a newer release on it");
+    for (const auto& feature : versions->supported_features)
+      changes[feature.name].to = std::max(changes[feature.name].to, feature.max_version);
+    for (const auto& feature : versions->finalized_features)
+      changes[feature.name].from = std::max(changes[feature.name].from, feature.max_version_level);
+  }
+  if (changes.empty())
+    return fail(unreachable.code, unreachable.detail);
+  return changes;
+}
+
+std::string upgrade_as_json(const upgrade_plan& changes, bool is_dry_run) {
+  std::vector<std::string> features;
+  for (const auto& [feature, change] : changes)
+    features.push_back(json_line{}.text("name", feature).number("from", change.from).number("to", change.to).str());
+  return json_line{}.boolean("dry_run", is_dry_run).raw("features", to_json_array(features)).str() + '\n';
+}
+
+std::string upgrade_as_text(const upgrade_plan& changes, bool is_dry_run) {
+  const std::string verb = is_dry_run ? "can be upgraded from " : "upgraded from ";
+  text_table table;
+  for (const auto& [feature, change] : changes) {
+    auto lead = change.from == change.to ? "already at " : verb + std::to_string(change.from) + " to ";
+    table.row({feature, lead + std::to_string(change.to)});
+  }
+  return table.str();
+}
+
+int upgrade_cluster(const upgrade_arguments& arguments, const streams& to, kafka_client& client) {
+  auto changes = plan_upgrade(client);
+  if (!changes)
+    return report(to, changes.error());
+  wire::update_features_request request{client.options().wire_timeout_ms(), {}, arguments.is_dry_run};
+  for (const auto& [feature, change] : *changes)
+    request.feature_updates.push_back({feature, change.to});
+  auto response = client.call_any<wire::update_features_response>(request);
+  if (!response)
+    return report(to, response.error());
+  if (response->error_code != 0)
+    return report(to, describe(response->error_code, response->error_message));
+  to.out << (arguments.is_json ? upgrade_as_json : upgrade_as_text)(*changes, arguments.is_dry_run);
+  return exit_done;
+}
+
+} // namespace
+
+void add_upgrade_command(CLI::App& cluster, invocation& chosen) {
+  auto added = add_client_command(
+      cluster, chosen, "upgrade",
+      "Finalize a rolling upgrade: raise metadata.version to the newest level. Fails while a node runs an older\n"
+      "release. Afterwards the cluster cannot roll back.",
+      "  troupe cluster upgrade --dry-run\n"
+      "  troupe cluster upgrade\n",
+      upgrade_cluster);
+  added->add_flag("--dry-run", added.arguments->is_dry_run, "Check every node and show the levels, but change nothing");
+  add_json_flag(*added.app, added.arguments->is_json, "Print one JSON object");
+}
+
+} // namespace troupe::command

@@ -1,0 +1,169 @@
+// troupe cluster reassign: spreads the replicas of partitions over brokers, and waits until they are there.
+#include "cli/cluster/cluster_view.hpp"
+#include "cli/cluster/replica_placement.hpp"
+#include "cli/commands.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/interruption.hpp"
+#include "cli/common/progress.hpp"
+#include "runtime/metadata/spreading.hpp"
+
+#include <algorithm>
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::int64_t look_again_ms = 200;
+
+struct reassign_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  std::vector<std::string> topics;
+  std::vector<std::int32_t> without;
+  std::int32_t replication_factor = 0; ///< 0: as it is
+  bool only_shows = false;
+  bool shows_progress = false;
+  std::int64_t give_up_ms = 3'600'000;
+};
+
+/// The brokers that are to have replicas. Who only starts again must not lose all that it has.
+result<std::vector<metadata::spread_broker>> targets(const reassign_arguments& arguments, const cluster_view& view,
+                                                     const placement& all) {
+  auto& without = arguments.without;
+  for (auto id : without)
+    if (!has_replicas(all, id)
+        && std::none_of(view.brokers.begin(), view.brokers.end(), [id](auto& broker) { return broker.id == id; }))
+      return fail(errc::invalid_request, "there is no broker " + std::to_string(id));
+  std::vector<metadata::spread_broker> chosen;
+  for (auto& broker : view.brokers) {
+    if (std::find(without.begin(), without.end(), broker.id) != without.end())
+      continue;
+    auto id = std::to_string(broker.id);
+    if (!broker.is_fenced)
+      chosen.push_back({node_id{broker.id}, broker.rack.value_or("")});
+    else if (has_replicas(all, broker.id))
+      return fail(errc::invalid_request,
+                  "broker " + id + " has replicas but is offline: restart it, or move them with --without " + id);
+  }
+  return chosen;
+}
+
+result<void> place_anew(const reassign_arguments& arguments, const std::vector<metadata::spread_broker>& brokers,
+                        placement& all) {
+  std::vector<metadata::spread_partition> partitions;
+  std::size_t topic = 0;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (i > 0 && all[i].topic != all[i - 1].topic)
+      ++topic;
+    auto& one = partitions.emplace_back(metadata::spread_partition{topic, {}});
+    for (auto broker : all[i].before)
+      one.replicas.emplace_back(broker);
+  }
+  auto placed = metadata::spread(brokers, partitions, static_cast<std::size_t>(arguments.replication_factor));
+  if (!placed)
+    return fail(placed.error().code,
+                placed.error().detail + ": start another broker first, or lower --replication-factor");
+  for (std::size_t i = 0; i < all.size(); ++i)
+    for (auto node : (*placed)[i])
+      all[i].after.push_back(node.value());
+  return {};
+}
+
+/// Until all are where they shall be, whoever has begun with it.
+result<void> wait_for_copies(const reassign_arguments& arguments, const streams& to, kafka_client& client,
+                             const placement& all) {
+  interruption interrupted;
+  progress shown{to.err, arguments.shows_progress};
+  auto fewest = all.size() + 1;
+  auto deadline_ms = monotonic_ms() + arguments.give_up_ms;
+  while (true) {
+    auto left = count_unfinished(client, all);
+    if (!left && (interrupted.has_come() || monotonic_ms() >= deadline_ms))
+      return fail(std::move(left));
+    if (!left) { // a node that has died: others answer next time
+      shown.show([&] { return sentence_of(left.error()); });
+      sleep_ms(look_again_ms);
+      continue;
+    }
+    if (*left == 0)
+      return {};
+    if (*left < fewest) {
+      fewest = *left;
+      deadline_ms = monotonic_ms() + arguments.give_up_ms;
+    }
+    if (interrupted.has_come() || monotonic_ms() >= deadline_ms)
+      return fail(errc::timed_out, "partitions still being reassigned: " + with_commas(*left)
+                                       + "; the reassignment continues in the background");
+    shown.show([&] { return "partitions still being reassigned: " + with_commas(*left); });
+    sleep_ms(look_again_ms);
+  }
+}
+
+result<placement> plan(const reassign_arguments& arguments, kafka_client& client) {
+  auto view = look_at_partitions(client);
+  if (!view)
+    return fail(std::move(view));
+  auto all = look_at_replicas(client, arguments.topics);
+  if (!all)
+    return all;
+  auto brokers = targets(arguments, *view, *all);
+  if (!brokers)
+    return fail(std::move(brokers));
+  if (auto placed = place_anew(arguments, *brokers, *all); !placed)
+    return fail(std::move(placed));
+  return all;
+}
+
+int reassign(const reassign_arguments& arguments, const streams& to, kafka_client& client) {
+  auto all = plan(arguments, client);
+  if (!all)
+    return report(to, all.error());
+  if (arguments.is_json)
+    to.out << moves_as_json(*all);
+  else
+    to.out << (arguments.only_shows ? moves_as_text(*all) : "") << shares_as_text(*all);
+  to.out.flush();
+  if (arguments.only_shows)
+    return exit_done;
+  auto refused = begin_copies(client, *all);
+  if (!refused)
+    return report(to, refused.error());
+  auto done = wait_for_copies(arguments, to, client, *all);
+  for (auto& why : *refused)
+    report(to, why);
+  if (!done)
+    return report(to, done.error());
+  return refused->empty() ? exit_done : exit_failed;
+}
+
+} // namespace
+
+void add_reassign_command(CLI::App& cluster, invocation& chosen) {
+  auto added = add_listing_command(
+      cluster, chosen, "reassign",
+      "Balance partition replicas across brokers and racks with as few moves as possible, after adding a broker\n"
+      "or before removing one. Partitions stay available. Waits until the new replicas are in sync.",
+      "  troupe cluster reassign --dry-run\n"
+      "  troupe cluster reassign --without 3                  drain broker 3\n"
+      "  troupe cluster reassign orders --replication-factor 3\n",
+      reassign);
+  auto& arguments = *added.arguments;
+  added->add_option("TOPIC", arguments.topics, "Names of topics; all if none is given");
+  added->add_option("--without", arguments.without, "Move all replicas off these brokers, comma-separated")
+      ->check(CLI::NonNegativeNumber)
+      ->delimiter(',')
+      ->type_name("N")
+      ->allow_extra_args(false);
+  added
+      ->add_option("-r,--replication-factor", arguments.replication_factor,
+                   "New replication factor; unchanged by default")
+      ->check(CLI::Range(1, 32767))
+      ->type_name("N");
+  added->add_flag("--dry-run", arguments.only_shows, "Show the reassignment plan without executing it");
+  add_duration(*added.app, "--give-up", arguments.give_up_ms,
+               "Fail if no partition finishes within this time; the reassignment continues in the background");
+  add_progress_flag(*added.app, arguments.shows_progress);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,67 @@
+// troupe status
+#include "cli/cluster/cluster_status.hpp"
+#include "cli/commands.hpp"
+#include "cli/common/client_command.hpp"
+
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::uint16_t admin_port = 9644;
+
+struct status_arguments {
+  connection_arguments connection;
+  std::string admin;
+  bool is_json = false;
+};
+
+/// Where to ask for the node's own view: where --admin says, or beside the Kafka listener.
+result<std::optional<config::address>> admin_address(const status_arguments& arguments, const kafka_client& client) {
+  if (arguments.admin == "none")
+    return std::nullopt;
+  if (arguments.admin.empty())
+    return config::address{client.options().servers.front().host, admin_port};
+  auto address = config::parse_address(arguments.admin);
+  if (!address)
+    return fail(errc::invalid_argument, "'" + arguments.admin + "' is not a valid address: use HOST:PORT or none");
+  return address;
+}
+
+int show_status(const status_arguments& arguments, const streams& to, kafka_client& client) {
+  auto admin = admin_address(arguments, client);
+  if (!admin) {
+    report(to, admin.error());
+    return exit_usage;
+  }
+  auto status = look_at_cluster(client, *admin);
+  if (!status)
+    return report(to, status.error());
+  auto problems = problems_of(*status);
+  if (arguments.is_json) {
+    to.out << status_as_json(*status) << '\n';
+    return problems.empty() ? exit_done : exit_failed;
+  }
+  to.out << status_as_text(*status);
+  for (auto& problem : problems)
+    report(to, problem);
+  return problems.empty() ? exit_done : exit_failed;
+}
+
+} // namespace
+
+void add_status_command(CLI::App& app, invocation& chosen) {
+  auto status =
+      add_client_command(app, chosen, "status",
+                         "Show a cluster's nodes, topics, partitions and disks, and any problems. Fails if there is a\n"
+                         "problem or no broker responds.",
+                         "  troupe status --server 127.0.0.1:9092 || echo 'not healthy'\n", show_status);
+  status
+      ->add_option("--admin", status.arguments->admin,
+                   "Address of the admin listener, or none; defaults to port 9644 on the broker's host")
+      ->type_name("HOST:PORT");
+  add_json_flag(*status.app, status.arguments->is_json, "Print one JSON object");
+}
+
+} // namespace troupe::command

@@ -1,0 +1,23 @@
+// The file of a cluster, or of one node, with the options of its topics checked.
+#pragma once
+
+#include "cli/common/outcome.hpp"
+#include "config/topology.hpp"
+
+#include <optional>
+#include <string>
+
+namespace troupe::command {
+
+/// As config::load_topology; options of topics are those of `troupe topic create`, with units.
+config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request = {});
+
+/// Where clients of this machine reach a node; nothing if the system chooses its port, or if it takes no clients.
+std::optional<config::address> client_address(const config::node_options& node);
+
+/// A line for each on the error stream.
+void report(const streams& to, const config::mistakes& all);
+/// The same for what is allowed and no good idea.
+void report_warnings(const streams& to, const config::topology& file);
+
+} // namespace troupe::command

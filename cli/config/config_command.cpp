@@ -1,0 +1,89 @@
+// troupe config list|check
+#include "cli/commands.hpp"
+#include "cli/common/json_line.hpp"
+#include "cli/config/cluster_file.hpp"
+#include "cli/config/option_listing.hpp"
+#include "config/kafka_names.hpp"
+
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+struct config_arguments {
+  std::string word;
+  std::string file;
+  bool as_markdown = false;
+  bool is_json = false;
+};
+
+int list_all_options(const config_arguments& arguments, const streams& to) {
+  auto groups = list_options(arguments.word);
+  for (auto respell : {config::with_underscores, config::with_dots})
+    if (groups.empty())
+      groups = list_options(respell(arguments.word));
+  if (groups.empty())
+    return report(to, "no option's name contains '" + arguments.word + "'");
+  to.out << (arguments.is_json       ? options_as_json(groups)
+             : arguments.as_markdown ? options_as_markdown(groups)
+                                     : options_as_text(groups));
+  return exit_done;
+}
+
+std::string to_json(const config::mistake& wrong) {
+  json_line line;
+  line.boolean("ok", false).text("file", wrong.where.source);
+  line.number("line", wrong.where.line).number("column", wrong.where.column);
+  return line.text("mistake", wrong.what).text("hint", wrong.hint).str();
+}
+
+int check_file(const config_arguments& arguments, const streams& to) {
+  auto options = load_cluster_file(arguments.file);
+  if (options) {
+    report_warnings(to, *options);
+    if (arguments.is_json)
+      to.out << json_line{}.boolean("ok", true).text("file", arguments.file).str() << '\n';
+    else
+      to.out << arguments.file << " is good.\n";
+    return exit_done;
+  }
+  for (auto& wrong : options.error())
+    if (arguments.is_json)
+      to.out << to_json(wrong) << '\n';
+    else
+      report(to, wrong.message());
+  return exit_failed;
+}
+
+} // namespace
+
+void add_config_commands(CLI::App& app, invocation& chosen) {
+  auto* config = add_command(app, "config", "List configuration options and validate configuration files.",
+                             "  troupe config list retention\n");
+  config->require_subcommand(1);
+
+  auto arguments = std::make_shared<config_arguments>();
+  auto* list = add_command(*config, "list",
+                           "List all node, listener, cluster, topic and dynamic broker options, one per line, with\n"
+                           "default, unit, range and description.",
+                           "  troupe config list timestamp\n");
+  list->add_option("WORD", arguments->word, "List only options whose name contains this text");
+  auto* json = list->add_flag("--json", arguments->is_json, "Print one JSON object per line");
+  list->add_flag("--markdown", arguments->as_markdown, "Print as Markdown (docs/options.md)")->excludes(json);
+  list->callback(
+      [arguments, &chosen] { chosen = [arguments](const streams& to) { return list_all_options(*arguments, to); }; });
+
+  arguments = std::make_shared<config_arguments>();
+  auto* check =
+      add_command(*config, "check",
+                  "Validate a node or cluster configuration without starting anything. Reports every error with\n"
+                  "its line and column, and fails if there is one.",
+                  "  troupe config check /etc/troupe/troupe.toml\n");
+  check->add_option("FILE", arguments->file, "TOML configuration file")->required();
+  add_json_flag(*check, arguments->is_json, "Print one JSON object per problem");
+  check->callback(
+      [arguments, &chosen] { chosen = [arguments](const streams& to) { return check_file(*arguments, to); }; });
+}
+
+} // namespace troupe::command

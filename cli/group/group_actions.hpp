@@ -1,0 +1,27 @@
+// What `troupe group` can do, one function for each of its subcommands. All give an exit code.
+#pragma once
+
+#include "cli/common/arguments.hpp"
+
+#include <string>
+#include <vector>
+
+namespace troupe::command {
+
+/// What the subcommands of `troupe group` can be told; each looks at its own part.
+struct group_arguments {
+  connection_arguments connection;
+  std::vector<std::string> groups;
+  std::vector<std::string> topics;           // --topic, empty: all that the group has read
+  std::vector<std::int32_t> only_partitions; // --partition, empty: all
+  std::string where;                         // --to
+  bool only_shows = false;                   // --dry-run
+  bool is_json = false;
+};
+
+int show_groups(const group_arguments& arguments, const streams& to, kafka_client& client);
+int describe_groups(const group_arguments& arguments, const streams& to, kafka_client& client);
+int delete_groups(const group_arguments& arguments, const streams& to, kafka_client& client);
+int reset_offsets(const group_arguments& arguments, const streams& to, kafka_client& client);
+
+} // namespace troupe::command

@@ -1,0 +1,87 @@
+// troupe node: reads the configuration and runs a node.
+#include "actors/node/run_node.hpp"
+#include "cli/commands.hpp"
+#include "cli/config/cluster_file.hpp"
+#include "cli/node/topic_maker.hpp"
+
+#include <algorithm>
+#include <ostream>
+#include <utility>
+
+namespace troupe::command {
+
+namespace {
+
+struct node_arguments {
+  std::string file;
+  config::topology_request request;
+  bool only_checks = false;
+  bool without_topics = false;
+};
+
+/// The node of the file that is meant; null if that is not said.
+const config::node_options* chosen_node(const config::topology& file, const std::string& name) {
+  return name.empty() && file.nodes.size() == 1 ? &file.nodes.front() : file.find(name);
+}
+
+std::size_t brokers_of(const config::topology& file) {
+  auto is_broker = [](const config::node_options& node) { return client_address(node).has_value(); };
+  return static_cast<std::size_t>(std::count_if(file.nodes.begin(), file.nodes.end(), is_broker));
+}
+
+int run_node_command(const node_arguments& arguments, const streams& to) {
+  auto file = load_cluster_file(arguments.file, arguments.request);
+  if (!file) {
+    report(to, file.error());
+    return exit_usage;
+  }
+  report_warnings(to, *file);
+  auto* options = chosen_node(*file, arguments.request.name);
+  if (!options) {
+    report(to, arguments.file + " describes several nodes: choose one with --name: " + file->names());
+    return exit_usage;
+  }
+  if (arguments.only_checks) {
+    to.out << "The configuration is good.\n";
+    return exit_done;
+  }
+  to.out.flush();
+  auto server = client_address(*options);
+  // Not again when the node begins a new life: somebody may have deleted one of them.
+  return run_node(*options, [&, is_first = true]() mutable {
+    if (std::exchange(is_first, false) && server && !file->topics.empty() && !arguments.without_topics)
+      make_topics_beside(*server, {file->topics, brokers_of(*file)});
+  });
+}
+
+} // namespace
+
+void add_node_command(CLI::App& app, invocation& chosen) {
+  auto arguments = std::make_shared<node_arguments>();
+  auto* node =
+      add_command(app, "node",
+                  "Run a node until SIGTERM or SIGINT. Without FILE, it stores data in ./troupe-data and listens\n"
+                  "for Kafka clients on 127.0.0.1:9092. `troupe config list` lists all options.\n"
+                  "Missing topics declared in FILE are created once the node is ready.",
+                  "  troupe node --data /var/lib/troupe --listen 127.0.0.1:9092 --set log_retention_ms=36h\n"
+                  "  troupe node config/topologies/three-nodes.toml --name n2\n");
+  node->add_option("FILE", arguments->file, "TOML configuration file, such as config/topologies/single.toml");
+  node->add_option("--name", arguments->request.name, "The node to run, if the file defines several")
+      ->type_name("NAME");
+  auto& changes = arguments->request.changes;
+  node->add_option("--data", changes.data_directory, "The data directory")->type_name("DIR");
+  node->add_option("--listen", changes.listeners,
+                   "Kafka listener, replacing those in the file; may be repeated. For a non-loopback address: "
+                   "HOST:PORT,insecure")
+      ->type_name("HOST:PORT[,insecure][,advertised=HOST:PORT]")
+      ->allow_extra_args(false);
+  node->add_option("--set", changes.settings, "Set one option of the node; may be repeated")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+  node->add_flag("--check", arguments->only_checks, "Validate the configuration and exit");
+  node->add_flag("--without-topics", arguments->without_topics, "Do not create the topics declared in the file");
+  node->callback(
+      [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_node_command(*arguments, to); }; });
+}
+
+} // namespace troupe::command
