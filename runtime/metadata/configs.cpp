@@ -1,5 +1,6 @@
 // The commands that concern options (KIP-133, KIP-226, KIP-339). What is wrong with one topic or broker does
 // not touch the others of its request; of one topic or broker, all changes are made or none.
+#include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/controller_core.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -190,12 +191,40 @@ error controller_core::alter_broker(const altered_resource& wanted, decision& in
   return wrong;
 }
 
+error controller_core::alter_actor(const altered_resource& wanted, decision& into) {
+  if (tentative_->level() < metadata_level::large_batches)
+    return {errc::invalid_request, "actors require metadata.version 8: " + std::string{finalize_upgrade_hint}};
+  auto& actors = tentative_->actors();
+  auto known = actors.find(wanted.name);
+  option_owner owner{known == actors.end() ? config_overrides{} : known->second,
+                     {},
+                     find_actor_option,
+                     unknown_actor_option,
+                     hints_left_ > 0};
+  auto after = changed(owner, wanted);
+  if (!after)
+    return std::move(after).error();
+  if (!after->empty()) {
+    auto actor = parse_actor(wanted.name, *after);
+    if (!actor)
+      return std::move(actor).error();
+    if (known == actors.end() && actors.size() >= actors_max)
+      return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
+    after = to_configs(*actor);
+  }
+  if (*after != owner.current)
+    draft(into, {actor_record{wanted.name, {after->begin(), after->end()}}});
+  return {};
+}
+
 error controller_core::alter_one(const altered_resource& wanted, decision& into) {
   switch (wanted.kind) {
   case resource_kind::topic:
     return alter_topic(wanted, into);
   case resource_kind::broker:
     return alter_broker(wanted, into);
+  case resource_kind::actor:
+    return alter_actor(wanted, into);
   }
   return {errc::invalid_request, "resource type " + std::to_string(static_cast<int>(wanted.kind))
                                      + " is not supported: use topic (2) or broker (4)"};

@@ -139,6 +139,7 @@ private:
   error extend_one(const more_partitions& wanted, decision& into);
   error alter_one(const altered_resource& wanted, decision& into);
   error alter_topic(const altered_resource& wanted, decision& into);
+  error alter_actor(const altered_resource& wanted, decision& into);
   error alter_broker(const altered_resource& wanted, decision& into);
   void note(const record& committed, metadata_version version);
   void count_hint(const error& what);

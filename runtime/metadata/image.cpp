@@ -91,7 +91,7 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
       || a.broker_configs_ != b.broker_configs_ || a.topics_.size() != b.topics_.size()
       || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_)
     return false;
-  auto same = true;
+  auto same = a.actors() == b.actors();
   a.for_each_topic([&](const topic& t) {
     auto* by_id = b.find_topic(t.id);
     auto* by_name = b.find_topic(t.name);
@@ -251,6 +251,17 @@ public:
     return {};
   }
 
+  result<void> on(const actor_record& r) {
+    if (!actors_)
+      image_->actors_ = actors_ = std::make_shared<actor_table>(image_->actors());
+    if (r.configs.empty())
+      actors_->erase(r.name);
+    else
+      (*actors_)[r.name] = config_overrides(r.configs.begin(), r.configs.end());
+    delta_.actors = true;
+    return {};
+  }
+
   applied finish() && {
     for (auto& [id, c] : changes_)
       delta_.topics.push_back({id, c.created, c.configs, {c.partitions.begin(), c.partitions.end()}});
@@ -306,6 +317,7 @@ private:
   persistent_map<topic_id, topic_ptr>::editor topics_;
   persistent_map<std::string, topic_ptr>::editor by_name_;
   persistent_map<std::string, topic_id>::editor lookalikes_;
+  std::shared_ptr<actor_table> actors_;
   metadata_delta delta_;
   std::map<topic_id, std::shared_ptr<topic>> drafts_;
   std::map<topic_id, change> changes_;
@@ -356,6 +368,8 @@ bytes encode_snapshot(const metadata_image& image) {
     for (auto& [key, value] : t.configs)
       records.push_back(topic_config_record{t.id, key, value});
   });
+  for (auto& [name, configs] : image.actors())
+    records.push_back(actor_record{name, {configs.begin(), configs.end()}});
   if (image.next_producer_id().value() > 0)
     records.push_back(producer_ids_record{image.next_producer_id()});
   return encode_frame(frame_kind::snapshot, image.version(), records);

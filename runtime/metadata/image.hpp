@@ -72,6 +72,9 @@ struct broker_overrides {
   const config_overrides& all; // for every broker
 };
 
+/// The configs of each actor, by name. See parse_actor().
+using actor_table = std::map<std::string, config_overrides, std::less<>>;
+
 class metadata_image;
 using image_ptr = std::shared_ptr<const metadata_image>;
 
@@ -104,6 +107,7 @@ public:
   /// What is set for that broker, or for every_broker; nothing as a rule.
   const config_overrides& broker_configs(node_id id) const;
   broker_overrides overrides_of(node_id id) const { return {broker_configs(id), broker_configs(every_broker)}; }
+  const actor_table& actors() const { return *actors_; }
 
   std::size_t topic_count() const { return topics_.size(); }
   std::size_t partition_count() const { return partition_count_; }
@@ -137,6 +141,7 @@ private:
   broker_epoch last_broker_epoch_{0};
   std::map<std::string, std::int16_t> features_;
   std::map<node_id, config_overrides> broker_configs_; // none of them empty
+  std::shared_ptr<const actor_table> actors_ = std::make_shared<actor_table>();
   persistent_map<node_id, broker_ptr> brokers_;
   persistent_map<topic_id, topic_ptr> topics_;
   persistent_map<std::string, topic_ptr> by_name_;
@@ -163,9 +168,11 @@ struct metadata_delta {
   std::vector<topic_change> topics;
   std::vector<topic_ptr> removed_topics; // as they were
   std::vector<node_id> brokers;          // registered, fenced, unfenced, full or not, stopping or forgotten
+  bool actors = false;
 
   bool empty() const {
-    return !everything && !cluster && !broker_configs && topics.empty() && removed_topics.empty() && brokers.empty();
+    return !everything && !cluster && !broker_configs && topics.empty() && removed_topics.empty() && brokers.empty()
+           && !actors;
   }
 };
 

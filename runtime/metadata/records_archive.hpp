@@ -106,6 +106,11 @@ void serialize(Archive& archive, broker_room_record& r, unsigned version) {
   fields<broker_room_record>(archive, version, r.node, r.epoch, r.has_room);
 }
 
+template <class Archive>
+void serialize(Archive& archive, actor_record& r, unsigned version) {
+  fields<actor_record>(archive, version, r.name, r.configs);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(endpoint, 1)
@@ -125,3 +130,4 @@ TROUPE_ARCHIVED_CLASS(shut_down_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_epoch_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_room_record, 1)
+TROUPE_ARCHIVED_CLASS(actor_record, 1)

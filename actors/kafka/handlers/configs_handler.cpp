@@ -24,9 +24,12 @@ using metadata::resource_kind;
 constexpr std::int32_t alter_timeout_ms = 30'000;
 constexpr std::int8_t broker_logger_resource = 8;
 constexpr std::int8_t group_resource = 32;
-constexpr std::array<std::int8_t, 5> resource_types{
-    static_cast<std::int8_t>(resource_kind::topic), static_cast<std::int8_t>(resource_kind::broker),
-    broker_logger_resource, wire::client_metrics_resource, group_resource};
+constexpr std::array<std::int8_t, 6> resource_types{static_cast<std::int8_t>(resource_kind::topic),
+                                                    static_cast<std::int8_t>(resource_kind::broker),
+                                                    broker_logger_resource,
+                                                    wire::client_metrics_resource,
+                                                    group_resource,
+                                                    static_cast<std::int8_t>(resource_kind::actor)};
 
 using described = result<std::vector<metadata::effective_config>>;
 
@@ -60,6 +63,8 @@ described describe_resource(const operation_context& context, std::int8_t type, 
     return describe_topic(context, name);
   case resource_kind::broker:
     return describe_node(context, name);
+  case resource_kind::actor: // its keys are not in a table: see describe_actor
+    return {};
   }
   return fail(errc::invalid_request,
               "resource type " + std::to_string(type) + " is not supported: use topic (2) or broker (4)");
@@ -88,6 +93,21 @@ wire::describe_configs_response::describe_configs_resource_result told(const met
 
 bool is_wanted(const std::optional<std::vector<std::string>>& keys, std::string_view name) {
   return !keys || keys->empty() || std::find(keys->begin(), keys->end(), name) != keys->end();
+}
+
+/// An actor that does not exist has no configs.
+template <class Result>
+void describe_actor(const metadata::actor_table& actors, const std::optional<std::vector<std::string>>& keys,
+                    Result& into) {
+  auto actor = actors.find(into.resource_name);
+  if (actor == actors.end())
+    return;
+  for (auto& [key, value] : actor->second)
+    if (is_wanted(keys, key)) {
+      auto& config = into.configs.emplace_back();
+      config.name = key;
+      config.value = value;
+    }
 }
 
 /// The controller's command, from either of the two requests.
@@ -169,6 +189,8 @@ result<operation_ptr> handle_describe_configs(const operation_context& context, 
       answer.error_message = configs.error().message();
       continue;
     }
+    if (resource.resource_type == static_cast<std::int8_t>(resource_kind::actor))
+      describe_actor(context.view.image->actors(), resource.configuration_keys, answer);
     for (auto& config : *configs)
       if (is_wanted(resource.configuration_keys, config.option->name))
         answer.configs.push_back(told(config, *request));
@@ -212,6 +234,9 @@ result<operation_ptr> handle_list_config_resources(const operation_context& cont
   };
   if (wanted(resource_kind::topic))
     context.view.image->for_each_topic([&](const metadata::topic& topic) { add(resource_kind::topic, topic.name); });
+  if (!types.empty() && wanted(resource_kind::actor)) // only on request: Kafka's clients do not know the type
+    for (auto& [name, configs] : context.view.image->actors())
+      add(resource_kind::actor, name);
   if (wanted(resource_kind::broker))
     for_each_live_broker(context, [&](const metadata::broker& broker, const metadata::endpoint&) {
       add(resource_kind::broker, std::to_string(broker.node.value()));

@@ -68,6 +68,8 @@ public:
       return broker_config_record{node(), text(), rack()};
     case 15:
       return broker_room_record{node(), epoch(), flip()};
+    case 16:
+      return actor_record{text(), {{text(), text()}, {text(), text()}}};
     }
     CHECK(false, "a kind that there is not");
   }

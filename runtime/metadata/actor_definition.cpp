@@ -1,0 +1,189 @@
+#include "runtime/metadata/actor_definition.hpp"
+
+#include "runtime/metadata/topic_name.hpp"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+namespace troupe::metadata {
+
+namespace {
+
+constexpr config_option actor_text(std::string_view name, std::string_view documentation,
+                                   option_type type = option_type::text) {
+  return {name, type, "", 0, 0, "", option_effect::full, documentation};
+}
+
+/// The choices are in the order of the enum, and the first is the default.
+constexpr config_option actor_choice(std::string_view name, std::string_view choices, std::string_view documentation) {
+  return {name,         option_type::text, choices.substr(0, choices.find(',')), 0, 0, choices, option_effect::full,
+          documentation};
+}
+
+constexpr config_option actor_number(std::string_view name, std::string_view default_value, std::int64_t least,
+                                     std::int64_t most, std::string_view documentation) {
+  return {name, option_type::int64, default_value, least, most, "", option_effect::full, documentation};
+}
+
+constexpr std::array actor_option_rows{
+    actor_text("type", "The type name under which a program registers the actor, or a built-in type."),
+    actor_text("inputs", "The topics to consume. An actor without inputs has one instance.", option_type::list),
+    actor_text("outputs", "The topics that the actor produces to.", option_type::list),
+    actor_choice("placement", "spread,with-leader,singleton",
+                 "One instance per partition, evenly spread or beside its leader; or one instance for all partitions."),
+    actor_text("nodes", "Names of the nodes that may run the actor; by default all that have its type.",
+               option_type::list),
+    actor_choice("guarantee", "at-least-once,exactly-once",
+                 "With exactly-once, outputs, state and offsets are committed in one transaction."),
+    actor_choice("restart", "always,never", "Whether a failed instance is restarted."),
+    actor_number("max.restarts", "-1", -1, 10'000,
+                 "An instance that fails more often in a row stays down; -1 is no limit."),
+    actor_number("restart.backoff.ms", "10", 1, INT32_MAX,
+                 "The delay before a restart; doubles with each failure in a row."),
+    actor_number("restart.backoff.max.ms", "10000", 1, INT32_MAX, "The longest delay before a restart."),
+    actor_text("dead.letter.topic", "Receives records that keep failing. Without it, no record is skipped."),
+    actor_number("max.attempts", "3", 1, 1'000, "Attempts to handle a record before it goes to the dead-letter topic."),
+    actor_number("handler.timeout.ms", "30000", 1, INT32_MAX, "A handler that runs longer has failed."),
+    actor_number("commit.interval.ms", "100", 1, 30'000, "The time between commits."),
+    actor_number("store.max.bytes", "268435456", 1, INT64_MAX, "The size limit of an instance's state."),
+    actor_text("principal",
+               "The principal whose ACLs apply to the actor, such as User:alice; by default the one that applies it."),
+    actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
+    actor_number(actor_restart_epoch_key, "0", 0, INT64_MAX, "Raised by `troupe actor restart`."),
+};
+
+/// Calls `visit(option, member)` for every row.
+template <class Actor, class Visitor>
+void visit_actor_members(Actor& a, Visitor visit) {
+  [&](auto&... members) {
+    static_assert(sizeof...(members) == actor_option_rows.size());
+    std::size_t row = 0;
+    (visit(actor_option_rows[row++], members), ...);
+  }(a.type, a.inputs, a.outputs, a.placement, a.nodes, a.guarantee, a.restart, a.max_restarts, a.restart_backoff_ms,
+    a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.handler_timeout_ms, a.commit_interval_ms,
+    a.store_max_bytes, a.principal, a.paused, a.restart_epoch);
+}
+
+template <class T>
+void read_actor_member(const config_option& option, std::string_view value, T& member) {
+  if constexpr (std::is_same_v<T, std::string>) {
+    member = trimmed(value);
+  } else if constexpr (std::is_same_v<T, std::int64_t>) {
+    member = to_int64(value).value_or(0);
+  } else if constexpr (std::is_class_v<T>) {
+    for (auto part : split_list(value))
+      member.emplace_back(part);
+  } else {
+    auto choices = split_list(option.choices);
+    member = static_cast<T>(std::find(choices.begin(), choices.end(), trimmed(value)) - choices.begin());
+  }
+}
+
+template <class T>
+std::string actor_member_text(const config_option& option, const T& member) {
+  if constexpr (std::is_same_v<T, std::string>) {
+    return member;
+  } else if constexpr (std::is_same_v<T, std::int64_t>) {
+    return std::to_string(member);
+  } else if constexpr (std::is_class_v<T>) {
+    std::string text;
+    for (auto& part : member)
+      text.append(text.empty() ? "" : ",").append(part);
+    return text;
+  } else {
+    return std::string{split_list(option.choices).at(static_cast<std::size_t>(member))};
+  }
+}
+
+result<void> check_actor_topics(const std::string& key, const std::vector<std::string>& topics) {
+  std::set<std::string_view> seen;
+  for (auto& name : topics) {
+    if (auto wrong = check_topic_name(name); wrong.code != errc::none)
+      return fail(errc::invalid_config, key + " has an invalid topic name: " + wrong.detail);
+    if (!seen.insert(name).second)
+      return fail(errc::invalid_config, key + " lists topic '" + name + "' twice");
+  }
+  return {};
+}
+
+result<void> check_actor(const actor_definition& actor) {
+  if (actor.name.size() > actor_name_max_bytes || check_topic_name(actor.name).code != errc::none)
+    return fail(errc::invalid_config,
+                "name must have 1 to " + std::to_string(actor_name_max_bytes) + " letters, digits, '.', '_' or '-'");
+  if (actor.type.empty())
+    return fail(errc::invalid_config, "type is missing");
+  if (actor.inputs.empty() && actor.placement == actor_placement::with_leader)
+    return fail(errc::invalid_config, "placement with-leader requires an input topic");
+  if (!actor.principal.empty() && (!actor.principal.starts_with("User:") || actor.principal == "User:"))
+    return fail(errc::invalid_config, "principal must have the form User:NAME");
+  if (std::count(actor.inputs.begin(), actor.inputs.end(), actor.dead_letter_topic) > 0)
+    return fail(errc::invalid_config, "dead.letter.topic must not be one of the inputs");
+  if (!actor.dead_letter_topic.empty())
+    if (auto valid = check_actor_topics("dead.letter.topic", {actor.dead_letter_topic}); !valid)
+      return valid;
+  if (auto valid = check_actor_topics("inputs", actor.inputs); !valid)
+    return valid;
+  return check_actor_topics("outputs", actor.outputs);
+}
+
+} // namespace
+
+std::span<const config_option> actor_options() { return actor_option_rows; }
+
+const config_option* find_actor_option(std::string_view key) {
+  static constexpr auto own = actor_text("options", "An option for the actor's own code.");
+  if (key.starts_with(actor_option_prefix) && key != actor_option_prefix)
+    return &own;
+  for (auto& row : actor_option_rows)
+    if (row.name == key)
+      return &row;
+  return nullptr;
+}
+
+error unknown_actor_option(std::string_view key, bool with_hint, std::string_view value) {
+  std::vector<std::string_view> names;
+  for (auto& row : actor_option_rows)
+    names.push_back(row.name);
+  key = key.substr(0, actor_name_max_bytes);
+  return {errc::invalid_config, std::string{key} + " is not an actor config"
+                                    + (with_hint ? hint_suffix(suggest_option(key, value, names)) : "")};
+}
+
+result<actor_definition> parse_actor(std::string name, const actor_configs& configs) {
+  actor_definition actor{std::move(name)};
+  std::size_t size_bytes = 0;
+  for (auto& [key, value] : configs) {
+    size_bytes += key.size() + value.size();
+    if (size_bytes > actor_definition_max_bytes)
+      return fail(errc::invalid_config, key.substr(0, actor_name_max_bytes) + " makes the definition larger than "
+                                            + std::to_string(actor_definition_max_bytes) + " bytes");
+    auto* option = find_actor_option(key);
+    if (!option)
+      return tl::unexpected(unknown_actor_option(key, true, value));
+    if (auto valid = validate_value(*option, value); !valid)
+      return fail(std::move(valid));
+    if (key.starts_with(actor_option_prefix))
+      actor.options.emplace(key.substr(actor_option_prefix.size()), value);
+  }
+  visit_actor_members(actor, [&](const config_option& option, auto& member) {
+    if (auto given = configs.find(option.name); given != configs.end())
+      read_actor_member(option, given->second, member);
+  });
+  if (auto valid = check_actor(actor); !valid)
+    return fail(std::move(valid));
+  return actor;
+}
+
+actor_configs to_configs(const actor_definition& actor) {
+  actor_configs configs;
+  visit_actor_members(actor, [&](const config_option& option, const auto& member) {
+    if (auto text = actor_member_text(option, member); text != option.default_value)
+      configs.emplace(option.name, std::move(text));
+  });
+  for (auto& [key, value] : actor.options)
+    configs.emplace(std::string{actor_option_prefix} + key, value);
+  return configs;
+}
+
+} // namespace troupe::metadata

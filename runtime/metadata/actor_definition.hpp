@@ -1,0 +1,70 @@
+// An actor that the cluster runs. The metadata stores it as a config resource (resource_kind::actor), so it is read and
+// changed with Kafka's config APIs: AlterConfigs with no entries deletes it.
+#pragma once
+
+#include "runtime/base/error.hpp"
+#include "runtime/metadata/config_option.hpp"
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace troupe::metadata {
+
+constexpr std::size_t actors_max = 1'000;
+constexpr std::size_t actor_name_max_bytes = 100;
+/// Of all keys and values of one actor.
+constexpr std::size_t actor_definition_max_bytes = 32'000;
+
+enum class actor_placement : std::uint8_t { spread, with_leader, singleton };
+enum class actor_guarantee : std::uint8_t { at_least_once, exactly_once };
+enum class actor_restart : std::uint8_t { always, never };
+
+using actor_configs = std::map<std::string, std::string, std::less<>>;
+
+/// actor_options() describes the members.
+struct actor_definition {
+  std::string name = {};
+  std::string type = {};
+  std::vector<std::string> inputs = {}; ///< none: a source, with one instance
+  std::vector<std::string> outputs = {};
+  actor_placement placement = actor_placement::spread;
+  std::vector<std::string> nodes = {}; ///< node names; empty: every node that has the type
+  actor_guarantee guarantee = actor_guarantee::at_least_once;
+  actor_restart restart = actor_restart::always;
+  std::int64_t max_restarts = -1; ///< in a row; -1: no limit
+  std::int64_t restart_backoff_ms = 10;
+  std::int64_t restart_backoff_max_ms = 10'000;
+  std::string dead_letter_topic = {};
+  std::int64_t max_attempts = 3;
+  std::int64_t handler_timeout_ms = 30'000;
+  std::int64_t commit_interval_ms = 100;
+  std::int64_t store_max_bytes = 256ll << 20;
+  std::string principal = {};
+  actor_configs options = {}; ///< for the actor's own code
+
+  // Set by `troupe actor`, never by a topology file.
+  bool paused = false;
+  std::int64_t restart_epoch = 0; ///< a change restarts every instance
+
+  friend bool operator==(const actor_definition&, const actor_definition&) = default;
+};
+
+/// Precedes the keys of actor_definition::options among the configs.
+constexpr std::string_view actor_option_prefix = "options.";
+constexpr std::string_view actor_paused_key = "paused";
+constexpr std::string_view actor_restart_epoch_key = "restart.epoch";
+
+std::span<const config_option> actor_options();
+/// Also accepts every key with actor_option_prefix. Null for an unknown key.
+const config_option* find_actor_option(std::string_view key);
+error unknown_actor_option(std::string_view key, bool with_hint, std::string_view value);
+
+/// Error: invalid_config, with a detail that starts with the key at fault.
+result<actor_definition> parse_actor(std::string name, const actor_configs& configs);
+/// The inverse. Defaults are left out, so equal definitions give equal configs.
+actor_configs to_configs(const actor_definition& actor);
+
+} // namespace troupe::metadata
