@@ -90,6 +90,8 @@ void node_reading::check_peer_listener() {
 }
 
 void node_reading::derive_from_join() {
+  if (options.is_worker_only())
+    options.listeners.clear();
   if (options.joins() && !said("roles"))
     options.roles = "broker";
   if (options.joins() && !said("default_replication_factor"))
@@ -115,7 +117,7 @@ void node_reading::check_join() {
   }
   if (options.peer_listener.empty())
     say("join", "a node with 'join' has no 'peer_listener'", "write HOST:PORT where the other nodes reach it");
-  if (options.roles != "broker")
+  if (options.is_controller())
     say("roles", "a node with 'join' cannot start as a controller",
         "remove 'roles'; after it has joined, promote it with `troupe cluster add-controller`");
 }

@@ -40,7 +40,7 @@ struct node_options {
   std::int32_t node_id = 1;
   /// Parsing gives a node without a name "n" and its id.
   std::string name = "n1";
-  /// "both", "controller" or "broker": see is_controller() and is_broker().
+  /// "both", "controller", "broker" or "worker": see is_controller() and is_broker().
   std::string roles = "both";
   /// Empty: none.
   std::string rack;
@@ -137,9 +137,14 @@ struct node_options {
   /// Kafka's broker configs that were given and have no member of their own, such as {"log.retention.hours", "24"}.
   /// Where a member has the same setting in another unit, parsing has converted the value into it as well.
   std::vector<std::pair<std::string, std::string>> broker_configs;
+  /// A Kafka client.properties with the credentials with which the file is applied.
+  std::string client_properties_file;
+  /// The directories that file actors may use, separated by commas. Empty: none.
+  std::string file_directories;
 
-  bool is_controller() const { return roles != "broker"; }
-  bool is_broker() const { return roles != "controller"; }
+  bool is_worker_only() const { return roles == "worker"; }
+  bool is_controller() const { return roles != "broker" && !is_worker_only(); }
+  bool is_broker() const { return roles != "controller" && !is_worker_only(); }
   bool joins() const { return !join.empty(); }
   bool has_tls() const { return !tls_ca_file.empty(); }
 

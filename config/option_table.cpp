@@ -22,9 +22,14 @@ constexpr std::int64_t journal_file_min = 4 * limits::journal_group_max_bytes;
 constexpr std::array node_rows{
     node_row{"node_id", integer, &node_options::node_id, 0, int32_max, {}, "The node's id, unique within the cluster."},
     node_row{"name", text, &node_options::name, 0, 0, {}, "The node's name; defaults to n followed by its id."},
-    node_row{"roles", choice, &node_options::roles, 0, 0, "both controller broker",
-             "Whether the node is a controller, a broker or both. If no node of a cluster sets it, the first 1, 3 or 5 "
-             "are both and the rest are brokers."},
+    node_row{"roles", choice, &node_options::roles, 0, 0, "both controller broker worker",
+             "Whether the node is a controller, a broker, both, or a worker that only runs actors. If only workers set "
+             "it, the first 1, 3 or 5 other nodes are both and the rest are brokers."},
+    node_row{
+        "client_properties_file", text, &node_options::client_properties_file, 0, 0, "",
+        "A Kafka client.properties with the credentials with which node, up, plan and apply connect to the cluster."},
+    node_row{"file_directories", option_kind::list, &node_options::file_directories, 0, 0, "",
+             "Directories that file_source and file_sink may use on this node; none by default."},
     node_row{"rack",
              text,
              &node_options::rack,

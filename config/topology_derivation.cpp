@@ -24,9 +24,13 @@ std::optional<std::int32_t> number_at_end(std::string_view name) {
 std::size_t voters_among(std::size_t nodes) { return nodes < 3 ? 1 : nodes < 5 ? 3 : 5; }
 
 void derive_roles(std::vector<member_reading>& members) {
-  auto anybody_says = std::any_of(members.begin(), members.end(), [](auto& m) { return m.node.said("roles"); });
-  for (auto i = voters_among(members.size()); i < members.size() && !anybody_says; ++i)
-    members[i].node.options.roles = "broker";
+  std::vector<node_reading*> servers;
+  for (auto& member : members)
+    if (!member.node.options.is_worker_only())
+      servers.push_back(&member.node);
+  auto anybody_says = std::any_of(servers.begin(), servers.end(), [](auto* node) { return node->said("roles"); });
+  for (auto i = voters_among(servers.size()); i < servers.size() && !anybody_says; ++i)
+    servers[i]->options.roles = "broker";
 }
 
 void derive_replication(std::vector<member_reading>& members) {
@@ -248,7 +252,7 @@ mistakes check_members(const std::vector<member_reading>& members) {
   if (!any([](auto& o) { return o.is_controller() || o.joins(); }))
     found.push_back({first.where("roles"), "no node of this cluster is a controller",
                      "write roles = \"both\" or \"controller\" under 1, 3 or 5 of them"});
-  if (!any([](auto& o) { return o.is_broker(); }))
+  if (!any([](auto& o) { return o.is_broker() || o.joins(); }))
     found.push_back({first.where("roles"), "no node of this cluster is a broker",
                      "write roles = \"both\" or \"broker\" under the nodes that should host partitions"});
   return found;

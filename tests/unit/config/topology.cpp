@@ -231,7 +231,7 @@ CAF_TEST(values out of range) {
   CAF_CHECK_EQUAL(only_mistake("[[node]]\nid = -3\n"),
                   "'id' is -3 at line 2, column 6 of c.toml: it must be from 0 to 2147483647");
   CAF_CHECK_EQUAL(only_mistake("[[node]]\nroles = 'king'\n"),
-                  "'roles' is \"king\" at line 2, column 9 of c.toml: it must be both, controller or broker");
+                  "'roles' is \"king\" at line 2, column 9 of c.toml: it must be both, controller, broker or worker");
   CAF_CHECK_EQUAL(only_mistake("kafka_port = 0\n[[node]]\n"),
                   "'kafka_port' is 0 at line 1, column 14 of c.toml: it must be from 1 to 65535");
   CAF_CHECK_EQUAL(
