@@ -24,6 +24,7 @@ struct member_options {
   std::int32_t id = 1;
   std::string host = "127.0.0.1";
   std::string listen = "127.0.0.1:9092";
+  std::int32_t count = 1;
 
   bool operator==(const member_options&) const = default;
 };

@@ -60,16 +60,20 @@ checked<node_options> load_node_options(const std::string& path, const overrides
 }
 
 checked<topology> load_topology(const std::string& path, const topology_request& request) {
-  if (path.empty())
-    return parse_topology({}, {}, request);
-  auto text = read_file(path);
-  if (!text) {
-    mistake unreadable;
-    unreadable.what = "cannot read " + path;
-    unreadable.hint = std::strerror(errno);
-    return refuse(std::move(unreadable));
-  }
-  return parse_topology(*text, path, request);
+  mistakes found;
+  auto read = [&found](const std::string& file) {
+    auto text = read_file(file);
+    if (!text)
+      found.push_back({place{}, "cannot read " + file, std::strerror(errno)});
+    return text.value_or("");
+  };
+  auto text = path.empty() ? std::string{} : read(path);
+  auto loaded = request;
+  for (auto& overlay : loaded.overlays)
+    overlay.text = read(overlay.path);
+  if (!found.empty())
+    return tl::unexpected(std::move(found));
+  return parse_topology(text, path, loaded);
 }
 
 } // namespace troupe::config

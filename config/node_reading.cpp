@@ -28,7 +28,7 @@ option_kind kind_under(std::string_view name, const option<node_options>& row) {
 } // namespace
 
 place place_of(const toml::source_region& region, const std::string& source) {
-  return {source, region.begin.line, region.begin.column};
+  return {region.path ? *region.path : source, region.begin.line, region.begin.column};
 }
 
 std::string_view kind_of(const toml::node& node) {

@@ -449,6 +449,8 @@ constexpr std::array member_rows{
                {},
                "Shorthand for one Kafka listener: HOST:PORT[,insecure][,advertised=HOST:PORT]. For several, use "
                "[[node.listeners]]."},
+    member_row{"count", integer, &member_options::count, 1, 256, "",
+               "Declares this many alike nodes with consecutive ids, each named with 'name' followed by its id."},
 };
 
 constexpr std::array topic_rows{

@@ -133,4 +133,11 @@ std::string format_duration(std::int64_t ms) {
   return format_quantity(ms, std::span{duration_units}.subspan(1));
 }
 
+std::string plain_quantity(std::string_view name, std::string_view value) {
+  auto number = name.ends_with(".ms")      ? parse_duration_ms(value)
+                : name.ends_with(".bytes") ? parse_size_bytes(value)
+                                           : std::nullopt;
+  return number && !parse_integer(value) ? std::to_string(*number) : std::string{value};
+}
+
 } // namespace troupe::config

@@ -19,6 +19,9 @@ std::optional<std::int64_t> parse_duration_ms(std::string_view text);
 /// A whole number with an optional sign, and nothing behind it.
 std::optional<std::int64_t> parse_integer(std::string_view text);
 
+/// The value of a config whose name ends in .ms or .bytes as a plain number; any other value as it is.
+std::string plain_quantity(std::string_view name, std::string_view value);
+
 /// In the largest unit that comes out whole: 65536 -> "64KiB", 604800000 -> "7d"; -1 and 0 stay as they are.
 std::string format_size(std::int64_t bytes);
 std::string format_duration(std::int64_t ms);

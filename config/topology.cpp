@@ -2,8 +2,10 @@
 
 #include "config/kafka_properties.hpp"
 #include "config/listener.hpp"
+#include "config/overlay.hpp"
 #include "config/text.hpp"
 #include "config/topology_derivation.hpp"
+#include "config/topology_section.hpp"
 
 #include <algorithm>
 
@@ -13,6 +15,22 @@ namespace {
 
 /// What one file can describe: every node of it knows every other one.
 constexpr std::size_t nodes_max = 256;
+
+struct section {
+  std::string_view name;
+  void (*take)(section_context& context, const toml::table& entry);
+};
+
+constexpr section sections[] = {
+    {"actor", take_actor},
+};
+
+const section* find_section(std::string_view name) {
+  for (auto& one : sections)
+    if (one.name == name)
+      return &one;
+  return nullptr;
+}
 
 /// What is known while a file is read.
 struct topology_reading {
@@ -34,6 +52,8 @@ std::vector<std::string_view> known_at_top(const node_reading& node) {
     known.push_back(name);
   for (auto name : {"node", "topic"})
     known.push_back(name);
+  for (auto& one : sections)
+    known.push_back(one.name);
   return known;
 }
 
@@ -53,6 +73,22 @@ void take_node_id(member_reading& member) {
     node.found.push_back({node.where("node_id"), "this node has two ids", "remove this one or 'id'"});
   member.own.id = node.options.node_id;
   member.own_set_at["id"] = node.where("node_id");
+}
+
+/// Expands `count`: ids go up from `id`, or from the position in the file, and end each name.
+void add_alike_members(topology_reading& state, const member_reading& pattern) {
+  auto at = pattern.where("count");
+  auto first = pattern.has_own("id") ? pattern.own.id : static_cast<std::int32_t>(state.members.size() + 1);
+  if (state.members.size() + static_cast<std::size_t>(pattern.own.count) > nodes_max)
+    return state.found.push_back({at, "too many nodes", "one file can describe " + std::to_string(nodes_max)});
+  if (first > INT32_MAX - pattern.own.count)
+    return state.found.push_back({at, "the node ids would exceed " + std::to_string(INT32_MAX), "lower 'id'"});
+  for (auto id = first; id < first + pattern.own.count; ++id) {
+    auto& member = state.members.emplace_back(pattern);
+    member.own.id = id;
+    member.own_set_at.emplace("id", at);
+    member.node.options.name += std::to_string(id);
+  }
 }
 
 void take_member(topology_reading& state, const toml::table& table) {
@@ -83,7 +119,10 @@ void take_member(topology_reading& state, const toml::table& table) {
     if (member.node.has("listeners"))
       found.push_back({where, "'listen' and [[node.listeners]] are both set", "remove one of them"});
   }
-  state.members.push_back(std::move(member));
+  if (member.has_own("count"))
+    add_alike_members(state, member);
+  else
+    state.members.push_back(std::move(member));
 }
 
 /// The key of a [[topic]] itself that an unknown name was probably meant to be.
@@ -114,7 +153,7 @@ void take_topic_option(topology_reading& state, topic_entry& topic, const toml::
     state.found.push_back({at, value.error().what, value.error().hint});
 }
 
-void take_topic(topology_reading& state, const toml::table& table, const topic_option_reader& read) {
+void take_topic(topology_reading& state, const toml::table& table, const topic_option_reader& read, topology& into) {
   topic_reading topic;
   topic.at = place_of(table.source(), state.source());
   topic.replication_at = topic.at;
@@ -127,13 +166,14 @@ void take_topic(topology_reading& state, const toml::table& table, const topic_o
       take_topic_option(state, topic.topic, key, *value, read);
     }
   }
+  into.topic_places.emplace(topic.topic.name, places_of(table, state.source()));
   if (topic.topic.name.empty())
     state.found.push_back({topic.at, "a topic without a name", "write name = \"...\" under [[topic]]"});
   else
     state.topics.push_back(std::move(topic));
 }
 
-void take_top(topology_reading& state, const toml::table& table, const topology_request& request) {
+void take_top(topology_reading& state, const toml::table& table, const topology_request& request, topology& into) {
   auto known = known_at_top(state.top);
   for (auto& [key, node] : flatten(table, known)) {
     auto& value = *node;
@@ -143,7 +183,11 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
       state.cluster_set_at.push_back(at);
     } else if (key.str() == "topic") {
       for (auto* topic : tables_of(state.found, state.source(), "topic", "name = \"...\"", value))
-        take_topic(state, *topic, request.read_topic_option);
+        take_topic(state, *topic, request.read_topic_option, into);
+    } else if (auto* reader = find_section(key.str())) {
+      section_context context{state.found, state.source(), into};
+      for (auto* entry : tables_of(state.found, state.source(), reader->name, "its keys", value))
+        reader->take(context, *entry);
     } else if (key.str() == "node") {
       state.is_cluster = true;
     } else if (!state.top.take(key, value)) {
@@ -217,6 +261,7 @@ void read_cluster(topology_reading& state, const topology_request& request, topo
     member.node.check();
     state.add(std::move(member.node.found));
     into.nodes.push_back(member.node.options);
+    into.declares_all_nodes |= member.node.options.is_controller();
   }
   state.add(check_members(state.members));
   into.warnings = warnings_for(state.members);
@@ -225,7 +270,35 @@ void read_cluster(topology_reading& state, const topology_request& request, topo
   put_in_order(into.warnings);
 }
 
+/// An error leaves nothing to read; lesser ones are part of the value.
+checked<toml_text> read_document(std::string_view text, const std::string& source, const topology_request& request) {
+  if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF"; text.starts_with(byte_order_mark))
+    text.remove_prefix(byte_order_mark.size());
+  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
+    return refuse({{source, 1, 1}, "the file is encoded as UTF-16", "save it as UTF-8"});
+  auto expanded = expand_variables(text, source, request.variables);
+  if (!expanded)
+    return tl::unexpected(std::move(expanded.error()));
+  auto parsed = parse_toml(*expanded, source);
+  if (!parsed.found.empty())
+    if (auto advice = explain_properties(text, source, request.topic_defaults.names); !advice.empty())
+      return tl::unexpected(std::move(advice));
+  return parsed;
+}
+
 } // namespace
+
+place entry_places::of(std::string_view key) const {
+  auto found = keys.find(with_underscores(key));
+  return found == keys.end() ? entry : found->second;
+}
+
+entry_places places_of(const toml::table& entry, const std::string& source) {
+  entry_places places{place_of(entry.source(), source), {}};
+  for (auto& [key, value] : flatten(entry, {}))
+    places.keys[with_underscores(key.str())] = place_of(value->source(), source);
+  return places;
+}
 
 const node_options* topology::find(std::string_view name) const {
   for (auto& node : nodes)
@@ -245,23 +318,26 @@ checked<topology> parse_topology(std::string_view text, const std::string& sourc
   topology_reading state;
   state.top.source = source;
   state.top.topic_defaults = request.topic_defaults;
-  if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF"; text.starts_with(byte_order_mark))
-    text.remove_prefix(byte_order_mark.size());
-  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
-    return refuse({{source, 1, 1}, "the file is encoded as UTF-16", "save it as UTF-8"});
-  auto parsed = parse_toml(text, source);
-  if (!parsed.found.empty())
-    if (auto advice = explain_properties(text, source, request.topic_defaults.names); !advice.empty())
-      return tl::unexpected(std::move(advice));
-  state.found = std::move(parsed.found);
-  take_top(state, parsed.table, request);
+  auto parsed = read_document(text, source, request);
+  if (!parsed)
+    return tl::unexpected(std::move(parsed.error()));
+  state.found = std::move(parsed->found);
+  for (auto& file : request.overlays) {
+    auto overlay = read_document(file.text, file.path, request);
+    if (!overlay)
+      return tl::unexpected(std::move(overlay.error()));
+    state.add(std::move(overlay->found));
+    merge_overlay(parsed->table, std::move(overlay->table));
+  }
   topology made;
+  take_top(state, parsed->table, request, made);
+  made.declares_nodes = state.is_cluster || state.top.set_at.size() > state.top.set_at.count("client_properties_file");
   if (!state.is_cluster)
     read_single(state, request, made);
   else if (!state.members.empty())
     read_cluster(state, request, made);
   state.add(std::move(state.top.found));
-  state.add(check_topics(state.topics, made.nodes));
+  state.add(check_topics(state.topics, request.for_running_cluster ? std::vector<node_options>{} : made.nodes));
   for (auto& topic : state.topics)
     made.topics.push_back(std::move(topic.topic));
   if (!request.name.empty() && !made.nodes.empty() && !made.find(request.name)) {

@@ -11,13 +11,30 @@
 #include "config/cluster_options.hpp"
 #include "config/load.hpp"
 #include "config/option_table.hpp"
+#include "config/variables.hpp"
+#include "runtime/metadata/actor_definition.hpp"
 
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace troupe::config {
+
+/// Where an entry such as a [[topic]] and its keys were written.
+struct entry_places {
+  place entry;
+  std::map<std::string, place> keys; ///< with underscores
+
+  /// Of the entry if it does not have the key.
+  place of(std::string_view key) const;
+};
+
+struct actor_entry {
+  metadata::actor_definition definition;
+  entry_places places;
+};
 
 struct topology {
   /// In the order of the file, never empty; ids, names, addresses and directories are each node's own.
@@ -25,6 +42,12 @@ struct topology {
   std::vector<topic_entry> topics;
   /// Sentences on what is allowed and still no good idea.
   mistakes warnings;
+  std::map<std::string, entry_places> topic_places = {};
+  /// False: the file says nothing about nodes, and `nodes` holds the default one.
+  bool declares_nodes = false;
+  /// The file has [[node]] entries, controllers among them, so a broker that it lacks is not meant to be there.
+  bool declares_all_nodes = false;
+  std::vector<actor_entry> actors = {};
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"
@@ -41,6 +64,11 @@ struct topic_default_reader {
   topic_option_reader read;            ///< called only with one of `names`
 };
 
+struct overlay_file {
+  std::string path;
+  std::string text = {}; ///< load_topology reads it from the path
+};
+
 struct topology_request {
   /// Whom `changes` are for; need not be given where there is only one node.
   std::string name;
@@ -50,6 +78,10 @@ struct topology_request {
   topic_option_reader read_topic_option = [](std::string_view, std::string_view value) { return std::string{value}; };
   /// Accepted besides the node options, and kept in node_options::broker_configs.
   topic_default_reader topic_defaults = {};
+  std::vector<overlay_file> overlays = {}; ///< later ones take precedence
+  variable_lookup variables = environment_variable;
+  /// The file is for a running cluster, which may have more brokers than it declares.
+  bool for_running_cluster = false;
 };
 
 /// Every mistake there is, in the order of the text; a name that no node has is one.

@@ -211,6 +211,10 @@ void derive_members(std::vector<member_reading>& members, const cluster_options&
     options.node_id = member.has_own("id") ? member.own.id : by_name.value_or(static_cast<std::int32_t>(i + 1));
     if (!member.node.has("name"))
       options.name = "n" + std::to_string(options.node_id);
+    if (member.has_own("count"))
+      for (auto* text : {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
+                         &options.data_directory, &options.rack})
+        fill_in(*text, options);
     if (!data_base.empty() || !member.node.has("data_directory"))
       options.data_directory = (data_base.empty() ? options.data_directory : data_base) + "/" + options.name;
     derive_addresses(member, cluster, on_host[member.own.host], members.size() == 1 && !options.joins());

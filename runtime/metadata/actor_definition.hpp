@@ -59,6 +59,9 @@ struct actor_definition {
 constexpr std::string_view actor_option_prefix = "options.";
 constexpr std::string_view actor_paused_key = "paused";
 constexpr std::string_view actor_restart_epoch_key = "restart.epoch";
+constexpr bool is_actor_state(std::string_view key) {
+  return key == actor_paused_key || key == actor_restart_epoch_key;
+}
 
 std::span<const config_option> actor_options();
 /// Also accepts every key with actor_option_prefix. Null for an unknown key.

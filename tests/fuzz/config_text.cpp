@@ -21,7 +21,7 @@ void check_options(std::string_view text, const overrides& changes) {
   CHECK(options.has_value() == again.has_value());
   if (options) {
     CHECK(*options == *again);
-    CHECK(!options->listeners.empty());
+    CHECK(!options->listeners.empty() || options->is_worker_only());
     CHECK(check_listeners(options->listeners, {}).empty());
     CHECK(options->num_partitions >= 1 && options->connections_max >= 1);
     return;
@@ -48,6 +48,20 @@ void check_cluster(std::string_view text) {
     CHECK(node.listeners.empty() == !node.is_broker());
     CHECK(node.voters.size() <= node.peers.size() && node.peers.size() <= cluster->nodes.size());
   }
+}
+
+/// The second half is an overlay, and the value of every variable in the first.
+void check_overlay(std::string_view text) {
+  auto base = text.substr(0, text.size() / 2);
+  std::string rest{text.substr(base.size())};
+  topology_request request;
+  request.overlays = {{"overlay.toml", rest}};
+  request.variables = [&](const std::string&) { return rest; };
+  if (auto expanded = expand_variables(base, "cluster.toml", request.variables))
+    CHECK(std::count(expanded->begin(), expanded->end(), '\n') == std::count(base.begin(), base.end(), '\n'));
+  if (auto merged = parse_topology(base, "cluster.toml", request))
+    for (auto& [actor, places] : merged->actors)
+      CHECK(troupe::metadata::parse_actor(actor.name, to_configs(actor)) == actor);
 }
 
 void check_values(std::string_view text) {
@@ -77,7 +91,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check_values(in.rest());
   else
     check_options(in.rest(), changes);
-  if (what % 4 == 0)
+  if (what % 4 == 0) {
     check_cluster(in.rest());
+    check_overlay(in.rest());
+  }
   return 0;
 }

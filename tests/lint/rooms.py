@@ -17,7 +17,7 @@ ROOMS = {
     "runtime/coordinator": ["runtime/base", "runtime/record"],
     "runtime/security": ["runtime/base"],
     "runtime/metrics": ["runtime/base"],
-    "config": ["runtime/base"],
+    "config": ["runtime/base", "runtime/metadata"],
     "actors/supervision": ["runtime/base"],
     "actors/interface": ["actors/supervision:supervision_log", "runtime/base", "runtime/record", "runtime/raft",
                          "runtime/metadata", "runtime/coordinator"],

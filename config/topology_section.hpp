@@ -1,0 +1,19 @@
+// Readers for the [[sections]] of a topology file that do not depend on its nodes.
+#pragma once
+
+#include "config/toml_text.hpp"
+#include "config/topology.hpp"
+
+namespace troupe::config {
+
+struct section_context {
+  mistakes& found;
+  const std::string& source;
+  topology& into;
+};
+
+entry_places places_of(const toml::table& entry, const std::string& source);
+
+void take_actor(section_context& context, const toml::table& table);
+
+} // namespace troupe::config
