@@ -6,6 +6,7 @@
 #include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_warrant.hpp"
+#include "runtime/record/transaction_marker.hpp"
 
 #include <atomic>
 #include <cstdint>
@@ -60,6 +61,9 @@ struct fetch_reply {
   offset diverging_end = no_offset;
   /// The replica that the reader is to ask instead, for it stands in the reader's rack (KIP-392): no records come then.
   std::optional<node_id> nearest = {};
+  offset last_stable = no_offset; ///< every transaction with records below it has ended
+  /// With fetch_request::read_committed: the aborted transactions that may have records in `batches`, by first offset.
+  std::vector<record::aborted_transaction> aborted = {};
 };
 
 /// May follow a fetch_reply (see fetch_request::wake_below_bytes): there is more to read now. Sent at most once.
@@ -103,6 +107,8 @@ struct active_producer {
   producer_epoch epoch;
   std::int32_t last_sequence = -1; ///< -1: not known
   timestamp_ms last_timestamp = no_timestamp;
+  std::int32_t coordinator_epoch = -1;  ///< of its last marker
+  offset transaction_start = no_offset; ///< of its open transaction
 };
 
 /// Answers active_producers_request.
@@ -130,6 +136,12 @@ struct append_request {
   partition_client reply_to;
   leader_epoch current_epoch = no_leader_epoch; ///< refused if the partition is led in another one; -1: no check
   record::batch_warrant warrant{};              ///< only of a batch that was built in this process
+  /// Required for a transactional batch: the leader verifies a transaction's first batch with this id's coordinator.
+  std::string transactional_id = {};
+  /// KIP-890. A batch adds the partition to its transaction; a marker has a higher epoch than the transaction it ends.
+  bool transaction_v2 = false;
+  /// Built by a coordinator: it may be a marker, or a transactional batch without sequence numbers.
+  bool from_coordinator = false;
 };
 
 /// For all partitions of one request together: how much more may be read from disk.
@@ -155,6 +167,7 @@ struct fetch_request {
   /// Called on the reader's thread. While it returns true, no large batch is loaded from disk: the reply is empty and
   /// the client retries. May be null.
   std::function<bool()> is_memory_tight = nullptr;
+  bool read_committed = false; ///< read only below the last stable offset
 };
 
 /// What a timestamp stands for in list_offset_request, beside a time in milliseconds.
@@ -172,6 +185,7 @@ struct list_offset_request {
   std::int64_t timestamp = list_offset::latest;
   leader_epoch current_epoch = no_leader_epoch;
   partition_client reply_to;
+  bool read_committed = false; ///< the log ends at the last stable offset
 };
 
 /// Where the records of a leader epoch end (OffsetForLeaderEpoch, KIP-320).

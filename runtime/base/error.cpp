@@ -80,6 +80,15 @@ constexpr std::array<entry, static_cast<std::size_t>(errc::last_code) + 1> error
     {"group_not_empty", "the group has members"},
     {"group_subscribed_to_topic", "the group is subscribed to the topic"},
     {"offset_metadata_too_large", "the offset metadata exceeds offset.metadata.max.bytes"},
+    {"invalid_txn_state", "the request is not valid in the transaction's current state"},
+    {"invalid_producer_id_mapping", "the producer id is not the one assigned to the transactional id"},
+    {"invalid_transaction_timeout", "the transaction timeout is not between 1 and transaction.max.timeout.ms"},
+    {"concurrent_transactions", "the previous transaction is still completing"},
+    {"transaction_coordinator_fenced", "a newer transaction coordinator has taken over"},
+    {"producer_fenced", "fenced by a newer producer with the same transactional id, or by a timeout"},
+    {"transactional_id_not_found", "there is no such transactional id"},
+    {"transaction_abortable", "the transaction failed and must be aborted"},
+    {"unstable_offset_commit", "an open transaction has pending offsets for the partition"},
 }};
 
 static_assert(!error_table.back().sentence.empty(), "every errc needs its name and sentence");

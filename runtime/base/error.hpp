@@ -87,7 +87,17 @@ enum class errc : std::uint8_t {
   group_not_empty,
   group_subscribed_to_topic,
   offset_metadata_too_large,
-  last_code = offset_metadata_too_large,
+  // transactions
+  invalid_txn_state,
+  invalid_producer_id_mapping,
+  invalid_transaction_timeout,
+  concurrent_transactions,
+  transaction_coordinator_fenced,
+  producer_fenced,
+  transactional_id_not_found,
+  transaction_abortable,
+  unstable_offset_commit,
+  last_code = unstable_offset_commit,
 };
 
 /// The sentence that explains a code to a person.

@@ -67,6 +67,15 @@ error_code to_error_code(errc code) noexcept {
   case errc::unsupported_version: return error_code::unsupported_version;
   case errc::out_of_order_sequence: return error_code::out_of_order_sequence_number;
   case errc::invalid_producer_epoch: return error_code::invalid_producer_epoch;
+  case errc::invalid_txn_state: return error_code::invalid_txn_state;
+  case errc::invalid_producer_id_mapping: return error_code::invalid_producer_id_mapping;
+  case errc::invalid_transaction_timeout: return error_code::invalid_transaction_timeout;
+  case errc::concurrent_transactions: return error_code::concurrent_transactions;
+  case errc::transaction_coordinator_fenced: return error_code::transaction_coordinator_fenced;
+  case errc::producer_fenced: return error_code::producer_fenced;
+  case errc::transactional_id_not_found: return error_code::transactional_id_not_found;
+  case errc::transaction_abortable: return error_code::transaction_abortable;
+  case errc::unstable_offset_commit: return error_code::unstable_offset_commit;
   case errc::unknown_topic_or_partition: return error_code::unknown_topic_or_partition;
   case errc::unknown_topic_id: return error_code::unknown_topic_id;
   case errc::topic_already_exists: return error_code::topic_already_exists;

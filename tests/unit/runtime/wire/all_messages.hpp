@@ -1,6 +1,8 @@
 // Every message of runtime/wire, for tests that hold for all of them.
 #pragma once
 
+#include "runtime/wire/add_offsets_to_txn.hpp"
+#include "runtime/wire/add_partitions_to_txn.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/api_versions.hpp"
@@ -16,7 +18,9 @@
 #include "runtime/wire/describe_producers.hpp"
 #include "runtime/wire/describe_quorum.hpp"
 #include "runtime/wire/describe_topic_partitions.hpp"
+#include "runtime/wire/describe_transactions.hpp"
 #include "runtime/wire/elect_leaders.hpp"
+#include "runtime/wire/end_txn.hpp"
 #include "runtime/wire/fetch.hpp"
 #include "runtime/wire/find_coordinator.hpp"
 #include "runtime/wire/heartbeat.hpp"
@@ -26,6 +30,7 @@
 #include "runtime/wire/list_config_resources.hpp"
 #include "runtime/wire/list_groups.hpp"
 #include "runtime/wire/list_offsets.hpp"
+#include "runtime/wire/list_transactions.hpp"
 #include "runtime/wire/metadata.hpp"
 #include "runtime/wire/offset_commit.hpp"
 #include "runtime/wire/offset_delete.hpp"
@@ -35,8 +40,10 @@
 #include "runtime/wire/produce.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/sync_group.hpp"
+#include "runtime/wire/txn_offset_commit.hpp"
 #include "runtime/wire/unregister_broker.hpp"
 #include "runtime/wire/update_features.hpp"
+#include "runtime/wire/write_txn_markers.hpp"
 
 #include <string>
 #include <string_view>
@@ -65,6 +72,11 @@ void for_each_api(F&& f) {
   f.template operator()<delete_records_request, delete_records_response>();
   f.template operator()<init_producer_id_request, init_producer_id_response>();
   f.template operator()<offset_for_leader_epoch_request, offset_for_leader_epoch_response>();
+  f.template operator()<add_partitions_to_txn_request, add_partitions_to_txn_response>();
+  f.template operator()<add_offsets_to_txn_request, add_offsets_to_txn_response>();
+  f.template operator()<end_txn_request, end_txn_response>();
+  f.template operator()<write_txn_markers_request, write_txn_markers_response>();
+  f.template operator()<txn_offset_commit_request, txn_offset_commit_response>();
   f.template operator()<describe_configs_request, describe_configs_response>();
   f.template operator()<alter_configs_request, alter_configs_response>();
   f.template operator()<alter_replica_log_dirs_request, alter_replica_log_dirs_response>();
@@ -81,6 +93,8 @@ void for_each_api(F&& f) {
   f.template operator()<describe_cluster_request, describe_cluster_response>();
   f.template operator()<describe_producers_request, describe_producers_response>();
   f.template operator()<unregister_broker_request, unregister_broker_response>();
+  f.template operator()<describe_transactions_request, describe_transactions_response>();
+  f.template operator()<list_transactions_request, list_transactions_response>();
   f.template operator()<list_config_resources_request, list_config_resources_response>();
   f.template operator()<describe_topic_partitions_request, describe_topic_partitions_response>();
   f.template operator()<add_raft_voter_request, add_raft_voter_response>();
