@@ -1,9 +1,9 @@
 // The consumer's actor: puts messages into consumer_core, carries out what comes of it, and watches over the handler.
 #pragma once
 
-#include "actors/client/consumer.hpp"
-#include "actors/client/consumer_core.hpp"
 #include "actors/supervision/supervisor.hpp"
+#include "runtime/client/consumer_core.hpp"
+#include <troupe/consumer.hpp>
 
 #include <optional>
 #include <string>

@@ -1,9 +1,9 @@
 // The producer's actor: puts messages into producer_core and carries out what comes of it.
 #pragma once
 
-#include "actors/client/producer.hpp"
-#include "actors/client/producer_core.hpp"
 #include "actors/client/send_gate.hpp"
+#include "runtime/client/producer_core.hpp"
+#include <troupe/producer.hpp>
 
 #include <memory>
 #include <optional>

@@ -2,8 +2,8 @@
 // its records. Senders call it in their own threads, before the message is in the mailbox.
 #pragma once
 
-#include "actors/client/credit_ledger.hpp"
-#include "actors/client/producer.hpp"
+#include "runtime/client/credit_ledger.hpp"
+#include <troupe/producer.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -26,7 +26,7 @@ struct admitted_records {
   std::uint64_t ticket = 0; ///< see send_gate::took
 };
 
-class send_gate : public std::enable_shared_from_this<send_gate> {
+class send_gate final : public credit_sink, public std::enable_shared_from_this<send_gate> {
 public:
   /// Records that were refused, by the ids of their sender.
   struct refused_run {
@@ -71,7 +71,7 @@ public:
   void leave(sender_key sender);
   /// The message is no longer in the mailbox.
   void took(const admitted_records& message);
-  void give_back(sender_key from, account to, std::size_t cost_bytes);
+  void give_back(sender_key from, account to, std::size_t cost_bytes) override;
   std::vector<std::pair<sender_key, std::size_t>> take_grants();
 
   /// Those of senders that read what they are sent.

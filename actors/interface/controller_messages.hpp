@@ -2,8 +2,9 @@
 #pragma once
 
 #include "actors/interface/session_messages.hpp"
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/topic_config.hpp"
 
 #include <memory>
 

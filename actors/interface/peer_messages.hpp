@@ -25,8 +25,10 @@ enum class peer_service : std::uint8_t {
   controller = 1,  // questions to the active controller, and its answers
   replication = 2, // followers and leaders of partitions: runtime/replication's messages
   directory = 3,   // where the nodes of the cluster are: questions of those that join it, and the answers
+  client = 4,      // Kafka requests of clients inside a node, and the responses; from protocol 5
+  worker = 5,      // placed actors; from protocol 5
 };
-constexpr std::size_t peer_service_count = 4;
+constexpr std::size_t peer_service_count = 6;
 
 /// Drawn at random by each process: a restarted node is never taken for the one before.
 using peer_incarnation = named<struct peer_incarnation_tag, std::uint64_t>;

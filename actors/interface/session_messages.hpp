@@ -4,6 +4,7 @@
 
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/error.hpp"
+#include "runtime/base/list_offset.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_warrant.hpp"
 #include "runtime/record/transaction_marker.hpp"
@@ -169,16 +170,6 @@ struct fetch_request {
   std::function<bool()> is_memory_tight = nullptr;
   bool read_committed = false; ///< read only below the last stable offset
 };
-
-/// What a timestamp stands for in list_offset_request, beside a time in milliseconds.
-namespace list_offset {
-constexpr std::int64_t latest = -1;
-constexpr std::int64_t earliest = -2;
-constexpr std::int64_t max_timestamp = -3;
-constexpr std::int64_t earliest_local = -4;
-constexpr std::int64_t latest_tiered = -5;
-constexpr std::int64_t earliest_pending_upload = -6;
-} // namespace list_offset
 
 struct list_offset_request {
   request_tag tag;

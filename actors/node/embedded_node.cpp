@@ -1,4 +1,4 @@
-#include "actors/node/embedded_node.hpp"
+#include <troupe/embedded_node.hpp>
 
 #include "actors/node/logging.hpp"
 #include "actors/node/node_front.hpp"

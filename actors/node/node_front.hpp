@@ -6,9 +6,9 @@
 // proxies, which talk to the others' listeners for Kafka clients; who leads what it knows from the node's own metadata.
 #pragma once
 
-#include "actors/interface/cluster_access.hpp"
 #include "actors/node/node_supervisor.hpp"
 #include "actors/remote/broker_routes.hpp"
+#include <troupe/cluster_access.hpp>
 
 #include <map>
 #include <optional>

@@ -5,10 +5,10 @@
 //   control link -> metadata -> image -> broker_routes -> view
 #pragma once
 
-#include "actors/interface/cluster_access.hpp"
 #include "actors/remote/broker_routes.hpp"
 #include "actors/remote/cluster_calls.hpp"
 #include "actors/remote/cluster_picture.hpp"
+#include <troupe/cluster_access.hpp>
 
 #include <condition_variable>
 #include <memory>

@@ -1,4 +1,4 @@
-#include "actors/remote/remote_cluster.hpp"
+#include <troupe/remote_cluster.hpp>
 
 #include "actors/remote/gateway.hpp"
 

@@ -1,4 +1,4 @@
-#include "actors/testing/test_node.hpp"
+#include <troupe/test_node.hpp>
 
 #include "actors/node/node_front.hpp"
 #include "actors/testing/test_reader.hpp"

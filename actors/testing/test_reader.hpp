@@ -1,7 +1,7 @@
 // The test's own client of a cluster: one question at a time, its answer left where the test finds it.
 #pragma once
 
-#include "actors/interface/cluster_access.hpp"
+#include <troupe/cluster_access.hpp>
 
 #include <memory>
 #include <optional>

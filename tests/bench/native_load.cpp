@@ -6,11 +6,11 @@
 //   native-load latency [--seconds 8] [--rate 1000] [--size 1024]       send to acknowledgement; in turns with it, at
 //                                                                       the same rate, a bare durable write of 4 KiB
 //   --folder PATH   where the data goes for the time of the run; /tmp by default
-#include "actors/client/consumer.hpp"
-#include "actors/client/producer.hpp"
-#include "actors/node/embedded_node.hpp"
 #include "runtime/base/random.hpp"
 #include "tests/bench/measure.hpp"
+#include <troupe/consumer.hpp>
+#include <troupe/embedded_node.hpp>
+#include <troupe/producer.hpp>
 
 #include <atomic>
 #include <cstdlib>

@@ -10,7 +10,7 @@ import re
 import sys
 import tempfile
 
-from rooms import OUTSIDE, ROOMS, USERS, allowed, may_link, room_of
+from rooms import OUTSIDE, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of
 
 SOURCES = (".cpp", ".hpp")
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^">]+)[">]', re.M)
@@ -19,7 +19,7 @@ KEYWORDS = {"SOURCES", "DEPENDS", "LINK"}
 
 
 def files(root, suffixes):
-    for top in ["runtime", "config", "actors", "cli"] + USERS:
+    for top in ["include", "runtime", "config", "actors", "cli"] + USERS:
         for folder, folders, names in os.walk(os.path.join(root, top)):
             folders.sort()
             for name in sorted(names):
@@ -58,6 +58,29 @@ def linked(room, other, declared):
     return other in declared[room] or (other + "/").startswith(room + "/") or room.startswith(other + "/")
 
 
+def project_header(match):
+    """The path from the root that an include names; None for a header of another library."""
+    header = match.group(2)
+    if header.startswith("troupe/"):
+        return "include/" + header
+    return None if match.group(1) == "<" or header.startswith(tuple(OUTSIDE)) else header
+
+
+def check_public(root):
+    problems = []
+    for path in (path for path in files(root, SOURCES) if inside(path, ["include"])):
+        seen, chains = {None, path}, [[path]]
+        while chains:
+            chain = chains.pop()
+            if chain[-1].startswith(SERVER_ONLY):
+                problems.append(f"{path}:1: a public header pulls in server code: {' -> '.join(chain[1:])}")
+            elif os.path.exists(os.path.join(root, chain[-1])):
+                found = set(map(project_header, INCLUDE.finditer(read(root, chain[-1])))) - seen
+                seen |= found
+                chains += [[*chain, header] for header in sorted(found)]
+    return problems
+
+
 def check_includes(root, declared):
     problems = []
     for path in files(root, SOURCES):
@@ -69,9 +92,10 @@ def check_includes(root, declared):
         for match in INCLUDE.finditer(text):
             header, where = match.group(2), f"{path}:{line_of(text, match.start())}"
             for prefix, folders in OUTSIDE.items():
-                if header.startswith(prefix) and not inside(path, folders):
+                if header.startswith(prefix) and not inside(path, folders) and not inside(room or path, folders):
                     problems.append(f"{where}: <{header}> is only for {', '.join(folders)}")
-            if match.group(1) == "<" or header.startswith(tuple(OUTSIDE)):
+            header = project_header(match)
+            if header is None:
                 continue
             if not os.path.exists(os.path.join(root, header)):
                 problems.append(f"{where}: \"{header}\" is not a path from the root")
@@ -95,7 +119,7 @@ def check(root):
             for other in others:
                 if other not in ROOMS or not may_link(room, other):
                     problems.append(f"{path}: {room} may not depend on {other}")
-    return problems + check_includes(root, declared)
+    return problems + check_includes(root, declared) + check_public(root)
 
 
 def plant(root, path, text):
@@ -106,6 +130,9 @@ def plant(root, path, text):
 
 
 GOOD = {
+    "include/troupe/producer.hpp": "#include <caf/all.hpp>\n",
+    "runtime/metadata/controller_core.hpp": "",
+    "actors/interface/a.hpp": '#include "runtime/metadata/controller_core.hpp"\n',
     "runtime/base/a.hpp": "#include <vector>\n",
     "runtime/record/a.hpp": '#include "runtime/base/a.hpp"\n',
     "runtime/storage/a.cpp": '#include "runtime/record/a.hpp"\n',
@@ -122,6 +149,9 @@ GOOD = {
 }
 
 BAD = {
+    "the controller behind a public header": ("include/troupe/consumer.hpp", '#include "actors/interface/a.hpp"\n'),
+    "an actor's public header in a core": ("runtime/client/b.cpp", "#include <troupe/producer.hpp>\n"),
+    "a public header of no room": ("include/troupe/other.hpp", "\n"),
     "upwards": ("runtime/base/b.hpp", '#include "runtime/record/a.hpp"\n'),
     "sideways below": ("runtime/wire/b.cpp", '#include "runtime/storage/a.hpp"\n'),
     "an actor below": ("runtime/raft/b.cpp", '#include "actors/kafka/a.hpp"\n'),

@@ -11,6 +11,8 @@ ROOMS = {
     "runtime/storage": ["runtime/base", "runtime/record"],
     "runtime/simulated": ["runtime/base", "runtime/storage"],
     "runtime/wire": ["runtime/base", "runtime/record"],
+    "runtime/client": ["runtime/base", "runtime/record", "runtime/wire", "runtime/metadata:image",
+                       "runtime/metadata:topic_name"],
     "runtime/raft": ["runtime/base"],
     "runtime/metadata": ["runtime/base", "runtime/record"],
     "runtime/replication": ["runtime/base"],
@@ -34,7 +36,7 @@ ROOMS = {
     "actors/kafka": ["actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/security",
                      "runtime/metadata", "runtime/coordinator:group_commands", "runtime/metrics"],
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
-                      "actors/supervision"],
+                      "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
     "actors/admin": ["actors/supervision", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
     "actors/broker": ["actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
@@ -46,6 +48,22 @@ ROOMS = {
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config"],
 }
+
+# The headers of include/troupe. Each follows the rules of the room that implements it.
+PUBLIC = {
+    "runtime/client": ["assignor", "consumer_options", "group_options", "group_types", "new_record", "producer_options",
+                       "record_batch"],
+    "actors/interface": ["blocking", "cluster_access"],
+    "actors/client": ["consumer", "group_consumer", "group_member", "producer", "transactional_producer"],
+    "actors/remote": ["kafka_request", "remote_cluster"],
+    "actors/node": ["embedded_node"],
+    "actors/testing": ["test_node"],
+}
+
+# What no public header may include, directly or not.
+SERVER_ONLY = ("runtime/metadata/controller_core", "runtime/raft/", "runtime/replication/", "actors/broker/",
+               "actors/controller/", "actors/coordinator/", "actors/kafka/", "actors/node/", "actors/partition/",
+               "actors/peer/", "actors/storage/")
 
 # These use the rooms; no room uses them.
 USERS = ["tests", "examples"]
@@ -63,6 +81,9 @@ OUTSIDE = {
 
 def room_of(path):
     """The room that a path from the root belongs to, or None."""
+    for room, names in PUBLIC.items():
+        if any(path == f"include/troupe/{name}.hpp" for name in names):
+            return room
     best = None
     for room in ROOMS:
         if (path == room or path.startswith(room + "/")) and (best is None or len(room) > len(best)):

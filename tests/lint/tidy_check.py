@@ -20,7 +20,7 @@ DATA = re.compile(r"^tests/[^/]+/(data|golden|corpus)/|\.(lock|pcap)$|package-lo
 
 # The rooms that decide: no clock, no thread, no randomness of their own, no order that a pointer or a hash gives.
 PURE = tuple(f"runtime/{room}/" for room in
-             ("base", "record", "storage", "wire", "raft", "metadata", "replication", "coordinator", "security"))
+             ("base", "client", "record", "storage", "wire", "raft", "metadata", "replication", "coordinator", "security"))
 IMPURE = re.compile(r"^runtime/base/(clock|random)\.cpp$|^runtime/storage/fs/posix_")
 BANNED_PURE = [
     (r"\btime\s*\(\s*(?:nullptr|NULL|0|&)", "the time is passed in"),

@@ -1,11 +1,11 @@
 #define CAF_SUITE embedded_node
 #include "caf/test/unit_test.hpp"
 
-#include "actors/node/embedded_node.hpp"
 #include "actors/node/node_system.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "tests/integration/remote/asker.hpp"
 #include "tests/integration/remote/relay.hpp"
+#include <troupe/embedded_node.hpp>
 
 #include <filesystem>
 #include <fstream>

@@ -1,8 +1,8 @@
 #define CAF_SUITE flood
 #include "caf/test/unit_test.hpp"
 
-#include "actors/client/producer.hpp"
-#include "actors/node/embedded_node.hpp"
+#include <troupe/embedded_node.hpp>
+#include <troupe/producer.hpp>
 
 #include <filesystem>
 #include <fstream>

@@ -1,10 +1,10 @@
 #define CAF_SUITE clusters
 #include "caf/test/unit_test.hpp"
 
-#include "actors/node/embedded_node.hpp"
 #include "tests/integration/native/load_run.hpp"
 #include "tests/integration/remote/asker.hpp"
 #include "tests/integration/remote/relay.hpp"
+#include <troupe/embedded_node.hpp>
 
 #include <algorithm>
 #include <atomic>

@@ -1,9 +1,9 @@
 #define CAF_SUITE crowd
 #include "caf/test/unit_test.hpp"
 
-#include "actors/client/consumer.hpp"
-#include "actors/client/producer.hpp"
-#include "actors/node/embedded_node.hpp"
+#include <troupe/consumer.hpp>
+#include <troupe/embedded_node.hpp>
+#include <troupe/producer.hpp>
 
 #include <algorithm>
 #include <atomic>

@@ -1,8 +1,8 @@
 #define CAF_SUITE deaths
 #include "caf/test/unit_test.hpp"
 
-#include "actors/testing/test_node.hpp"
 #include "tests/integration/native/load.hpp"
+#include <troupe/test_node.hpp>
 
 using namespace troupe;
 using namespace std::chrono_literals;

@@ -1,10 +1,10 @@
 #define CAF_SUITE features
 #include "caf/test/unit_test.hpp"
 
-#include "actors/client/consumer.hpp"
-#include "actors/client/producer.hpp"
 #include "tests/integration/native/places.hpp"
 #include "tests/integration/native/position_wanted.hpp"
+#include <troupe/consumer.hpp>
+#include <troupe/producer.hpp>
 
 #include <algorithm>
 #include <mutex>

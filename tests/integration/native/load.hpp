@@ -2,9 +2,9 @@
 // failed, nothing is lost, nothing is there twice, and all is in order.
 #pragma once
 
-#include "actors/client/consumer.hpp"
-#include "actors/client/producer.hpp"
-#include "actors/interface/cluster_access.hpp"
+#include <troupe/cluster_access.hpp>
+#include <troupe/consumer.hpp>
+#include <troupe/producer.hpp>
 
 #include <cstdint>
 #include <map>

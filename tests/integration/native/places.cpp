@@ -1,11 +1,11 @@
 #include "tests/integration/native/places.hpp"
 
-#include "actors/node/embedded_node.hpp"
 #include "actors/node/node_system.hpp"
-#include "actors/remote/remote_cluster.hpp"
-#include "actors/testing/test_node.hpp"
 #include "runtime/base/check.hpp"
 #include "tests/integration/remote/relay.hpp"
+#include <troupe/embedded_node.hpp>
+#include <troupe/remote_cluster.hpp>
+#include <troupe/test_node.hpp>
 
 #include <chrono>
 #include <filesystem>

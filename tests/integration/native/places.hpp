@@ -1,7 +1,7 @@
 // Where native clients may live: before a node in virtual time, inside a node's process, elsewhere.
 #pragma once
 
-#include "actors/interface/cluster_access.hpp"
+#include <troupe/cluster_access.hpp>
 
 #include <functional>
 #include <memory>

@@ -1,7 +1,7 @@
 // A test message that makes an actor ask a consumer for its position.
 #pragma once
 
-#include "actors/client/consumer.hpp"
+#include <troupe/consumer.hpp>
 
 namespace troupe::test {
 

@@ -1,11 +1,11 @@
 #define CAF_SUITE restarts
 #include "caf/test/unit_test.hpp"
 
-#include "actors/node/embedded_node.hpp"
 #include "actors/node/node_system.hpp"
-#include "actors/remote/remote_cluster.hpp"
 #include "tests/integration/native/load_run.hpp"
 #include "tests/integration/remote/relay.hpp"
+#include <troupe/embedded_node.hpp>
+#include <troupe/remote_cluster.hpp>
 
 #include <filesystem>
 

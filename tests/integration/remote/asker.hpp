@@ -1,7 +1,7 @@
 // Asks a cluster from outside of its actors, and waits for the answers.
 #pragma once
 
-#include "actors/interface/cluster_access.hpp"
+#include <troupe/cluster_access.hpp>
 
 #include <chrono>
 #include <condition_variable>

@@ -1,13 +1,13 @@
 #define CAF_SUITE gateway
 #include "caf/test/unit_test.hpp"
 
-#include "actors/node/embedded_node.hpp"
 #include "actors/node/node_system.hpp"
 #include "actors/remote/gateway.hpp"
-#include "actors/remote/remote_cluster.hpp"
 #include "tests/integration/remote/asker.hpp"
 #include "tests/integration/remote/end_of.hpp"
 #include "tests/integration/remote/relay.hpp"
+#include <troupe/embedded_node.hpp>
+#include <troupe/remote_cluster.hpp>
 
 #include <filesystem>
 #include <thread>

@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/remote/broker_routes.hpp"
-#include "actors/remote/remote_cluster.hpp"
+#include <troupe/remote_cluster.hpp>
 
 #include <functional>
 #include <string_view>

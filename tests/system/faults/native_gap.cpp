@@ -3,9 +3,9 @@
 //
 //   native_gap run --broker A,B,C --topic T --partitions N [--rate 1000] [--above-ms 50] [--timeout-ms 120000]
 
-#include "actors/client/producer.hpp"
-#include "actors/remote/remote_cluster.hpp"
 #include "tests/system/faults/numbered_value.hpp"
+#include <troupe/producer.hpp>
+#include <troupe/remote_cluster.hpp>
 
 #include <algorithm>
 #include <atomic>

@@ -1,8 +1,8 @@
 #define CAF_SUITE client_clocks
 #include "caf/test/unit_test.hpp"
 
-#include "actors/client/delivery_queue.hpp"
-#include "actors/client/partition_reader.hpp"
+#include "runtime/client/delivery_queue.hpp"
+#include "runtime/client/partition_reader.hpp"
 #include "runtime/record/builder.hpp"
 
 using namespace troupe;

@@ -3,7 +3,7 @@
 
 #include "tests/unit/actors/client/fake_cluster.hpp"
 
-#include "actors/client/consumer.hpp"
+#include <troupe/consumer.hpp>
 
 #include <memory>
 #include <stdexcept>

@@ -1,8 +1,8 @@
 #define CAF_SUITE client_crowd
 #include "tests/unit/actors/client/fake_cluster.hpp"
 
-#include "actors/client/consumer.hpp"
-#include "actors/client/producer.hpp"
+#include <troupe/consumer.hpp>
+#include <troupe/producer.hpp>
 
 #include <algorithm>
 #include <numeric>

@@ -2,11 +2,11 @@
 // of a real controller behind the views.
 #pragma once
 
-#include "actors/interface/cluster_access.hpp"
 #include "runtime/record/validator.hpp"
 #include "runtime/storage/log/epoch_cache.hpp"
 #include "runtime/storage/log/producer_state.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
+#include <troupe/cluster_access.hpp>
 
 #include <deque>
 #include <limits>

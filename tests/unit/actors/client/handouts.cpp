@@ -1,7 +1,7 @@
 #define CAF_SUITE client_handouts
 #include "caf/test/unit_test.hpp"
 
-#include "actors/client/handout_ledger.hpp"
+#include "runtime/client/handout_ledger.hpp"
 
 #include <string>
 

@@ -3,7 +3,7 @@
 
 #include "tests/unit/actors/client/fake_cluster.hpp"
 
-#include "actors/client/producer.hpp"
+#include <troupe/producer.hpp>
 
 #include <memory>
 #include <numeric>

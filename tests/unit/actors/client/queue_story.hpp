@@ -1,7 +1,7 @@
 // A delivery queue with batches in it, and what a test says to it in the place of a node.
 #pragma once
 
-#include "actors/client/delivery_queue.hpp"
+#include "runtime/client/delivery_queue.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/builder.hpp"
 

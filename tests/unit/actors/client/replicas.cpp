@@ -1,7 +1,7 @@
 #define CAF_SUITE client_replicas
 #include "tests/unit/actors/client/consumer_workshop.hpp"
 
-#include "actors/client/partition_reader.hpp"
+#include "runtime/client/partition_reader.hpp"
 
 using namespace troupe;
 using namespace troupe::client;

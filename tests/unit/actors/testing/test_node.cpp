@@ -1,7 +1,7 @@
 #define CAF_SUITE test_node
 #include "caf/test/unit_test.hpp"
 
-#include "actors/testing/test_node.hpp"
+#include <troupe/test_node.hpp>
 
 #include <caf/all.hpp>
 

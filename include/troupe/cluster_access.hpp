@@ -1,0 +1,28 @@
+// The handle through which clients reach a cluster. embedded_node, remote_cluster and the test clusters provide one,
+// and clients work the same with all of them.
+#pragma once
+
+#include "actors/interface/broker_view.hpp"
+#include "actors/interface/controller_messages.hpp"
+#include "runtime/base/clock.hpp"
+
+#include <chrono>
+#include <functional>
+
+namespace troupe {
+
+/// Handles to actors of this process: of a node, or of a gateway to a remote cluster. They stay valid across restarts
+/// and reconnects. Copy it freely; any thread may use it.
+struct cluster_access {
+  view_source views;
+  controller_actor controller;
+  producer_id_actor producer_ids;
+  const clock_port* clock = nullptr; ///< for record timestamps; outlives every client. Null: the system clock
+  caf::actor requests{};             ///< used by client::send_request
+  /// Set only in virtual time: runs the actors until `done` or `limit`, and returns `done()`. Blocking calls use it.
+  std::function<bool(const std::function<bool()>& done, std::chrono::milliseconds limit)> run_until{};
+
+  caf::actor_system& system() const { return views->home_system(); }
+};
+
+} // namespace troupe

@@ -1,0 +1,2 @@
+troupe_library(runtime/client
+  DEPENDS runtime/base runtime/metadata runtime/record runtime/wire)
