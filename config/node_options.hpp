@@ -141,6 +141,15 @@ struct node_options {
   std::string client_properties_file;
   /// The directories that file actors may use, separated by commas. Empty: none.
   std::string file_directories;
+  std::int64_t group_consumer_session_timeout_ms = 45'000;
+  std::int64_t group_consumer_min_session_timeout_ms = 45'000;
+  std::int64_t group_consumer_max_session_timeout_ms = 60'000;
+  std::int64_t group_consumer_heartbeat_interval_ms = 5'000;
+  std::int64_t group_consumer_min_heartbeat_interval_ms = 5'000;
+  std::int64_t group_consumer_max_heartbeat_interval_ms = 15'000;
+  std::int32_t group_consumer_max_size = limits::connections_max;
+  std::string group_consumer_assignors = "uniform,range";
+  std::string group_consumer_migration_policy = "bidirectional";
 
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }

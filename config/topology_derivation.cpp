@@ -351,6 +351,10 @@ mistakes warnings_for(const node_reading& node, const std::vector<node_options>&
     found.push_back({node.where("group_min_session_timeout_ms"),
                      "'group_min_session_timeout_ms' is larger than 'group_max_session_timeout_ms'",
                      "no consumer can join a group"});
+  if (options.group_consumer_heartbeat_interval_ms >= options.group_consumer_session_timeout_ms)
+    found.push_back({node.where("group_consumer_session_timeout_ms"),
+                     "'group_consumer_session_timeout_ms' is not larger than 'group_consumer_heartbeat_interval_ms'",
+                     "members time out between their heartbeats"});
   return found;
 }
 

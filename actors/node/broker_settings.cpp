@@ -87,6 +87,15 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.add("group.initial.rebalance.delay.ms", &o::group_initial_rebalance_delay_ms);
   maker.add("group.min.session.timeout.ms", &o::group_min_session_timeout_ms);
   maker.add("group.max.session.timeout.ms", &o::group_max_session_timeout_ms);
+  maker.add("group.consumer.session.timeout.ms", &o::group_consumer_session_timeout_ms);
+  maker.add("group.consumer.min.session.timeout.ms", &o::group_consumer_min_session_timeout_ms);
+  maker.add("group.consumer.max.session.timeout.ms", &o::group_consumer_max_session_timeout_ms);
+  maker.add("group.consumer.heartbeat.interval.ms", &o::group_consumer_heartbeat_interval_ms);
+  maker.add("group.consumer.min.heartbeat.interval.ms", &o::group_consumer_min_heartbeat_interval_ms);
+  maker.add("group.consumer.max.heartbeat.interval.ms", &o::group_consumer_max_heartbeat_interval_ms);
+  maker.add("group.consumer.max.size", &o::group_consumer_max_size);
+  maker.add("group.consumer.assignors", &o::group_consumer_assignors);
+  maker.add("group.consumer.migration.policy", &o::group_consumer_migration_policy);
   maker.add("group.max.size", &o::group_max_size);
   maker.add("offset.metadata.max.bytes", &o::offset_metadata_max_bytes);
   maker.add("offsets.retention.minutes", &o::offsets_retention_minutes);

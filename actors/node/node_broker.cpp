@@ -18,6 +18,14 @@ coordinator::group_settings group_settings_of(const config::node_options& option
   settings.offset_metadata_max_bytes = static_cast<std::size_t>(options.offset_metadata_max_bytes);
   settings.offsets_retention_ms = options.offsets_retention_minutes * std::int64_t{60'000};
   settings.offsets_retention_check_interval_ms = options.offsets_retention_check_interval_ms;
+  settings.consumer_session_timeout_ms = options.group_consumer_session_timeout_ms;
+  settings.consumer_heartbeat_interval_ms = options.group_consumer_heartbeat_interval_ms;
+  settings.consumer_max_size = static_cast<std::size_t>(options.group_consumer_max_size);
+  auto assignors = metadata::split_list(options.group_consumer_assignors);
+  settings.consumer_assignors = std::vector<std::string>(assignors.begin(), assignors.end());
+  const auto& policy = options.group_consumer_migration_policy;
+  settings.upgrades_live_groups = policy == "bidirectional" || policy == "upgrade";
+  settings.downgrades_live_groups = policy == "bidirectional" || policy == "downgrade";
   return settings;
 }
 

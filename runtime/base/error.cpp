@@ -89,6 +89,11 @@ constexpr std::array<entry, static_cast<std::size_t>(errc::last_code) + 1> error
     {"transactional_id_not_found", "there is no such transactional id"},
     {"transaction_abortable", "the transaction failed and must be aborted"},
     {"unstable_offset_commit", "an open transaction has pending offsets for the partition"},
+    {"fenced_member_epoch", "the member epoch is fenced: give up all partitions and rejoin"},
+    {"stale_member_epoch", "the member epoch is stale: retry after the next heartbeat"},
+    {"unreleased_instance_id", "another member still uses the group.instance.id"},
+    {"unsupported_assignor", "the server assignor is not supported"},
+    {"invalid_regular_expression", "the subscription is not a valid RE2 regular expression"},
 }};
 
 static_assert(!error_table.back().sentence.empty(), "every errc needs its name and sentence");

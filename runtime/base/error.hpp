@@ -97,7 +97,12 @@ enum class errc : std::uint8_t {
   transactional_id_not_found,
   transaction_abortable,
   unstable_offset_commit,
-  last_code = unstable_offset_commit,
+  fenced_member_epoch,
+  stale_member_epoch,
+  unreleased_instance_id,
+  unsupported_assignor,
+  invalid_regular_expression,
+  last_code = invalid_regular_expression,
 };
 
 /// The sentence that explains a code to a person.

@@ -14,8 +14,14 @@ std::string_view name(group_state state) noexcept {
     return "Stable";
   case group_state::dead:
     return "Dead";
+  case group_state::assigning:
+    return "Assigning";
+  case group_state::reconciling:
+    return "Reconciling";
   }
   return "Unknown";
 }
+
+std::string_view name(group_type type) noexcept { return type == group_type::classic ? "classic" : "consumer"; }
 
 } // namespace troupe::coordinator

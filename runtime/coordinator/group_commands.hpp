@@ -1,4 +1,4 @@
-// What a group's coordinator is asked, and its answers: consumer groups of the classic protocol, and committed offsets.
+// What a group's coordinator is asked, and its answers: classic and consumer groups, and committed offsets.
 // Every command is for one group, whose id travels beside it.
 //
 // An answer comes with an errc. Where that is not none the answer itself means nothing, if its comment does not say
@@ -11,6 +11,7 @@
 #include "runtime/base/types.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -107,25 +108,40 @@ struct committed_offset {
   offset at = no_offset; ///< -1: none was committed
   leader_epoch epoch = no_leader_epoch;
   std::string metadata;
-  topic_id topic = {}; ///< whoever commits knows it: a topic that is made again under its name is another one
+  topic_id topic = {};      ///< whoever commits knows it: a topic that is made again under its name is another one
+  bool is_unstable = false; ///< see fetch_offsets::require_stable
   friend bool operator==(const committed_offset&, const committed_offset&) = default;
 };
 
+/// The transaction that offsets are committed in. They stay pending until its marker.
+struct offset_transaction {
+  std::string id;
+  producer_id producer;
+  producer_epoch epoch;
+  bool is_v2 = false; ///< the commit itself adds the group to the transaction (KIP-890)
+};
+
 /// Whoever asks sees to it that the topics exist. Errors: unknown_member, fenced_instance, illegal_generation,
-/// rebalance_in_progress, those of the disk and of too few replicas.
+/// rebalance_in_progress, stale_member_epoch, those of the transaction, of the disk and of too few replicas.
 struct commit_offsets {
   member_name who; ///< an empty id and generation -1: no member of a group at all
   std::int32_t generation = -1;
   std::vector<committed_offset> offsets;
   std::int64_t retention_ms = -1; ///< OffsetCommit 2 to 4; -1 uses offsets.retention.minutes
+  std::optional<offset_transaction> transaction = {};
+  bool knows_member_epochs = false; ///< OffsetCommit 9 and later
 };
 /// One for each offset, in that order: none, offset_metadata_too_large.
 struct commit_offsets_reply {
   std::vector<errc> offsets;
 };
 
+/// Errors, for members of a consumer group: unknown_member, stale_member_epoch.
 struct fetch_offsets {
   std::optional<std::vector<partition_name>> partitions; ///< nothing: all that have one
+  bool require_stable = false; ///< report partitions with pending offsets as unstable, without an offset
+  std::optional<std::string> member = {};
+  std::int32_t member_epoch = -1;
 };
 /// In the order asked for. A group that does not exist has committed nothing, which is no error.
 struct fetch_offsets_reply {
@@ -141,11 +157,23 @@ struct delete_offsets_reply {
   std::vector<errc> partitions;
 };
 
-enum class group_state : std::uint8_t { empty, preparing_rebalance, completing_rebalance, stable, dead };
+enum class group_state : std::uint8_t {
+  empty,
+  preparing_rebalance,
+  completing_rebalance,
+  stable,
+  dead,
+  assigning,
+  reconciling
+};
 /// Kafka's name: "PreparingRebalance".
 std::string_view name(group_state state) noexcept;
 
-/// Error: group_not_found.
+enum class group_type : std::uint8_t { classic, consumer };
+/// Kafka's name: "classic".
+std::string_view name(group_type type) noexcept;
+
+/// Error: group_not_found, also if it is not a classic group.
 struct describe_group {};
 struct describe_group_reply {
   struct member {
@@ -173,6 +201,8 @@ struct list_groups_reply {
     std::string id;
     std::string protocol_type;
     group_state state = group_state::dead;
+    group_type type = group_type::classic;
+    friend bool operator==(const group&, const group&) = default;
   };
   std::vector<group> groups;
 };
@@ -184,11 +214,67 @@ struct find_coordinator_reply {
   node_id node{-1};
 };
 
+/// Sorted, without duplicates.
+using partition_set = std::vector<topic_partition>;
+
+/// ConsumerGroupHeartbeat (KIP-848). An optional field without a value has not changed since the last heartbeat.
+/// Errors: invalid_request, unknown_member, fenced_member_epoch, fenced_instance, unreleased_instance_id,
+/// unsupported_assignor, invalid_regular_expression, group_full, group_not_found.
+struct consumer_heartbeat {
+  static constexpr std::int32_t join_epoch = 0;
+  static constexpr std::int32_t leave_epoch = -1;
+  static constexpr std::int32_t static_leave_epoch = -2; ///< keeps the assignment for the instance's next member
+
+  member_name who; ///< an empty id when joining: the coordinator chooses one
+  std::int32_t epoch = join_epoch;
+  std::string client_id;
+  std::string client_host;
+  std::optional<std::string> rack;
+  std::int32_t rebalance_timeout_ms = -1; ///< -1: unchanged
+  std::optional<std::vector<std::string>> topics;
+  std::optional<std::string> regex; ///< empty: none
+  std::optional<std::string> assignor;
+  std::optional<partition_set> owned;
+  /// Limits what `regex` matches; null allows all topics. Called on the coordinator's thread.
+  std::function<bool(const std::string& topic)> may_describe;
+};
+struct consumer_heartbeat_reply {
+  std::string message = {}; ///< explains an error; may be empty
+  std::string member = {};
+  std::int32_t epoch = 0;
+  std::int32_t interval_ms = 0;
+  std::optional<partition_set> assignment = {}; ///< nothing: unchanged
+};
+
+/// Error: group_not_found, also if it is not a consumer group.
+struct describe_consumer_group {};
+struct describe_consumer_group_reply {
+  struct member {
+    member_name who;
+    std::optional<std::string> rack;
+    std::int32_t epoch = 0;
+    std::string client_id;
+    std::string client_host;
+    std::vector<std::string> topics;
+    std::string regex;
+    partition_set assignment;
+    partition_set target;
+    bool is_classic = false;
+  };
+  group_state state = group_state::dead;
+  std::int32_t epoch = 0;
+  std::int32_t assignment_epoch = 0;
+  std::string assignor;
+  std::vector<member> members;
+};
+
 using group_command = std::variant<join_group, sync_group, heartbeat, leave_group, commit_offsets, fetch_offsets,
-                                   delete_offsets, describe_group, delete_group, list_groups, find_coordinator>;
+                                   delete_offsets, describe_group, delete_group, list_groups, find_coordinator,
+                                   consumer_heartbeat, describe_consumer_group>;
 /// The answer to a command stands at the command's place.
-using group_answer = std::variant<join_group_reply, sync_group_reply, heartbeat_reply, leave_group_reply,
-                                  commit_offsets_reply, fetch_offsets_reply, delete_offsets_reply, describe_group_reply,
-                                  delete_group_reply, list_groups_reply, find_coordinator_reply>;
+using group_answer =
+    std::variant<join_group_reply, sync_group_reply, heartbeat_reply, leave_group_reply, commit_offsets_reply,
+                 fetch_offsets_reply, delete_offsets_reply, describe_group_reply, delete_group_reply, list_groups_reply,
+                 find_coordinator_reply, consumer_heartbeat_reply, describe_consumer_group_reply>;
 
 } // namespace troupe::coordinator

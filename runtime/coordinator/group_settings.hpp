@@ -3,6 +3,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
+#include <vector>
 
 namespace troupe::coordinator {
 
@@ -14,6 +16,12 @@ struct group_settings {
   std::size_t offset_metadata_max_bytes = 4'096;
   std::int64_t offsets_retention_ms = 7ll * 24 * 60 * 60 * 1000;
   std::int64_t offsets_retention_check_interval_ms = 10ll * 60 * 1000;
+  std::int64_t consumer_session_timeout_ms = 45'000;
+  std::int64_t consumer_heartbeat_interval_ms = 5'000;
+  std::size_t consumer_max_size = 10'000;
+  std::vector<std::string> consumer_assignors = {"uniform", "range"}; ///< the first is the default
+  bool upgrades_live_groups = true;                                   ///< from the classic to the consumer protocol
+  bool downgrades_live_groups = true;                                 ///< and back
 };
 
 /// A new member that waits for the others for so long is given up: its client is gone.

@@ -89,6 +89,10 @@ private:
   void on(ticket who, const std::string& id, delete_group& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, list_groups& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, find_coordinator& what, moment now, shard_output& out);
+  template <class Command>
+  void on(ticket who, const std::string&, Command&, moment, shard_output& out) {
+    out.answers.push_back({who, errc::unsupported_version, {}});
+  }
 
   void replay_one(const offset_record& what);
   void replay_one(const generation_record& what);

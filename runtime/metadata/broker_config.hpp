@@ -35,6 +35,7 @@ enum class config_source : std::uint8_t {
   all_brokers, // set for every broker while it runs
   node,        // set in the node's own configuration
   built_in,    // Kafka's default
+  group,       // set for this group; as strong as `topic`
 };
 
 /// A value that an option has or would have if all before it were taken away.

@@ -2,6 +2,7 @@
 // not touch the others of its request; of one topic or broker, all changes are made or none.
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/group_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
@@ -167,6 +168,25 @@ error controller_core::alter_topic(const altered_resource& wanted, decision& int
   return {};
 }
 
+error controller_core::alter_group(const altered_resource& wanted, decision& into) {
+  if (tentative_->level() < metadata_level::large_batches)
+    return {errc::invalid_request, "group configs require metadata.version 8: " + std::string{finalize_upgrade_hint}};
+  auto effective = describe_group_configs(*tentative_, wanted.name, config_.defaults.node());
+  if (!effective)
+    return std::move(effective).error();
+  option_owner owner{group_overrides(*tentative_, wanted.name), std::move(*effective), find_group_option,
+                     unknown_group_option, hints_left_ > 0};
+  auto after = changed(owner, wanted);
+  if (!after)
+    return std::move(after).error();
+  if (auto valid = validate_group_configs(*after, config_.defaults.node()); !valid)
+    return std::move(valid).error();
+  for_each_difference(owner.current, *after, [&](auto& key, auto value) {
+    draft(into, {group_config_record{wanted.name, key, std::move(value)}});
+  });
+  return {};
+}
+
 error controller_core::alter_broker(const altered_resource& wanted, decision& into) {
   auto node = broker_of(*tentative_, wanted.name);
   if (!node)
@@ -219,6 +239,8 @@ error controller_core::alter_actor(const altered_resource& wanted, decision& int
 
 error controller_core::alter_one(const altered_resource& wanted, decision& into) {
   switch (wanted.kind) {
+  case resource_kind::group:
+    return alter_group(wanted, into);
   case resource_kind::topic:
     return alter_topic(wanted, into);
   case resource_kind::broker:
@@ -227,7 +249,7 @@ error controller_core::alter_one(const altered_resource& wanted, decision& into)
     return alter_actor(wanted, into);
   }
   return {errc::invalid_request, "resource type " + std::to_string(static_cast<int>(wanted.kind))
-                                     + " is not supported: use topic (2) or broker (4)"};
+                                     + " is not supported: use topic (2), broker (4) or group (32)"};
 }
 
 decision controller_core::on(const alter_configs& what) {

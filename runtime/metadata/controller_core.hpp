@@ -141,6 +141,7 @@ private:
   error alter_topic(const altered_resource& wanted, decision& into);
   error alter_actor(const altered_resource& wanted, decision& into);
   error alter_broker(const altered_resource& wanted, decision& into);
+  error alter_group(const altered_resource& wanted, decision& into);
   void note(const record& committed, metadata_version version);
   void count_hint(const error& what);
   void draft(decision& into, std::vector<record> more);

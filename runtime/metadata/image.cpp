@@ -97,6 +97,11 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
     auto* by_name = b.find_topic(t.name);
     same = same && by_id && by_name && *by_id == t && by_id == by_name;
   });
+  same = same && a.group_configs_.size() == b.group_configs_.size();
+  a.group_configs_.for_each([&](const std::string& group, const config_overrides& configs) {
+    const auto* other = b.group_configs_.find(group);
+    same = same && other && *other == configs;
+  });
   a.for_each_broker([&](const broker& one) {
     auto* other = b.find_broker(one.node);
     same = same && other && *other == one;
@@ -239,6 +244,21 @@ public:
     return {};
   }
 
+  result<void> on(const group_config_record& r) {
+    const auto* known = image_->group_configs_.find(r.group);
+    auto configs = known ? *known : config_overrides{};
+    configs.erase(r.key);
+    if (r.value)
+      configs.emplace(r.key, *r.value);
+    persistent_map<std::string, config_overrides>::editor groups{image_->group_configs_};
+    if (configs.empty())
+      groups.erase(r.group);
+    else
+      groups.set(r.group, std::move(configs));
+    delta_.cluster = true;
+    return {};
+  }
+
   result<void> on(const broker_config_record& r) {
     auto& configs = image_->broker_configs_[r.node];
     if (r.value)
@@ -353,6 +373,10 @@ bytes encode_snapshot(const metadata_image& image) {
   });
   if (image.last_broker_epoch() > largest)
     records.push_back(broker_epoch_record{image.last_broker_epoch()});
+  image.group_configs().for_each([&records](const std::string& group, const config_overrides& configs) {
+    for (const auto& [key, value] : configs)
+      records.push_back(group_config_record{group, key, value});
+  });
   image.for_each_broker_config([&](node_id node, const config_overrides& configs) {
     for (auto& [key, value] : configs)
       records.push_back(broker_config_record{node, key, value});

@@ -104,6 +104,8 @@ public:
   /// none.
   const topic* find_lookalike(std::string_view name) const;
   const broker* find_broker(node_id id) const;
+  /// What is set for groups, by group id (group_config.hpp). No entry is empty.
+  const persistent_map<std::string, config_overrides>& group_configs() const { return group_configs_; }
   /// What is set for that broker, or for every_broker; nothing as a rule.
   const config_overrides& broker_configs(node_id id) const;
   broker_overrides overrides_of(node_id id) const { return {broker_configs(id), broker_configs(every_broker)}; }
@@ -145,6 +147,7 @@ private:
   persistent_map<node_id, broker_ptr> brokers_;
   persistent_map<topic_id, topic_ptr> topics_;
   persistent_map<std::string, topic_ptr> by_name_;
+  persistent_map<std::string, config_overrides> group_configs_;
   persistent_map<std::string, topic_id> lookalikes_;
   std::size_t partition_count_ = 0;
 };
@@ -163,7 +166,7 @@ struct metadata_delta {
   metadata_version to;
   /// There is no "before" (an image that was read from a snapshot): look at all of the image.
   bool everything = false;
-  bool cluster = false; // cluster id or a feature level
+  bool cluster = false; // cluster id, a feature level or a group config
   bool broker_configs = false;
   std::vector<topic_change> topics;
   std::vector<topic_ptr> removed_topics; // as they were

@@ -148,6 +148,14 @@ struct broker_config_record {
   friend bool operator==(const broker_config_record&, const broker_config_record&) = default;
 };
 
+/// Without a value: back to the broker's default. Since metadata.version 8.
+struct group_config_record {
+  std::string group;
+  std::string key;
+  std::optional<std::string> value;
+  friend bool operator==(const group_config_record&, const group_config_record&) = default;
+};
+
 /// The broker is about to stop in good order: it is given no more leaderships.
 struct shut_down_broker_record {
   node_id node;
@@ -188,7 +196,7 @@ using record =
     std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
                  unfence_broker_record, topic_record, partition_record, partition_change_record, remove_topic_record,
                  topic_config_record, producer_ids_record, broker_config_record, shut_down_broker_record,
-                 unregister_broker_record, broker_epoch_record, broker_room_record, actor_record>;
+                 unregister_broker_record, broker_epoch_record, broker_room_record, actor_record, group_config_record>;
 
 /// Never fails for records that controller_core made.
 bytes encode(std::span<const record> records);

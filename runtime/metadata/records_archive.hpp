@@ -87,6 +87,11 @@ void serialize(Archive& archive, broker_config_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, group_config_record& r, unsigned version) {
+  fields<group_config_record>(archive, version, r.group, r.key, r.value);
+}
+
+template <class Archive>
 void serialize(Archive& archive, shut_down_broker_record& r, unsigned version) {
   fields<shut_down_broker_record>(archive, version, r.node, r.epoch);
 }
@@ -126,6 +131,7 @@ TROUPE_ARCHIVED_CLASS(remove_topic_record, 1)
 TROUPE_ARCHIVED_CLASS(topic_config_record, 1)
 TROUPE_ARCHIVED_CLASS(producer_ids_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_config_record, 1)
+TROUPE_ARCHIVED_CLASS(group_config_record, 1)
 TROUPE_ARCHIVED_CLASS(shut_down_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_epoch_record, 1)

@@ -53,6 +53,8 @@ enum class api_key : std::int16_t {
   unregister_broker = 64,
   describe_transactions = 65,
   list_transactions = 66,
+  consumer_group_heartbeat = 68,
+  consumer_group_describe = 69,
   list_config_resources = 74,
   describe_topic_partitions = 75,
   add_raft_voter = 80,

@@ -120,6 +120,11 @@ error_code to_error_code(errc code) noexcept {
   case errc::inconsistent_group_protocol: return error_code::inconsistent_group_protocol;
   case errc::invalid_session_timeout: return error_code::invalid_session_timeout;
   case errc::rebalance_in_progress: return error_code::rebalance_in_progress;
+  case errc::fenced_member_epoch: return error_code::fenced_member_epoch;
+  case errc::stale_member_epoch: return error_code::stale_member_epoch;
+  case errc::unreleased_instance_id: return error_code::unreleased_instance_id;
+  case errc::unsupported_assignor: return error_code::unsupported_assignor;
+  case errc::invalid_regular_expression: return error_code::invalid_regular_expression;
   case errc::group_full: return error_code::group_max_size_reached;
   case errc::group_not_found: return error_code::group_id_not_found;
   case errc::group_not_empty: return error_code::non_empty_group;

@@ -4,6 +4,7 @@
 #include "actors/kafka/handlers/config_numbers.hpp"
 #include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/metadata/group_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
@@ -59,6 +60,8 @@ described describe_node(const operation_context& context, const std::string& nam
 
 described describe_resource(const operation_context& context, std::int8_t type, const std::string& name) {
   switch (static_cast<resource_kind>(type)) {
+  case resource_kind::group:
+    return metadata::describe_group_configs(*context.view.image, name, context.environment.options->defaults.node());
   case resource_kind::topic:
     return describe_topic(context, name);
   case resource_kind::broker:
@@ -67,7 +70,7 @@ described describe_resource(const operation_context& context, std::int8_t type, 
     return {};
   }
   return fail(errc::invalid_request,
-              "resource type " + std::to_string(type) + " is not supported: use topic (2) or broker (4)");
+              "resource type " + std::to_string(type) + " is not supported: use topic (2), broker (4) or group (32)");
 }
 
 wire::describe_configs_response::describe_configs_resource_result told(const metadata::effective_config& config,
@@ -210,7 +213,7 @@ result<operation_ptr> handle_incremental_alter_configs(const operation_context& 
   return begin<alter_operation<request, wire::incremental_alter_configs_response>, request>(context, header, body);
 }
 
-// Version 0 asks for client metrics, which there are none of here; nor are there options of groups.
+// Version 0 asks for client metrics, which there are none of here.
 result<operation_ptr> handle_list_config_resources(const operation_context& context, const wire::request_header& header,
                                                    const bytes& body) {
   auto request = wire::decode<wire::list_config_resources_request>(body, header.version);
@@ -232,6 +235,8 @@ result<operation_ptr> handle_list_config_resources(const operation_context& cont
   auto add = [&](resource_kind kind, std::string name) {
     response.config_resources.push_back({std::move(name), static_cast<std::int8_t>(kind)});
   };
+  if (wanted(resource_kind::group))
+    context.view.image->group_configs().for_each([&](const std::string& id, auto&) { add(resource_kind::group, id); });
   if (wanted(resource_kind::topic))
     context.view.image->for_each_topic([&](const metadata::topic& topic) { add(resource_kind::topic, topic.name); });
   if (!types.empty() && wanted(resource_kind::actor)) // only on request: Kafka's clients do not know the type

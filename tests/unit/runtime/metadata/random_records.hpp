@@ -66,6 +66,8 @@ public:
       return broker_epoch_record{epoch()};
     case 11:
       return broker_config_record{node(), text(), rack()};
+    case 17:
+      return group_config_record{text(), text(), rack()};
     case 15:
       return broker_room_record{node(), epoch(), flip()};
     case 16:
