@@ -124,6 +124,7 @@ void node_reading::check_join() {
 
 void node_reading::check() {
   options.offsets_topic_replication_factor_is_set = said("offsets_topic_replication_factor");
+  options.transaction_state_log_replication_factor_is_set = said("transaction_state_log_replication_factor");
   if (options.data_directory.empty())
     found.push_back({where("data_directory"), "'data_directory' is empty", "specify a directory"});
   if (auto admin = parse_admin_listener(options.admin_listener, where("admin_listener")); !admin)

@@ -150,6 +150,11 @@ struct node_options {
   std::int32_t group_consumer_max_size = limits::connections_max;
   std::string group_consumer_assignors = "uniform,range";
   std::string group_consumer_migration_policy = "bidirectional";
+  std::int64_t transaction_max_timeout_ms = 15ll * 60 * 1000;
+  std::int64_t transactional_id_expiration_ms = 7ll * 24 * 60 * 60 * 1000;
+  std::int32_t transaction_state_log_num_partitions = 50;
+  std::int32_t transaction_state_log_replication_factor = 3;
+  bool transaction_state_log_replication_factor_is_set = false;
 
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }

@@ -343,6 +343,8 @@ mistakes warnings_for(const node_reading& node, const std::vector<node_options>&
                "topics that use it cannot be created");
   check_factor("offsets_topic_replication_factor", options.offsets_topic_replication_factor,
                "the topic for consumer groups cannot be created");
+  check_factor("transaction_state_log_replication_factor", options.transaction_state_log_replication_factor,
+               "the topic for transactions cannot be created");
   if (options.message_max_bytes > options.socket_request_max_bytes)
     found.push_back({node.where("message_max_bytes"), "'message_max_bytes' exceeds the maximum request size",
                      "batches are also limited by 'socket_request_max_bytes', which is "

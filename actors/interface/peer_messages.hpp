@@ -21,14 +21,15 @@ namespace troupe {
 
 /// Whom a message is for, on the other node.
 enum class peer_service : std::uint8_t {
-  raft = 0,        // members and observers of the metadata quorum: runtime/raft's messages
-  controller = 1,  // questions to the active controller, and its answers
-  replication = 2, // followers and leaders of partitions: runtime/replication's messages
-  directory = 3,   // where the nodes of the cluster are: questions of those that join it, and the answers
-  client = 4,      // Kafka requests of clients inside a node, and the responses; from protocol 5
-  worker = 5,      // placed actors; from protocol 5
+  raft = 0,         // members and observers of the metadata quorum: runtime/raft's messages
+  controller = 1,   // questions to the active controller, and its answers
+  replication = 2,  // followers and leaders of partitions: runtime/replication's messages
+  directory = 3,    // where the nodes of the cluster are: questions of those that join it, and the answers
+  client = 4,       // Kafka requests of clients inside a node, and the responses; from protocol 5
+  worker = 5,       // placed actors; from protocol 5
+  transactions = 6, // markers and verifications; from metadata.version 8
 };
-constexpr std::size_t peer_service_count = 6;
+constexpr std::size_t peer_service_count = 7;
 
 /// Drawn at random by each process: a restarted node is never taken for the one before.
 using peer_incarnation = named<struct peer_incarnation_tag, std::uint64_t>;

@@ -47,11 +47,8 @@ struct marker_request {
   leader_epoch current_epoch = no_leader_epoch;
 };
 
-/// Markers for __consumer_offsets go through the group coordinator, which holds the pending offsets.
-using marker_sink = caf::typed_actor<caf::reacts_to<marker_request>>;
-
 /// Delivers both requests to whichever broker they are for.
-using transaction_router_actor = marker_sink::extend<caf::reacts_to<verification_request>>;
+using transaction_router_actor = caf::typed_actor<caf::reacts_to<marker_request>, caf::reacts_to<verification_request>>;
 
 /// The append that writes a marker.
 inline append_request marker_append(const marker_request& request, timestamp_ms now) {

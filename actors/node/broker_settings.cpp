@@ -102,6 +102,10 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.add("offsets.retention.check.interval.ms", &o::offsets_retention_check_interval_ms);
   maker.add("offsets.topic.num.partitions", &o::offsets_topic_num_partitions);
   maker.add("offsets.topic.replication.factor", &o::offsets_topic_replication_factor);
+  maker.add("transaction.max.timeout.ms", &o::transaction_max_timeout_ms);
+  maker.add("transactional.id.expiration.ms", &o::transactional_id_expiration_ms);
+  maker.add("transaction.state.log.num.partitions", &o::transaction_state_log_num_partitions);
+  maker.add("transaction.state.log.replication.factor", &o::transaction_state_log_replication_factor);
   maker.add("max.connections", &o::connections_max);
   maker.add("connections.max.idle.ms", &o::connections_max_idle_ms);
   maker.add("socket.request.max.bytes", &o::socket_request_max_bytes);

@@ -26,6 +26,8 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;
   config.auto_leader_rebalance_enable = parts.options.auto_leader_rebalance_enable;
   config.internal_topics.emplace(metadata::offsets_topic_name, parts.options.offsets_topic_replication_factor);
+  config.internal_topics.emplace(metadata::transaction_topic_name,
+                                 parts.options.transaction_state_log_replication_factor);
   return config;
 }
 

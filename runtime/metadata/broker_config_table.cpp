@@ -157,6 +157,15 @@ constexpr config_option own_options[] = {
     own_number("shutdown.timeout.ms", int64, 1,
                "Time limit for a graceful shutdown after SIGTERM; the process then exits regardless."),
     own_number("socket.request.max.bytes", int32, 64 * 1024, "The largest request that a client may send."),
+    own_number("transaction.max.timeout.ms", int32, 1,
+               "The largest transaction.timeout.ms that a producer may ask for."),
+    own_number("transactional.id.expiration.ms", int32, 1,
+               "A transactional id expires after this long without a transaction."),
+    own_number("transaction.state.log.num.partitions", int32, 1,
+               "Number of partitions of __transaction_state; cannot change after the topic is created."),
+    own_number("transaction.state.log.replication.factor", int32, 1,
+               "Replicas of __transaction_state. If set, transactions are unavailable until that many brokers have "
+               "registered; otherwise the topic starts with fewer and grows as brokers join."),
 };
 
 constexpr std::string_view dynamic_own_options[] = {

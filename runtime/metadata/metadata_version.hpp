@@ -13,6 +13,7 @@ constexpr std::string_view metadata_version_feature = "metadata.version";
 enum class metadata_level : std::int16_t {
   initial = 7,       ///< the first release; a metadata log without a feature level record is at this level
   large_batches = 8, ///< batches up to the request limit, and config values that the first release rejects
+  transactions = 8,  ///< markers, __transaction_state, and the transaction index in the checkpoint
   latest = large_batches,
 };
 

@@ -25,7 +25,7 @@ error check_topic_name(std::string_view name) {
 }
 
 bool is_internal_topic(std::string_view name) noexcept {
-  return name == offsets_topic_name || name == "__transaction_state";
+  return name == offsets_topic_name || name == transaction_topic_name;
 }
 
 } // namespace troupe::metadata

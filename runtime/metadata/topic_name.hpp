@@ -8,6 +8,7 @@
 namespace troupe::metadata {
 
 constexpr std::string_view offsets_topic_name = "__consumer_offsets";
+constexpr std::string_view transaction_topic_name = "__transaction_state";
 
 /// invalid_topic with a sentence, or none.
 error check_topic_name(std::string_view name);

@@ -195,6 +195,7 @@ caf::behavior connection(connection_actor* self, caf::io::connection_handle hand
       pass_on<controller_reply>(self),
       pass_on<producer_id_reply>(self),
       pass_on<group_reply>(self),
+      pass_on<transaction_reply>(self),
       pass_on<request_deadline>(self),
       pass_on<view_update>(self),
       [self](connection_tick) { on_tick(self); },

@@ -62,6 +62,7 @@ struct session_environment {
   std::shared_ptr<const lost_peers> lost;    ///< null: there are no others
   std::string client_address;                ///< "127.0.0.1"; set by whoever hosts the session
   session_client self;                       ///< where replies are sent to; set by whoever hosts the session
+  transaction_actor transactions = {};
 };
 
 class session {

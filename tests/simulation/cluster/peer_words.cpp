@@ -83,6 +83,8 @@ std::string describe(node_id from, const peer_send& what) {
     return line + "client";
   case peer_service::worker:
     return line + "worker";
+  case peer_service::transactions:
+    return line + "transactions";
   case peer_service::directory:
     return line + "directory";
   case peer_service::controller:
