@@ -21,6 +21,8 @@ struct request_header {
   api_version version = 0;
   std::int32_t correlation_id = 0;
   std::optional<std::string> client_id;
+  /// Not on the wire: the quota delay that the broker reports in its response.
+  std::int32_t throttle_time_ms = 0;
 
   bool operator==(const request_header&) const = default;
 };

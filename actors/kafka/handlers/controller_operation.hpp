@@ -20,7 +20,7 @@ public:
   bool done() const override { return done_; }
 
   void write(const wire::request_header& request, std::vector<char>& out) override {
-    wire::append_response(request.correlation_id, request.version, response_, out);
+    write_response(request, response_, out);
   }
 
   void on(const operation_context& context, controller_reply& reply) override {

@@ -61,7 +61,7 @@ public:
   bool done() const override { return due_ == 0; }
 
   void write(const wire::request_header& request, std::vector<char>& out) final {
-    wire::append_response(request.correlation_id, request.version, response_, out);
+    write_response(request, response_, out);
   }
 
 protected:

@@ -89,7 +89,7 @@ public:
   bool done() const override { return waiting_ == 0; }
 
   void write(const wire::request_header& request, std::vector<char>& out) override {
-    wire::append_response(request.correlation_id, request.version, response_, out);
+    write_response(request, response_, out);
   }
 
 private:

@@ -76,7 +76,7 @@ public:
   void write(const wire::request_header& request, std::vector<char>& out) override {
     response_.node_endpoints = leaders_.nodes();
     if (acks_ != 0)
-      wire::append_response(request.correlation_id, request.version, response_, out);
+      write_response(request, response_, out);
   }
 
   std::string close_reason() const override {

@@ -113,7 +113,7 @@ public:
       directory.topics.back().partitions.push_back(
           {part.partition, static_cast<std::int64_t>(*part.size_bytes), 0, false});
     }
-    wire::append_response(request.correlation_id, request.version, response, out);
+    write_response(request, response, out);
   }
 
 private:

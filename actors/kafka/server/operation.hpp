@@ -9,6 +9,7 @@
 #include "runtime/base/error.hpp"
 #include "runtime/wire/header.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -69,7 +70,17 @@ public:
   }
   /// Not empty: the connection is closed instead of an answer (a failed Produce with acks=0).
   virtual std::string close_reason() const { return {}; }
+  /// How long to mute the connection because of a quota that the handler itself has charged.
+  virtual std::int32_t throttle_ms() const { return 0; }
 };
+
+/// Appends the response's frame, with the throttle time that the session has imposed on the request.
+template <class Response>
+void write_response(const wire::request_header& request, Response& response, std::vector<char>& out) {
+  if constexpr (requires { response.throttle_time_ms; })
+    response.throttle_time_ms = std::max(response.throttle_time_ms, request.throttle_time_ms);
+  wire::append_response(request.correlation_id, request.version, response, out);
+}
 
 using operation_ptr = std::unique_ptr<operation>;
 
@@ -80,7 +91,7 @@ public:
   explicit finished(Response response) : response_(std::move(response)) {}
   bool done() const override { return true; }
   void write(const wire::request_header& request, std::vector<char>& out) override {
-    wire::append_response(request.correlation_id, request.version, response_, out);
+    write_response(request, response_, out);
   }
 
 private:

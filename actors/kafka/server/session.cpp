@@ -1,5 +1,7 @@
 #include "actors/kafka/server/session.hpp"
 
+#include "actors/kafka/server/dispatch_table.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -90,13 +92,10 @@ void session::handle_frame(const bytes& frame) {
 
 result<operation_ptr> session::start(const wire::request_frame& request, std::uint64_t number) {
   auto& header = request.header;
-  auto handle = find_handler(header.key);
-  // ApiVersions answers versions that it does not know: that is how clients learn which ones it does.
-  auto accepted =
-      header.key == wire::api_key::api_versions || wire::accepts(static_cast<std::int16_t>(header.key), header.version);
-  if (!handle || !accepted)
+  const auto* row = find_api_row(header.key);
+  if (!row || !row->accepts(header.version))
     return fail(errc::unsupported_version);
-  return handle(context_of(number), header, request.body);
+  return row->authorize(context_of(number), header, request.body, row->handle);
 }
 
 void session::on(const view_update& update) {
