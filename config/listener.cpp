@@ -1,11 +1,8 @@
 #include "config/listener.hpp"
-#include "config/quantity.hpp"
 
 namespace troupe::config {
 
 namespace {
-
-constexpr std::int64_t port_max = 65535;
 
 std::optional<mistake> take_listener_word(listener_options& listener, std::string_view word, const place& where) {
   if (word == "insecure") {
@@ -42,54 +39,7 @@ std::optional<mistake> refused(const listener_options& listener, const place& wh
 
 } // namespace
 
-std::optional<address> parse_address(std::string_view text) {
-  auto colon = text.rfind(':');
-  if (colon == std::string_view::npos)
-    return std::nullopt;
-  auto host = text.substr(0, colon);
-  auto digits = text.substr(colon + 1);
-  auto port = parse_integer(digits);
-  if (!port || *port < 0 || *port > port_max || digits.starts_with('+'))
-    return std::nullopt;
-  if (host.starts_with('[') && host.ends_with(']'))
-    host = host.substr(1, host.size() - 2);
-  else if (host.find(':') != std::string_view::npos)
-    return std::nullopt;
-  if (host.empty() || host.find_first_of(" /,[]") != std::string_view::npos)
-    return std::nullopt;
-  return address{std::string{host}, static_cast<std::uint16_t>(*port)};
-}
-
-std::optional<std::vector<address>> parse_addresses(std::string_view text) {
-  std::vector<address> all;
-  while (!text.empty()) {
-    auto comma = text.find(',');
-    auto one = parse_address(text.substr(0, comma));
-    if (!one || comma + 1 == text.size())
-      return std::nullopt;
-    all.push_back(std::move(*one));
-    text.remove_prefix(comma == std::string_view::npos ? text.size() : comma + 1);
-  }
-  return all;
-}
-
-std::string written_address(std::string_view host, std::uint16_t port) {
-  std::string text{host};
-  if (host.find(':') != host.npos)
-    text = '[' + text + ']';
-  return text + ':' + std::to_string(port);
-}
-
 std::string to_string(const listener_options& listener) { return written_address(listener.host, listener.port); }
-
-bool is_unspecified(std::string_view host) { return host.empty() || host == "0.0.0.0" || host == "::"; }
-
-bool is_loopback(std::string_view host) {
-  if (host == "localhost" || host == "::1")
-    return true;
-  // A name such as 127.example.org is not an address.
-  return host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string_view::npos;
-}
 
 checked<listener_options> parse_listener(std::string_view text, const std::string& source) {
   place where{source, 0, 0};

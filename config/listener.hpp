@@ -3,6 +3,7 @@
 
 #include "config/mistake.hpp"
 #include "config/node_options.hpp"
+#include "runtime/net/address.hpp"
 
 #include <optional>
 #include <string>
@@ -10,27 +11,14 @@
 
 namespace troupe::config {
 
-struct address {
-  std::string host;
-  std::uint16_t port = 0;
+using net::address;
+using net::is_loopback;
+using net::is_unspecified;
+using net::parse_address;
+using net::parse_addresses;
+using net::written_address;
 
-  bool operator==(const address&) const = default;
-};
-
-/// "HOST:PORT" or "[IPV6]:PORT".
-std::optional<address> parse_address(std::string_view text);
-/// Several with commas between; none in an empty text.
-std::optional<std::vector<address>> parse_addresses(std::string_view text);
-
-/// "HOST:PORT", or "[HOST]:PORT" for an IPv6 address.
-std::string written_address(std::string_view host, std::uint16_t port);
 std::string to_string(const listener_options& listener);
-
-/// Reached from this machine only: 127.0.0.0/8, ::1 and localhost.
-bool is_loopback(std::string_view host);
-
-/// Every address of the machine: nothing that somebody could connect to.
-bool is_unspecified(std::string_view host);
 
 /// "HOST:PORT[,insecure][,advertised=HOST:PORT]".
 checked<listener_options> parse_listener(std::string_view text, const std::string& source);

@@ -1,11 +1,12 @@
 #include "actors/admin/http.hpp"
 
+#include "runtime/net/address.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <ctime>
 
-#include <arpa/inet.h>
 #include <nlohmann/json.hpp>
 
 namespace troupe::admin {
@@ -45,11 +46,6 @@ std::string_view reason_of(unsigned status) {
   default:
     return "Error";
   }
-}
-
-bool is_address(const std::string& host) {
-  in6_addr address;
-  return ::inet_pton(AF_INET, host.c_str(), &address) == 1 || ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
 }
 
 bool is_port(std::string_view text) {
@@ -145,7 +141,7 @@ bool is_own_host(std::string_view host, std::string_view allowed) {
   if (name.empty() || name.find(',') != name.npos)
     return false;
   auto names = ",localhost," + lower(allowed) + ',';
-  return is_address(name) || names.find(',' + name + ',') != names.npos || names.find(",*,") != names.npos;
+  return net::canonical_ip(name) || names.find(',' + name + ',') != names.npos || names.find(",*,") != names.npos;
 }
 
 bool is_monitoring_path(std::string_view path) {

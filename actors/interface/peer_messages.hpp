@@ -9,6 +9,7 @@
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include "runtime/net/address.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -89,12 +90,7 @@ struct peer_address {
 };
 
 /// The peer listener of some node of the cluster, by which another one joins it.
-struct seed_address {
-  std::string host;
-  std::uint16_t port = 0;
-
-  friend bool operator==(const seed_address&, const seed_address&) = default;
-};
+using seed_address = net::address;
 
 /// Whom to be connected with, itself left out: replaces the list of before. Peers that dial in are welcome besides.
 struct peers_wanted {

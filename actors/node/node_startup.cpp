@@ -2,36 +2,18 @@
 
 #include "actors/admin/admin_listener.hpp"
 #include "actors/node/node_watch.hpp"
-#include "actors/peer/socket_address.hpp"
-
-#include <cerrno>
-#include <system_error>
+#include "runtime/net/socket.hpp"
 
 #include <caf/io/middleman.hpp>
 #include <spdlog/spdlog.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
 namespace troupe {
 
 /// A socket that is bound but does not listen. It keeps a port that the system chose, also while the listener restarts.
 class port_reservation {
 public:
-  explicit port_reservation(int family) : socket_(::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0)) {}
-  ~port_reservation() { ::close(socket_); }
-  port_reservation(const port_reservation&) = delete;
-  port_reservation& operator=(const port_reservation&) = delete;
-
-  /// The chosen port, or 0 with errno set.
-  std::uint16_t bind(const peer::socket_address& where) const {
-    auto on = 1;
-    auto bound = socket_ >= 0 && ::setsockopt(socket_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0
-                 && ::bind(socket_, reinterpret_cast<const sockaddr*>(&where.storage), where.size) == 0;
-    return bound ? peer::port_of(socket_) : 0;
-  }
-
-private:
-  int socket_;
+  net::unique_socket socket;
 };
 
 namespace {
@@ -40,20 +22,12 @@ constexpr auto admin_open_timeout = std::chrono::seconds{10};
 
 /// The broker registers its endpoints before its listeners open, so it must know their ports by then.
 result<void> choose_port(config::listener_options& listener, node_ports& ports) {
-  auto addresses = peer::resolve(listener.host, 0, true);
-  if (!addresses)
-    return fail(std::move(addresses));
-  std::string cause;
-  for (auto& address : *addresses) {
-    auto reservation = std::make_shared<port_reservation>(address.storage.ss_family);
-    listener.port = reservation->bind(address);
-    if (listener.port != 0) {
-      ports.reservations.push_back(std::move(reservation));
-      return {};
-    }
-    cause = std::generic_category().message(errno);
-  }
-  return fail(errc::io_error, "cannot listen at " + peer::to_string(listener.host, 0) + ": " + cause);
+  auto socket = net::bind_to({listener.host, 0});
+  if (!socket)
+    return fail(std::move(socket));
+  listener.port = net::port_of(socket->get());
+  ports.reservations.push_back(std::make_shared<port_reservation>(port_reservation{std::move(*socket)}));
+  return {};
 }
 
 result<void> budget_descriptors(const config::node_options& options, node_ports& ports) {

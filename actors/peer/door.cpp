@@ -1,5 +1,6 @@
 #include "actors/peer/door.hpp"
 
+#include "actors/interface/certificate_reload.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/base/clock.hpp"
 
@@ -8,8 +9,6 @@
 #include <csignal>
 #include <cstring>
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <spdlog/spdlog.h>
 #include <sys/eventfd.h>
@@ -20,6 +19,7 @@ namespace troupe::peer {
 namespace {
 
 constexpr std::int64_t accept_pause_ns = 100 * ns_per_ms;
+constexpr std::int64_t reload_interval_ns = 1'000 * ns_per_ms;
 constexpr int accepts_at_once = 64;
 
 } // namespace
@@ -32,7 +32,8 @@ result<std::shared_ptr<door>> door::open(door_settings settings) {
   std::shared_ptr<door> opened{new door{std::move(settings)}};
   auto listener = listen_at(opened->settings_.where);
   if (!listener)
-    return fail(std::move(listener));
+    return fail(listener.error().code, "cannot listen for other nodes at " + opened->settings_.where.to_string() + ": "
+                                           + listener.error().detail);
   opened->listener_ = *listener;
   opened->port_ = port_of(*listener);
   opened->wakeup_ = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -95,12 +96,21 @@ void door::loop() {
     }
     wait();
     run_posted();
+    reload_tls();
     for (auto& one : attempts_)
       if (!one.over && one.deadline_ns <= now_ns())
         end(one, one.at == phase::connecting ? "the connection timed out" : "the handshake timed out");
     attempts_.remove_if([](auto& one) { return one.over; });
   }
   attempts_.clear();
+}
+
+void door::reload_tls() {
+  if (!settings_.tls || now_ns() < reload_at_ns_)
+    return;
+  reload_at_ns_ = now_ns() + reload_interval_ns;
+  if (reload_certificates(*settings_.tls, "peer_gate") && settings_.metrics)
+    settings_.metrics->certificate_expires_s.set(settings_.tls->expires_at_s());
 }
 
 void door::run_posted() {
@@ -116,7 +126,7 @@ void door::run_posted() {
 void door::wait() {
   std::vector<pollfd> polled{{wakeup_, POLLIN, 0}};
   auto now = now_ns();
-  auto until = now + 3'600'000 * ns_per_ms;
+  auto until = now + reload_interval_ns;
   auto may_accept = accept_again_ns_ <= now;
   if (!may_accept)
     until = accept_again_ns_;
@@ -190,17 +200,13 @@ void door::set_finalized(metadata::feature_levels levels) {
 
 void door::accept_some() {
   for (int i = 0; i < accepts_at_once; ++i) {
-    socket_address from;
-    from.size = sizeof from.storage;
-    auto descriptor =
-        ::accept4(listener_, reinterpret_cast<sockaddr*>(&from.storage), &from.size, SOCK_NONBLOCK | SOCK_CLOEXEC);
-    if (descriptor < 0) {
-      if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)
-        accept_again_ns_ = now_ns() + accept_pause_ns;
+    auto accepted = net::accept_from(listener_);
+    if (!accepted)
+      accept_again_ns_ = now_ns() + accept_pause_ns;
+    if (!accepted || !*accepted)
       return;
-    }
-    auto on = 1;
-    ::setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    const auto& from = (*accepted)->from;
+    auto descriptor = (*accepted)->socket.release();
     auto connection =
         std::make_shared<transport>(descriptor, settings_.tls ? settings_.tls->accepting() : nullptr, from.to_string());
     attempts_.push_back({next_attempt(),

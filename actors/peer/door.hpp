@@ -108,6 +108,7 @@ private:
   void wake() noexcept;
   void loop();
   void run_posted();
+  void reload_tls();
   void wait();
   void accept_some();
   void make_room();
@@ -147,6 +148,7 @@ private:
   refusal_log said_;
   metadata::feature_levels finalized_;
   std::int64_t accept_again_ns_ = 0; ///< no descriptors were left
+  std::int64_t reload_at_ns_ = 0;
 };
 
 } // namespace troupe::peer

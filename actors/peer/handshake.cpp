@@ -1,6 +1,7 @@
 #include "actors/peer/handshake.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/net/socket.hpp"
 
 #include <cerrno>
 #include <cstring>
@@ -12,12 +13,6 @@
 namespace troupe::peer {
 
 namespace {
-
-int pending_error(int descriptor) {
-  int problem = 0;
-  socklen_t size = sizeof problem;
-  return ::getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &problem, &size) == 0 ? problem : errno;
-}
 
 /// The kernel connects a socket to itself when it dials the port that it was itself given.
 bool is_connected_to_itself(int descriptor) {
@@ -74,7 +69,7 @@ void handshake::receive() {
 }
 
 handshake::step handshake::connect() {
-  if (auto problem = pending_error(over_->descriptor()); problem != 0) {
+  if (auto problem = net::connect_error(over_->descriptor()); problem != 0) {
     refused_ = problem == ECONNREFUSED;
     return fail(std::strerror(problem));
   }

@@ -3,10 +3,7 @@
 #include "runtime/security/certificates.hpp"
 
 #include <algorithm>
-#include <ctime>
-#include <system_error>
 
-#include <openssl/err.h>
 #include <openssl/x509v3.h>
 
 namespace troupe::peer {
@@ -20,39 +17,10 @@ struct free_store_context {
   void operator()(X509_STORE_CTX* context) const noexcept { X509_STORE_CTX_free(context); }
 };
 
-std::string last_reason() {
-  auto code = ERR_peek_last_error();
-  ERR_clear_error();
-  auto* reason = code == 0 ? nullptr : ERR_reason_error_string(code);
-  return reason ? reason : "unknown OpenSSL error";
-}
-
-tl::unexpected<error> bad_file(const std::string& what, const std::string& path) {
-  auto first = ERR_peek_error();
-  auto reason = ERR_SYSTEM_ERROR(first) ? std::generic_category().message(ERR_GET_REASON(first)) : last_reason();
-  ERR_clear_error();
-  return fail(errc::invalid_argument, "cannot read the " + what + " of the peer listener from " + path + ": " + reason
-                                          + " (`troupe cert` creates these files)");
-}
-
-/// No renegotiation, no resumption: what is shown at the beginning holds to the end, and each connection shows it anew.
-void restrict_to_what_nodes_need(SSL_CTX* context) {
-  SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
-  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-  SSL_CTX_set_num_tickets(context, 0);
-  SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
-  SSL_CTX_set_mode(context,
-                   SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
-  SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-}
-
 std::int64_t earliest_expiry_s(STACK_OF(X509) * chain) {
   std::int64_t earliest = INT64_MAX;
-  for (int i = 0; i < sk_X509_num(chain); ++i) {
-    std::tm end{};
-    ASN1_TIME_to_tm(X509_get0_notAfter(sk_X509_value(chain, i)), &end);
-    earliest = std::min<std::int64_t>(earliest, ::timegm(&end));
-  }
+  for (int i = 0; i < sk_X509_num(chain); ++i)
+    earliest = std::min(earliest, net::expiry_of(sk_X509_value(chain, i)));
   return earliest;
 }
 
@@ -64,7 +32,7 @@ result<std::int64_t> verify_own_chain(SSL_CTX* context) {
   if (!check
       || X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context), chain)
              != 1)
-    return fail(errc::io_error, last_reason());
+    return fail(errc::io_error, "out of memory");
   std::int64_t expiry_s = 0;
   for (auto purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     X509_STORE_CTX_set_purpose(check.get(), purpose);
@@ -77,29 +45,7 @@ result<std::int64_t> verify_own_chain(SSL_CTX* context) {
   return expiry_s;
 }
 
-ssl_ptr new_session(SSL_CTX* context, void (*set_side)(SSL*)) {
-  ssl_ptr session{SSL_new(context)};
-  if (session)
-    set_side(session.get());
-  return session;
-}
-
-} // namespace
-
-result<std::shared_ptr<const tls_context>> tls_context::load(const tls_files& files, node_id self) {
-  std::shared_ptr<tls_context> made{new tls_context};
-  made->context_.reset(SSL_CTX_new(TLS_method()));
-  auto* context = made->context_.get();
-  if (!context)
-    return fail(errc::io_error, "cannot set up TLS: " + last_reason());
-  ERR_clear_error();
-  restrict_to_what_nodes_need(context);
-  if (SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()) != 1)
-    return bad_file("certificate", files.certificate);
-  if (SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) != 1)
-    return bad_file("key", files.key);
-  if (SSL_CTX_load_verify_file(context, files.ca.c_str()) != 1)
-    return bad_file("CA", files.ca);
+result<std::int64_t> validate_node_certificate(SSL_CTX* context, const tls_files& files, node_id self) {
   auto made_for = certified_node(SSL_CTX_get0_certificate(context));
   auto name = "node " + std::to_string(self.value());
   if (made_for != self)
@@ -114,12 +60,23 @@ result<std::shared_ptr<const tls_context>> tls_context::load(const tls_files& fi
                                             + " with the CA in " + files.ca + ": " + expiry_s.error().detail
                                             + " (`troupe cert node DIRECTORY --node " + std::to_string(self.value())
                                             + " --force` makes a new one where the CA has its key)");
-  made->expires_at_s_ = *expiry_s;
-  return made;
+  return expiry_s;
 }
 
-ssl_ptr tls_context::connecting() const { return new_session(context_.get(), SSL_set_connect_state); }
-ssl_ptr tls_context::accepting() const { return new_session(context_.get(), SSL_set_accept_state); }
+} // namespace
+
+result<tls_context_ptr> tls_context::load(const tls_files& files, node_id self) {
+  net::tls_settings settings{files.certificate, files.key, files.ca};
+  settings.allows_tls12 = false;
+  settings.owner = "the peer listener";
+  settings.validate = [files, self](SSL_CTX* context) { return validate_node_certificate(context, files, self); };
+  if (!files.all())
+    return fail(errc::invalid_argument, "TLS between nodes needs a certificate, a key and a CA");
+  tls_context_ptr context{new tls_context{std::move(settings)}};
+  if (auto loaded = context->reload(); !loaded)
+    return fail(std::move(loaded));
+  return context;
+}
 
 std::optional<node_id> certified_node(const X509* certificate) {
   if (!certificate)
@@ -146,25 +103,6 @@ std::optional<node_id> certified_node(const SSL* connection) {
   if (SSL_get_verify_result(connection) != X509_V_OK)
     return std::nullopt;
   return certified_node(SSL_get0_peer_certificate(connection));
-}
-
-std::string tls_trouble(const SSL* connection) {
-  auto code = ERR_peek_last_error();
-  ERR_clear_error();
-  if (auto verified = SSL_get_verify_result(connection); verified != X509_V_OK)
-    return std::string{"its certificate is invalid: "} + X509_verify_cert_error_string(verified);
-  if (code == 0 || ERR_GET_LIB(code) != ERR_LIB_SSL)
-    return {};
-  auto reason = ERR_GET_REASON(code);
-  if (reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE)
-    return "it shows no certificate";
-  if (reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_HTTP_REQUEST || reason == SSL_R_HTTPS_PROXY_REQUEST)
-    return "it does not speak TLS";
-  if (reason == SSL_R_UNEXPECTED_EOF_WHILE_READING)
-    return {};
-  auto* text = ERR_reason_error_string(code);
-  return std::string{reason >= SSL_AD_REASON_OFFSET ? "it refuses this node in TLS: " : "TLS failed: "}
-         + (text ? text : "?");
 }
 
 } // namespace troupe::peer

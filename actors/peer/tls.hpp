@@ -22,26 +22,13 @@ struct tls_files {
   bool all() const { return !certificate.empty() && !key.empty() && !ca.empty(); }
 };
 
-class tls_context {
+class tls_context : public net::tls_context {
 public:
   /// Reads the files, and looks at the own certificate as another node will. An error is one sentence.
   static result<std::shared_ptr<const tls_context>> load(const tls_files& files, node_id self);
 
-  /// When the first certificate of the own chain expires, the CA's included, in seconds since 1970.
-  std::int64_t expires_at_s() const { return expires_at_s_; }
-
-  /// For one connection; null if there is no memory.
-  ssl_ptr connecting() const;
-  ssl_ptr accepting() const;
-
 private:
-  struct free_context {
-    void operator()(SSL_CTX* context) const noexcept { SSL_CTX_free(context); }
-  };
-
-  tls_context() = default;
-  std::unique_ptr<SSL_CTX, free_context> context_;
-  std::int64_t expires_at_s_ = 0;
+  explicit tls_context(net::tls_settings settings) : net::tls_context(std::move(settings)) {}
 };
 
 using tls_context_ptr = std::shared_ptr<const tls_context>;
@@ -51,8 +38,6 @@ std::optional<node_id> certified_node(const X509* certificate);
 /// The node that the other side of a connection has proved to be.
 std::optional<node_id> certified_node(const SSL* connection);
 
-/// Why OpenSSL has given up on a connection, as the end of a sentence about the other side; empty if it was just
-/// closed. Takes what OpenSSL has left for this thread.
-std::string tls_trouble(const SSL* connection);
+using net::tls_trouble;
 
 } // namespace troupe::peer

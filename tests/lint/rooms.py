@@ -7,6 +7,7 @@ file name starts with the prefix.
 
 ROOMS = {
     "runtime/base": [],
+    "runtime/net": ["runtime/base"],
     "runtime/record": ["runtime/base"],
     "runtime/storage": ["runtime/base", "runtime/record"],
     "runtime/simulated": ["runtime/base", "runtime/storage"],
@@ -19,12 +20,12 @@ ROOMS = {
     "runtime/coordinator": ["runtime/base", "runtime/record"],
     "runtime/security": ["runtime/base"],
     "runtime/metrics": ["runtime/base"],
-    "config": ["runtime/base", "runtime/metadata"],
+    "config": ["runtime/base", "runtime/metadata", "runtime/net:address"],
     "actors/supervision": ["runtime/base"],
-    "actors/interface": ["actors/supervision:supervision_log", "runtime/base", "runtime/record", "runtime/raft",
+    "actors/interface": ["runtime/net", "actors/supervision:supervision_log", "runtime/base", "runtime/record", "runtime/raft",
                          "runtime/metadata", "runtime/coordinator"],
     "actors/scheduler": [],
-    "actors/peer": ["actors/interface", "runtime/base", "runtime/security", "runtime/metrics", "actors/supervision"],
+    "actors/peer": ["runtime/net", "actors/interface", "runtime/base", "runtime/security", "runtime/metrics", "actors/supervision"],
     "actors/controller": ["actors/interface", "runtime/base", "runtime/raft", "runtime/metadata",
                           "runtime/storage", "runtime/record", "runtime/metrics"],
     "actors/storage": ["actors/interface", "actors/scheduler", "actors/supervision", "runtime/base", "runtime/record",
@@ -33,12 +34,12 @@ ROOMS = {
                          "runtime/storage", "runtime/metadata", "runtime/metrics", "actors/supervision"],
     "actors/coordinator": ["actors/interface", "runtime/base", "runtime/record", "runtime/coordinator",
                            "runtime/metadata", "runtime/metrics", "actors/supervision"],
-    "actors/kafka": ["actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/security",
+    "actors/kafka": ["runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/security",
                      "runtime/metadata", "runtime/coordinator:group_commands", "runtime/metrics"],
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
-    "actors/remote": ["actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
-    "actors/admin": ["actors/supervision", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
+    "actors/remote": ["runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
+    "actors/admin": ["runtime/net", "actors/supervision", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
     "actors/broker": ["actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
                       "actors/partition", "runtime/base", "runtime/storage"],
     "actors/node": ["*"],
@@ -75,7 +76,7 @@ OUTSIDE = {
     "spdlog/": ["actors", "cli", "tests"],
     "CLI/": ["cli", "tests"],
     "toml++/": ["config", "tests"],
-    "boost/": ["runtime/metadata", "runtime/raft", "runtime/storage", "actors", "cli", "tests"],
+    "boost/": ["runtime/net", "runtime/metadata", "runtime/raft", "runtime/storage", "actors", "cli", "tests"],
 }
 
 

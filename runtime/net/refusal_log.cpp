@@ -1,6 +1,6 @@
-#include "actors/peer/refusal_log.hpp"
+#include "runtime/net/refusal_log.hpp"
 
-namespace troupe::peer {
+namespace troupe::net {
 
 bool refusal_log::may_say(const std::string& who, const std::string& what, std::int64_t now_ns,
                           std::uint64_t& repeats) {
@@ -24,4 +24,4 @@ bool refusal_log::may_say(const std::string& who, const std::string& what, std::
   return true;
 }
 
-} // namespace troupe::peer
+} // namespace troupe::net

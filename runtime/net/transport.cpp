@@ -1,7 +1,8 @@
-#include "actors/peer/transport.hpp"
+#include "runtime/net/transport.hpp"
 
-#include "actors/peer/tls.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/net/socket.hpp"
+#include "runtime/net/tls.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -13,14 +14,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-namespace troupe::peer {
+namespace troupe::net {
 
 namespace {
 
 /// Enough for what is waiting when many small messages pass.
 constexpr std::size_t read_ahead_bytes = 16 * limits::kib;
-
-bool is_passing(int problem) { return problem == EAGAIN || problem == EWOULDBLOCK || problem == EINTR; }
 
 int ssl_size(std::size_t size) { return static_cast<int>(std::min<std::size_t>(size, INT_MAX)); }
 
@@ -79,7 +78,7 @@ io_outcome transport::read(void* to, std::size_t size, std::size_t& got) {
 io_outcome transport::receive(void* to, std::size_t size, std::size_t& got) {
   auto result = ::recv(descriptor_, to, size, 0);
   if (result <= 0)
-    return result < 0 && is_passing(errno) ? io_outcome::wants_read : io_outcome::ended;
+    return result < 0 && would_block(errno) ? io_outcome::wants_read : io_outcome::ended;
   got = static_cast<std::size_t>(result);
   received_bytes_.fetch_add(got, std::memory_order_relaxed);
   return io_outcome::done;
@@ -113,7 +112,7 @@ io_outcome transport::write(const void* from, std::size_t size, std::size_t& put
   } else {
     auto result = ::send(descriptor_, from, size, MSG_NOSIGNAL);
     if (result < 0)
-      return is_passing(errno) ? io_outcome::wants_write : io_outcome::ended;
+      return would_block(errno) ? io_outcome::wants_write : io_outcome::ended;
     put = static_cast<std::size_t>(result);
   }
   return io_outcome::done;
@@ -132,4 +131,4 @@ void transport::forget_descriptor() noexcept {
   descriptor_ = -1;
 }
 
-} // namespace troupe::peer
+} // namespace troupe::net

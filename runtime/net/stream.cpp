@@ -1,0 +1,116 @@
+#include "runtime/net/stream.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <system_error>
+
+namespace troupe::net {
+
+namespace {
+
+/// Small enough to be in the CPU cache still when the kernel copies it.
+constexpr std::size_t encrypt_max_bytes = 128 * limits::kib;
+/// Smaller parts are copied together instead of getting a TLS record each.
+constexpr std::size_t own_record_min_bytes = 2 * limits::kib;
+
+result<std::size_t> transferred(ssize_t size) {
+  if (size >= 0)
+    return static_cast<std::size_t>(size);
+  if (would_block(errno))
+    return std::size_t{0};
+  return fail(errc::end_of_input, std::generic_category().message(errno));
+}
+
+} // namespace
+
+stream::stream(unique_socket socket, ssl_ptr session)
+    : socket_(std::move(socket)), tls_(session ? std::make_unique<tls_channel>(std::move(session)) : nullptr) {}
+
+stream::~stream() {
+  if (tls_) {
+    tls_->close();
+    static_cast<void>(flush()); // includes the alert of a failed handshake
+  }
+  ::shutdown(socket_.get(), SHUT_RDWR);
+}
+
+result<std::size_t> stream::read(const std::function<void(std::string_view)>& deliver, std::size_t max_bytes) {
+  // One buffer per thread, so that an idle connection holds none.
+  thread_local std::vector<char> buffer(read_max_bytes);
+  auto received = ::recv(socket_.get(), buffer.data(), std::min(max_bytes, buffer.size()), 0);
+  if (received == 0)
+    return fail(errc::end_of_input, "it closed the connection");
+  if (received < 0)
+    return transferred(received);
+  const std::string_view data{buffer.data(), static_cast<std::size_t>(received)};
+  if (!tls_)
+    deliver(data);
+  else if (auto decrypted = tls_->receive(data, deliver); !decrypted)
+    return fail(std::move(decrypted));
+  return data.size();
+}
+
+result<std::size_t> stream::write(std::span<const std::string_view> parts) {
+  if (!tls_)
+    return send(parts);
+  auto flushed = flush();
+  std::size_t taken = 0;
+  if (flushed && buffered_bytes() == 0) {
+    taken = encrypt(parts);
+    flushed = flush();
+  }
+  if (!flushed)
+    return fail(std::move(flushed));
+  return taken;
+}
+
+result<std::size_t> stream::send(std::span<const std::string_view> parts) {
+  if (parts.empty())
+    return std::size_t{0};
+  std::array<iovec, write_parts_max> vectors;
+  msghdr message{};
+  message.msg_iov = vectors.data();
+  message.msg_iovlen = std::min(parts.size(), vectors.size());
+  for (std::size_t i = 0; i < message.msg_iovlen; ++i)
+    vectors[i] = {const_cast<char*>(parts[i].data()), parts[i].size()};
+  return transferred(::sendmsg(socket_.get(), &message, MSG_NOSIGNAL));
+}
+
+std::size_t stream::encrypt(std::span<const std::string_view> parts) {
+  std::size_t total = 0;
+  for (auto part : parts)
+    total = std::min(total + part.size(), encrypt_max_bytes);
+  tls_->output().reserve(total + total / 32); // with the records' headers and tags
+  std::string small;
+  auto left = total;
+  for (auto part : parts) {
+    part = part.substr(0, left);
+    left -= part.size();
+    if (part.size() < own_record_min_bytes) {
+      small += part;
+    } else {
+      tls_->send(std::exchange(small, {}));
+      tls_->send(part);
+    }
+  }
+  tls_->send(small);
+  return total;
+}
+
+result<void> stream::flush() {
+  if (buffered_bytes() == 0)
+    return {};
+  const std::string_view rest{tls_->output().data() + flushed_bytes_, buffered_bytes()};
+  auto sent = send({&rest, 1});
+  if (!sent)
+    return fail(std::move(sent));
+  flushed_bytes_ += *sent;
+  if (buffered_bytes() == 0) {
+    tls_->output() = std::vector<char>{}; // frees the memory
+    flushed_bytes_ = 0;
+  }
+  return {};
+}
+
+} // namespace troupe::net

@@ -1,0 +1,46 @@
+// A connected, non-blocking socket with optional TLS and gather writes. Used by one thread at a time.
+#pragma once
+
+#include "runtime/base/limits.hpp"
+#include "runtime/net/socket.hpp"
+#include "runtime/net/tls_channel.hpp"
+
+#include <span>
+
+namespace troupe::net {
+
+class stream {
+public:
+  static constexpr std::size_t read_max_bytes = 256 * limits::kib;
+  static constexpr std::size_t write_parts_max = 128;
+
+  /// A null `session` means plaintext.
+  stream(unique_socket socket, ssl_ptr session);
+  /// Closes without waiting for the other side.
+  ~stream();
+
+  int descriptor() const noexcept { return socket_.get(); }
+  /// Null for plaintext.
+  const tls_channel* tls() const noexcept { return tls_.get(); }
+
+  /// Reads the socket once and passes the plaintext to `deliver`. Returns the bytes read, 0 if none were ready.
+  /// Errors: end_of_input if the connection is closed or lost, permission_denied if TLS fails.
+  result<std::size_t> read(const std::function<void(std::string_view)>& deliver,
+                           std::size_t max_bytes = read_max_bytes);
+
+  /// Sends what is buffered, then a prefix of `parts`, and returns the size of that prefix. Errors: end_of_input.
+  result<std::size_t> write(std::span<const std::string_view> parts);
+  /// Ciphertext that the socket has not taken yet. Call write() again, with or without parts.
+  std::size_t buffered_bytes() const noexcept { return tls_ ? tls_->output().size() - flushed_bytes_ : 0; }
+
+private:
+  result<std::size_t> send(std::span<const std::string_view> parts);
+  std::size_t encrypt(std::span<const std::string_view> parts);
+  result<void> flush();
+
+  unique_socket socket_;
+  std::unique_ptr<tls_channel> tls_;
+  std::size_t flushed_bytes_ = 0; ///< of the channel's output
+};
+
+} // namespace troupe::net

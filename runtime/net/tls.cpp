@@ -1,0 +1,196 @@
+#include "runtime/net/tls.hpp"
+
+#include "runtime/base/check.hpp"
+#include "runtime/net/address.hpp"
+#include "runtime/net/key_store.hpp"
+
+#include <ctime>
+#include <utility>
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <sys/stat.h>
+
+namespace troupe::net {
+
+namespace {
+
+std::string last_reason() {
+  const auto* reason = ERR_reason_error_string(ERR_peek_last_error());
+  return reason ? reason : "unknown OpenSSL error";
+}
+
+tl::unexpected<error> bad_source(const tls_settings& settings, const std::string& what, const std::string& source,
+                                 const std::string& cause) {
+  return fail(errc::invalid_argument, "cannot read the " + what + " of " + settings.owner + " from "
+                                          + (is_pem_text(source) ? "the configuration" : source) + ": " + cause
+                                          + " (`troupe cert` creates these files)");
+}
+
+result<key_store> read_certificates(const tls_settings& settings, const std::string& what, const std::string& source) {
+  auto store = read_key_store(source);
+  if (!store || store->certificates.empty())
+    return bad_source(settings, what, source, store ? "it contains no certificate" : store.error().detail);
+  return store;
+}
+
+void set_policy(SSL_CTX* context, const tls_settings& settings) {
+  SSL_CTX_set_min_proto_version(context, settings.allows_tls12 ? TLS1_2_VERSION : TLS1_3_VERSION);
+  SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20");
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_num_tickets(context, 0);
+  SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
+  SSL_CTX_set_mode(context,
+                   SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
+  auto required = settings.verify == peer_verification::required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
+  if (settings.verify != peer_verification::none)
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | required, nullptr);
+}
+
+result<void> set_identity(SSL_CTX* context, const tls_settings& settings) {
+  if (settings.certificate.empty())
+    return {};
+  auto chain = read_certificates(settings, "certificate", settings.certificate);
+  if (!chain)
+    return fail(std::move(chain));
+  for (const auto& one : chain->certificates) {
+    auto is_own = one == chain->certificates.front();
+    if ((is_own ? SSL_CTX_use_certificate(context, one.get()) : SSL_CTX_add1_chain_cert(context, one.get())) != 1)
+      return bad_source(settings, "certificate", settings.certificate, last_reason());
+  }
+  const auto& source = settings.key.empty() ? settings.certificate : settings.key;
+  auto store = read_key_store(source);
+  if (!store || !store->key)
+    return bad_source(settings, "key", source, store ? "it contains no unencrypted private key" : store.error().detail);
+  if (SSL_CTX_use_PrivateKey(context, store->key.get()) != 1 || SSL_CTX_check_private_key(context) != 1)
+    return bad_source(settings, "key", source, "it does not match the certificate");
+  return {};
+}
+
+result<void> set_authorities(SSL_CTX* context, const tls_settings& settings) {
+  if (settings.verify == peer_verification::none)
+    return {};
+  if (settings.ca.empty()) {
+    SSL_CTX_set_default_verify_paths(context);
+    return {};
+  }
+  auto store = read_certificates(settings, "CA", settings.ca);
+  if (!store)
+    return fail(std::move(store));
+  for (const auto& one : store->certificates)
+    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get());
+  return {};
+}
+
+/// Returns when the own certificate expires.
+result<std::int64_t> configure(SSL_CTX* context, const tls_settings& settings) {
+  if (!context)
+    return fail(errc::io_error, "cannot set up TLS: " + last_reason());
+  set_policy(context, settings);
+  for (auto step : {set_identity, set_authorities})
+    if (auto done = step(context, settings); !done)
+      return fail(std::move(done));
+  if (settings.validate)
+    return settings.validate(context);
+  const auto* own = SSL_CTX_get0_certificate(context);
+  auto expiry_s = own ? expiry_of(own) : INT64_MAX;
+  if (expiry_s < std::time(nullptr))
+    return bad_source(settings, "certificate", settings.certificate, "the certificate has expired");
+  return expiry_s;
+}
+
+/// Changes when a file is rewritten or replaced, also behind a symbolic link. Never empty.
+std::string file_stamps(const tls_settings& settings) {
+  std::string stamps;
+  for (const auto* source : {&settings.certificate, &settings.key, &settings.ca}) {
+    struct stat file {};
+    if (!is_pem_text(*source))
+      ::stat(source->c_str(), &file);
+    stamps += std::to_string(file.st_ino) + ' ' + std::to_string(file.st_size) + ' '
+              + std::to_string(file.st_ctim.tv_sec) + ' ' + std::to_string(file.st_ctim.tv_nsec) + ' ';
+  }
+  return stamps;
+}
+
+} // namespace
+
+void free_ssl::operator()(SSL* ssl) const noexcept { SSL_free(ssl); }
+
+result<tls_context_ptr> tls_context::load(tls_settings settings) {
+  tls_context_ptr context{new tls_context{std::move(settings)}};
+  if (auto loaded = context->reload(); !loaded)
+    return fail(std::move(loaded));
+  return context;
+}
+
+result<bool> tls_context::reload() const {
+  auto stamps = file_stamps(settings_);
+  const std::lock_guard lock{mutex_};
+  if (std::exchange(file_stamps_, stamps) == stamps)
+    return false;
+  std::shared_ptr<SSL_CTX> context{SSL_CTX_new(TLS_method()), SSL_CTX_free};
+  auto expiry_s = configure(context.get(), settings_);
+  ERR_clear_error();
+  if (!expiry_s)
+    return fail(std::move(expiry_s));
+  context_ = std::move(context);
+  expires_at_s_ = *expiry_s;
+  return true;
+}
+
+std::int64_t tls_context::expires_at_s() const {
+  const std::lock_guard lock{mutex_};
+  return expires_at_s_;
+}
+
+ssl_ptr tls_context::new_session() const {
+  const std::lock_guard lock{mutex_};
+  ssl_ptr session{SSL_new(context_.get())};
+  CHECK(session != nullptr, "a null session would mean plaintext");
+  return session;
+}
+
+ssl_ptr tls_context::connecting(const std::string& host) const {
+  auto session = new_session();
+  SSL_set_connect_state(session.get());
+  if (host.empty())
+    return session;
+  if (!canonical_ip(host))
+    SSL_set_tlsext_host_name(session.get(), host.c_str());
+  if (settings_.verify_host)
+    CHECK(SSL_set1_host(session.get(), host.c_str()) == 1);
+  return session;
+}
+
+ssl_ptr tls_context::accepting() const {
+  auto session = new_session();
+  SSL_set_accept_state(session.get());
+  return session;
+}
+
+std::int64_t expiry_of(const X509* certificate) {
+  std::tm end{};
+  ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end);
+  return ::timegm(&end);
+}
+
+std::string tls_trouble(const SSL* connection) {
+  auto code = ERR_peek_last_error();
+  ERR_clear_error();
+  if (auto verified = SSL_get_verify_result(connection); verified != X509_V_OK)
+    return std::string{"its certificate is invalid: "} + X509_verify_cert_error_string(verified);
+  if (code == 0 || ERR_GET_LIB(code) != ERR_LIB_SSL)
+    return {};
+  auto reason = ERR_GET_REASON(code);
+  if (reason == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE)
+    return "it shows no certificate";
+  if (reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_HTTP_REQUEST || reason == SSL_R_HTTPS_PROXY_REQUEST)
+    return "it does not speak TLS";
+  if (reason == SSL_R_UNEXPECTED_EOF_WHILE_READING)
+    return {};
+  auto* text = ERR_reason_error_string(code);
+  return std::string{reason >= SSL_AD_REASON_OFFSET ? "it refuses this node in TLS: " : "TLS failed: "}
+         + (text ? text : "?");
+}
+
+} // namespace troupe::net
