@@ -94,6 +94,9 @@ constexpr std::array<entry, static_cast<std::size_t>(errc::last_code) + 1> error
     {"unreleased_instance_id", "another member still uses the group.instance.id"},
     {"unsupported_assignor", "the server assignor is not supported"},
     {"invalid_regular_expression", "the subscription is not a valid RE2 regular expression"},
+    {"authentication_failed", "authentication failed"},
+    {"topic_authorization_failed", "not authorized to access the topic"},
+    {"security_disabled", "the cluster has no authorizer: set authorizer_enable"},
 }};
 
 static_assert(!error_table.back().sentence.empty(), "every errc needs its name and sentence");

@@ -102,7 +102,11 @@ enum class errc : std::uint8_t {
   unreleased_instance_id,
   unsupported_assignor,
   invalid_regular_expression,
-  last_code = invalid_regular_expression,
+  // security
+  authentication_failed,
+  topic_authorization_failed,
+  security_disabled,
+  last_code = security_disabled,
 };
 
 /// The sentence that explains a code to a person.

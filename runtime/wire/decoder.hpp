@@ -5,6 +5,7 @@
 #include "runtime/wire/encoder.hpp"
 #include "runtime/wire/message.hpp"
 
+#include <bit>
 #include <cstring>
 
 namespace troupe::wire::detail {
@@ -71,6 +72,8 @@ private:
   }
 
   bool has_null(field spec) const noexcept { return form_.version >= spec.null_since; }
+
+  void read(double& value, field) { value = std::bit_cast<double>(in_.number<std::int64_t>()); }
 
   template <class T>
   requires std::is_integral_v<T>

@@ -5,6 +5,7 @@
 #include "runtime/wire/message.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <limits>
 #include <type_traits>
@@ -163,6 +164,8 @@ private:
     else
       sink_.template number<Fixed>(-1);
   }
+
+  void write(double value, field) { sink_.template number<std::int64_t>(std::bit_cast<std::int64_t>(value)); }
 
   template <class T>
   requires std::is_integral_v<T>

@@ -101,6 +101,9 @@ error_code to_error_code(errc code) noexcept {
   case errc::io_error: case errc::no_space:
   case errc::corrupt: case errc::wrong_format: return error_code::kafka_storage_error;
   case errc::busy: case errc::timed_out: return error_code::request_timed_out;
+  case errc::authentication_failed: return error_code::sasl_authentication_failed;
+  case errc::topic_authorization_failed: return error_code::topic_authorization_failed;
+  case errc::security_disabled: return error_code::security_disabled;
   case errc::stale_broker_epoch: return error_code::stale_broker_epoch;
   case errc::duplicate_broker: return error_code::duplicate_broker_registration;
   case errc::wrong_cluster: return error_code::inconsistent_cluster_id;

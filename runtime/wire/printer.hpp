@@ -4,6 +4,7 @@
 #include "runtime/wire/json.hpp"
 #include "runtime/wire/message.hpp"
 
+#include <cmath>
 #include <type_traits>
 
 namespace troupe::wire::detail {
@@ -31,6 +32,8 @@ public:
   }
 
 private:
+  void print(double value) { out_ += std::isfinite(value) ? std::to_string(value) : "null"; }
+
   template <class T>
   requires std::is_integral_v<T>
   void print(T value) {

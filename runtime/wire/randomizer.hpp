@@ -25,6 +25,8 @@ public:
 private:
   static constexpr std::size_t elements_max = 3;
 
+  void fill(double& value, field) { value = static_cast<double>(random_.below(1U << 30)) / 8; }
+
   template <class T>
   requires std::is_integral_v<T>
   void fill(T& value, field) {

@@ -1,13 +1,16 @@
 // Every message of runtime/wire, for tests that hold for all of them.
 #pragma once
 
+#include "runtime/wire/acls.hpp"
 #include "runtime/wire/add_offsets_to_txn.hpp"
 #include "runtime/wire/add_partitions_to_txn.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/api_versions.hpp"
+#include "runtime/wire/client_quotas.hpp"
 #include "runtime/wire/create_partitions.hpp"
 #include "runtime/wire/create_topics.hpp"
+#include "runtime/wire/delegation_tokens.hpp"
 #include "runtime/wire/delete_groups.hpp"
 #include "runtime/wire/delete_records.hpp"
 #include "runtime/wire/delete_topics.hpp"
@@ -39,6 +42,8 @@
 #include "runtime/wire/partition_reassignments.hpp"
 #include "runtime/wire/produce.hpp"
 #include "runtime/wire/raft_voters.hpp"
+#include "runtime/wire/sasl.hpp"
+#include "runtime/wire/scram_credentials.hpp"
 #include "runtime/wire/sync_group.hpp"
 #include "runtime/wire/txn_offset_commit.hpp"
 #include "runtime/wire/unregister_broker.hpp"
@@ -66,6 +71,7 @@ void for_each_api(F&& f) {
   f.template operator()<sync_group_request, sync_group_response>();
   f.template operator()<describe_groups_request, describe_groups_response>();
   f.template operator()<list_groups_request, list_groups_response>();
+  f.template operator()<sasl_handshake_request, sasl_handshake_response>();
   f.template operator()<api_versions_request, api_versions_response>();
   f.template operator()<create_topics_request, create_topics_response>();
   f.template operator()<delete_topics_request, delete_topics_response>();
@@ -77,17 +83,29 @@ void for_each_api(F&& f) {
   f.template operator()<end_txn_request, end_txn_response>();
   f.template operator()<write_txn_markers_request, write_txn_markers_response>();
   f.template operator()<txn_offset_commit_request, txn_offset_commit_response>();
+  f.template operator()<describe_acls_request, describe_acls_response>();
+  f.template operator()<create_acls_request, create_acls_response>();
+  f.template operator()<delete_acls_request, delete_acls_response>();
   f.template operator()<describe_configs_request, describe_configs_response>();
   f.template operator()<alter_configs_request, alter_configs_response>();
   f.template operator()<alter_replica_log_dirs_request, alter_replica_log_dirs_response>();
   f.template operator()<describe_log_dirs_request, describe_log_dirs_response>();
+  f.template operator()<sasl_authenticate_request, sasl_authenticate_response>();
   f.template operator()<create_partitions_request, create_partitions_response>();
+  f.template operator()<create_delegation_token_request, create_delegation_token_response>();
+  f.template operator()<renew_delegation_token_request, renew_delegation_token_response>();
+  f.template operator()<expire_delegation_token_request, expire_delegation_token_response>();
+  f.template operator()<describe_delegation_token_request, describe_delegation_token_response>();
   f.template operator()<delete_groups_request, delete_groups_response>();
   f.template operator()<elect_leaders_request, elect_leaders_response>();
   f.template operator()<incremental_alter_configs_request, incremental_alter_configs_response>();
   f.template operator()<alter_partition_reassignments_request, alter_partition_reassignments_response>();
   f.template operator()<list_partition_reassignments_request, list_partition_reassignments_response>();
   f.template operator()<offset_delete_request, offset_delete_response>();
+  f.template operator()<describe_client_quotas_request, describe_client_quotas_response>();
+  f.template operator()<alter_client_quotas_request, alter_client_quotas_response>();
+  f.template operator()<describe_user_scram_credentials_request, describe_user_scram_credentials_response>();
+  f.template operator()<alter_user_scram_credentials_request, alter_user_scram_credentials_response>();
   f.template operator()<describe_quorum_request, describe_quorum_response>();
   f.template operator()<update_features_request, update_features_response>();
   f.template operator()<describe_cluster_request, describe_cluster_response>();

@@ -1,0 +1,38 @@
+// The codecs of authentication, ACLs and quotas.
+#include "runtime/wire/acls.hpp"
+#include "runtime/wire/client_quotas.hpp"
+#include "runtime/wire/codec.hpp"
+#include "runtime/wire/delegation_tokens.hpp"
+#include "runtime/wire/sasl.hpp"
+#include "runtime/wire/scram_credentials.hpp"
+
+namespace troupe::wire {
+
+TROUPE_WIRE_MESSAGE(sasl_handshake_request)
+TROUPE_WIRE_MESSAGE(sasl_handshake_response)
+TROUPE_WIRE_MESSAGE(sasl_authenticate_request)
+TROUPE_WIRE_MESSAGE(sasl_authenticate_response)
+TROUPE_WIRE_MESSAGE(describe_acls_request)
+TROUPE_WIRE_MESSAGE(describe_acls_response)
+TROUPE_WIRE_MESSAGE(create_acls_request)
+TROUPE_WIRE_MESSAGE(create_acls_response)
+TROUPE_WIRE_MESSAGE(delete_acls_request)
+TROUPE_WIRE_MESSAGE(delete_acls_response)
+TROUPE_WIRE_MESSAGE(describe_client_quotas_request)
+TROUPE_WIRE_MESSAGE(describe_client_quotas_response)
+TROUPE_WIRE_MESSAGE(alter_client_quotas_request)
+TROUPE_WIRE_MESSAGE(alter_client_quotas_response)
+TROUPE_WIRE_MESSAGE(describe_user_scram_credentials_request)
+TROUPE_WIRE_MESSAGE(describe_user_scram_credentials_response)
+TROUPE_WIRE_MESSAGE(alter_user_scram_credentials_request)
+TROUPE_WIRE_MESSAGE(alter_user_scram_credentials_response)
+TROUPE_WIRE_MESSAGE(create_delegation_token_request)
+TROUPE_WIRE_MESSAGE(create_delegation_token_response)
+TROUPE_WIRE_MESSAGE(renew_delegation_token_request)
+TROUPE_WIRE_MESSAGE(renew_delegation_token_response)
+TROUPE_WIRE_MESSAGE(expire_delegation_token_request)
+TROUPE_WIRE_MESSAGE(expire_delegation_token_response)
+TROUPE_WIRE_MESSAGE(describe_delegation_token_request)
+TROUPE_WIRE_MESSAGE(describe_delegation_token_response)
+
+} // namespace troupe::wire
