@@ -340,15 +340,29 @@ struct update_features_reply {
   error what;
 };
 
+/// Changes ACLs, users and quotas, whose values the broker has validated. Since metadata.version 8.
+/// Errors: unsupported_version, policy_violation (a limit of security_image.hpp).
+struct alter_security {
+  std::vector<acl_binding> new_acls = {};
+  std::vector<acl_filter> acl_deletions = {};
+  std::vector<credential_record> credentials = {};
+  std::vector<quota_record> quotas = {};
+};
+struct alter_security_reply {
+  error what = {};
+  std::vector<std::vector<acl_binding>> deleted_acls = {}; ///< by filter
+  std::vector<std::string> users_not_found = {}; ///< lack a credential that was to be removed, and are unchanged
+};
+
 /// The position in these lists is the tag on the wire (commands_archive.hpp): new ones go to the end.
 using command = std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
                              create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat,
                              unregister_broker, alter_partition, elect_leaders, alter_reassignments, describe_quorum,
-                             change_quorum, report_room, update_features>;
+                             change_quorum, report_room, update_features, alter_security>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,
                  unregister_broker_reply, alter_partition_reply, elect_leaders_reply, alter_reassignments_reply,
-                 describe_quorum_reply, change_quorum_reply, update_features_reply>;
+                 describe_quorum_reply, change_quorum_reply, update_features_reply, alter_security_reply>;
 
 } // namespace troupe::metadata

@@ -321,6 +321,21 @@ void serialize(Archive& archive, update_features_reply& r, unsigned version) {
   fields<update_features_reply>(archive, version, r.what);
 }
 
+template <class Archive>
+void serialize(Archive& archive, acl_filter& r, unsigned version) {
+  fields<acl_filter>(archive, version, r.resource, r.name, r.pattern, r.principal, r.host, r.operation, r.permission);
+}
+
+template <class Archive>
+void serialize(Archive& archive, alter_security& r, unsigned version) {
+  fields<alter_security>(archive, version, r.new_acls, r.acl_deletions, r.credentials, r.quotas);
+}
+
+template <class Archive>
+void serialize(Archive& archive, alter_security_reply& r, unsigned version) {
+  fields<alter_security_reply>(archive, version, r.what, r.deleted_acls, r.users_not_found);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(config_synonym, 1)
@@ -378,3 +393,6 @@ TROUPE_ARCHIVED_CLASS(change_quorum_reply, 1)
 TROUPE_ARCHIVED_CLASS(feature_update, 1)
 TROUPE_ARCHIVED_CLASS(update_features, 1)
 TROUPE_ARCHIVED_CLASS(update_features_reply, 1)
+TROUPE_ARCHIVED_CLASS(acl_filter, 1)
+TROUPE_ARCHIVED_CLASS(alter_security, 1)
+TROUPE_ARCHIVED_CLASS(alter_security_reply, 1)

@@ -64,6 +64,7 @@ decision controller_core::decide(const command& what, std::int64_t now_ms) {
   hints_left_ = hints_max;
   now_ms_ = now_ms;
   auto made = std::visit([this](const auto& concrete) { return on(concrete); }, what);
+  bootstrap_users(made);
   pending_ += made.records.empty() ? 0 : 1;
   return made;
 }

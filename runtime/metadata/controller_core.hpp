@@ -43,6 +43,7 @@ struct controller_config {
   std::int64_t settled_after_ms = 10'000;
   bool auto_leader_rebalance_enable = true; // false: only when somebody asks for an election
   internal_topic_factors internal_topics = {};
+  std::vector<credential_record> bootstrap_credentials = {}; ///< written if the cluster has never had a user
 };
 
 struct decision {
@@ -115,6 +116,8 @@ private:
   decision on(const change_quorum& what);
   decision on(const report_room& what);
   decision on(const update_features& what);
+  decision on(const alter_security& what);
+  void bootstrap_users(decision& into);
   error check_registration(const register_broker& what) const;
   error check_broker(node_id node, broker_epoch epoch) const;
   decision change_fencing(node_id node, broker_epoch epoch, bool fenced);

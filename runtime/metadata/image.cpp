@@ -3,6 +3,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/framing.hpp"
+#include "runtime/metadata/security_image.hpp"
 
 #include <algorithm>
 #include <set>
@@ -85,13 +86,18 @@ const config_overrides& metadata_image::broker_configs(node_id id) const {
   return found == broker_configs_.end() ? none : found->second;
 }
 
+const security_image& metadata_image::security() const {
+  static const security_image none;
+  return security_ ? *security_ : none;
+}
+
 bool operator==(const metadata_image& a, const metadata_image& b) {
   if (a.version_ != b.version_ || a.cluster_id_ != b.cluster_id_ || a.next_producer_id_ != b.next_producer_id_
       || a.last_broker_epoch_ != b.last_broker_epoch_ || a.features_ != b.features_
       || a.broker_configs_ != b.broker_configs_ || a.topics_.size() != b.topics_.size()
       || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_)
     return false;
-  auto same = a.actors() == b.actors();
+  auto same = a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot();
   a.for_each_topic([&](const topic& t) {
     auto* by_id = b.find_topic(t.id);
     auto* by_name = b.find_topic(t.name);
@@ -282,6 +288,16 @@ public:
     return {};
   }
 
+  /// An ACL, credential or quota record.
+  template <class Record>
+  result<void> on(const Record& r) {
+    auto next = std::make_shared<security_image>(image_->security());
+    next->replay(r);
+    image_->security_ = std::move(next);
+    delta_.security = true;
+    return {};
+  }
+
   applied finish() && {
     for (auto& [id, c] : changes_)
       delta_.topics.push_back({id, c.created, c.configs, {c.partitions.begin(), c.partitions.end()}});
@@ -396,6 +412,8 @@ bytes encode_snapshot(const metadata_image& image) {
     records.push_back(actor_record{name, {configs.begin(), configs.end()}});
   if (image.next_producer_id().value() > 0)
     records.push_back(producer_ids_record{image.next_producer_id()});
+  for (auto& r : image.security().snapshot())
+    records.push_back(std::move(r));
   return encode_frame(frame_kind::snapshot, image.version(), records);
 }
 

@@ -75,6 +75,7 @@ struct broker_overrides {
 /// The configs of each actor, by name. See parse_actor().
 using actor_table = std::map<std::string, config_overrides, std::less<>>;
 
+class security_image;
 class metadata_image;
 using image_ptr = std::shared_ptr<const metadata_image>;
 
@@ -110,6 +111,9 @@ public:
   const config_overrides& broker_configs(node_id id) const;
   broker_overrides overrides_of(node_id id) const { return {broker_configs(id), broker_configs(every_broker)}; }
   const actor_table& actors() const { return *actors_; }
+
+  /// ACLs, users and quotas (security_image.hpp).
+  const security_image& security() const;
 
   std::size_t topic_count() const { return topics_.size(); }
   std::size_t partition_count() const { return partition_count_; }
@@ -149,6 +153,7 @@ private:
   persistent_map<std::string, topic_ptr> by_name_;
   persistent_map<std::string, config_overrides> group_configs_;
   persistent_map<std::string, topic_id> lookalikes_;
+  std::shared_ptr<const security_image> security_; // null until the first such record
   std::size_t partition_count_ = 0;
 };
 
@@ -172,10 +177,11 @@ struct metadata_delta {
   std::vector<topic_ptr> removed_topics; // as they were
   std::vector<node_id> brokers;          // registered, fenced, unfenced, full or not, stopping or forgotten
   bool actors = false;
+  bool security = false;
 
   bool empty() const {
     return !everything && !cluster && !broker_configs && topics.empty() && removed_topics.empty() && brokers.empty()
-           && !actors;
+           && !actors && !security;
   }
 };
 

@@ -42,6 +42,19 @@ public:
     return nullptr;
   }
 
+  /// The entry with the greatest key up to `key`; null pointers if there is none.
+  template <class K>
+  std::pair<const Key*, const Value*> floor(const K& key) const {
+    std::pair<const Key*, const Value*> best{};
+    for (const node* at = root_.get(); at;) {
+      auto is_beyond = (key <=> at->key) < 0;
+      if (!is_beyond)
+        best = {&at->key, &at->value};
+      at = (is_beyond ? at->left : at->right).get();
+    }
+    return best;
+  }
+
   /// Calls f(key, value) in the order of the keys.
   template <class F>
   void for_each(F&& f) const {

@@ -7,6 +7,8 @@
 
 #include <boost/serialization/split_free.hpp>
 
+#include <cmath>
+
 namespace troupe::metadata {
 
 template <class Archive>
@@ -116,6 +118,38 @@ void serialize(Archive& archive, actor_record& r, unsigned version) {
   fields<actor_record>(archive, version, r.name, r.configs);
 }
 
+template <class Archive>
+void serialize(Archive& archive, acl_binding& r, unsigned version) {
+  fields<acl_binding>(archive, version, r.resource, r.name, r.pattern, r.principal, r.host, r.operation, r.permission);
+}
+
+template <class Archive>
+void serialize(Archive& archive, acl_record& r, unsigned version) {
+  fields<acl_record>(archive, version, r.binding, r.present);
+}
+
+template <class Archive>
+void serialize(Archive& archive, scram_credential& r, unsigned version) {
+  fields<scram_credential>(archive, version, r.salt, r.stored_key, r.server_key, r.iterations);
+}
+
+template <class Archive>
+void serialize(Archive& archive, credential_record& r, unsigned version) {
+  fields<credential_record>(archive, version, r.user, r.hash, r.credential);
+}
+
+template <class Archive>
+void serialize(Archive& archive, quota_entity& r, unsigned version) {
+  fields<quota_entity>(archive, version, r.user, r.client_id, r.ip);
+}
+
+template <class Archive>
+void serialize(Archive& archive, quota_record& r, unsigned version) {
+  fields<quota_record>(archive, version, r.entity, r.type, r.value);
+  if (r.value && std::isnan(*r.value))
+    throw refused_archive{errc::malformed};
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(endpoint, 1)
@@ -137,3 +171,9 @@ TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_epoch_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_room_record, 1)
 TROUPE_ARCHIVED_CLASS(actor_record, 1)
+TROUPE_ARCHIVED_CLASS(acl_binding, 1)
+TROUPE_ARCHIVED_CLASS(acl_record, 1)
+TROUPE_ARCHIVED_CLASS(scram_credential, 1)
+TROUPE_ARCHIVED_CLASS(credential_record, 1)
+TROUPE_ARCHIVED_CLASS(quota_entity, 1)
+TROUPE_ARCHIVED_CLASS(quota_record, 1)

@@ -63,6 +63,11 @@ public:
             return feature_update{text(), static_cast<std::int16_t>(number()), static_cast<upgrade_kind>(number())};
           }),
           flip()};
+    case 18:
+      return alter_security{{{acl_resource::group, text(), acl_pattern::literal, text()}},
+                            {{acl_resource::topic, text()}},
+                            {{text()}},
+                            {{{text()}}}};
     }
     CHECK(false, "a kind that there is not");
   }
@@ -106,6 +111,9 @@ public:
       return change_quorum_reply{what()};
     case 15:
       return update_features_reply{what()};
+    case 16:
+      return alter_security_reply{
+          what(), {{}, {{acl_resource::group, text(), acl_pattern::literal, text()}}}, {text()}};
     }
     CHECK(false, "a kind that there is not");
   }
