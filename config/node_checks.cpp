@@ -3,6 +3,7 @@
 #include "config/listener.hpp"
 #include "config/node_reading.hpp"
 #include "config/quantity.hpp"
+#include "config/security_checks.hpp"
 #include "config/text.hpp"
 
 #include <utility>
@@ -134,6 +135,8 @@ void node_reading::check() {
                      "it must be a multiple of 4KiB"});
   check_paths();
   check_allowed_hosts();
+  for (auto& problem : check_security_options(options))
+    found.push_back({where(problem.option), "'" + std::string{problem.option} + "' is invalid", problem.message});
   check_cluster();
   auto of_listeners = check_listeners(options.listeners, listener_places);
   if (!has("listeners") && !listener_places.empty())

@@ -157,6 +157,25 @@ struct node_options {
   bool transaction_state_log_replication_factor_is_set = false;
 
   bool is_worker_only() const { return roles == "worker"; }
+  // --- authentication and authorization: docs/security.md ---
+  bool authorizer_enable = false;
+  std::string super_users;
+  bool allow_everyone_if_no_acl_found = false;
+  std::string native_principal = "User:native";
+  std::string bootstrap_user;
+  std::string bootstrap_password_file;
+  std::string ssl_principal_mapping_rules = "DEFAULT";
+  std::string sasl_enabled_mechanisms = "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN";
+  std::string sasl_oauthbearer_jwks_endpoint_url;
+  std::string sasl_oauthbearer_jwks_ca_file;
+  std::int64_t sasl_oauthbearer_jwks_endpoint_refresh_ms = 3'600'000;
+  std::string sasl_oauthbearer_expected_issuer;
+  std::string sasl_oauthbearer_expected_audience;
+  std::string sasl_oauthbearer_sub_claim_name = "sub";
+  std::int32_t sasl_oauthbearer_clock_skew_seconds = 30;
+  std::string audit_log_file;
+  std::int64_t audit_log_file_bytes = 64 * limits::mib;
+
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }
   bool joins() const { return !join.empty(); }

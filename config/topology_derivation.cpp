@@ -96,6 +96,7 @@ void derive_tls(member_reading& member, const cluster_options& cluster) {
   }
   for (auto* file : {&options.tls_ca_file, &options.tls_certificate_file, &options.tls_key_file})
     fill_in(*file, options);
+  fill_in(options.audit_log_file, options);
 }
 
 std::string ordinal(const member_reading& member) {

@@ -10,7 +10,8 @@ set -euo pipefail
 # What each package is for is said in docs/design/runtime.md.
 compiler=(make g++ cmake ninja-build ccache)
 libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libisal-dev liblz4-dev libzstd-dev libsnappy-dev
-  zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev)
+  zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
+  libcurl4-openssl-dev libjwt-dev libre2-dev)
 build=("${compiler[@]}" "${libraries[@]}" pkg-config librdkafka-dev python3) # the last three: configuring includes the tests
 
 packages_of() {

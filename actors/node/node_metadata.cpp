@@ -22,6 +22,7 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.may_have_fewer_replicas = parts.options.joins();
   config.defaults = parts.defaults;
   config.self = node_id{parts.options.node_id};
+  config.bootstrap_credentials = parts.ports.security->bootstrap_credentials();
   config.seed = parts.ports.seed;
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;
   config.auto_leader_rebalance_enable = parts.options.auto_leader_rebalance_enable;

@@ -72,6 +72,14 @@ storage_metrics_ptr first_metrics(const storage::recovery_report& report, std::i
 
 } // namespace
 
+result<void> open_security(const config::node_options& options, node_ports& ports) {
+  if (ports.security)
+    return {};
+  return security::node_security::create(options, *ports.clock).map([&](auto made) {
+    ports.security = std::move(made);
+  });
+}
+
 admin::admin_environment watch_of(const node_parts& parts) {
   admin::admin_environment watch;
   watch.clock = parts.ports.clock;
@@ -89,6 +97,8 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   node_parts parts;
   parts.options = options;
   parts.ports = ports;
+  if (auto opened = open_security(options, parts.ports); !opened)
+    return fail(std::move(opened));
   auto defaults = metadata::topic_defaults::make(broker_settings_of(options));
   if (!defaults)
     return fail(std::move(defaults));

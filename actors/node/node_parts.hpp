@@ -7,6 +7,7 @@
 #include "actors/interface/peer_messages.hpp"
 #include "actors/node/descriptor_budget.hpp"
 #include "actors/partition/partition_manager.hpp"
+#include "actors/security/node_security.hpp"
 #include "actors/storage/storage_metrics.hpp"
 #include "config/node_options.hpp"
 #include "runtime/base/clock.hpp"
@@ -46,6 +47,7 @@ struct node_ports {
   std::function<peer_gate_actor(caf::actor_system&, peer_incarnation)> open_peers{};
   descriptor_budget descriptors{};
   std::vector<std::shared_ptr<port_reservation>> reservations{}; ///< for listeners configured with port 0
+  std::shared_ptr<const security::node_security> security{};     ///< null: created from the options
 };
 
 struct node_parts {
@@ -66,6 +68,9 @@ struct node_parts {
   admin::admin_environment watch;                 ///< what those are shown who watch the node
   std::shared_ptr<admin_handover> admin_listener; ///< null unless it runs already
 };
+
+/// Creates `ports.security` unless it exists.
+result<void> open_security(const config::node_options& options, node_ports& ports);
 
 /// An admin environment that describes the node and has no metrics yet.
 admin::admin_environment watch_of(const node_parts& parts);

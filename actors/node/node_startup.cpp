@@ -86,6 +86,8 @@ result<node_parts> prepare_node(caf::actor_system& system, config::node_options 
     if (listener.port == 0)
       if (auto chosen = choose_port(listener, ports); !chosen)
         return fail(std::move(chosen));
+  if (auto opened = open_security(options, ports); !opened)
+    return fail(std::move(opened));
   node_parts recovering;
   recovering.options = std::move(options);
   recovering.ports = std::move(ports);

@@ -1,5 +1,7 @@
 #include "runtime/security/certificates.hpp"
 
+#include "runtime/security/openssl_handles.hpp"
+
 #include <charconv>
 #include <memory>
 
@@ -19,31 +21,6 @@ namespace {
 constexpr std::string_view uri_begin = "urn:troupe:node:";
 constexpr auto key_curve = "P-256";
 constexpr int serial_bits = 127; // RFC 5280: positive, at most 20 bytes
-
-template <auto Free>
-struct freed_by {
-  template <class T>
-  void operator()(T* object) const noexcept {
-    Free(object);
-  }
-};
-using key_ptr = std::unique_ptr<EVP_PKEY, freed_by<EVP_PKEY_free>>;
-using certificate_ptr = std::unique_ptr<X509, freed_by<X509_free>>;
-using memory_ptr = std::unique_ptr<BIO, freed_by<BIO_free>>;
-using number_ptr = std::unique_ptr<BIGNUM, freed_by<BN_free>>;
-using extension_ptr = std::unique_ptr<X509_EXTENSION, freed_by<X509_EXTENSION_free>>;
-
-tl::unexpected<error> openssl_failed(const std::string& what) {
-  auto code = ERR_get_error();
-  auto* why = ERR_reason_error_string(code);
-  return fail(errc::io_error, what + ": " + (why ? why : "unknown OpenSSL error"));
-}
-
-std::string text_in(BIO* memory) {
-  char* data = nullptr;
-  auto size = BIO_get_mem_data(memory, &data);
-  return {data, static_cast<std::size_t>(size)};
-}
 
 result<key_pair> to_pem(X509* certificate, EVP_PKEY* key) {
   memory_ptr certificate_text{BIO_new(BIO_s_mem())};
@@ -97,7 +74,7 @@ bool is_harmless(const std::string& host) {
 }
 
 result<certificate_ptr> read_certificate(const std::string& pem) {
-  memory_ptr memory{BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
+  auto memory = reader_of(pem);
   certificate_ptr read{PEM_read_bio_X509(memory.get(), nullptr, nullptr, nullptr)};
   if (!read)
     return openssl_failed("cannot read the CA certificate");
@@ -105,11 +82,42 @@ result<certificate_ptr> read_certificate(const std::string& pem) {
 }
 
 result<key_ptr> read_key(const std::string& pem) {
-  memory_ptr memory{BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
+  auto memory = reader_of(pem);
   key_ptr read{PEM_read_bio_PrivateKey(memory.get(), nullptr, nullptr, nullptr)};
   if (!read)
     return openssl_failed("cannot read the CA key");
   return read;
+}
+
+/// `names` are subject alternative names besides the hosts; `usage` is the extended key usage.
+result<key_pair> issue_certificate(const key_pair& authority, const std::string& common_name, std::string names,
+                                   const std::vector<std::string>& hosts, const char* usage, validity valid) {
+  auto issuer = read_certificate(authority.certificate);
+  if (!issuer)
+    return fail(std::move(issuer));
+  auto issuer_key = read_key(authority.key);
+  if (!issuer_key)
+    return fail(std::move(issuer_key));
+  if (X509_check_private_key(issuer->get(), issuer_key->get()) != 1)
+    return fail(errc::invalid_argument, "the CA key does not match the CA certificate");
+  for (auto& host : hosts) {
+    if (!is_harmless(host))
+      return fail(errc::invalid_argument, "'" + host + "' is not a valid host name or IP address");
+    names.append(names.empty() ? "" : ",").append(is_address(host) ? "IP:" : "DNS:").append(host);
+  }
+  key_ptr key{EVP_EC_gen(key_curve)};
+  auto made = key ? begin_certificate(key.get(), common_name, valid) : nullptr;
+  auto fine = made && X509_set_issuer_name(made.get(), X509_get_subject_name(issuer->get())) == 1
+              && add_extension(made.get(), issuer->get(), NID_basic_constraints, "critical,CA:FALSE")
+              && add_extension(made.get(), issuer->get(), NID_key_usage, "critical,digitalSignature")
+              && add_extension(made.get(), issuer->get(), NID_ext_key_usage, usage)
+              && add_extension(made.get(), issuer->get(), NID_subject_key_identifier, "hash")
+              && add_extension(made.get(), issuer->get(), NID_authority_key_identifier, "keyid")
+              && (names.empty() || add_extension(made.get(), issuer->get(), NID_subject_alt_name, names))
+              && X509_sign(made.get(), issuer_key->get(), EVP_sha256()) > 0;
+  if (!fine)
+    return openssl_failed("cannot create a certificate for " + common_name);
+  return to_pem(made.get(), key.get());
 }
 
 } // namespace
@@ -141,33 +149,19 @@ result<key_pair> make_authority(const std::string& name, validity valid) {
 
 result<key_pair> make_node_certificate(const key_pair& authority, node_id node, const std::vector<std::string>& hosts,
                                        validity valid) {
-  auto issuer = read_certificate(authority.certificate);
-  if (!issuer)
-    return fail(std::move(issuer));
-  auto issuer_key = read_key(authority.key);
-  if (!issuer_key)
-    return fail(std::move(issuer_key));
-  if (X509_check_private_key(issuer->get(), issuer_key->get()) != 1)
-    return fail(errc::invalid_argument, "the CA key does not match the CA certificate");
-  auto names = "URI:" + node_uri(node);
-  for (auto& host : hosts) {
-    if (!is_harmless(host))
-      return fail(errc::invalid_argument, "'" + host + "' is not a valid host name or IP address");
-    names += (is_address(host) ? ",IP:" : ",DNS:") + host;
-  }
-  key_ptr key{EVP_EC_gen(key_curve)};
-  auto made = key ? begin_certificate(key.get(), "troupe-node-" + std::to_string(node.value()), valid) : nullptr;
-  auto fine = made && X509_set_issuer_name(made.get(), X509_get_subject_name(issuer->get())) == 1
-              && add_extension(made.get(), issuer->get(), NID_basic_constraints, "critical,CA:FALSE")
-              && add_extension(made.get(), issuer->get(), NID_key_usage, "critical,digitalSignature")
-              && add_extension(made.get(), issuer->get(), NID_ext_key_usage, "serverAuth,clientAuth")
-              && add_extension(made.get(), issuer->get(), NID_subject_key_identifier, "hash")
-              && add_extension(made.get(), issuer->get(), NID_authority_key_identifier, "keyid")
-              && add_extension(made.get(), issuer->get(), NID_subject_alt_name, names)
-              && X509_sign(made.get(), issuer_key->get(), EVP_sha256()) > 0;
-  if (!fine)
-    return openssl_failed("cannot create a certificate for node " + std::to_string(node.value()));
-  return to_pem(made.get(), key.get());
+  return issue_certificate(authority, "troupe-node-" + std::to_string(node.value()), "URI:" + node_uri(node), hosts,
+                           "serverAuth,clientAuth", valid);
+}
+
+result<key_pair> make_server_certificate(const key_pair& authority, const std::vector<std::string>& hosts,
+                                         validity valid) {
+  if (hosts.empty())
+    return fail(errc::invalid_argument, "a server certificate needs a host name or IP address");
+  return issue_certificate(authority, hosts.front().substr(0, ub_common_name), {}, hosts, "serverAuth", valid);
+}
+
+result<key_pair> make_client_certificate(const key_pair& authority, const std::string& user, validity valid) {
+  return issue_certificate(authority, user, {}, {}, "clientAuth", valid);
 }
 
 } // namespace troupe::security

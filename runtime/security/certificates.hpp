@@ -30,12 +30,19 @@ struct validity {
   std::int64_t until_s = 0;
 };
 
-/// A self-signed authority that can make certificates for nodes, and nothing else.
+/// A self-signed authority that can issue leaf certificates only.
 result<key_pair> make_authority(const std::string& name, validity valid);
 
 /// A certificate for a node, good for both ends of a connection. `hosts` are names or addresses, for tools that look at
 /// them.
 result<key_pair> make_node_certificate(const key_pair& authority, node_id node, const std::vector<std::string>& hosts,
                                        validity valid);
+
+/// For a client or admin listener. It names no node, so peers reject it.
+result<key_pair> make_server_certificate(const key_pair& authority, const std::vector<std::string>& hosts,
+                                         validity valid);
+
+/// With the subject CN=`user`, valid for client authentication only.
+result<key_pair> make_client_certificate(const key_pair& authority, const std::string& user, validity valid);
 
 } // namespace troupe::security

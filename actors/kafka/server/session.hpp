@@ -12,6 +12,7 @@
 #include "actors/kafka/server/operation.hpp"
 #include "actors/kafka/server/outbox.hpp"
 #include "actors/kafka/server/session_options.hpp"
+#include "actors/security/node_security.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/wire/frame.hpp"
 
@@ -62,6 +63,8 @@ struct session_environment {
   std::shared_ptr<const lost_peers> lost;    ///< null: there are no others
   std::string client_address;                ///< "127.0.0.1"; set by whoever hosts the session
   session_client self;                       ///< where replies are sent to; set by whoever hosts the session
+  std::shared_ptr<const troupe::security::node_security> security; ///< null: no ACLs, quotas or audit log
+  troupe::security::principal principal; ///< set by the host of the session after authentication
   transaction_actor transactions = {};
 };
 

@@ -1,0 +1,34 @@
+// One blocking HTTP or HTTPS request, on libcurl. Redirects are not followed.
+#pragma once
+
+#include "runtime/security/client_security.hpp"
+
+#include <utility>
+#include <vector>
+
+namespace troupe::security {
+
+struct http_request {
+  std::string url;
+  /// Certificates for HTTPS, and a password (Basic) or token (Bearer), which are sent only if is_private_url().
+  client_security security = {};
+  std::int64_t timeout_ms = 10'000;
+  /// Not empty: the request is a POST of these fields.
+  std::vector<std::pair<std::string, std::string>> form = {};
+  std::size_t response_max_bytes = std::size_t{64} << 20;
+};
+
+struct http_response {
+  int status = 0;
+  std::string body;
+};
+
+/// Whether the URL uses HTTPS, or HTTP to a loopback address.
+bool is_private_url(const std::string& url);
+/// The path of a file: URL, or of a text without a scheme.
+std::optional<std::string> path_of_url(std::string_view url);
+
+/// Errors: timed_out, io_error.
+result<http_response> http_fetch(const http_request& request);
+
+} // namespace troupe::security

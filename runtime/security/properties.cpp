@@ -1,0 +1,82 @@
+#include "runtime/security/properties.hpp"
+
+#include "runtime/security/text.hpp"
+
+#include <cctype>
+
+#include "runtime/security/json_fields.hpp"
+#include <re2/re2.h>
+
+namespace troupe::security {
+
+namespace {
+
+constexpr std::string_view property_blanks = " \t\f\r";
+
+std::string_view without_blanks(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(property_blanks), text.size()));
+  return text.substr(0, text.find_last_not_of(property_blanks) + 1);
+}
+
+std::string unescape_java(std::string_view text) {
+  static const RE2 utf16_units{R"(((?:\\u[[:xdigit:]]{4})+))", RE2::Latin1};
+  std::string out;
+  for (re2::StringPiece rest{text.data(), text.size()}; !rest.empty();) {
+    if (rest[0] != '\\' || rest.size() == 1) {
+      out += rest[0];
+      rest.remove_prefix(1);
+    } else if (std::string units; RE2::Consume(&rest, utf16_units, &units)) {
+      auto decoded = parse_json('"' + units + '"'); // JSON has the same escapes, surrogate pairs included
+      out += decoded.is_string() ? decoded.get<std::string>() : units;
+    } else {
+      auto control = std::string_view{"tnrf"}.find(rest[1]);
+      out += control == std::string_view::npos ? rest[1] : "\t\n\r\f"[control];
+      rest.remove_prefix(2);
+    }
+  }
+  return out;
+}
+
+bool is_continued(std::string_view line) { return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1; }
+
+} // namespace
+
+property_map parse_properties(std::string_view text) {
+  property_map found;
+  auto lines = split_fields(text, text.find('\n') == std::string_view::npos ? '\r' : '\n');
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    auto number = static_cast<unsigned>(i + 1);
+    std::string line{without_blanks(lines[i])};
+    if (line.empty() || line.front() == '#' || line.front() == '!')
+      continue;
+    while (i + 1 < lines.size() && is_continued(without_blanks(lines[i]))) {
+      line.pop_back();
+      line += without_blanks(lines[++i]);
+    }
+    auto key = line.substr(0, line.find_first_of("=: \t"));
+    auto value = without_blanks(std::string_view{line}.substr(key.size()));
+    if (value.starts_with('=') || value.starts_with(':'))
+      value = without_blanks(value.substr(1));
+    for (auto& c : key)
+      c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    found[key] = {unescape_java(value), std::string{value}, number};
+  }
+  return found;
+}
+
+result<std::map<std::string, std::string>> parse_jaas_options(std::string_view text) {
+  static const RE2 head{R"(\s*\S+\s+(?i:required|requisite|sufficient|optional))", RE2::Latin1};
+  static const RE2 option{R"re(\s*([\w.-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s;"']+)))re",
+                          RE2::Latin1};
+  static const RE2 end{R"(\s*;?\s*)", RE2::Latin1};
+  re2::StringPiece rest{text.data(), text.size()};
+  std::map<std::string, std::string> options;
+  auto has_head = RE2::Consume(&rest, head);
+  for (std::string key, doubled, single, bare; RE2::Consume(&rest, option, &key, &doubled, &single, &bare);)
+    options[key] = unescape_java(doubled + single) + bare;
+  if (!has_head || !RE2::FullMatch(rest, end))
+    return fail(errc::invalid_config, R"(expected LOGIN_MODULE required username="..." password="...";)");
+  return options;
+}
+
+} // namespace troupe::security

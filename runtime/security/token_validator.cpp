@@ -1,0 +1,146 @@
+#include "runtime/security/token_validator.hpp"
+
+#include "runtime/metadata/security_image.hpp"
+#include "runtime/security/crypto.hpp"
+#include "runtime/security/json_fields.hpp"
+#include "runtime/security/openssl_handles.hpp"
+#include "runtime/security/text.hpp"
+
+#include <jwt.h>
+#include <openssl/core_names.h>
+#include <openssl/param_build.h>
+
+namespace troupe::security {
+
+namespace {
+
+/// Never "none", and never HMAC, for which the public key would serve as the secret.
+constexpr std::string_view signature_algorithms[] = {"RS256", "RS384", "RS512", "ES256", "ES384", "ES512"};
+constexpr int rsa_min_bits = 2048;
+
+using parameter_builder = std::unique_ptr<OSSL_PARAM_BLD, freed_by<OSSL_PARAM_BLD_free>>;
+
+std::string public_key_pem(const char* type, const parameter_builder& builder) {
+  std::unique_ptr<OSSL_PARAM, freed_by<OSSL_PARAM_free>> parameters{OSSL_PARAM_BLD_to_param(builder.get())};
+  std::unique_ptr<EVP_PKEY_CTX, freed_by<EVP_PKEY_CTX_free>> context{
+      EVP_PKEY_CTX_new_from_name(nullptr, type, nullptr)};
+  EVP_PKEY* built = nullptr;
+  auto valid = parameters && EVP_PKEY_fromdata_init(context.get()) == 1
+               && EVP_PKEY_fromdata(context.get(), &built, EVP_PKEY_PUBLIC_KEY, parameters.get()) == 1;
+  key_ptr key{built};
+  memory_ptr pem{BIO_new(BIO_s_mem())};
+  valid = valid && PEM_write_bio_PUBKEY(pem.get(), key.get()) == 1;
+  ERR_clear_error();
+  return valid ? text_in(pem.get()) : std::string{};
+}
+
+/// Empty if the key is not usable.
+std::string pem_of_jwk(const nlohmann::json& jwk) {
+  auto raw = [&](const char* field) { return from_base64(text_field(jwk, field)).value_or(""); };
+  auto number = [](const std::string& data) {
+    return number_ptr{BN_bin2bn(input_bytes(data), input_size(data), nullptr)};
+  };
+  parameter_builder builder{OSSL_PARAM_BLD_new()};
+  if (text_field(jwk, "kty") == "EC") {
+    auto curve = text_field(jwk, "crv");
+    auto point = "\4" + raw("x") + raw("y");
+    OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve.c_str(), 0);
+    OSSL_PARAM_BLD_push_octet_string(builder.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(), point.size());
+    return public_key_pem("EC", builder);
+  }
+  auto modulus = number(raw("n"));
+  auto exponent = number(raw("e"));
+  if (text_field(jwk, "kty") != "RSA" || BN_num_bits(modulus.get()) < rsa_min_bits || BN_num_bits(exponent.get()) < 2)
+    return {};
+  OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_N, modulus.get());
+  OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_E, exponent.get());
+  return public_key_pem("RSA", builder);
+}
+
+bool has_valid_signature(const std::string& token, const std::string& algorithm, const std::string& pem) {
+  jwt_t* decoded = nullptr;
+  auto valid = jwt_decode(&decoded, token.c_str(), input_bytes(pem), input_size(pem)) == 0
+               && jwt_get_alg(decoded) == jwt_str_alg(algorithm.c_str());
+  jwt_free(decoded);
+  ERR_clear_error();
+  return valid;
+}
+
+bool names_audience(const nlohmann::json& claims, const std::vector<std::string>& expected) {
+  auto audience = claims.find("aud");
+  // Iterating over a string visits the string itself.
+  return audience != claims.end() && !audience->is_object()
+         && std::any_of(audience->begin(), audience->end(), [&](const nlohmann::json& one) {
+              return one.is_string() && std::count(expected.begin(), expected.end(), one.get<std::string>()) > 0;
+            });
+}
+
+tl::unexpected<error> invalid_token(const std::string& why) {
+  return fail(errc::authentication_failed, "the token " + why);
+}
+
+} // namespace
+
+result<std::shared_ptr<const token_validator>> token_validator::parse(std::string_view jwks, token_policy policy) {
+  auto document = parse_json(jwks);
+  if (!document.contains("keys"))
+    return fail(errc::invalid_config, "the JWKS is not a JSON object with \"keys\"");
+  auto validator = std::make_shared<token_validator>();
+  validator->policy_ = std::move(policy);
+  for (const auto& jwk : document["keys"]) {
+    std::string family = text_field(jwk, "kty") == "EC" ? "ES" : "RS";
+    auto algorithm = jwk.contains("alg") ? text_field(jwk, "alg") : family;
+    if (auto pem = pem_of_jwk(jwk); !pem.empty() && text_field(jwk, "use") != "enc" && algorithm.starts_with(family))
+      validator->keys_.push_back({text_field(jwk, "kid"), std::move(algorithm), std::move(pem)});
+  }
+  if (validator->keys_.empty())
+    return fail(errc::invalid_config, "the JWKS has no EC signing key and no RSA signing key of 2048 bits or more");
+  return validator;
+}
+
+result<std::string> token_validator::verified_claims(std::string_view token) const {
+  auto parts = split_fields(token, '.');
+  if (parts.size() != 3
+      || !std::all_of(parts.begin(), parts.end(), [](auto p) { return !p.empty() && from_base64(p); }))
+    return invalid_token("is not a signed JWT");
+  auto header = parse_json(*from_base64(parts[0]));
+  auto algorithm = text_field(header, "alg");
+  if (std::count(std::begin(signature_algorithms), std::end(signature_algorithms), algorithm) == 0
+      || header.contains("crit"))
+    return invalid_token("has an unsupported signature algorithm or critical header");
+  auto id = text_field(header, "kid");
+  auto is_known = false;
+  for (const auto& key : keys_) {
+    if ((!id.empty() && id != key.id) || !algorithm.starts_with(key.algorithm))
+      continue;
+    is_known = true;
+    if (has_valid_signature(std::string{token}, algorithm, key.pem))
+      return *from_base64(parts[1]);
+  }
+  if (!is_known && policy_.on_unknown_key)
+    policy_.on_unknown_key();
+  return invalid_token(is_known ? "has an invalid signature" : "is signed with a key that is not in the JWKS");
+}
+
+result<login> token_validator::validate(std::string_view token, timestamp_ms now) const {
+  auto payload = verified_claims(token);
+  if (!payload)
+    return fail(std::move(payload));
+  auto claims = parse_json(*payload);
+  auto expires_ms = seconds_field_in_ms(claims, "exp");
+  if (!expires_ms || *expires_ms + policy_.clock_skew_ms <= now.value())
+    return invalid_token(expires_ms ? "has expired" : "has no expiry time");
+  if (seconds_field_in_ms(claims, "nbf").value_or(0) - policy_.clock_skew_ms > now.value())
+    return invalid_token("is not valid yet");
+  if (policy_.issuer.empty() || text_field(claims, "iss") != policy_.issuer)
+    return invalid_token("has the wrong issuer");
+  if (!names_audience(claims, policy_.audiences))
+    return invalid_token("has the wrong audience");
+  auto user = text_field(claims, policy_.subject_claim.c_str());
+  if (user.empty() || user.size() > metadata::security_name_max_bytes)
+    return invalid_token("has no usable '" + policy_.subject_claim + "' claim");
+  auto grace_ms = *expires_ms > now.value() ? 0 : policy_.clock_skew_ms;
+  return login{std::move(user), sasl_mechanism::oauthbearer, timestamp_ms{*expires_ms + grace_ms}};
+}
+
+} // namespace troupe::security
