@@ -44,7 +44,7 @@ build() {
 run() {
   said=
   local status=0
-  { timeout "$limit_s" "$tree/build/release/${here#"$root/"}/$target" "${arguments[@]}" > "$log" 2>&1; } 2> /dev/null || status=$?
+  { timeout "$limit_s" "$(find "$tree/build/release/tests" -type f -name "$target")" "${arguments[@]}" > "$log" 2>&1; } 2> /dev/null || status=$?
   ((status == 0)) || said=$(grep -oE 'seed [0-9]+: .*' "$log" | sort -k2,2n -s | head -n 1 | sed -E 's/ +\[line.*//') || true
   return $status
 }

@@ -25,7 +25,7 @@ admin::admin(const world_parts& world, std::uint64_t seed) : client(world, "admi
 
 topic_facts* admin::unsettled() const {
   for (auto& topic : world_.known.topics())
-    if (topic.state == topic_state::asked_for)
+    if (topic.state == topic_state::asked_for || topic.state == topic_state::leaving)
       return &topic;
   return nullptr;
 }
@@ -43,12 +43,16 @@ void admin::act() {
   if (node < 0)
     return;
   auto& by = *link_to(node);
-  if (auto* topic = unsettled())
+  if (auto* topic = unsettled(); topic && topic->state == topic_state::leaving)
+    remove(*topic, by);
+  else if (topic)
     create(*topic, by);
   else if (voter_out_ && (finishing_ || world_.clock.ms() >= voter_back_at_ms_))
     add_the_voter(by);
   else if (finishing_)
     return;
+  else if (world_.drawn.standalone)
+    change_topics(by);
   else if (world_.drawn.membership && random_.one_in(60) && may_remove_a_voter())
     remove_a_voter(by);
   else if (world_.drawn.reassignments && random_.one_in(60))
@@ -61,10 +65,12 @@ void admin::create(topic_facts& topic, wire_client& by) {
   note("creates " + topic.name);
   auto& topics = world_.drawn.topics;
   auto wish = std::find_if(topics.begin(), topics.end(), [&](auto& one) { return one.name == topic.name; });
+  if (wish == topics.end())
+    wish = topics.begin(); // added during the run
   wire::create_topics_request request;
   auto& wanted = request.topics.emplace_back();
-  wanted.name = wish->name;
-  wanted.num_partitions = wish->partitions;
+  wanted.name = topic.name;
+  wanted.num_partitions = topic.partitions;
   wanted.replication_factor = wish->replicas;
   wanted.configs.push_back({"min.insync.replicas", std::to_string(wish->min_insync)});
   if (world_.drawn.compaction) {
@@ -85,9 +91,53 @@ void admin::on_created(const wire::create_topics_response& said) {
   if (code == error_code::none || code == error_code::topic_already_exists) {
     topic->state = topic_state::live;
     topic->id = said.topics[0].topic_id;
-  } else if (!wire::is_retriable(code) && code != error_code::invalid_replication_factor) {
+  } else if (!wire::is_retriable(code) && (world_.drawn.standalone || code != error_code::invalid_replication_factor)) {
     wrong("topics: " + topic->name + " cannot be made: " + wire::name(code));
   }
+}
+
+void admin::change_topics(wire_client& by) {
+  auto live = world_.known.live_places();
+  auto& topics = world_.known.topics();
+  if (world_.drawn.topic_changes && random_.one_in(live.empty() ? 4 : 60))
+    topics.push_back({"t" + std::to_string(topics.size() + 1),
+                      {},
+                      static_cast<std::int32_t>(1 + random_.below(3)),
+                      topic_state::asked_for});
+  else if (world_.drawn.topic_changes && !live.empty() && random_.one_in(100))
+    world_.known.find(live[random_.below(live.size())].topic)->state = topic_state::leaving;
+  else if (random_.one_in(10))
+    by.send(wire::metadata_request{}, true, 1);
+}
+
+void admin::remove(const topic_facts& topic, wire_client& by) {
+  note("deletes " + topic.name);
+  wire::delete_topics_request request;
+  request.topic_names.push_back(topic.name);
+  request.topics.push_back({topic.name, {}});
+  request.timeout_ms = timeout_ms;
+  by.send(request);
+}
+
+void admin::on_removed(const wire::delete_topics_response& said) {
+  auto* topic = unsettled();
+  if (said.responses.size() != 1 || !topic)
+    return;
+  auto code = static_cast<error_code>(said.responses[0].error_code);
+  note(topic->name + ": " + wire::name(code));
+  if (code == error_code::none || code == error_code::unknown_topic_or_partition)
+    topic->state = topic_state::gone;
+  else if (!wire::is_retriable(code))
+    wrong("topics: " + topic->name + " cannot be deleted: " + wire::name(code));
+}
+
+void admin::on_listed(const wire::metadata_response& said) {
+  topics_listed event;
+  for (auto& topic : said.topics)
+    if (topic.error_code == 0 && topic.name)
+      event.topics[*topic.name] = {topic.topic_id, topic.partitions.size()};
+  note("lists " + std::to_string(event.topics.size()) + " topics");
+  world_.checks.on(event);
 }
 
 void admin::reassign(wire_client& by) {
@@ -152,6 +202,12 @@ void admin::on_answer(int node, const answer& from) {
   if (from.key == wire::api_key::create_topics) {
     if (auto said = link_to(node)->open<wire::create_topics_response>(from))
       on_created(*said);
+  } else if (from.key == wire::api_key::delete_topics) {
+    if (auto said = link_to(node)->open<wire::delete_topics_response>(from))
+      on_removed(*said);
+  } else if (from.key == wire::api_key::metadata) {
+    if (auto said = link_to(node)->open<wire::metadata_response>(from))
+      on_listed(*said);
   } else if (from.key == wire::api_key::alter_partition_reassignments) {
     if (auto said = link_to(node)->open<wire::alter_partition_reassignments_response>(from))
       note("reassignment: " + error_name(said->error_code));

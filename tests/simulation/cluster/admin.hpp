@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/wire/create_topics.hpp"
+#include "runtime/wire/delete_topics.hpp"
 #include "tests/simulation/cluster/client.hpp"
 
 #include <optional>
@@ -24,6 +25,10 @@ private:
   topic_facts* unsettled() const;
   void create(topic_facts& topic, wire_client& by);
   void on_created(const wire::create_topics_response& said);
+  void change_topics(wire_client& by);
+  void remove(const topic_facts& topic, wire_client& by);
+  void on_removed(const wire::delete_topics_response& said);
+  void on_listed(const wire::metadata_response& said);
   void reassign(wire_client& by);
   void elect(wire_client& by);
   bool may_remove_a_voter() const;

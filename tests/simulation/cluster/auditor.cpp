@@ -10,7 +10,7 @@ using wire::error_code;
 
 namespace {
 
-constexpr int searches_max = 3;
+constexpr int searches_max = 6;
 
 } // namespace
 
@@ -51,6 +51,8 @@ void auditor::act() {
 std::int64_t auditor::some_time() {
   if (searches_ == 0)
     return list_offset::max_timestamp;
+  if (all_.records.empty() || random_.one_in(4))
+    return world_.clock.wall().value() - static_cast<std::int64_t>(random_.below(20'000));
   auto& one = all_.records[random_.below(all_.records.size())];
   return one.time.value() + static_cast<std::int64_t>(random_.below(2));
 }
@@ -59,7 +61,8 @@ void auditor::ask(wire_client& by, std::int64_t timestamp) {
   asked_ = timestamp;
   wire::list_offsets_request request;
   request.topics.push_back({left_.front().topic, {{left_.front().partition, to_.epoch, timestamp}}});
-  by.send(request, true, timestamp == list_offset::max_timestamp ? list_max_timestamp_since : list_epochs_since);
+  by.send(request, true,
+          timestamp == list_offset::max_timestamp ? list_max_timestamp_since : with_epochs(list_epochs_since));
 }
 
 void auditor::fetch(wire_client& by) {
@@ -71,7 +74,7 @@ void auditor::fetch(wire_client& by) {
   part.current_leader_epoch = to_.epoch;
   part.fetch_offset = position_;
   part.partition_max_bytes = static_cast<std::int32_t>(500 + random_.below(30'000));
-  by.send(request, true, fetch_epochs_since, fetch_by_name_max);
+  by.send(request, true, with_epochs(fetch_epochs_since), fetch_by_name_max);
 }
 
 void auditor::on_answer(int node, const answer& from) {
@@ -93,7 +96,8 @@ bool auditor::is_over(std::int16_t code) {
   auto what = static_cast<error_code>(code);
   note(left_.front().to_string() + ": " + wire::name(what));
   auto may_be_gone = what == error_code::offset_out_of_range && world_.drawn.retention;
-  if (!may_be_gone && (!wire::is_retriable(what) || what == error_code::offset_out_of_range))
+  auto disk_failed = what == error_code::kafka_storage_error && world_.drawn.standalone;
+  if (!may_be_gone && (disk_failed || !wire::is_retriable(what) || what == error_code::offset_out_of_range))
     wrong("read: " + left_.front().to_string() + " is refused: " + wire::name(what));
   routes_are_stale();
   begin_next();
@@ -105,7 +109,7 @@ void auditor::on_offset(const wire::list_offsets_response::list_offsets_partitio
     return;
   auto& where = left_.front();
   note(where.to_string() + " for " + std::to_string(asked_) + " is offset " + std::to_string(part.offset));
-  world_.checks.on(offset_found{where, asked_, part.offset, part.timestamp, world_.told.up_to(where, to_.epoch),
+  world_.checks.on(offset_found{where, asked_, part.offset, part.timestamp, told_up_to(where, to_.epoch),
                                 world_.drawn.compaction || world_.drawn.removes_records()});
   if (stage_ == stage::times) {
     if (++searches_ < searches_max)
@@ -132,9 +136,9 @@ void auditor::next_if_read() {
        + std::to_string(position_));
   world_.checks.on(all_);
   stage_ = stage::times;
-  if (!all_.records.empty() && !world_.drawn.retention && !world_.drawn.compaction)
+  if (!world_.drawn.retention && !world_.drawn.compaction)
     return;
-  left_.pop_front(); // there is nothing to search, or it may go meanwhile
+  left_.pop_front(); // records may be removed during a search
   begin_next();
 }
 

@@ -175,6 +175,8 @@ checker_ptr make_epoch_end_checker(history& report, replica_disks& disks);
 
 class judge {
 public:
+  /// Without checkers, for a node that has no replicas.
+  judge() = default;
   judge(history& report, replica_disks& disks) {
     for (auto make :
          {make_leader_checker, make_term_checker, make_agreement_checker, make_partition_checker, make_realtime_checker,

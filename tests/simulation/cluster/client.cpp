@@ -36,8 +36,10 @@ void client::step() {
   auto now = world_.clock.ms();
   if (now < next_ms_)
     return;
-  next_ms_ = now + 1 + static_cast<std::int64_t>(random_.below(finishing_ ? 50 : world_.drawn.think_max_ms));
-  refresh_routes();
+  if (!world_.drawn.standalone) {
+    next_ms_ = now + 1 + static_cast<std::int64_t>(random_.below(finishing_ ? 50 : world_.drawn.think_max_ms));
+    refresh_routes();
+  }
   act();
 }
 
@@ -48,7 +50,7 @@ void client::look_at(int node) {
   auto now = world_.clock.ms();
   while (auto came = to.wire.receive()) {
     to.waiting_since_ms = now;
-    if (came->key != wire::api_key::metadata) {
+    if (came->key != wire::api_key::metadata || world_.drawn.standalone) {
       on_answer(node, *came);
     } else if (auto said = to.wire.open<wire::metadata_response>(*came)) {
       asking_ = false;
@@ -95,11 +97,22 @@ int client::any_node() {
 }
 
 client::route client::route_to(const place& where) const {
+  if (world_.drawn.standalone)
+    return {0, -1};
   auto found = routes_.find(where);
   return found == routes_.end() ? route{} : found->second;
 }
 
+snapshot client::told_up_to(const place& where, std::int32_t epoch) {
+  if (!world_.drawn.standalone)
+    return world_.told.up_to(where, epoch);
+  auto& facts = world_.known.facts(where);
+  return {facts.acknowledged_end, facts.high_watermark, facts.log_start};
+}
+
 snapshot client::shown_by_leader(const place& where, std::int32_t epoch) {
+  if (world_.drawn.standalone)
+    return told_up_to(where, epoch);
   return world_.drawn.partition_deaths ? snapshot{} : world_.told.in(where, epoch);
 }
 

@@ -19,6 +19,7 @@ namespace troupe::simulation::cluster {
 /// Versions in which clients say which epoch they mean, and name topics.
 constexpr wire::api_version fetch_epochs_since = 9;
 constexpr wire::api_version fetch_by_name_max = 12;
+constexpr wire::api_version newest_version = 1'000;
 constexpr wire::api_version list_epochs_since = 4;
 constexpr wire::api_version list_max_timestamp_since = 7;
 
@@ -79,6 +80,10 @@ protected:
   /// The least that a leader may show in answers to Fetch. One whose actor has begun anew may lag behind what it has
   /// shown until its followers have spoken, as a new leader may; only of ListOffsets more is asked (KIP-207).
   snapshot shown_by_leader(const place& where, std::int32_t epoch);
+  /// What the leaders up to this epoch have told any client.
+  snapshot told_up_to(const place& where, std::int32_t epoch);
+  /// The oldest version to send, given the first with leader epochs. A standalone node needs none.
+  wire::api_version with_epochs(wire::api_version since) const { return world_.drawn.standalone ? 0 : since; }
 
   void note(const std::string& line) { world_.report.note(name_ + ": " + line); }
   void wrong(const std::string& why) { world_.report.fail(outcome::correctness, name_ + ": " + why); }

@@ -13,15 +13,18 @@ using wire::error_code;
 namespace {
 
 constexpr wire::api_version racks_since = 11; ///< of Fetch
+constexpr wire::api_version sessions_since = 7;
 constexpr std::uint64_t nearest_max_ms = 10'000;
 
 } // namespace
 
 consumer::consumer(const world_parts& world, int number, std::uint64_t seed)
     : client(world, "consumer " + std::to_string(number), seed), number_(number),
-      rack_(world.drawn.racks ? rack_name(number % racks_count) : "") {}
+      rack_(world.drawn.racks ? rack_name(number % racks_count) : ""),
+      in_sessions_(world.drawn.standalone && random_.one_in(2)) {}
 
 void consumer::on_lost(int node) {
+  session_.lose();
   std::erase_if(questions_, [node](auto& entry) { return entry.first.first == node; });
 }
 
@@ -70,17 +73,53 @@ void consumer::fetch(int node) {
     auto& part = add_part(request, where);
     part.current_leader_epoch = to.epoch;
     part.fetch_offset = positions_[where];
-    part.partition_max_bytes = static_cast<std::int32_t>(random_.one_in(2) ? 1 + random_.below(4'000) : 1'000'000);
+    part.partition_max_bytes =
+        static_cast<std::int32_t>(random_.one_in(in_sessions_ ? 8 : 2) ? 1 + random_.below(4'000) : 1'000'000);
     auto of_follower = to.node != node;
     asked.push_back(
         {where, part.fetch_offset, to.epoch, of_follower ? snapshot{} : shown_by_leader(where, to.epoch), of_follower});
   }
-  if (asked.empty() || !link_to(node))
-    return;
+  if (!asked.empty() && link_to(node))
+    send_fetch(node, std::move(request), std::move(asked));
+}
+
+void consumer::send_fetch(int node, wire::fetch_request request, std::vector<question> asked) {
   request.rack_id = rack_;
-  auto least = rack_.empty() ? fetch_epochs_since : racks_since;
-  auto id = link_to(node)->send(request, true, least, fetch_by_name_max);
+  auto least = rack_.empty() ? with_epochs(fetch_epochs_since) : racks_since;
+  auto by_id = session_.is_open() ? session_.by_id() : world_.drawn.standalone && random_.one_in(2);
+  for (auto& topic : request.topics) {
+    topic.topic_id = world_.known.find(topic.topic)->id;
+    by_id &= !topic.topic_id.is_zero();
+  }
+  if (in_sessions_) {
+    if (!session_.is_open())
+      session_life_ = world_.nodes.front()->lives();
+    else if (session_.by_id() && !by_id)
+      return; // a topic whose id is not known yet
+    least = sessions_since;
+    session_.shape(request, by_id);
+    for (auto& topic : request.forgotten_topics_data)
+      topic.topic_id = world_.known.find(topic.topic)->id;
+  }
+  auto id = by_id ? link_to(node)->send(request, true, fetch_by_name_max + 1, newest_version)
+                  : link_to(node)->send(request, true, least, fetch_by_name_max);
   questions_[{node, id}] = std::move(asked);
+}
+
+void consumer::take_in_session(const std::vector<question>& asked, int node, wire::fetch_response& said) {
+  std::string problem;
+  auto all = session_.complete(said, world_.known, problem);
+  if (!all) {
+    note("the session is not known any more");
+    if (session_life_ == world_.nodes.front()->lives())
+      wrong("session: it is not known, though the node has not been restarted");
+    return;
+  }
+  if (!problem.empty())
+    wrong(problem);
+  for (auto& one : asked)
+    if (world_.known.is_live(one.where.topic))
+      take(one, node, (*all)[one.where]);
 }
 
 int consumer::reads_from(const place& where, const route& leader) {
@@ -106,14 +145,15 @@ void consumer::ask_offset(const place& where, std::int64_t timestamp) {
     return;
   wire::list_offsets_request request;
   request.topics.push_back({where.topic, {{where.partition, to.epoch, timestamp}}});
-  auto id = link_to(to.node)->send(request, true, list_epochs_since);
-  questions_[{to.node, id}] = {{where, timestamp, to.epoch, world_.told.up_to(where, to.epoch), false}};
+  auto id = link_to(to.node)->send(request, true, with_epochs(list_epochs_since));
+  questions_[{to.node, id}] = {{where, timestamp, to.epoch, told_up_to(where, to.epoch), false}};
 }
 
 // Epochs that end below the start of the log are told in another way: where nothing is removed there are none.
 void consumer::ask_epoch_end(const place& where) {
   auto to = route_to(where);
-  if (world_.drawn.removes_records() || to.node < 0 || unanswered(to.node) > 0 || !link_to(to.node))
+  if (world_.drawn.standalone || world_.drawn.removes_records() || to.node < 0 || unanswered(to.node) > 0
+      || !link_to(to.node))
     return;
   auto epoch = std::max<std::int32_t>(to.epoch - static_cast<std::int32_t>(random_.below(4)), 0);
   wire::offset_for_leader_epoch_request request;
@@ -134,7 +174,8 @@ void consumer::take_all(const std::vector<question>& asked, int node, const Topi
   for (auto& topic : topics)
     for (auto& part : topic.*partitions)
       if (n < asked.size() && asked[n].where.partition == name_of(part))
-        take(asked[n++], node, part);
+        if (auto& one = asked[n++]; world_.known.is_live(one.where.topic))
+          take(one, node, part);
   if (n != asked.size())
     wrong("an answer has other partitions than the request");
 }
@@ -148,7 +189,9 @@ void consumer::on_answer(int node, const answer& from) {
   using wire::offset_for_leader_epoch_response;
   auto& by = *link_to(node);
   if (from.key == wire::api_key::fetch) {
-    if (auto said = by.open<fetch_response>(from))
+    if (auto said = by.open<fetch_response>(from); said && in_sessions_)
+      take_in_session(asked.mapped(), node, *said);
+    else if (said)
       take_all(asked.mapped(), node, said->responses, &fetch_response::fetchable_topic_response::partitions);
   } else if (from.key == wire::api_key::list_offsets) {
     if (auto said = by.open<list_offsets_response>(from))
@@ -165,11 +208,22 @@ void consumer::served(const question& asked, int node, const snapshot& told) {
   world_.told.note(asked.where, asked.epoch, told);
 }
 
+bool consumer::is_excused(std::int16_t code) const {
+  auto what = static_cast<error_code>(code);
+  if (!world_.drawn.standalone)
+    return wire::is_retriable(what);
+  // A topic that was just made is not known on every connection at the same moment.
+  return what == error_code::offset_not_available || what == error_code::leader_not_available
+         || what == error_code::not_leader_or_follower || what == error_code::unknown_topic_or_partition
+         || what == error_code::unknown_topic_id
+         || (what == error_code::kafka_storage_error && world_.drawn.failing_disks);
+}
+
 void consumer::refused(const question& asked, std::int16_t code) {
   nearest_.erase(asked.where);
   note(asked.where.to_string() + " at " + std::to_string(asked.asked) + ": " + error_name(code));
   routes_are_stale();
-  if (!wire::is_retriable(static_cast<error_code>(code)))
+  if (!is_excused(code))
     wrong("read: " + asked.where.to_string() + " is refused: " + error_name(code));
 }
 
@@ -180,7 +234,7 @@ void consumer::take(const question& asked, int node, const wire::fetch_response:
     nearest_.erase(asked.where);
     if (asked.of_follower)
       return; // it may lag behind the leader
-    if (!world_.drawn.removes_records())
+    if (!world_.drawn.retention && !world_.known.facts(asked.where).is_deleted_from)
       wrong("loss: " + at + " is out of range"); // it has read up to there
     ask_offset(asked.where, list_offset::earliest);
     return;

@@ -8,6 +8,7 @@
 #include "runtime/wire/list_offsets.hpp"
 #include "runtime/wire/offset_for_leader_epoch.hpp"
 #include "tests/simulation/cluster/client.hpp"
+#include "tests/simulation/reading_session.hpp"
 
 namespace troupe::simulation::cluster {
 
@@ -35,6 +36,9 @@ private:
   void act() override;
 
   void fetch(int node);
+  void send_fetch(int node, wire::fetch_request request, std::vector<question> asked);
+  void take_in_session(const std::vector<question>& asked, int node, wire::fetch_response& said);
+  bool is_excused(std::int16_t code) const;
   /// Where it reads from: the leader, or the replica that the leader has named.
   int reads_from(const place& where, const route& leader);
   void ask_nearest(const place& where, std::int32_t named);
@@ -52,6 +56,9 @@ private:
 
   int number_;
   std::string rack_; ///< empty: it stands in none
+  bool in_sessions_;
+  reading_session session_;
+  int session_life_ = 0;
   std::map<place, nearest_replica> nearest_;
   std::map<place, std::int64_t> positions_;
   std::map<request_name, std::vector<question>> questions_;

@@ -1,6 +1,7 @@
 #include "tests/simulation/cluster/faults.hpp"
 
 #include "tests/simulation/cluster/stored.hpp"
+#include "tests/simulation/journal_rot.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -46,7 +47,8 @@ void faults::tick() {
   roll();
   if (!healed_ && now >= strike_at_ms_) {
     strike_at_ms_ = in(2 * calm_ms_);
-    strike();
+    if (!plan_.standalone) // which is struck between any two events
+      strike();
   }
   next_ms_ = std::min(now + look_again_ms, healed_ ? now + look_again_ms : strike_at_ms_);
 }
@@ -110,14 +112,20 @@ void faults::crash(int node, bool power_cut, std::uint64_t down_ms_max) {
   if (at(node).is_paused())
     wake(node);
   trouble.stopping = false;
-  trouble.down_until_ms = random_.one_in(3) ? clock_.ms() + 10 : in(down_ms_max);
+  trouble.down_until_ms = plan_.standalone || random_.one_in(3) ? clock_.ms() + 10 : in(down_ms_max);
   at(node).disk().crash_after(never);
   at(node).crash(power_cut);
+  if (plan_.standalone) {
+    checks_.node_restarts();
+    next_ms_ = trouble.down_until_ms;
+  }
 }
 
 void faults::start(int node) {
   if (disk_has_failed(node))
     of(node).fails_at.reset(); // what it did to the life before is over
+  if (plan_.standalone && plan_.torn_writes && !healed_ && random_.one_in(4))
+    at(node).disk().crash_after(random_.below(60));
   if (at(node).start())
     return;
   // The power went or the disk failed in the middle of the recovery, or has no room for it. What else keeps a node from
@@ -130,7 +138,7 @@ void faults::start(int node) {
 
 void faults::look_after(int node) {
   if (at(node).disk().is_off()) {
-    crash(node, true, 3'000);
+    crash(node, !plan_.standalone || random_.one_in(2), 3'000);
   } else if (at(node).has_ended()) {
     report_.note("node " + std::to_string(at(node).id().value()) + ": ended: " + at(node).why());
     auto is_in_order = of(node).stopping && at(node).why().empty();
@@ -217,6 +225,30 @@ void faults::rot(int node) {
   report_.note("rot on node " + std::to_string(at(node).id().value()) + ": " + copy.file + " at "
                + std::to_string(position));
   at(node).disk().flip_bit(copy.file, position, static_cast<unsigned>(random_.below(8)));
+}
+
+// Damage in the last group of all passes for a write that was cut short.
+std::string faults::corrupt_journal(ledger& known) {
+  crash(0, random_.one_in(2), 1);
+  auto groups = groups_in_journal(at(0).disk(), at(0).options().data_directory + "/journal");
+  if (!groups.empty())
+    groups.pop_back();
+  std::erase_if(groups, [&](const journal_group& group) {
+    return !std::ranges::all_of(group.entries,
+                                [&](auto& entry) { return known.find(entry.partition.topic) != nullptr; });
+  });
+  if (groups.empty())
+    return {};
+  auto& chosen = groups[random_.below(groups.size())];
+  auto position = chosen.position + random_.below(chosen.length_bytes);
+  report_.note("a bit flips in " + chosen.file + " at " + std::to_string(position) + ", in group "
+               + std::to_string(chosen.sequence));
+  at(0).disk().flip_bit(chosen.file, position, static_cast<unsigned>(random_.below(8)));
+  // From the last entry to the first: what ends a log may be in the same group as what comes before it.
+  for (auto entry = chosen.entries.rbegin(); entry != chosen.entries.rend(); ++entry)
+    known.may_lack(entry->partition, entry->base_offset.value(), entry->next_offset.value());
+  start(0);
+  return chosen.file;
 }
 
 // --- full and failing disks ---

@@ -17,6 +17,11 @@ public:
 
   /// Time has passed.
   void tick();
+  /// Injects one of the faults that the plan allows.
+  void strike();
+  /// Crashes a standalone node and flips a bit in a journal group, whose records may then be missing. Returns the
+  /// file, or nothing if no group qualifies.
+  std::string corrupt_journal(ledger& known);
   /// When tick() is due.
   std::int64_t next_ms() const { return next_ms_; }
   /// A job of the node was run.
@@ -44,7 +49,6 @@ private:
   using pair_of_nodes = std::pair<int, int>;
 
   std::int64_t in(std::uint64_t ms_max) { return clock_.ms() + 1 + static_cast<std::int64_t>(random_.below(ms_max)); }
-  void strike();
   void hit(int node);
   void crash(int node, bool power_cut, std::uint64_t down_ms_max);
   void start(int node);

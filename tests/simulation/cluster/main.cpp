@@ -13,12 +13,16 @@ int main(int argc, char** argv) {
       120};
   std::int64_t fault_time_s = 60;
   bool messages = false;
+  bool standalone = false;
   line.app()
       .add_option("--seconds", fault_time_s, "about how much virtual time before all is healed")
       ->capture_default_str();
   line.app().add_flag("--messages", messages, "with --verbose: what the nodes say to each other, too");
+  line.app().add_flag("--standalone", standalone,
+                      "one node without peers, with more storage faults and stricter checks");
   return line.run(argc, argv, [&](std::uint64_t seed, bool verbose) {
-    auto done = cluster::world{cluster::draw_plan(seed, fault_time_s * 1'000), verbose, verbose && messages}.run();
+    auto draw = standalone ? cluster::draw_standalone_plan : cluster::draw_plan;
+    auto done = cluster::world{draw(seed, fault_time_s * 1'000), verbose, verbose && messages}.run();
     return seed_result{done.what, done.why, done.trace,
                        fmt::format("{} jobs, {} messages, {} records, {} lives, {} virtual seconds", done.jobs,
                                    done.messages, done.records, done.lives, done.virtual_ms / 1'000)};

@@ -37,6 +37,7 @@ void member::wipe() {
     watched_.wiped();
   }
   disk_ = std::make_unique<test::simulated_file_system>(random_.next());
+  disk_->set_direct(parts_.drawn.direct_disk);
   disk_->on_durable_write = [this](const std::string& path, std::string_view data) {
     if (path.find("/journal/") != std::string::npos)
       watched_.journal_written(data);
@@ -51,6 +52,8 @@ node_ports member::ports() {
   made.own_threads = false;
   made.open_listeners = false;
   made.sizes = parts_.drawn.sizes;
+  if (parts_.drawn.standalone)
+    return made;
   made.open_peers = [network = &parts_.network, id = id()](caf::actor_system&, peer_incarnation incarnation) {
     network->close(id);
     return network->open(id, incarnation);

@@ -155,6 +155,7 @@ void draw_compaction(plan& drawn, random_source& random) {
   if (!drawn.compaction)
     return;
   drawn.rot = false;
+  drawn.journal_rot = false; // the lost record may have superseded others
   for (auto& node : drawn.nodes) {
     node.log_cleaner_dedupe_buffer_size = memory_bytes;
     node.log_roll_ms = roll_ms;
@@ -167,7 +168,60 @@ void draw_disks(plan& drawn, random_source& random) {
   drawn.failing_disks = random.one_in(6);
 }
 
+/// Now and then the smallest, often small, seldom large.
+std::int64_t small(random_source& random, std::int64_t least, std::int64_t most) {
+  return random.one_in(4) ? least : between(random, least, random.one_in(3) ? most : least + (most - least) / 8);
+}
+
+/// Smaller buffers and files than in a cluster, so that short runs cross every boundary in storage.
+config::node_options draw_standalone_node(plan& drawn, random_source& random) {
+  auto node = draw_node(drawn, random);
+  auto& sizes = drawn.sizes;
+  node.journal_file_bytes =
+      static_cast<std::int64_t>(sizes.journal_group_max_bytes) + between(random, 2, 24) * block_bytes;
+  sizes.log.flush_bytes = static_cast<std::uint64_t>(small(random, 1, 16'000));
+  sizes.log.flush_ms = small(random, 1, 10'000);
+  sizes.log.flush_max_bytes = static_cast<std::uint64_t>(small(random, 1'000, 60'000));
+  sizes.segments.sync_each_max = static_cast<std::size_t>(between(random, 0, 8));
+  sizes.segments.write_size_bytes = static_cast<std::size_t>(between(random, 1, 8) * block_bytes);
+  sizes.segments.last_blocks_bytes = static_cast<std::size_t>(between(random, 0, 8) * block_bytes);
+  sizes.segments.preallocate_max_bytes = static_cast<std::uint64_t>(between(random, 0, 16) * block_bytes);
+  node.log_index_interval_bytes = small(random, 1, 4'096);
+  if (!random.one_in(3))
+    node.log_roll_ms = between(random, 100, 20'000);
+  node.log_retention_ms = random.one_in(3) ? between(random, 500, 60'000) : -1;
+  node.log_retention_bytes = random.one_in(3) ? between(random, 2'000, 60'000) : -1;
+  node.log_retention_check_interval_ms = between(random, 100, 20'000);
+  node.cache_bytes = small(random, 1, 200'000);
+  drawn.retention = node.log_retention_ms >= 0 || node.log_retention_bytes >= 0;
+  return node;
+}
+
 } // namespace
+
+plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
+  random_source random{seed};
+  plan drawn;
+  drawn.seed = seed;
+  drawn.standalone = true;
+  drawn.fault_time_ms = fault_time_ms / 2 + between(random, 0, fault_time_ms);
+  drawn.nodes = {draw_standalone_node(drawn, random)};
+  draw_topics(drawn, random);
+  drawn.direct_disk = !random.one_in(5);
+  drawn.producers = static_cast<int>(between(random, 1, 4));
+  drawn.consumers = static_cast<int>(between(random, 1, 3));
+  drawn.padding_max_bytes = random.one_in(3) ? 1'500 : 150;
+  for (auto fault :
+       {&plan::crashes, &plan::power_cuts, &plan::orderly_stops, &plan::lost_connections, &plan::topic_changes,
+        &plan::slow_nodes, &plan::partition_deaths, &plan::deletions, &plan::journal_rot})
+    drawn.*fault = random.one_in(2);
+  drawn.torn_writes = drawn.crashes || drawn.power_cuts;
+  drawn.full_disks = random.one_in(4);
+  drawn.failing_disks = random.one_in(4);
+  draw_compaction(drawn, random);
+  drawn.nodes.front().auto_create_topics_enable = !drawn.compaction && random.one_in(2);
+  return drawn;
+}
 
 std::string rack_name(int number) { return "rack-" + std::to_string(number); }
 
@@ -204,6 +258,9 @@ std::string plan::to_string() const {
     if (on)
       text += std::string{", "} + what;
   };
+  add(!direct_disk, "no direct I/O");
+  add(topic_changes, "topic changes");
+  add(journal_rot, "journal corruption");
   add(racks, "racks");
   add(slow_links, "slow links");
   add(slow_nodes, "slow nodes");

@@ -57,6 +57,12 @@ struct plan {
   bool membership = false;  ///< voters of the metadata quorum are removed and added again
   bool clock_drift = false; ///< nodes' clocks are not equally fast
 
+  /// One node without peers. It has no stale leaders or replicas, so every response must reflect all earlier ones.
+  bool standalone = false;
+  bool direct_disk = true;
+  bool topic_changes = false; ///< standalone only: topics are created and deleted throughout the run
+  bool journal_rot = false;   ///< standalone only: at the end, the journal is corrupted while the node is down
+
   bool removes_records() const { return deletions || retention; }
   std::string to_string() const;
 };
@@ -65,5 +71,6 @@ constexpr int racks_count = 2;
 std::string rack_name(int number);
 
 plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms);
 
 } // namespace troupe::simulation::cluster

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t lane_batches_max = 12;
 constexpr wire::api_version oldest = 3;
+constexpr wire::api_version zstd_since = 7;
 constexpr wire::api_version last_by_name = 12;
 
 } // namespace
@@ -45,6 +46,7 @@ std::string producer::status() const {
 }
 
 void producer::on_lost(int node) {
+  ++ordered_run_;
   std::erase_if(requests_, [node](auto& entry) { return entry.first.first == node; });
   if (asked_for_id_ == node)
     asked_for_id_.reset();
@@ -70,11 +72,14 @@ void producer::ask_for_id() {
 }
 
 void producer::act() {
+  for (auto& [where, from] : lanes_)
+    if (from.under_way == 0 && !world_.known.is_live(where.topic))
+      from.batches.clear();
   if (idempotent_ && id_ < 0) {
     ask_for_id();
     return;
   }
-  if (!finishing_)
+  if (!finishing_ && (!world_.drawn.standalone || random_.one_in(2)))
     begin_batch();
   send_some();
 }
@@ -145,7 +150,7 @@ void producer::send_to(int node) {
     auto& next = from.batches[from.under_way];
     from.node = node;
     from.epoch = to.epoch;
-    next.before = world_.told.up_to(where, to.epoch);
+    next.before = told_up_to(where, to.epoch);
     if (next.sent++ == 0)
       next.acknowledged_before = world_.known.facts(where).acknowledged_end;
     next.under_way = true;
@@ -153,14 +158,19 @@ void producer::send_to(int node) {
     auto topic = std::find_if(request.topic_data.begin(), request.topic_data.end(),
                               [&](auto& one) { return one.name == where.topic; });
     if (topic == request.topic_data.end())
-      topic = request.topic_data.insert(topic, {where.topic, {}, {}});
+      topic = request.topic_data.insert(topic, {where.topic, world_.known.find(where.topic)->id, {}});
     topic->partition_data.push_back({where.partition, build(from, next)});
     members.push_back(where);
   }
   if (members.empty())
     return;
-  auto id = link_to(node)->send(request, acks_ != 0, oldest, last_by_name);
-  ++requests_sent_;
+  auto standalone = world_.drawn.standalone;
+  auto by_id = standalone && random_.one_in(2)
+               && std::ranges::none_of(request.topic_data, [](auto& topic) { return topic.topic_id.is_zero(); });
+  auto id = by_id ? link_to(node)->send(request, acks_ != 0, last_by_name + 1, newest_version)
+                  : link_to(node)->send(request, acks_ != 0, standalone ? zstd_since : oldest, last_by_name);
+  if (!standalone)
+    ++ordered_run_; // the next request may reach another leader
   if (acks_ != 0) {
     requests_[{node, id}] = std::move(members);
     return;
@@ -173,6 +183,8 @@ void producer::send_to(int node) {
 
 bytes producer::build(const lane& from, batch& what) {
   record::batch_options options;
+  if (world_.drawn.standalone && random_.one_in(4))
+    options.compression = static_cast<record::compression>(random_.below(5));
   if (idempotent_) {
     options.producer_id = producer_id{id_};
     options.producer_epoch = producer_epoch{epoch_};
@@ -185,7 +197,7 @@ bytes producer::build(const lane& from, batch& what) {
   for (auto number : what.records) {
     auto& record = world_.known.of(number);
     if (record.sent++ == 0)
-      record.connection = requests_sent_; // only within a request are others' orders known
+      record.connection = ordered_run_;
     auto key = record.key.empty() ? std::nullopt : std::optional<std::string_view>{record.key};
     CHECK(builder.add(record.time, key, record.value).has_value(), "a small batch can be built");
     line += " " + std::to_string(number);
@@ -214,7 +226,8 @@ void producer::on_answer(int node, const answer& from) {
   std::size_t answers = 0;
   for (auto& topic : said->responses)
     for (auto& part : topic.partition_responses) {
-      place where{topic.name, part.index};
+      auto* by_id = topic.name.empty() ? world_.known.find(topic.topic_id) : nullptr;
+      place where{by_id ? by_id->name : topic.name, part.index};
       if (std::find(members.mapped().begin(), members.mapped().end(), where) == members.mapped().end())
         continue;
       take(lanes_[where], part);
@@ -245,8 +258,8 @@ void producer::acknowledged(lane& from, const produce_response::partition_produc
   ++acknowledged_;
   note(from.where.to_string() + " from " + std::to_string(done.records.front()) + " is at "
        + std::to_string(said.base_offset));
-  if (acks_ != -1)
-    return; // it may be lost with its leader
+  if ((acks_ != -1 && !world_.drawn.standalone) || !world_.known.is_live(from.where.topic))
+    return; // it may be lost with its leader or its topic
   auto end = said.base_offset + static_cast<std::int64_t>(done.records.size());
   if (done.sent == 1)
     world_.cluster_checks.on(batch_written{from.where, said.base_offset, done.acknowledged_before});
@@ -263,7 +276,8 @@ void producer::refused(lane& from, std::int16_t code) {
   auto first = std::find_if(from.batches.begin(), from.batches.end(), [](auto& one) { return one.under_way; });
   auto is_head = first == from.batches.begin();
   auto what = static_cast<error_code>(code);
-  if (!wire::is_retriable(what) && !(what == error_code::out_of_order_sequence_number && idempotent_ && !is_head))
+  if (world_.known.is_live(from.where.topic) && !wire::is_retriable(what)
+      && !(what == error_code::out_of_order_sequence_number && idempotent_ && !is_head))
     wrong("sequence: a batch for " + from.where.to_string() + " is refused: " + error_name(code));
   routes_are_stale();
   if (!retries_) {

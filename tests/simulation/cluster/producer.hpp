@@ -69,7 +69,7 @@ private:
   std::int64_t id_ = -1;
   std::int16_t epoch_ = -1;
   std::optional<int> asked_for_id_; ///< where
-  std::uint32_t requests_sent_ = 0;
+  std::uint32_t ordered_run_ = 0;   ///< records with the same value must keep their order
   std::uint64_t acknowledged_ = 0;
   std::map<place, lane> lanes_;
   std::map<request_name, request_lanes> requests_;

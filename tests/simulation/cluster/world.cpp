@@ -45,7 +45,7 @@ simulated::simulated_network::settings network_of(const plan& drawn) {
 world::world(const plan& drawn, bool verbose, bool messages)
     : plan_(drawn), report_(verbose), system_(for_testing(config_)), jobs_(system_), clock_(jobs_.scheduler().clock()),
       network_(system_, drawn.seed ^ 0x4e7, network_of(drawn)), random_(drawn.seed ^ 0x5eed), messages_(messages),
-      checks_(known_, report_), cluster_checks_(report_, disks_),
+      checks_(known_, report_), cluster_checks_(drawn.standalone ? judge{} : judge{report_, disks_}),
       faults_(plan_, nodes_, network_, clock_, checks_, report_, drawn.seed ^ 0xfa17) {
   report_.note(plan_.to_string());
   jobs_.scheduler().advance_time(up_for);
@@ -81,7 +81,10 @@ observations world::watch(int node) {
   watched.leader = [this, node](int observer, const quorum_leader& leader) {
     cluster_checks_.on(quorum_leader_seen{node, observer, leader});
   };
-  watched.journal_written = [this, id](std::string_view group) { disks_.wrote(id, group); };
+  watched.journal_written = [this, id](std::string_view group) {
+    if (!plan_.standalone)
+      disks_.wrote(id, group);
+  };
   watched.wiped = [this, id] {
     disks_.wiped(id);
     cluster_checks_.on(node_wiped{id});
@@ -124,7 +127,10 @@ void world::make_clients() {
 }
 
 void world::turn() {
-  if (!random_.one_in(24))
+  // A standalone node's clients never pause, so they interleave with its actors at every step, as do its faults.
+  if (plan_.standalone && !faults_.is_healed() && random_.one_in(250))
+    faults_.strike();
+  if (!random_.one_in(plan_.standalone ? 3 : 24))
     if (auto node = jobs_.run_one(random_)) {
       if (*node >= 0) {
         nodes_[static_cast<std::size_t>(*node)]->settle();
@@ -132,7 +138,7 @@ void world::turn() {
       }
       return;
     }
-  if (!let_a_client_act())
+  if ((plan_.standalone && random_.one_in(10)) || !let_a_client_act())
     let_time_pass();
 }
 
@@ -155,7 +161,10 @@ void world::let_time_pass() {
   auto& scheduler = jobs_.scheduler();
   auto now = clock_.ms();
   using std::chrono::microseconds;
-  if (jobs_.has_job()) {
+  if (plan_.standalone) {
+    if (plan_.slow_nodes || !jobs_.has_job())
+      scheduler.advance_time(microseconds{1 + random_.below(random_.one_in(16) ? 2'000'000 : 12'000)});
+  } else if (jobs_.has_job()) {
     if (plan_.slow_nodes)
       scheduler.advance_time(microseconds{1 + random_.below(400)});
   } else {
@@ -171,7 +180,7 @@ void world::let_time_pass() {
   report_.now(clock_.ms());
   if (clock_.ms() >= faults_.next_ms())
     faults_.tick();
-  if (clock_.ms() >= look_at_ms_) {
+  if (!plan_.standalone && clock_.ms() >= look_at_ms_) {
     look_at_ms_ = clock_.ms() + look_interval_ms;
     look_at_disk(static_cast<int>(random_.below(nodes_.size())));
   }
@@ -218,6 +227,8 @@ void world::recover() {
   settle("what is under way", settle_max_ms);
   cluster_checks_.on(cluster_whole{});
   clients_.clear();
+  if (plan_.standalone)
+    return; // the rest measures latency, and its time advances in jumps
   clients_.push_back(std::make_unique<tail_reader>(parts(), random_.next()));
   settle("reading up to the ends", settle_max_ms);
   for (int i = 0; i < writes_when_whole && !report_.failed(); ++i) {
@@ -230,6 +241,25 @@ void world::audit() {
   clients_.clear();
   clients_.push_back(std::make_unique<auditor>(parts(), random_.next()));
   settle("the audit", settle_max_ms + static_cast<std::int64_t>(records_seen()) * audit_record_ms);
+}
+
+void world::audit_after_blackout() {
+  if (report_.failed())
+    return;
+  faults_.blackout();
+  audit();
+}
+
+// No client writes before the first audit: the offsets of a lost tail are assigned again.
+void world::survive_journal_corruption() {
+  auto file = faults_.corrupt_journal(known_);
+  auto reported = nodes_.front()->disk().content(plan_.nodes.front().data_directory + "/damage").value_or("");
+  audit();
+  if (reported.find(file) == std::string::npos)
+    report_.fail(outcome::correctness, "corruption: the node does not report " + file);
+  write_everywhere();
+  settle("a write to every partition", settle_max_ms);
+  audit_after_blackout();
 }
 
 void world::look_at_disk(int node) {
@@ -250,11 +280,10 @@ run_result world::run() {
     recover();
   if (!report_.failed())
     audit();
-  if (!report_.failed()) {
-    faults_.blackout();
-    audit();
-  }
-  if (!report_.failed())
+  audit_after_blackout();
+  if (plan_.journal_rot && !report_.failed())
+    survive_journal_corruption();
+  if (!plan_.standalone && !report_.failed())
     look_at_disks();
   return sum_up();
 }

@@ -50,6 +50,9 @@ private:
   /// consumer then has at once.
   void recover();
   void audit();
+  void audit_after_blackout();
+  /// The node must report the corrupt group, skip it and keep everything after it.
+  void survive_journal_corruption();
   /// Whether all that a node has synced is there still.
   void look_at_disk(int node);
   void look_at_disks();
