@@ -64,24 +64,3 @@ std::deque<caf::resumable*> standby_sharing::coordinator_data::take_all() {
 }
 
 } // namespace troupe
-
-template <>
-void caf::scheduler::worker<troupe::standby_sharing>::run() {
-  for (;;) {
-    auto* job = policy_.dequeue(this);
-    if (logger::current_logger()) // whoever spawns an actor sets it again
-      logger::set_current_actor_system(nullptr);
-    switch (job->resume(this, max_throughput_)) {
-    case resumable::resume_later:
-      policy_.resume_job_later(this, job);
-      break;
-    case resumable::done:
-    case resumable::awaiting_message: // whoever wakes it refers to it
-      intrusive_ptr_release(job);
-      break;
-    case resumable::shutdown_execution_unit:
-      policy_.before_shutdown(this);
-      return;
-    }
-  }
-}

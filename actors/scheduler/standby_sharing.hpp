@@ -93,12 +93,3 @@ public:
 using standby_coordinator = caf::scheduler::coordinator<standby_sharing>;
 
 } // namespace troupe
-
-namespace caf::scheduler {
-
-/// CAF's own loop tells its logger before each job who is at work, and each actor does so again if its thread has a
-/// logger. Nothing logs there, and together it took an eighth of the time of a node that gets small records.
-template <>
-void worker<troupe::standby_sharing>::run();
-
-} // namespace caf::scheduler

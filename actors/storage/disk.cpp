@@ -24,8 +24,6 @@ constexpr auto refuse_when_full_for = 1s;
 constexpr std::size_t small_bytes = 32 * limits::kib;
 constexpr auto idle_for = 500us;
 constexpr auto soon = 1ms;
-/// So many actors pass a message on before it leaves the node: peer_gate and peer_link.
-constexpr int way_to_followers = 2;
 /// A start reads whatever the journal holds. So a file is left when it holds so much, or is full to this part, but not
 /// sooner than this after the last one, as each partition has to flush for it; and flushed once all that it holds is
 /// committed.
@@ -428,17 +426,8 @@ void threaded_disk::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* 
   }
   if (mailbox().push_back(std::move(what)) == caf::intrusive::inbox_result::unblocked_reader) {
     caf::intrusive_ptr_add_ref(ctrl());
-    lets_pass_ = way_to_followers;
     context->exec_later(this);
   }
-}
-
-// The thread waits for the disk in a moment: what the sender has for other nodes is on its way before that.
-caf::resumable::resume_result threaded_disk::resume(caf::execution_unit* context, std::size_t max_throughput) {
-  if (lets_pass_ == 0)
-    return super::resume(context, max_throughput);
-  --lets_pass_;
-  return caf::resumable::resume_later;
 }
 
 } // namespace troupe

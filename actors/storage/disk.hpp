@@ -111,7 +111,6 @@ public:
 
   using super::enqueue;
   void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) override;
-  resume_result resume(caf::execution_unit* context, std::size_t max_throughput) override;
 
 protected:
   behavior_type make_behavior() override;
@@ -120,7 +119,6 @@ private:
   bool is_written_by_sender(const caf::mailbox_element& what, caf::execution_unit* context) const;
 
   std::function<behavior_type()> begin_;
-  int lets_pass_ = 0;
 };
 
 /// `files` outlives the actor; `directory` is the data directory that the journal is part of.
