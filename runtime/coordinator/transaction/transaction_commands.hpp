@@ -52,8 +52,8 @@ struct transaction_state {
   friend bool operator==(const transaction_state&, const transaction_state&) = default;
 };
 
-/// FindCoordinator. Creates __transaction_state if it does not exist.
-struct find_transaction_coordinator {};
+/// For the first FindCoordinator. It has no response.
+struct create_transaction_topic {};
 
 /// InitProducerId: fences the earlier producer and aborts its transaction.
 struct init_producer {
@@ -79,11 +79,13 @@ struct end_transaction {
 
 struct describe_transaction {};
 
-/// Of all coordinators on this broker. The states come without their partitions.
-struct list_transactions {};
+/// Each coordinator on this broker responds. The states come without their partitions.
+struct list_transactions {
+  std::size_t shards = 1; ///< set on the way
+};
 
-using transaction_command = std::variant<find_transaction_coordinator, init_producer, add_to_transaction,
-                                         end_transaction, describe_transaction, list_transactions>;
+using transaction_command = std::variant<create_transaction_topic, init_producer, add_to_transaction, end_transaction,
+                                         describe_transaction, list_transactions>;
 
 struct transaction_description {
   std::string transactional_id;
@@ -93,7 +95,7 @@ struct transaction_description {
 struct transaction_result {
   producer_identity producer = {};                        ///< init and end: what the producer continues with
   std::int32_t coordinator_epoch = -1;                    ///< add
-  node_id node{-1};                                       ///< find
+  std::size_t shards = 1;                                 ///< list: how many responses there are
   std::vector<transaction_description> transactions = {}; ///< describe and list
 };
 
