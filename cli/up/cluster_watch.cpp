@@ -32,7 +32,7 @@ std::vector<std::string> changes_between(const std::optional<cluster_view>& befo
                                          const std::optional<cluster_view>& after) {
   std::vector<std::string> changes;
   if (before.has_value() != after.has_value())
-    changes.push_back(after ? "answers Kafka clients" : "no node answers Kafka clients");
+    changes.push_back(after ? "accepting Kafka clients" : "no broker is reachable");
   if (!after)
     return changes;
   static const cluster_view nothing;

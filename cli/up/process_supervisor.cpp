@@ -52,7 +52,7 @@ std::string_view name(process_state state) noexcept {
 std::string process_end::in_words() const {
   if (signal != 0)
     return "killed by " + signal_name(signal);
-  return code == 0 ? "ended in order" : "ended with code " + std::to_string(code);
+  return code == 0 ? "exited normally" : "exited with code " + std::to_string(code);
 }
 
 process_supervisor::process_supervisor(std::vector<supervised_process> processes, supervision_options options)
@@ -124,7 +124,7 @@ void process_supervisor::start_again(std::size_t process, const std::string& why
   it.state = process_state::waiting;
   it.start_due_ms = now_ms;
   ++it.restarts;
-  tell(process, why + "; starts again");
+  tell(process, why + "; restarting");
 }
 
 void process_supervisor::start_later(std::size_t process, const std::string& why, std::int64_t now_ms) {
@@ -132,17 +132,17 @@ void process_supervisor::start_later(std::size_t process, const std::string& why
   auto& attempt = attempts_[process];
   ++attempt.failures;
   if (!it.was_ready && attempt.failures >= attempts_max)
-    return give_up(process, why + "; that was attempt " + std::to_string(attempt.failures), now_ms);
+    return give_up(process, why + "; attempt " + std::to_string(attempt.failures), now_ms);
   attempt.delay_ms = attempt.failures == 1 ? first_delay_ms : std::min(attempt.delay_ms * 2, longest_delay_ms);
   it.state = process_state::waiting;
   it.start_due_ms = now_ms + attempt.delay_ms;
   ++it.restarts;
-  tell(process, why + "; starts again in " + std::to_string(attempt.delay_ms) + " ms");
+  tell(process, why + "; restarting in " + std::to_string(attempt.delay_ms) + " ms");
 }
 
 void process_supervisor::give_up(std::size_t process, const std::string& why, std::int64_t now_ms) {
   processes_[process].state = process_state::failed;
-  tell(process, why + ". It is not started again");
+  tell(process, why + ". It will not be restarted");
   end_if_in_vain(process, now_ms);
 }
 
@@ -150,7 +150,7 @@ void process_supervisor::end_if_in_vain(std::size_t process, std::int64_t now_ms
   // A cluster that has not come up is of no use to whoever waits for it; one that has goes on without this node.
   if (has_come_up_ || is_stopping())
     return;
-  tell(process, "the cluster cannot come up without it: all stop");
+  tell(process, "the cluster cannot start without this node; stopping all nodes");
   stop(now_ms);
 }
 
@@ -190,7 +190,7 @@ void process_supervisor::order_stop(std::vector<process_order>& orders, std::int
     attempt.was_killed = true;
     orders.push_back({process_order::kind::kill, i});
     if (!kills_)
-      tell(i, "still there after " + std::to_string(options_.stop_timeout_ms) + " ms: killed");
+      tell(i, "still running after " + std::to_string(options_.stop_timeout_ms) + " ms: killed");
   }
 }
 

@@ -30,7 +30,7 @@ struct process_end {
   int code = 0;
   int signal = 0; ///< 0: none
   bool is_in_order() const noexcept { return code == 0 && signal == 0; }
-  /// "ended in order", "ended with code 1", "killed by SIGKILL"
+  /// "exited normally", "exited with code 1", "killed by SIGKILL"
   std::string in_words() const;
 };
 
@@ -56,7 +56,7 @@ struct process_order {
   bool operator==(const process_order&) const = default;
 };
 
-/// For people: "n2", "killed by SIGKILL; starts again".
+/// For people: "n2", "killed by SIGKILL; restarting".
 struct process_event {
   std::size_t process;
   std::string text;

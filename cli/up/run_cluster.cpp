@@ -199,7 +199,7 @@ private:
       print("stopping");
     supervisor_.stop(monotonic_ms());
     if (supervisor_.is_killing())
-      print("a further signal: all are killed");
+      print("second signal: killing all nodes");
     watch_.stop();
   }
 

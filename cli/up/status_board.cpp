@@ -13,13 +13,13 @@ std::string cluster_line(const std::vector<supervised_process>& processes, const
                              [](auto& process) { return process.state == process_state::ready; });
   auto text = std::to_string(ready) + " of " + std::to_string(processes.size()) + " nodes ready";
   if (!cluster.view)
-    return text + ", no answer from the cluster";
+    return text + ", no broker is reachable";
   auto& view = *cluster.view;
   text += ", controller " + (view.controller < 0 ? std::string{"none"} : std::to_string(view.controller)) + ", "
           + std::to_string(view.partitions) + " partitions, " + std::to_string(view.leaderless.count)
           + " without a leader, " + std::to_string(view.under_replicated.count) + " under-replicated";
   if (cluster.topics_to_make > 0)
-    text += ", " + std::to_string(cluster.topics_to_make) + " topics to be made";
+    text += ", " + std::to_string(cluster.topics_to_make) + " topics to create";
   return text;
 }
 
@@ -70,7 +70,7 @@ std::vector<std::string> status_board(const std::vector<board_node>& nodes,
                                       const std::vector<supervised_process>& processes, const watched_cluster& cluster,
                                       std::int64_t now_ms) {
   text_table table;
-  table.row({"NODE", "ID", "ROLES", "PID", "STATE", "UPTIME", "RESTARTS", "LEADS", "ADDRESS", "LAST END"});
+  table.row({"NODE", "ID", "ROLES", "PID", "STATE", "UPTIME", "RESTARTS", "LEADS", "ADDRESS", "LAST EXIT"});
   for (std::size_t i = 0; i < processes.size(); ++i) {
     auto& process = processes[i];
     auto runs = process.pid != 0;

@@ -117,13 +117,13 @@ def a_node_that_is_killed_is_started_again(folder):
         up.wait_for("all nodes are ready")
         first = up.pid_of("n1")
         os.kill(first, signal.SIGKILL)
-        up.wait_for("n1: killed by SIGKILL; starts again in 250 ms")
+        up.wait_for("n1: killed by SIGKILL; restarting in 250 ms")
         up.wait_for("n1: ready after", count=2)
         second = up.pid_of("n1", 2)
         check(second != first, "the same process")
         # As for a rolling restart.
         os.kill(second, signal.SIGTERM)
-        up.wait_for("n1: ended in order; starts again in 500 ms")
+        up.wait_for("n1: exited normally; restarting in 500 ms")
         up.wait_for("n1: ready after", count=3)
         up.signal()
         check_equal(up.code(), 0, "exit code")
@@ -162,7 +162,7 @@ def a_node_that_hangs_is_killed_at_the_deadline(folder):
         os.kill(up.pid_of("n1"), signal.SIGSTOP)
         up.signal()
         check_equal(up.code(6), 1, "exit code")
-        check("n1: still there after 2001 ms: killed" in up.text(), up.text())
+        check("n1: still running after 2001 ms: killed" in up.text(), up.text())
 
 
 @cases.case
@@ -186,8 +186,8 @@ def what_cannot_start_is_given_up_with_its_last_words(folder):
             check_equal(up.code(20), 1, "exit code")
             said = up.text()
             check_equal(len(re.findall("n1: started", said)), 5, "attempts")
-            check(re.search(r"n1: ended with code 1: .*that was attempt 5. It is not started again", said), said)
-            check("all stop" in said, said)
+            check(re.search(r"n1: exited with code 1: .*attempt 5. It will not be restarted", said), said)
+            check("stopping all nodes" in said, said)
             check(str(taken.getsockname()[1]) in said, f"the last words name the address: {said}")
 
 
@@ -198,7 +198,7 @@ def a_node_that_refuses_its_file_is_not_started_again(folder):
         up.file.write_text("nonsense = 1\n")
         os.kill(up.pid_of("n1"), signal.SIGKILL)
         check_equal(up.code(), 1, "exit code")
-        check(re.search("n1: ended with code 2: troupe: unknown key 'nonsense'.* It is not started again", up.text()), up.text())
+        check(re.search("n1: exited with code 2: troupe: unknown key 'nonsense'.* It will not be restarted", up.text()), up.text())
 
 
 @cases.case

@@ -54,7 +54,7 @@ CAF_TEST(a line on the cluster and a row for each node) {
   CAF_CHECK(contains(lines[3], "0 of 0, 12 lag"));
   CAF_CHECK_EQUAL(lines[0],
                   "1 of 2 nodes ready, controller 1, 12 partitions, 0 without a leader, 4 under-replicated, 2 "
-                  "topics to be made");
+                  "topics to create");
   CAF_CHECK(lines[1].starts_with("NODE  ID  ROLES"));
   for (auto part : {"n1    1   both", "4711", "ready, controller", "1m 0s", "127.0.0.1:9092"})
     CAF_CHECK(contains(lines[2], part));
@@ -64,7 +64,7 @@ CAF_TEST(a line on the cluster and a row for each node) {
 
 CAF_TEST(a cluster that does not answer) {
   auto lines = status_board(board_rows, two_processes(), {}, 61'500);
-  CAF_CHECK_EQUAL(lines[0], "1 of 2 nodes ready, no answer from the cluster");
+  CAF_CHECK_EQUAL(lines[0], "1 of 2 nodes ready, no broker is reachable");
 }
 
 CAF_TEST(a fenced broker is shown as one) {
@@ -105,7 +105,7 @@ CAF_TEST(uptimes) {
 
 CAF_TEST(only what has changed is news) {
   auto view = std::optional{healthy_view()};
-  CAF_CHECK_EQUAL(changes_between({}, view), (std::vector<std::string>{"answers Kafka clients", "controller 1"}));
+  CAF_CHECK_EQUAL(changes_between({}, view), (std::vector<std::string>{"accepting Kafka clients", "controller 1"}));
   CAF_CHECK_EQUAL(changes_between(view, view), std::vector<std::string>{});
   auto after = view;
   after->controller = -1;
@@ -114,7 +114,7 @@ CAF_TEST(only what has changed is news) {
   CAF_CHECK_EQUAL(
       changes_between(view, after),
       (std::vector<std::string>{"no controller", "1 partition without a leader", "2 partitions under-replicated"}));
-  CAF_CHECK_EQUAL(changes_between(after, {}), (std::vector<std::string>{"no node answers Kafka clients"}));
+  CAF_CHECK_EQUAL(changes_between(after, {}), (std::vector<std::string>{"no broker is reachable"}));
   CAF_CHECK_EQUAL(changes_between({}, {}), std::vector<std::string>{});
 }
 

@@ -127,7 +127,7 @@ CAF_TEST(who was well for a while is started again at once) {
     now += process_supervisor::calm_after_ms;
   }
   ends(0, killed);
-  CAF_CHECK_EQUAL(last_event(), "n0: killed by SIGKILL; starts again");
+  CAF_CHECK_EQUAL(last_event(), "n0: killed by SIGKILL; restarting");
   CAF_CHECK_EQUAL(step(), "start0");
   now += 10; // again, and this time it was not well
   ends(0, killed);
@@ -151,13 +151,13 @@ CAF_TEST(who was never ready was never well) {
 CAF_TEST(the end has its reason and the last words) {
   come_up();
   ends(0, failed, "troupe: the disk is full");
-  CAF_CHECK_EQUAL(last_event(), "n0: ended with code 1: troupe: the disk is full; starts again in 250 ms");
-  CAF_CHECK_EQUAL(it.processes()[0].last_end, "ended with code 1: troupe: the disk is full");
+  CAF_CHECK_EQUAL(last_event(), "n0: exited with code 1: troupe: the disk is full; restarting in 250 ms");
+  CAF_CHECK_EQUAL(it.processes()[0].last_end, "exited with code 1: troupe: the disk is full");
   CAF_CHECK_EQUAL(it.processes()[0].pid, 0);
   CAF_CHECK_EQUAL(it.processes()[2].last_end, "");
   // As an operator does it, one node after the other.
   ends(1, in_order, "stopped");
-  CAF_CHECK_EQUAL(last_event(), "n1: ended in order; starts again in 250 ms");
+  CAF_CHECK_EQUAL(last_event(), "n1: exited normally; restarting in 250 ms");
   ends(2, {0, 64});
   CAF_CHECK_EQUAL(it.processes()[2].last_end, "killed by signal 64");
   now += 250;
@@ -178,8 +178,8 @@ CAF_TEST(a node that refuses its configuration is not started again and ends all
   auto events = it.events();
   CAF_REQUIRE(events.size() >= 2);
   CAF_CHECK_EQUAL(events[events.size() - 2].text,
-                  "ended with code 2: troupe: unknown key 'x'. It is not started again");
-  CAF_CHECK_EQUAL(events.back().text, "the cluster cannot come up without it: all stop");
+                  "exited with code 2: troupe: unknown key 'x'. It will not be restarted");
+  CAF_CHECK_EQUAL(events.back().text, "the cluster cannot start without this node; stopping all nodes");
   CAF_CHECK_EQUAL(step(), "terminate0 terminate2");
   ends(0, in_order);
   ends(2, in_order);
@@ -216,7 +216,7 @@ CAF_TEST(who was never ready has five attempts) {
 CAF_TEST(a process that the system does not give is an attempt as well) {
   CAF_REQUIRE_EQUAL(it.orders(now).size(), 3u);
   it.start_failed(0, "no memory", now);
-  CAF_CHECK_EQUAL(last_event(), "n0: no memory; starts again in 250 ms");
+  CAF_CHECK_EQUAL(last_event(), "n0: no memory; restarting in 250 ms");
   CAF_CHECK(state(0) == process_state::waiting);
 }
 
@@ -247,7 +247,7 @@ CAF_TEST(who does not stop in time is killed and each wave has its own time) {
   CAF_CHECK_EQUAL(step(), "");
   now += 1;
   CAF_CHECK_EQUAL(step(), "kill1");
-  CAF_CHECK_EQUAL(last_event(), "n1: still there after 1000 ms: killed");
+  CAF_CHECK_EQUAL(last_event(), "n1: still running after 1000 ms: killed");
   CAF_CHECK_EQUAL(step(), "");
   ends(1, killed);
   CAF_CHECK(state(1) == process_state::failed);
