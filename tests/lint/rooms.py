@@ -18,7 +18,7 @@ ROOMS = {
     "runtime/metadata": ["runtime/base", "runtime/record"],
     "runtime/replication": ["runtime/base"],
     "runtime/coordinator": ["runtime/base", "runtime/record"],
-    "runtime/security": ["runtime/metadata", "runtime/base"],
+    "runtime/security": ["runtime/wire", "runtime/metadata", "runtime/base"],
     "runtime/metrics": ["runtime/base"],
     "config": ["runtime/security", "runtime/base", "runtime/metadata", "runtime/net:address"],
     "actors/supervision": ["runtime/base"],

@@ -1,4 +1,5 @@
 // ApiVersions and DescribeCluster: what a client asks before it begins.
+#include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/features.hpp"
@@ -73,7 +74,7 @@ result<operation_ptr> handle_describe_cluster(const operation_context& context, 
       response.brokers.push_back({b.node.value(), e->host, e->port, b.rack, b.fenced});
   });
   if (request->include_cluster_authorized_operations)
-    response.cluster_authorized_operations = all_cluster_operations;
+    response.cluster_authorized_operations = permissions{context, header.key}.operations(acl_resource::cluster);
   return answer(std::move(response));
 }
 

@@ -1,4 +1,5 @@
 // DescribeTopicPartitions (KIP-966): topics by name, in the order of their names, so many partitions at a time.
+#include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -22,7 +23,7 @@ constexpr std::int32_t partitions_max = 2000;
 class topic_page {
 public:
   topic_page(const operation_context& context, const describe_topic_partitions_request& request)
-      : image_(*context.view.image), live_(context), cursor_(request.cursor),
+      : image_(*context.view.image), client_(context, request.api), live_(context), cursor_(request.cursor),
         left_(std::clamp(request.response_partition_limit, 1, partitions_max)) {}
 
   /// False: the page is full, and says where the next one begins.
@@ -33,12 +34,13 @@ public:
       response.next_cursor = wire::topic_partitions_cursor{name, 0};
       return false;
     }
-    if (auto* topic = image_.find_topic(name))
+    auto is_visible = client_.check(acl_operation::describe, acl_resource::topic, name);
+    if (auto* topic = image_.find_topic(name); topic && is_visible)
       return add(*topic);
-    auto wrong = metadata::check_topic_name(name).code;
+    auto wrong = is_visible ? metadata::check_topic_name(name).code : errc::topic_authorization_failed;
     auto& answer = response.topics.emplace_back();
     answer.name = name;
-    answer.topic_authorized_operations = all_topic_operations;
+    answer.topic_authorized_operations = client_.operations(acl_resource::topic, name);
     answer.error_code =
         wire::number(wire::to_error_code(wrong == errc::none ? errc::unknown_topic_or_partition : wrong));
     return true;
@@ -49,7 +51,7 @@ public:
     answer.name = topic.name;
     answer.topic_id = topic.id;
     answer.is_internal = metadata::is_internal_topic(topic.name);
-    answer.topic_authorized_operations = all_topic_operations;
+    answer.topic_authorized_operations = client_.operations(acl_resource::topic, topic.name);
     auto count = static_cast<std::int32_t>(topic.partitions.size());
     auto from = cursor_ && cursor_->topic_name == topic.name ? std::max(cursor_->partition_index, 0) : 0;
     auto next = std::min(count, from);
@@ -72,6 +74,7 @@ private:
   }
 
   const metadata::metadata_image& image_;
+  permissions client_;
   live_brokers live_;
   const std::optional<wire::topic_partitions_cursor>& cursor_;
   std::int32_t left_;
@@ -87,8 +90,12 @@ result<operation_ptr> handle_describe_topic_partitions(const operation_context& 
   std::set<std::string> names;
   for (auto& topic : request->topics)
     names.insert(std::move(topic.name));
+  permissions client{context, header.key};
   if (names.empty())
-    context.view.image->for_each_topic([&names](const metadata::topic& topic) { names.insert(topic.name); });
+    context.view.image->for_each_topic([&](const metadata::topic& topic) {
+      if (client.has(acl_operation::describe, acl_resource::topic, topic.name))
+        names.insert(topic.name);
+    });
   topic_page page{context, *request};
   for (auto& name : names)
     if (!page.add(name))

@@ -137,7 +137,14 @@ private:
   };
 
   topic_match topic_of(const operation_context& context, const part& p) const {
-    return by_id_ ? find_topic(context.view, *p.id) : find_topic(context.view, *p.topic);
+    auto match = by_id_ ? find_topic(context.view, *p.id) : find_topic(context.view, *p.topic);
+    const auto& node = context.environment.security;
+    if (node && (match.topic || !by_id_)
+        && !node->authorize(context.view.image->security(), context.environment.principal,
+                            security::acl_operation::read, security::acl_resource::topic,
+                            match.topic ? match.topic->name : *p.topic, "Fetch"))
+      return {nullptr, errc::topic_authorization_failed};
+    return match;
   }
 
   void ask(const operation_context& context, std::size_t index) {

@@ -1,5 +1,6 @@
 // Metadata: topics, partitions and brokers from the image; topics that are not there are created if the client and the
 // node's configuration allow it.
+#include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "actors/kafka/handlers/topic_lookup.hpp"
 #include "actors/kafka/server/handlers.hpp"
@@ -32,8 +33,9 @@ constexpr std::uint64_t first_requests = 10;
 
 class metadata_operation final : public operation {
 public:
-  metadata_operation(metadata_request request, wire::api_version version) : request_(std::move(request)) {
-    if (version <= empty_means_all_until && request_.topics && request_.topics->empty())
+  metadata_operation(metadata_request request, const wire::request_header& header)
+      : request_(std::move(request)), client_id_(header.client_id.value_or("")) {
+    if (header.version <= empty_means_all_until && request_.topics && request_.topics->empty())
       request_.topics.reset();
   }
 
@@ -55,7 +57,8 @@ public:
       for (auto& topic : *request_.topics)
         if (topic.topic_id.is_zero() && topic.name && !context.view.image->find_topic(*topic.name)
             && !metadata::is_internal_topic(*topic.name)
-            && created_.try_emplace(*topic.name, errc::unknown_topic_or_partition).second)
+            && created_.try_emplace(*topic.name, errc::unknown_topic_or_partition).second
+            && may_create(context, *topic.name))
           missing.topics.push_back({*topic.name, -1, -1, {}, {}});
     if (missing.topics.empty()) {
       complete(context);
@@ -105,6 +108,18 @@ public:
   }
 
 private:
+  bool may_create(const operation_context& context, const std::string& name) {
+    permissions client{context, metadata_request::api};
+    if (!client.has(acl_operation::describe, acl_resource::topic, name) || !client.check_create(name)) {
+      created_[name] = errc::topic_authorization_failed;
+      return false;
+    }
+    if (client.charge_mutations(client_id_, 0) > 0)
+      return false; // the client retries
+    client.charge_mutations(client_id_, client.default_partitions());
+    return true;
+  }
+
   void wait(const operation_context& context, std::chrono::milliseconds time) {
     ++deadlines_;
     context.wake_after(time);
@@ -164,24 +179,32 @@ private:
     for_each_live_broker(context, [this](const metadata::broker& b, const metadata::endpoint& e) {
       response_.brokers.push_back({b.node.value(), e.host, e.port, b.rack});
     });
+    permissions client{context, metadata_request::api};
     if (request_.include_cluster_authorized_operations)
-      response_.cluster_authorized_operations = all_cluster_operations;
+      response_.cluster_authorized_operations = client.operations(acl_resource::cluster);
     if (!request_.topics) {
-      image.for_each_topic([this](const metadata::topic& topic) { add(topic); });
+      image.for_each_topic([&](const metadata::topic& topic) {
+        if (client.has(acl_operation::describe, acl_resource::topic, topic.name))
+          add(client, topic);
+      });
       return;
     }
     // Once each, however often the client names it: an answer is much longer than a name.
     std::set<std::pair<topic_id, std::string_view>> told;
     for (auto& wanted : *request_.topics)
       if (told.emplace(wanted.topic_id, wanted.name ? std::string_view{*wanted.name} : std::string_view{}).second)
-        add(context, wanted);
+        add(context, client, wanted);
   }
 
-  void add(const operation_context& context, const metadata_request::metadata_request_topic& wanted) {
+  void add(const operation_context& context, const permissions& client,
+           const metadata_request::metadata_request_topic& wanted) {
     auto by_id = !wanted.topic_id.is_zero();
     auto found = by_id ? find_topic(context.view, wanted.topic_id) : find_topic(context.view, wanted.name.value_or(""));
-    if (found.topic) {
-      add(*found.topic);
+    auto is_denied = (found.topic || !by_id)
+                     && !client.check(acl_operation::describe, acl_resource::topic,
+                                      found.topic ? found.topic->name : wanted.name.value_or(""));
+    if (found.topic && !is_denied) {
+      add(client, *found.topic);
       return;
     }
     auto& answer = response_.topics.emplace_back();
@@ -192,18 +215,20 @@ private:
       code = errc::invalid_topic;
     if (auto created = created_.find(wanted.name.value_or("")); !by_id && created != created_.end())
       code = created->second;
+    if (is_denied)
+      code = errc::topic_authorization_failed;
     // Made, but not visible here in time: it will be when the client asks again.
     answer.error_code =
         wire::number(code == errc::none ? wire::error_code::leader_not_available : wire::to_error_code(code));
   }
 
-  void add(const metadata::topic& topic) {
+  void add(const permissions& client, const metadata::topic& topic) {
     auto& answer = response_.topics.emplace_back();
     answer.name = topic.name;
     answer.topic_id = topic.id;
     answer.is_internal = metadata::is_internal_topic(topic.name);
     if (request_.include_topic_authorized_operations)
-      answer.topic_authorized_operations = all_topic_operations;
+      answer.topic_authorized_operations = client.operations(acl_resource::topic, topic.name);
     answer.partitions.reserve(topic.partitions.size());
     for (auto& partition : topic.partitions) {
       auto& mine = answer.partitions.emplace_back();
@@ -212,6 +237,7 @@ private:
   }
 
   metadata_request request_;
+  std::string client_id_;
   metadata_response response_;
   std::optional<live_brokers> live_;                 ///< once it is answered
   std::map<std::string, errc, std::less<>> created_; ///< what became of the topics that were not there
@@ -230,7 +256,7 @@ result<operation_ptr> handle_metadata(const operation_context& context, const wi
   auto request = wire::decode<metadata_request>(body, header.version);
   if (!request)
     return fail(std::move(request));
-  auto work = std::make_unique<metadata_operation>(std::move(*request), header.version);
+  auto work = std::make_unique<metadata_operation>(std::move(*request), header);
   work->start(context);
   return work;
 }

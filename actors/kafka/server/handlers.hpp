@@ -34,6 +34,19 @@ result<operation_ptr> handle_incremental_alter_configs(const operation_context&,
                                                        const bytes& body);
 result<operation_ptr> handle_list_config_resources(const operation_context&, const wire::request_header&,
                                                    const bytes& body);
+result<operation_ptr> handle_describe_acls(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> handle_create_acls(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> handle_delete_acls(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> handle_describe_client_quotas(const operation_context&, const wire::request_header&,
+                                                    const bytes& body);
+result<operation_ptr> handle_alter_client_quotas(const operation_context&, const wire::request_header&,
+                                                 const bytes& body);
+result<operation_ptr> handle_describe_user_scram_credentials(const operation_context&, const wire::request_header&,
+                                                             const bytes& body);
+result<operation_ptr> handle_alter_user_scram_credentials(const operation_context&, const wire::request_header&,
+                                                          const bytes& body);
+result<operation_ptr> refuse_delegation_tokens(const operation_context&, const wire::request_header&,
+                                               const bytes& body);
 result<operation_ptr> handle_elect_leaders(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_alter_partition_reassignments(const operation_context&, const wire::request_header&,
                                                            const bytes& body);

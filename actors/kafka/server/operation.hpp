@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -66,12 +67,28 @@ public:
   /// As `write`, for answers with large slices that need not be copied: their places are named in `splices`.
   virtual void write_spliced(const wire::request_header& request, std::vector<char>& out,
                              std::vector<wire::splice>& /*splices*/) {
-    write(request, out);
+    if (!filter_)
+      return write(request, out);
+    std::vector<char> frame;
+    write(request, frame);
+    if (!frame.empty())
+      filter_(request, bytes::copy_of({frame.data() + wire::frame_size_bytes, frame.size() - wire::frame_size_bytes}),
+              out);
   }
   /// Not empty: the connection is closed instead of an answer (a failed Produce with acks=0).
   virtual std::string close_reason() const { return {}; }
-  /// How long to mute the connection because of a quota that the handler itself has charged.
-  virtual std::int32_t throttle_ms() const { return 0; }
+  /// How long to mute the connection because of a quota that the API's rule has charged.
+  std::int32_t throttle_ms() const { return throttle_ms_; }
+  void set_throttle_ms(std::int32_t ms) { throttle_ms_ = ms; }
+
+  /// Takes the response's frame without its size, and appends the frame that the client may see.
+  using response_filter = std::function<void(const wire::request_header&, const bytes&, std::vector<char>&)>;
+  /// Not for an operation that overrides `write_spliced`.
+  void set_filter(response_filter filter) { filter_ = std::move(filter); }
+
+private:
+  response_filter filter_;
+  std::int32_t throttle_ms_ = 0;
 };
 
 /// Appends the response's frame, with the throttle time that the session has imposed on the request.

@@ -1,0 +1,69 @@
+#include "actors/kafka/access/permissions.hpp"
+
+#include "actors/kafka/handlers/cluster_facts.hpp"
+#include "runtime/security/authorizer.hpp"
+#include "runtime/wire/error_code.hpp"
+
+namespace troupe::kafka {
+
+bool permissions::authorize(acl_operation operation, acl_resource resource, std::string_view name,
+                            std::string_view request) const {
+  const auto& node = environment_->security;
+  return !node || node->authorize(image_->security(), environment_->principal, operation, resource, name, request);
+}
+
+bool permissions::check(acl_operation operation, acl_resource resource, std::string_view name) const {
+  return authorize(operation, resource, name, wire::info(api_).name);
+}
+
+bool permissions::has(acl_operation operation, acl_resource resource, std::string_view name) const {
+  return authorize(operation, resource, name, {});
+}
+
+bool permissions::has_on_some_topic(acl_operation operation) const {
+  auto* acls = environment_->security ? environment_->security->acls() : nullptr;
+  return !acls || acls->allows_some(image_->security(), environment_->principal, operation, acl_resource::topic);
+}
+
+bool permissions::check_create(std::string_view topic) const {
+  return has(acl_operation::create, acl_resource::cluster) || check(acl_operation::create, acl_resource::topic, topic);
+}
+
+std::int32_t permissions::operations(acl_resource resource, std::string_view name) const {
+  if (resource != acl_resource::group && (!environment_->security || !environment_->security->acls()))
+    return resource == acl_resource::topic ? all_topic_operations : all_cluster_operations;
+  std::int32_t bits = 0;
+  if (resource != acl_resource::cluster || has(acl_operation::describe, resource))
+    for (auto operation : security::operations_of(resource))
+      if (has(operation, resource, name))
+        bits |= 1 << static_cast<int>(operation);
+  return bits;
+}
+
+std::int32_t permissions::charge_mutations(std::string_view client_id, std::int64_t partitions) const {
+  if (!environment_->security)
+    return 0;
+  return environment_->security->charge(image_->security(), security::quota_type::controller_mutation_rate,
+                                        environment_->principal, client_id, static_cast<double>(partitions));
+}
+
+std::int64_t permissions::default_partitions() const {
+  const auto& configured = environment_->options->defaults.node().set;
+  auto found = configured.find("num.partitions");
+  return found == configured.end() ? 1 : metadata::to_int64(found->second).value_or(1);
+}
+
+std::int16_t denial_code(acl_resource resource) {
+  switch (resource) {
+  case acl_resource::topic:
+    return wire::number(wire::error_code::topic_authorization_failed);
+  case acl_resource::group:
+    return wire::number(wire::error_code::group_authorization_failed);
+  case acl_resource::transactional_id:
+    return wire::number(wire::error_code::transactional_id_authorization_failed);
+  default:
+    return wire::number(wire::error_code::cluster_authorization_failed);
+  }
+}
+
+} // namespace troupe::kafka

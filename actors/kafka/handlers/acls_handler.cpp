@@ -1,0 +1,86 @@
+// DescribeAcls, CreateAcls and DeleteAcls.
+#include "actors/kafka/access/permissions.hpp"
+#include "actors/kafka/handlers/security_operation.hpp"
+#include "actors/kafka/server/handlers.hpp"
+#include "runtime/security/wire_conversion.hpp"
+
+namespace troupe::kafka {
+
+namespace {
+
+/// The binding or filter, or nothing with the reason in `outcome`.
+template <class Acl>
+std::optional<Acl> accept_acl(const operation_context& context, const auto& fields, auto& outcome) {
+  auto acl = security::acl_from_wire<Acl>(fields, fields);
+  auto valid = permissions::are_enforced(context) ? security::validate(acl) : fail(errc::security_disabled);
+  if (valid)
+    return acl;
+  report_error(outcome, valid.error());
+  return std::nullopt;
+}
+
+class create_acls_operation final
+    : public security_operation<wire::create_acls_response, &wire::create_acls_response::results> {
+public:
+  void start(const operation_context& context, const wire::create_acls_request& request) {
+    metadata::alter_security change;
+    for (const auto& creation : request.creations)
+      if (auto acl = accept_acl<metadata::acl_binding>(context, creation, results().emplace_back()))
+        change.new_acls.push_back(std::move(*acl));
+    submit(context, std::move(change));
+  }
+};
+
+class delete_acls_operation final
+    : public security_operation<wire::delete_acls_response, &wire::delete_acls_response::filter_results> {
+public:
+  void start(const operation_context& context, const wire::delete_acls_request& request) {
+    metadata::alter_security change;
+    for (const auto& fields : request.filters)
+      if (auto filter = accept_acl<metadata::acl_filter>(context, fields, results().emplace_back()))
+        change.acl_deletions.push_back(std::move(*filter));
+    submit(context, std::move(change));
+  }
+
+private:
+  void on_applied(const metadata::alter_security_reply& reply) override {
+    auto deleted = reply.deleted_acls.begin();
+    for (auto& outcome : results())
+      if (outcome.error_code == 0 && deleted != reply.deleted_acls.end())
+        for (const auto& acl : *deleted++)
+          outcome.matching_acls.push_back({0, {}, security::acl_to_wire<wire::acl_creation>(acl)});
+  }
+};
+
+} // namespace
+
+result<operation_ptr> handle_describe_acls(const operation_context& context, const wire::request_header& header,
+                                           const bytes& body) {
+  auto request = wire::decode<wire::describe_acls_request>(body, header.version);
+  if (!request)
+    return fail(std::move(request));
+  wire::describe_acls_response response;
+  auto filter = accept_acl<metadata::acl_filter>(context, *request, response);
+  if (!filter)
+    return answer(std::move(response));
+  auto pattern_of = [](const auto& of) { return std::tie(of.resource_type, of.resource_name, of.pattern_type); };
+  for (const auto& binding : context.view.image->security().find_acls(*filter)) {
+    auto acl = security::acl_to_wire<wire::acl_creation>(binding);
+    if (response.resources.empty() || pattern_of(response.resources.back()) != pattern_of(acl))
+      response.resources.push_back({acl.resource_type, acl.resource_name, acl.pattern_type});
+    response.resources.back().acls.push_back({acl.principal, acl.host, acl.operation, acl.permission_type});
+  }
+  return answer(std::move(response));
+}
+
+result<operation_ptr> handle_create_acls(const operation_context& context, const wire::request_header& header,
+                                         const bytes& body) {
+  return begin<create_acls_operation, wire::create_acls_request>(context, header, body);
+}
+
+result<operation_ptr> handle_delete_acls(const operation_context& context, const wire::request_header& header,
+                                         const bytes& body) {
+  return begin<delete_acls_operation, wire::delete_acls_request>(context, header, body);
+}
+
+} // namespace troupe::kafka

@@ -1,0 +1,134 @@
+// DescribeUserScramCredentials and AlterUserScramCredentials (KIP-554), and the refusal of delegation tokens.
+#include "actors/kafka/handlers/security_operation.hpp"
+#include "actors/kafka/server/handlers.hpp"
+#include "runtime/security/crypto.hpp"
+#include "runtime/wire/delegation_tokens.hpp"
+#include "runtime/wire/scram_credentials.hpp"
+
+namespace troupe::kafka {
+
+namespace {
+
+using metadata::scram_hash;
+
+/// The changes to one user are made together or not at all.
+struct user_alteration {
+  wire::scram_alteration_result outcome;
+  std::vector<metadata::credential_record> records;
+
+  void reject(wire::error_code code, std::string message) { outcome = {{}, wire::number(code), std::move(message)}; }
+
+  /// Adds the removal of a credential. False once the user has been rejected.
+  bool add(const std::string& user, scram_hash hash) {
+    if (user.empty() || user.size() > metadata::security_name_max_bytes)
+      reject(wire::error_code::unacceptable_credential,
+             "a user name must have 1 to " + std::to_string(metadata::security_name_max_bytes) + " bytes");
+    else if (hash != scram_hash::sha_256 && hash != scram_hash::sha_512)
+      reject(wire::error_code::unsupported_sasl_mechanism, "unknown SCRAM mechanism");
+    else if (std::any_of(records.begin(), records.end(), [&](auto& other) { return other.hash == hash; }))
+      reject(wire::error_code::duplicate_resource, "a credential cannot be altered twice in one request");
+    else
+      records.push_back({user, hash});
+    return outcome.error_code == 0;
+  }
+
+  void upsert(const wire::scram_upsertion& given) {
+    scram_hash hash{given.mechanism};
+    if (!add(given.name, hash))
+      return;
+    if (given.iterations < security::scram_iterations_min || given.iterations > security::scram_iterations_max)
+      reject(wire::error_code::unacceptable_credential, "iterations must be from "
+                                                            + std::to_string(security::scram_iterations_min) + " to "
+                                                            + std::to_string(security::scram_iterations_max));
+    else if (given.salt.empty() || given.salt.size() > metadata::security_name_max_bytes
+             || given.salted_password.size() != security::digest_bytes(hash))
+      reject(wire::error_code::unacceptable_credential, "the salt or the salted password has an invalid length");
+    else
+      records.back().credential =
+          security::make_verifier(hash, given.salted_password.view(), std::string{given.salt.view()}, given.iterations);
+  }
+};
+
+class alter_credentials_operation final
+    : public security_operation<wire::alter_user_scram_credentials_response,
+                                &wire::alter_user_scram_credentials_response::results> {
+public:
+  void start(const operation_context& context, const wire::alter_user_scram_credentials_request& request) {
+    std::map<std::string, user_alteration> users;
+    for (const auto& deletion : request.deletions)
+      users[deletion.name].add(deletion.name, scram_hash{deletion.mechanism});
+    for (const auto& upsertion : request.upsertions)
+      users[upsertion.name].upsert(upsertion);
+    metadata::alter_security change;
+    for (const auto& [name, user] : users) {
+      results().emplace_back(user.outcome).user = name;
+      if (user.outcome.error_code == 0)
+        change.credentials.insert(change.credentials.end(), user.records.begin(), user.records.end());
+    }
+    submit(context, std::move(change));
+  }
+
+private:
+  void on_applied(const metadata::alter_security_reply& reply) override {
+    for (auto& outcome : results())
+      if (std::binary_search(reply.users_not_found.begin(), reply.users_not_found.end(), outcome.user))
+        outcome = {outcome.user, wire::number(wire::error_code::resource_not_found), "the credential does not exist"};
+  }
+};
+
+wire::scram_user_description describe_scram_user(const metadata::security_image& image, const std::string& name,
+                                                 int mentions) {
+  if (mentions > 1)
+    return {name, wire::number(wire::error_code::duplicate_resource), "the user appears twice in the request"};
+  auto* credentials = image.users().find(name);
+  if (!credentials)
+    return {name, wire::number(wire::error_code::resource_not_found), "the user does not exist"};
+  wire::scram_user_description user{name};
+  for (const auto& [hash, credential] : *credentials)
+    user.credential_infos.push_back({static_cast<std::int8_t>(hash), credential.iterations});
+  return user;
+}
+
+} // namespace
+
+result<operation_ptr> handle_describe_user_scram_credentials(const operation_context& context,
+                                                             const wire::request_header& header, const bytes& body) {
+  auto request = wire::decode<wire::describe_user_scram_credentials_request>(body, header.version);
+  if (!request)
+    return fail(std::move(request));
+  const auto& image = context.view.image->security();
+  std::map<std::string, int> mentions;
+  if (request->users)
+    for (const auto& user : *request->users)
+      ++mentions[user.name];
+  if (mentions.empty())
+    image.users().for_each([&](const std::string& name, const auto&) { mentions[name] = 1; });
+  wire::describe_user_scram_credentials_response response;
+  for (const auto& [name, count] : mentions)
+    response.results.push_back(describe_scram_user(image, name, count));
+  return answer(std::move(response));
+}
+
+result<operation_ptr> handle_alter_user_scram_credentials(const operation_context& context,
+                                                          const wire::request_header& header, const bytes& body) {
+  return begin<alter_credentials_operation, wire::alter_user_scram_credentials_request>(context, header, body);
+}
+
+result<operation_ptr> refuse_delegation_tokens(const operation_context& context, const wire::request_header& header,
+                                               const bytes&) {
+  auto is_anonymous = context.environment.principal.name == security::principal{}.name;
+  auto code = wire::number(is_anonymous ? wire::error_code::delegation_token_request_not_allowed
+                                        : wire::error_code::delegation_token_auth_disabled);
+  switch (header.key) {
+  case wire::api_key::create_delegation_token:
+    return answer(wire::create_delegation_token_response{code});
+  case wire::api_key::renew_delegation_token:
+    return answer(wire::renew_delegation_token_response{{code, -1}});
+  case wire::api_key::expire_delegation_token:
+    return answer(wire::expire_delegation_token_response{{code, -1}});
+  default:
+    return answer(wire::describe_delegation_token_response{code});
+  }
+}
+
+} // namespace troupe::kafka
