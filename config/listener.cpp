@@ -1,5 +1,7 @@
 #include "config/listener.hpp"
 
+#include "config/listener_security.hpp"
+
 namespace troupe::config {
 
 namespace {
@@ -9,10 +11,14 @@ std::optional<mistake> take_listener_word(listener_options& listener, std::strin
     listener.insecure = true;
     return std::nullopt;
   }
+  if (constexpr std::string_view name = "name="; word.starts_with(name)) {
+    listener.name = word.substr(name.size());
+    return std::nullopt;
+  }
   constexpr std::string_view advertised = "advertised=";
   if (!word.starts_with(advertised))
     return mistake{where, "unknown listener flag '" + std::string{word} + "'",
-                   "only ',insecure' and ',advertised=HOST:PORT' may follow the address"};
+                   "only ',insecure', ',name=NAME' and ',advertised=HOST:PORT' may follow the address"};
   auto parsed = parse_address(word.substr(advertised.size()));
   if (!parsed)
     return mistake{where, "'" + std::string{word} + "' has no address", "write advertised=HOST:PORT"};
@@ -24,7 +30,13 @@ std::optional<mistake> take_listener_word(listener_options& listener, std::strin
 std::optional<mistake> refused(const listener_options& listener, const place& where) {
   auto name = "listener " + to_string(listener);
   auto in_file = where.line > 0;
-  if (!listener.insecure && !is_loopback(listener.host))
+  if (auto problem = security_problem(listener); !problem.empty())
+    return mistake{where, name + " is misconfigured", problem};
+  auto is_exposed = !listener.insecure && !is_loopback(listener.host);
+  if (is_exposed && has_sasl(listener) && !has_tls(listener))
+    return mistake{where, name + " is reachable from other machines without encryption",
+                   "use SASL_SSL, or mark the listener insecure"};
+  if (is_exposed && !authenticates_clients(listener))
     return mistake{
         where, name + " is reachable from other machines without authentication",
         std::string{"write "}
@@ -43,12 +55,16 @@ std::string to_string(const listener_options& listener) { return written_address
 
 checked<listener_options> parse_listener(std::string_view text, const std::string& source) {
   place where{source, 0, 0};
+  listener_options listener;
+  if (auto scheme = text.substr(0, text.find(',')).find("://"); scheme != std::string_view::npos) {
+    listener.protocol = text.substr(0, scheme);
+    text.remove_prefix(scheme + 3);
+  }
   auto comma = text.find(',');
   auto parsed = parse_address(text.substr(0, comma));
   if (!parsed)
     return refuse({where, "'" + std::string{text.substr(0, comma)} + "' is not a valid address",
                    "write HOST:PORT, such as 127.0.0.1:9092 or [::1]:9092"});
-  listener_options listener;
   listener.host = parsed->host;
   listener.port = parsed->port;
   while (comma != std::string_view::npos) {
@@ -70,6 +86,9 @@ mistakes check_listeners(const std::vector<listener_options>& listeners, const s
       if (listeners[i].port != 0 && listeners[i].port == listeners[before].port
           && listeners[i].host == listeners[before].host) {
         found.push_back({where, "listener " + to_string(listeners[i]) + " is defined twice", "remove one of them"});
+        break;
+      } else if (!listeners[i].name.empty() && listeners[i].name == listeners[before].name) {
+        found.push_back({where, "two listeners have the name " + listeners[i].name, "give one of them another 'name'"});
         break;
       }
   }

@@ -20,7 +20,7 @@ using net::written_address;
 
 std::string to_string(const listener_options& listener);
 
-/// "HOST:PORT[,insecure][,advertised=HOST:PORT]".
+/// "[PROTOCOL://]HOST:PORT[,name=NAME][,insecure][,advertised=HOST:PORT]".
 checked<listener_options> parse_listener(std::string_view text, const std::string& source);
 
 /// What speaks against listening on all of these together: an address beyond loopback that is not marked

@@ -1,6 +1,7 @@
 // The checks and derived values that need all of a node's options to have been read.
 #include "config/admin_listener.hpp"
 #include "config/listener.hpp"
+#include "config/listener_security.hpp"
 #include "config/node_reading.hpp"
 #include "config/quantity.hpp"
 #include "config/security_checks.hpp"
@@ -130,6 +131,12 @@ void node_reading::check() {
     found.push_back({where("data_directory"), "'data_directory' is empty", "specify a directory"});
   if (auto admin = parse_admin_listener(options.admin_listener, where("admin_listener")); !admin)
     append(found, std::move(admin.error()));
+  else if (auto problem = *admin ? security_problem(admin_security(**admin, options)) : ""; !problem.empty())
+    found.push_back({where("admin_listener"), "'admin_listener' is misconfigured", problem});
+  if (!parse_connection_overrides(options.max_connections_per_ip_overrides))
+    found.push_back({where("max_connections_per_ip_overrides"),
+                     "'max_connections_per_ip_overrides' is " + quoted_value(options.max_connections_per_ip_overrides),
+                     "write IP:COUNT, such as 10.0.0.7:200, or a list of them"});
   if (options.journal_file_bytes % static_cast<std::int64_t>(limits::block_size_bytes) != 0)
     found.push_back({where("journal_file_bytes"), "'journal_file_bytes' is not a multiple of the disk block size",
                      "it must be a multiple of 4KiB"});
@@ -138,12 +145,14 @@ void node_reading::check() {
   for (auto& problem : check_security_options(options))
     found.push_back({where(problem.option), "'" + std::string{problem.option} + "' is invalid", problem.message});
   check_cluster();
-  auto of_listeners = check_listeners(options.listeners, listener_places);
+  auto of_listeners = check_listeners(effective_listeners(options), listener_places);
   if (!has("listeners") && !listener_places.empty())
     for (auto& wrong : of_listeners)
-      wrong.hint = std::string{"write listen = \"HOST:PORT,insecure\""} + (has("listen") ? "" : " under this [[node]]")
-                   + " to allow unauthenticated read and write access; append ',advertised=HOST:PORT' if clients need "
-                     "another address";
+      if (wrong.what.ends_with("authentication") || wrong.what.ends_with("for clients"))
+        wrong.hint =
+            std::string{"write listen = \"HOST:PORT,insecure\""} + (has("listen") ? "" : " under this [[node]]")
+            + " to allow unauthenticated read and write access; append ',advertised=HOST:PORT' if clients need "
+              "another address";
   append(found, std::move(of_listeners));
 }
 

@@ -20,6 +20,14 @@ struct listener_options {
   std::uint16_t advertised_port = 0;
   /// Whoever can reach the address can read and write everything: said by name, or it stays on loopback.
   bool insecure = false;
+  /// Clients are told the other brokers' listeners of the same name. Empty: named after the protocol.
+  std::string name{};
+  // Empty: the node's value applies. See effective_listeners().
+  std::string protocol{}; ///< "PLAINTEXT", "SSL", "SASL_PLAINTEXT" or "SASL_SSL"
+  std::string ssl_certificate_file{};
+  std::string ssl_key_file{};
+  std::string ssl_ca_file{};
+  std::string ssl_client_auth{};
 
   bool operator==(const listener_options&) const = default;
 };
@@ -156,7 +164,6 @@ struct node_options {
   std::int32_t transaction_state_log_replication_factor = 3;
   bool transaction_state_log_replication_factor_is_set = false;
 
-  bool is_worker_only() const { return roles == "worker"; }
   // --- authentication and authorization: docs/security.md ---
   bool authorizer_enable = false;
   std::string super_users;
@@ -176,6 +183,25 @@ struct node_options {
   std::string audit_log_file;
   std::int64_t audit_log_file_bytes = 64 * limits::mib;
 
+  // --- client connections ---
+  /// 0: derived from the CPUs that the process may use.
+  std::int32_t num_network_threads = 0;
+  std::int32_t num_io_threads = 0;
+  std::string security_protocol = "PLAINTEXT";
+  /// PEM files; empty: the peers' files.
+  std::string ssl_certificate_file{};
+  std::string ssl_key_file{};
+  std::string ssl_ca_file{};
+  /// "none", "requested" or "required".
+  std::string ssl_client_auth = "none";
+  std::int64_t connections_max_reauth_ms = 0;
+  std::int64_t connection_authentication_timeout_ms = 10'000;
+  std::int64_t connection_failed_authentication_delay_ms = 100;
+  std::int64_t sasl_server_max_receive_size = 16 * limits::kib;
+  std::int32_t max_connections_per_ip = INT32_MAX;
+  std::string max_connections_per_ip_overrides{};
+
+  bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }
   bool joins() const { return !join.empty(); }

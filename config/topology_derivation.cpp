@@ -94,9 +94,13 @@ void derive_tls(member_reading& member, const cluster_options& cluster) {
     options.tls_certificate_file = cluster.tls_directory + "/node-{id}.pem";
     options.tls_key_file = cluster.tls_directory + "/node-{id}.key";
   }
-  for (auto* file : {&options.tls_ca_file, &options.tls_certificate_file, &options.tls_key_file})
+  for (auto* file : {&options.tls_ca_file, &options.tls_certificate_file, &options.tls_key_file,
+                     &options.ssl_certificate_file, &options.ssl_key_file})
     fill_in(*file, options);
   fill_in(options.audit_log_file, options);
+  for (auto& listener : options.listeners)
+    for (auto* file : {&listener.ssl_certificate_file, &listener.ssl_key_file})
+      fill_in(*file, options);
 }
 
 std::string ordinal(const member_reading& member) {

@@ -138,7 +138,7 @@ CAF_TEST(more replicas than brokers is a warning) {
 
 CAF_TEST(a properties file is recognised and each key is translated) {
   CAF_CHECK_EQUAL(hints_for("# Kafka\nlisteners=PLAINTEXT://localhost:1\nlog.dirs=./logs\r\nlog.retention.hours=168\n"
-                            "num.io.threads=8\n"),
+                            "background.threads=8\n"),
                   "Troupe reads TOML; convert it as follows | write listen = \"localhost:1\" | "
                   "write log.dirs = \"./logs\" | write log.retention.hours = 168 | "
                   "remove it; Troupe has no such option");

@@ -80,7 +80,8 @@ CAF_TEST(mistakes of the command line) {
   CAF_CHECK_EQUAL(mistake_of_listen({"9092"}),
                   "'9092' is not a valid address in --listen: write HOST:PORT, such as 127.0.0.1:9092 or [::1]:9092");
   CAF_CHECK_EQUAL(mistake_of_listen({"127.0.0.1:9092,secure"}),
-                  "unknown listener flag 'secure' in --listen: only ',insecure' and ',advertised=HOST:PORT' may follow "
+                  "unknown listener flag 'secure' in --listen: only ',insecure', ',name=NAME' and "
+                  "',advertised=HOST:PORT' may follow "
                   "the address");
   CAF_CHECK_EQUAL(mistake_of_listen({"127.0.0.1:9092,advertised=x"}),
                   "'advertised=x' has no address in --listen: write advertised=HOST:PORT");
