@@ -24,6 +24,7 @@
 namespace troupe {
 
 class admin_handover;
+class application;
 class port_reservation;
 
 /// Sizes that no configuration names, because there is nothing to choose. A simulation makes them tiny.
@@ -48,6 +49,7 @@ struct node_ports {
   descriptor_budget descriptors{};
   std::vector<std::shared_ptr<port_reservation>> reservations{}; ///< for listeners configured with port 0
   std::shared_ptr<const security::node_security> security{};     ///< null: created from the options
+  std::shared_ptr<const application> actor_types{};              ///< besides the built-in ones; may be null
 };
 
 struct node_parts {

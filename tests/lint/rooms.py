@@ -44,6 +44,11 @@ ROOMS = {
     "actors/broker": ["actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
                       "actors/partition", "runtime/base", "runtime/storage"],
     "actors/node": ["*"],
+    "runtime/worker": ["runtime/base", "runtime/client"],
+    "actors/worker": ["actors/client", "actors/interface", "actors/remote", "actors/supervision", "runtime/base",
+                      "runtime/client", "runtime/metadata", "runtime/record", "runtime/wire", "runtime/worker"],
+    "actors/application": ["actors/admin_client", "actors/client", "actors/interface", "actors/remote", "actors/supervision", "actors/worker",
+                           "runtime/base", "runtime/client", "runtime/metadata", "runtime/worker"],
     "actors/simulated": ["actors/interface", "runtime/base"],
     "actors/testing": ["*"],
     "cli": ["actors/node", "actors/client:delivery_queue", "actors/remote:error_codes", "runtime/base",
@@ -59,7 +64,9 @@ PUBLIC = {
     "actors/client": ["consumer", "group_consumer", "group_member", "producer", "transactional_producer"],
     "actors/remote": ["kafka_request", "remote_cluster"],
     "actors/node": ["embedded_node"],
-    "actors/testing": ["test_node"],
+    "actors/worker": ["actor_handler", "application", "boost_codec", "codec", "context", "handler", "json_codec", "message"],
+    "actors/application": ["cluster", "troupe"],
+    "actors/testing": ["test_cluster", "test_node"],
 }
 
 # What no public header may include, directly or not.

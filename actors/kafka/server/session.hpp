@@ -26,6 +26,10 @@
 
 #include <caf/actor_system.hpp>
 
+namespace troupe::worker {
+class worker_board;
+}
+
 namespace troupe::kafka {
 
 /// Unsent answers on all connections beyond which a Fetch returns no more than fetch_tight_bytes (and one batch
@@ -66,6 +70,7 @@ struct session_environment {
   std::shared_ptr<const troupe::security::node_security> security; ///< null: no ACLs, quotas or audit log
   troupe::security::principal principal; ///< set by the host of the session after authentication
   transaction_actor transactions = {};
+  std::shared_ptr<const worker::worker_board> workers = {}; ///< null in tests without a node
 };
 
 class session {

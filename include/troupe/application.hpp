@@ -1,0 +1,31 @@
+// A program that runs actors of your own.
+//
+//     int main(int argc, char** argv) { return troupe::application{}.add<count_orders>("count_orders").run(argc, argv);
+//     }
+#pragma once
+
+#include <troupe/handler.hpp>
+
+namespace troupe {
+
+/// The actor types of a program, by the names that `type` in an [[actor]] refers to.
+class application {
+public:
+  /// Each handler is T{arguments...}. Throws std::invalid_argument if the name is empty or already added.
+  template <detail::handler_code T, class... Arguments>
+  application& add(std::string name, Arguments... arguments) {
+    return add(std::move(name), handler_type::from([arguments...] { return T{arguments...}; }));
+  }
+  application& add(std::string name, handler_type type);
+
+  const std::map<std::string, handler_type, std::less<>>& types() const noexcept { return types_; }
+
+  /// Runs the `troupe` command line and returns its exit status. Nodes started by `node` and `up` have these types
+  /// besides the built-in ones.
+  int run(int argc, char** argv) const;
+
+private:
+  std::map<std::string, handler_type, std::less<>> types_;
+};
+
+} // namespace troupe

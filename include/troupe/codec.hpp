@@ -1,0 +1,73 @@
+// Converts between C++ values and the bytes of keys, values and store entries.
+//
+// Strings are stored as they are, numbers as decimal text. For a type of your own, specialize troupe::codec:
+//
+//     template <> struct troupe::codec<order> : troupe::json_codec<order> {};    // <troupe/json_codec.hpp>
+//     template <> struct troupe::codec<order> : troupe::boost_codec<order> {};   // <troupe/boost_codec.hpp>
+//     template <> struct troupe::codec<order> {
+//       static std::string encode(const order& value);
+//       static order decode(std::string_view data);                              // throws decode_error
+//     };
+#pragma once
+
+#include <charconv>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <type_traits>
+
+namespace troupe {
+
+/// The bytes are not a value of the requested type.
+class decode_error : public std::runtime_error {
+public:
+  /// The message names the expected format and quotes the start of `data`.
+  decode_error(std::string_view expected, std::string_view data, std::string_view reason = {});
+};
+
+template <class T>
+struct codec;
+
+template <>
+struct codec<std::string> {
+  static std::string encode(const std::string& value) { return value; }
+  static std::string decode(std::string_view data) { return std::string{data}; }
+};
+
+template <>
+struct codec<bool> {
+  static std::string encode(bool value) { return value ? "true" : "false"; }
+  static bool decode(std::string_view data) {
+    if (data != "true" && data != "false")
+      throw decode_error{"true or false", data};
+    return data == "true";
+  }
+};
+
+template <class T>
+requires std::is_arithmetic_v<T>
+struct codec<T> {
+  static std::string encode(T value) {
+    char text[64];
+    return {text, std::to_chars(text, text + sizeof text, value).ptr};
+  }
+  static T decode(std::string_view data) {
+    T value{};
+    auto [end, code] = std::from_chars(data.data(), data.data() + data.size(), value);
+    if (code != std::errc{} || end != data.data() + data.size())
+      throw decode_error{std::is_integral_v<T> ? "an integer" : "a number", data,
+                         code == std::errc::result_out_of_range ? "out of range" : ""};
+    return value;
+  }
+};
+
+/// The bytes of `value`: a view of it if it is text, else a string from its codec.
+template <class T>
+auto encoded(const T& value) {
+  if constexpr (std::is_convertible_v<const T&, std::string_view>)
+    return std::string_view{value};
+  else
+    return codec<T>::encode(value);
+}
+
+} // namespace troupe

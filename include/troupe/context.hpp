@@ -1,0 +1,130 @@
+// What a handler can do: send records, keep state and set timers.
+//
+// Each call of a handler is atomic: if it throws, its sends and store changes are discarded. Use a context or a store
+// only during a call. A violated limit or precondition throws, which fails that call.
+#pragma once
+
+#include <troupe/message.hpp>
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <typeinfo>
+
+namespace troupe {
+
+namespace worker {
+class call_state;
+class state_table;
+} // namespace worker
+
+namespace detail {
+
+class byte_store {
+public:
+  explicit byte_store(worker::state_table& table) : table_(&table) {}
+
+  const std::string* find(std::string_view key) const;
+  void set(std::string_view key, std::optional<std::string_view> value);
+  std::vector<std::string> keys() const;
+  std::size_t size() const;
+
+private:
+  worker::state_table* table_;
+};
+
+template <class T>
+using argument = std::conditional_t<std::is_same_v<T, std::string>, std::string_view, const T&>;
+
+} // namespace detail
+
+/// A key-value store in memory, private to one instance. Its changes are committed to the actor's changelog topic
+/// together with the input offsets, and restored wherever the instance runs next.
+template <class Key, class Value>
+class key_value_store {
+public:
+  explicit key_value_store(worker::state_table& table) : bytes_(table) {}
+
+  std::optional<Value> get(detail::argument<Key> key) const {
+    const auto* found = bytes_.find(encoded(key));
+    return found ? std::optional<Value>{codec<Value>::decode(*found)} : std::nullopt;
+  }
+  /// Throws std::length_error for an entry above 1,000,000 bytes, or if the stores would exceed store_max_bytes.
+  void put(detail::argument<Key> key, detail::argument<Value> value) { bytes_.set(encoded(key), encoded(value)); }
+  void erase(detail::argument<Key> key) { bytes_.set(encoded(key), std::nullopt); }
+  std::size_t size() const { return bytes_.size(); }
+
+  /// Calls visit(key, value) in the order of the encoded keys, which it copies and sorts. `visit` may change the store.
+  template <class Visitor>
+  void for_each(Visitor&& visit) const {
+    for (const auto& key : bytes_.keys())
+      if (const auto* value = bytes_.find(key))
+        visit(codec<Key>::decode(key), codec<Value>::decode(*value));
+  }
+
+private:
+  detail::byte_store bytes_;
+};
+
+/// A handle; copies refer to the same instance.
+class context {
+public:
+  using timer_id = std::uint64_t;
+  using timer_action = std::function<void(context&)>;
+
+  context() = default;
+  explicit context(std::shared_ptr<worker::call_state> state) : state_(std::move(state)) {}
+
+  /// The input is committed only after the record is written. If the actor lists outputs, `topic` must be one of them.
+  /// One call of a handler may send 64 MiB.
+  void send(std::string_view topic, const outgoing_message& what);
+  template <class Key, class Value>
+  void send(std::string_view topic, const Key& key, const Value& value) {
+    send(topic, {.key = encoded(key), .value = encoded(value)});
+  }
+
+  /// The store with this name, which must not contain '/'. Not available in cluster::consume().
+  template <class Key, class Value>
+  key_value_store<Key, Value>& store(std::string_view name) {
+    using typed = key_value_store<Key, Value>;
+    auto& slot = store_slot(name, typeid(typed));
+    if (!slot)
+      slot = std::make_shared<typed>(table(name));
+    return *static_cast<typed*>(slot.get());
+  }
+
+  /// Timers run between records and wait while outputs are backed up. They end with their handler: set them in start().
+  timer_id after(std::chrono::milliseconds delay, timer_action action);
+  timer_id every(std::chrono::milliseconds period, timer_action action);
+  void cancel(timer_id timer);
+  /// Milliseconds since 1970; virtual in tests.
+  std::int64_t now() const;
+
+  /// The actor's name, or the consumer's group.
+  const std::string& name() const;
+  /// The partition that this instance reads of each input; 0 if there is only one instance.
+  std::int32_t instance() const;
+  bool is_exactly_once() const;
+  const std::vector<std::string>& outputs() const;
+  /// The `options` table of the [[actor]].
+  const std::map<std::string, std::string, std::less<>>& options() const;
+  template <class T = std::string>
+  std::optional<T> option(std::string_view key) const {
+    auto found = options().find(key);
+    return found == options().end() ? std::nullopt : std::optional<T>{codec<T>::decode(found->second)};
+  }
+
+  /// With commit_policy::manual: commits the partition up to and including this record.
+  void commit(const message& handled);
+  /// Commits and ends the job after this call. In a placed actor, it stops this instance until it is restarted or
+  /// moved.
+  void stop();
+
+private:
+  std::shared_ptr<void>& store_slot(std::string_view name, const std::type_info& type);
+  worker::state_table& table(std::string_view name);
+
+  std::shared_ptr<worker::call_state> state_;
+};
+
+} // namespace troupe

@@ -1,0 +1,58 @@
+// Counts a handler's failures and decides between a retry, a dead letter and giving up.
+#pragma once
+
+#include <troupe/group_types.hpp>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace troupe::worker {
+
+struct failure_policy {
+  std::int64_t max_restarts = -1; ///< in a row; -1: no limit
+  std::int64_t max_attempts = 0;  ///< of a record before it is a dead letter; 0: there are no dead letters
+  std::int64_t backoff_ms = 10;
+  std::int64_t backoff_max_ms = 10'000;
+};
+
+struct handler_failure {
+  std::string error;
+  std::optional<client::named_partition> input{}; ///< empty: in a timer or a hook
+  std::int64_t record_offset = 0;
+  bool is_undecodable = false;    ///< a retry would fail again
+  bool is_instance_fault = false; ///< such as a full store; never makes the record a dead letter
+
+  /// One printable line of bounded length.
+  std::string to_string() const;
+};
+
+struct failed_record {
+  std::int64_t attempts = 0;
+  std::string error{};
+  bool is_dead_letter = false;
+};
+
+/// By offset.
+using failed_records = std::map<std::int64_t, failed_record>;
+
+class failure_tracker {
+public:
+  explicit failure_tracker(failure_policy policy) : policy_(policy) {}
+
+  /// The delay before the restart, or nothing if the policy allows none.
+  std::optional<std::int64_t> failed(const handler_failure& failure, std::int64_t now_ms);
+  /// The records that must go to the dead-letter topic instead of the handler.
+  failed_records dead_letters(const client::named_partition& input) const;
+  /// Forgets the records below these offsets. Until then they may be read again.
+  void committed(const client::offset_map& offsets);
+
+private:
+  failure_policy policy_;
+  std::map<client::named_partition, failed_records> records_;
+  std::int64_t other_failures_ = 0;
+  std::int64_t restarted_ms_ = 0;
+};
+
+} // namespace troupe::worker

@@ -1,0 +1,97 @@
+#include "runtime/worker/state_store.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe::worker {
+
+namespace {
+
+std::size_t entry_bytes(std::string_view key, std::optional<std::string_view> value) {
+  return value ? key.size() + value->size() + state_entry_overhead_bytes : 0;
+}
+
+} // namespace
+
+const std::string* state_table::find(std::string_view key) const {
+  auto found = cells_.find(key);
+  return found != cells_.end() && found->second.value ? &*found->second.value : nullptr;
+}
+
+std::optional<std::string> state_table::replace(entry& at, std::optional<std::string> value) {
+  auto& current = at.second.value;
+  store_.size_bytes_ = store_.size_bytes_ - entry_bytes(at.first, current) + entry_bytes(at.first, value);
+  size_ = size_ - current.has_value() + value.has_value();
+  return std::exchange(current, std::move(value));
+}
+
+result<void> state_table::set(std::string_view key, std::optional<std::string_view> value) {
+  auto found = cells_.find(key);
+  auto before = found == cells_.end() ? 0 : entry_bytes(key, found->second.value);
+  if (!value && before == 0)
+    return {};
+  if (auto size = name_.size() + key.size() + value.value_or("").size(); size > state_entry_max_bytes)
+    return fail(errc::too_large, "store '" + name_ + "': an entry of " + std::to_string(size)
+                                     + " bytes exceeds the limit of " + std::to_string(state_entry_max_bytes));
+  if (auto after = entry_bytes(key, value); after > before && store_.size_bytes_ - before + after > store_.max_bytes_)
+    return fail(errc::no_space, "store '" + name_ + "' is full: raise store_max_bytes (now "
+                                    + std::to_string(store_.max_bytes_) + ") or erase keys");
+  if (found == cells_.end())
+    found = cells_.emplace(key, cell{}).first;
+  const state_store::location where{this, &*found};
+  store_.undo_.emplace_back(where, replace(*found, std::optional<std::string>{value}));
+  if (!std::exchange(found->second.is_changed, true))
+    store_.changed_.push_back(where);
+  return {};
+}
+
+std::vector<std::string> state_table::sorted_keys() const {
+  std::vector<std::string> keys;
+  keys.reserve(size_);
+  for (const auto& [key, one] : cells_)
+    if (one.value)
+      keys.push_back(key);
+  std::ranges::sort(keys);
+  return keys;
+}
+
+state_table& state_store::table(std::string_view name) {
+  auto found = tables_.find(name);
+  if (found == tables_.end())
+    found = tables_.try_emplace(std::string{name}, *this, std::string{name}).first;
+  return found->second;
+}
+
+void state_store::roll_back() {
+  for (; !undo_.empty(); undo_.pop_back()) {
+    auto& [where, value] = undo_.back();
+    where.table->replace(*where.entry, std::move(value));
+  }
+}
+
+void state_store::take_changes(const change_visitor& visit) {
+  accept();
+  std::string key;
+  for (auto [in, entry] : changed_) {
+    key.assign(in->name_).append(1, state_name_separator).append(entry->first);
+    visit(key, entry->second.value);
+    entry->second.is_changed = false;
+    if (!entry->second.value)
+      in->cells_.erase(in->cells_.find(entry->first));
+  }
+  changed_.clear();
+}
+
+result<void> state_store::restore(std::string_view key, std::optional<std::string_view> value) {
+  auto separator = key.find(state_name_separator);
+  if (separator == std::string_view::npos)
+    return fail(errc::malformed, "the key does not start with a store name: another producer wrote to the changelog");
+  auto& in = table(key.substr(0, separator));
+  auto entry = in.cells_.try_emplace(std::string{key.substr(separator + 1)}).first;
+  in.replace(*entry, std::optional<std::string>{value});
+  if (!value)
+    in.cells_.erase(entry);
+  return {};
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,93 @@
+// The key-value stores of one instance: named tables with one undo log, one list of changes and one size limit.
+//
+//     changelog key = table name '/' key        changelog value = the value, or null for a deletion
+#pragma once
+
+#include "runtime/base/error.hpp"
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+namespace troupe::worker {
+
+/// Of a changelog record's key and value, which must fit the default max.message.bytes.
+constexpr std::size_t state_entry_max_bytes = 1'000'000;
+/// What an entry counts against the limit besides its key and value.
+constexpr std::size_t state_entry_overhead_bytes = 112;
+constexpr char state_name_separator = '/';
+
+class state_store;
+
+class state_table {
+public:
+  state_table(state_store& store, std::string name) : store_(store), name_(std::move(name)) {}
+
+  /// Valid until the next change; null if there is no such key.
+  const std::string* find(std::string_view key) const;
+  /// A null value deletes the key. Errors, which change nothing: too_large (the entry), no_space (the store).
+  result<void> set(std::string_view key, std::optional<std::string_view> value);
+  std::vector<std::string> sorted_keys() const;
+  std::size_t size() const noexcept { return size_; }
+
+private:
+  friend class state_store;
+
+  struct cell {
+    std::optional<std::string> value{}; ///< a deleted key keeps its cell until the deletion is taken
+    bool is_changed = false;
+  };
+  struct key_hash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+  using entry = std::pair<const std::string, cell>;
+
+  /// Returns the previous value.
+  std::optional<std::string> replace(entry& at, std::optional<std::string> value);
+
+  state_store& store_;
+  std::string name_;
+  std::unordered_map<std::string, cell, key_hash, std::equal_to<>> cells_;
+  std::size_t size_ = 0;
+};
+
+class state_store {
+public:
+  using change_visitor = std::function<void(std::string_view key, std::optional<std::string_view> value)>;
+
+  explicit state_store(std::size_t max_bytes) : max_bytes_(max_bytes) {}
+  state_store(const state_store&) = delete;
+  state_store& operator=(const state_store&) = delete;
+
+  state_table& table(std::string_view name);
+  std::size_t size_bytes() const noexcept { return size_bytes_; }
+
+  /// Keeps the changes since the last accept() or roll_back().
+  void accept() noexcept { undo_.clear(); }
+  void roll_back();
+
+  bool has_changes() const noexcept { return !changed_.empty(); }
+  /// Accepts, and visits one changelog record for each key that changed since the last call.
+  void take_changes(const change_visitor& visit);
+  /// Applies a changelog record, regardless of the limit: committed state must always load. Error: malformed.
+  result<void> restore(std::string_view key, std::optional<std::string_view> value);
+
+private:
+  friend class state_table;
+
+  struct location {
+    state_table* table;
+    state_table::entry* entry;
+  };
+
+  std::size_t max_bytes_;
+  std::size_t size_bytes_ = 0;
+  std::map<std::string, state_table, std::less<>> tables_;
+  std::vector<location> changed_;
+  std::vector<std::pair<location, std::optional<std::string>>> undo_;
+};
+
+} // namespace troupe::worker

@@ -1,0 +1,1 @@
+troupe_test(worker_cores ROOMS runtime/worker)
