@@ -8,5 +8,5 @@ add_custom_command(OUTPUT ${embedded}
 set_source_files_properties(http_session.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_library(actors/admin
   SOURCES ${embedded}
-  DEPENDS actors/interface actors/supervision runtime/base runtime/net runtime/metadata runtime/metrics runtime/record
+  DEPENDS actors/security actors/interface actors/supervision runtime/base runtime/net runtime/metadata runtime/metrics runtime/record
   LINK CAF::io spdlog::spdlog nlohmann_json::nlohmann_json)

@@ -1,6 +1,8 @@
 #include "actors/admin/admin_connection.hpp"
 
+#include "actors/admin/access_control.hpp"
 #include "actors/admin/health.hpp"
+#include "runtime/net/address.hpp"
 
 #include <sys/socket.h>
 
@@ -11,6 +13,7 @@ namespace {
 constexpr std::size_t read_size_bytes = 4 * limits::kib;
 /// How long a client may take to notice that no more is read: closing at once would lose what was just sent to it.
 constexpr int linger_ticks = 2;
+constexpr int handshake_ticks_max = 10;
 
 int socket_of(const admin_connection_state& state) { return static_cast<int>(state.handle.id()); }
 
@@ -31,8 +34,34 @@ void let_go(admin_connection_actor* self) {
   auto& state = self->state;
   if (state.ticks_to_close >= 0)
     return;
+  if (state.tls) { // close_notify, or the alert of a failed handshake
+    state.tls->close();
+    auto last = std::exchange(state.tls->output(), {});
+    ::send(socket_of(state), last.data(), last.size(), MSG_NOSIGNAL);
+  }
   ::shutdown(socket_of(state), SHUT_WR);
   state.ticks_to_close = linger_ticks;
+}
+
+void ask_for_page(admin_connection_actor* self, http_request request) {
+  auto& state = self->state;
+  request.client = {state.host, state.tls != nullptr, state.tls ? state.tls->peer_subject() : std::nullopt,
+                    std::exchange(state.authorization, request.authorization) != request.authorization};
+  self->send(state.pages, page_request{state.requests, std::move(request), caf::actor_cast<page_client>(self)});
+}
+
+void write_output(admin_connection_actor* self) {
+  auto& state = self->state;
+  auto out = state.core->take_output();
+  if (state.tls) {
+    state.tls->send(out);
+    auto encrypted = std::exchange(state.tls->output(), {});
+    out.assign(encrypted.begin(), encrypted.end());
+  }
+  if (out.empty())
+    return;
+  self->write(state.handle, out.size(), out.data());
+  self->flush(state.handle);
 }
 
 void pump(admin_connection_actor* self) {
@@ -43,20 +72,36 @@ void pump(admin_connection_actor* self) {
     if (auto health = health_page(state.environment, *request))
       state.core->answer(*health);
     else
-      self->send(state.pages, page_request{state.requests, std::move(*request), caf::actor_cast<page_client>(self)});
+      ask_for_page(self, std::move(*request));
   }
-  if (auto out = state.core->take_output(); !out.empty()) {
-    self->write(state.handle, out.size(), out.data());
-    self->flush(state.handle);
-  }
+  write_output(self);
   if (state.core->is_over())
     close_hard(self);
   else if (state.core->is_last())
     let_go(self);
 }
 
+void on_data(admin_connection_actor* self, std::string_view data) {
+  auto& state = self->state;
+  if (state.ticks_to_close >= 0)
+    return;
+  if (!state.tls) {
+    state.core->receive(data);
+  } else if (auto read = state.tls->receive(data, [&](std::string_view plain) { state.core->receive(plain); }); !read) {
+    if (read.error() != errc::end_of_input)
+      report_failed_login(state.environment, state.host, {}, "SSL", read.error().detail);
+    let_go(self);
+    return;
+  }
+  pump(self);
+}
+
 void on_tick(admin_connection_actor* self) {
   auto& state = self->state;
+  if (state.tls && !state.tls->is_established() && ++state.handshake_ticks > handshake_ticks_max) {
+    report_failed_login(state.environment, state.host, {}, "SSL", "the TLS handshake timed out");
+    state.ticks_to_close = 0;
+  }
   if (state.ticks_to_close == 0) {
     close_hard(self);
     return;
@@ -82,6 +127,9 @@ caf::behavior admin_connection(admin_connection_actor* self, caf::io::connection
   auto& state = self->state;
   state.handle = handle;
   state.core = std::make_unique<http_session>(*environment.clock, std::move(listener_host));
+  state.host = net::canonical_ip(self->remote_addr(handle)).value_or("");
+  if (environment.tls)
+    state.tls = std::make_unique<net::tls_channel>(environment.tls->accepting());
   state.environment = std::move(environment);
   state.pages = std::move(pages);
   self->ack_writes(handle, true);
@@ -93,8 +141,7 @@ caf::behavior admin_connection(admin_connection_actor* self, caf::io::connection
   self->set_down_handler([self](caf::down_msg&) { close_hard(self); });
   return {
       [self](const caf::io::new_data_msg& m) {
-        self->state.core->receive({m.buf.data(), m.buf.size()});
-        pump(self);
+        on_data(self, {m.buf.data(), m.buf.size()});
       },
       [self](const caf::io::data_transferred_msg& m) {
         self->state.core->sent(m.remaining);

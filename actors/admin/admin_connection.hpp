@@ -3,6 +3,7 @@
 
 #include "actors/admin/http_session.hpp"
 #include "actors/admin/pages.hpp"
+#include "runtime/net/tls_channel.hpp"
 
 #include <memory>
 
@@ -23,8 +24,12 @@ struct admin_connection_state {
   std::unique_ptr<http_session> core;
   admin_environment environment;
   pages_actor pages;
-  std::uint64_t requests = 0; ///< so far: the number of the newest
-  int ticks_to_close = -1;    ///< counts down once all is said
+  std::uint64_t requests = 0;            ///< so far: the number of the newest
+  int ticks_to_close = -1;               ///< counts down once all is said
+  std::unique_ptr<net::tls_channel> tls; ///< null for plain HTTP
+  std::string host;
+  std::optional<std::string> authorization; ///< of the previous request
+  int handshake_ticks = 0;
 };
 
 using admin_connection_actor = caf::stateful_actor<admin_connection_state, caf::io::broker>;

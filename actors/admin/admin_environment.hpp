@@ -1,17 +1,23 @@
 // What the admin pages show, and what they are told of the node. All of it is shared with those who write it.
 #pragma once
 
+#include "actors/interface/login_failure_log.hpp"
 #include "actors/supervision/supervision_log.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metrics/connection_table.hpp"
 #include "runtime/metrics/partition_table.hpp"
 #include "runtime/metrics/registry.hpp"
+#include "runtime/net/tls.hpp"
 
 #include <atomic>
 #include <memory>
 #include <mutex>
 #include <string>
 #include <utility>
+
+namespace troupe::security {
+class node_security;
+}
 
 namespace troupe::admin {
 
@@ -52,6 +58,11 @@ struct admin_environment {
   std::shared_ptr<std::atomic<node_phase>> phase = std::make_shared<std::atomic<node_phase>>(node_phase::starting);
   /// Whether this node knows a leader of the metadata quorum.
   std::shared_ptr<std::atomic<bool>> has_quorum = std::make_shared<std::atomic<bool>>(false);
+  bool requires_login = false;
+  bool enforces_acls = false;
+  std::shared_ptr<const security::node_security> security{};
+  std::shared_ptr<login_failure_log> failed_logins = std::make_shared<login_failure_log>();
+  net::tls_context_ptr tls{}; ///< set by the listener for a new connection
 };
 
 } // namespace troupe::admin

@@ -1,5 +1,8 @@
 #include "actors/admin/admin_listener.hpp"
 
+#include "actors/interface/certificate_reload.hpp"
+#include "runtime/net/socket.hpp"
+
 #include <chrono>
 
 #include <spdlog/spdlog.h>
@@ -13,14 +16,22 @@ constexpr auto tick_interval = std::chrono::seconds{1};
 
 caf::result<std::uint16_t> open(admin_listener_actor* self) {
   auto& settings = self->state.settings;
-  auto doorman = self->add_tcp_doorman(settings.port, settings.host.c_str(), true);
-  if (!doorman)
-    return doorman.error();
-  self->state.doorman = doorman->first;
-  settings.port = doorman->second;
-  auto host = settings.host.find(':') == std::string::npos ? settings.host : '[' + settings.host + ']';
-  spdlog::info("admin_listener: health, metrics and the dashboard are at http://{}:{}/", host, settings.port);
-  return doorman->second;
+  if (settings.tls) {
+    auto tls = net::tls_context::load(*settings.tls);
+    if (!tls) {
+      spdlog::error("admin_listener: {}", tls.error().detail);
+      return caf::sec::cannot_open_port;
+    }
+    self->state.tls = std::move(*tls);
+  }
+  auto socket = net::listen_at(net::address{settings.host, settings.port});
+  if (!socket)
+    return caf::make_error(caf::sec::cannot_open_port, socket.error().detail);
+  settings.port = net::port_of(socket->get());
+  self->state.doorman = self->add_doorman(socket->release());
+  spdlog::info("admin_listener: health, metrics and the dashboard are at {}://{}/", settings.tls ? "https" : "http",
+               net::written_address(settings.host, settings.port));
+  return settings.port;
 }
 
 void accept(admin_listener_actor* self, caf::io::connection_handle handle) {
@@ -31,6 +42,7 @@ void accept(admin_listener_actor* self, caf::io::connection_handle handle) {
     self->close(handle);
     return;
   }
+  state.environment.tls = state.tls;
   auto child =
       self->fork(admin_connection, handle, state.environment, state.settings.host + ',' + state.settings.allowed_hosts,
                  state.pages, caf::actor_cast<caf::actor>(self));
@@ -104,6 +116,8 @@ caf::behavior admin_listener(admin_listener_actor* self, admin_settings settings
       [self](admin_tick tick) {
         if (self->state.ends_with)
           return;
+        if (self->state.tls)
+          reload_certificates(*self->state.tls, "admin_listener");
         if (self->state.doorman)
           self->state.pause.update(self, *self->state.doorman);
         for (auto& child : self->state.connections)

@@ -14,6 +14,7 @@ struct admin_settings {
   std::uint16_t port = 9644; ///< 0: the system chooses
   std::size_t connections_max = 64;
   std::string allowed_hosts{}; ///< besides `host`: see is_own_host
+  std::optional<net::tls_settings> tls{};
 };
 
 /// Starts to listen. The answer is the port, or an error.
@@ -31,6 +32,7 @@ struct admin_listener_state {
   std::optional<caf::io::accept_handle> doorman;
   accept_pause pause;
   std::optional<caf::error> ends_with; ///< set: it ends once its connections have
+  net::tls_context_ptr tls;
 };
 
 using admin_listener_actor = caf::stateful_actor<admin_listener_state, caf::io::broker>;

@@ -27,6 +27,8 @@ std::string_view reason_of(unsigned status) {
     return "OK";
   case 400:
     return "Bad Request";
+  case 401:
+    return "Unauthorized";
   case 403:
     return "Forbidden";
   case 404:
@@ -164,6 +166,8 @@ std::string to_bytes(const http_response& response, bool head, bool keep_alive, 
   out.append("\r\nServer: troupe\r\nContent-Type: ").append(response.content_type);
   out.append("\r\nContent-Length: ").append(std::to_string(response.body.size()));
   out.append(keep_alive ? "\r\nConnection: keep-alive" : "\r\nConnection: close");
+  if (response.status == 401)
+    out.append("\r\nWWW-Authenticate: Basic realm=\"troupe\", charset=\"UTF-8\"");
   if (response.status == 405)
     out.append("\r\nAllow: GET, HEAD");
   // The page brings all that it needs with it, shows what strangers have written, and is nobody else's to embed.

@@ -5,15 +5,26 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace troupe::admin {
 
+/// What the connection knows about the sender of a request.
+struct http_client {
+  std::string host = "127.0.0.1";
+  bool uses_tls = false;
+  std::optional<std::string> certificate_subject{};
+  bool has_new_credentials = true; ///< not those of the connection's previous request
+};
+
 struct http_request {
   std::string path; ///< decoded; begins with '/'
   std::map<std::string, std::string> query;
-  bool head = false; ///< the answer's body is left out
+  bool head = false;           ///< the answer's body is left out
+  std::string authorization{}; ///< the header's value
+  http_client client{};
 
   /// The query's value as a number from 0 to `max`; `otherwise` if it is not there or is no number.
   std::uint64_t number(const std::string& name, std::uint64_t otherwise, std::uint64_t max) const;

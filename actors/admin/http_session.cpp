@@ -75,6 +75,7 @@ void http_session::take_header(const Parser& parser) {
   }
   http_request request;
   request.head = head_;
+  request.authorization = to_std(header[http::field::authorization]);
   if (!parse_target(to_std(header.target()), request)) {
     refuse(400, "malformed request path");
     return;

@@ -1,8 +1,10 @@
 #include "actors/admin/pages.hpp"
 
+#include "actors/admin/access_control.hpp"
 #include "actors/admin/dashboard.hpp"
 #include "actors/admin/v1_cluster.hpp"
 #include "actors/admin/v1_pages.hpp"
+#include "actors/interface/threads.hpp"
 #include "runtime/metrics/text.hpp"
 
 #include <algorithm>
@@ -16,15 +18,6 @@ namespace {
 constexpr std::size_t searches_max = 32;
 constexpr int search_ticks = 3;
 constexpr std::uint64_t records_default = 20;
-
-/// The name in "/v1/topics/NAME/records"; empty if it is another path.
-std::string topic_of_records(const std::string& path) {
-  constexpr std::string_view prefix = "/v1/topics/";
-  constexpr std::string_view suffix = "/records";
-  if (!path.starts_with(prefix) || !path.ends_with(suffix) || path.size() <= prefix.size() + suffix.size())
-    return {};
-  return path.substr(prefix.size(), path.size() - prefix.size() - suffix.size());
-}
 
 /// Where the partitions stand, those first that were written to last.
 std::vector<search_start> starts_of(const metrics::partition_table& table, const std::string& topic, bool& known,
@@ -63,7 +56,9 @@ http_response pages_state::page(const http_request& request) const {
 }
 
 void pages_state::request(page_request& request) {
-  if (auto topic = topic_of_records(request.what.path); !topic.empty())
+  if (auto refused = check_access(environment_, *view_->image, request.what))
+    self_->send(request.reply_to, page_reply{request.number, std::move(*refused)});
+  else if (auto topic = topic_of_records(request.what.path); !topic.empty())
     start_search(request, topic);
   else
     self_->send(request.reply_to, page_reply{request.number, page(request.what)});
@@ -133,6 +128,8 @@ void pages_state::give_up_old_searches() {
 
 pages_actor::behavior_type pages(pages_actor::stateful_pointer<pages_state> self, admin_environment environment) {
   auto* state = &self->state;
+  if (self->getf(caf::abstract_actor::is_detached_flag))
+    name_thread(pages_state::name);
   state->start(std::move(environment));
   return {
       [](const append_reply&) {},

@@ -8,7 +8,6 @@
 
 #include <utility>
 
-#include <caf/io/middleman.hpp>
 #include <spdlog/spdlog.h>
 
 namespace troupe {
@@ -92,10 +91,23 @@ private:
     plan_.coordinators.partitions = manager_;
     plan_.sessions.producer_ids = start_service(tree::producer_ids, kafka::producer_ids, plan_.sessions.controller);
     plan_.sessions.groups = start_service(tree::coordinator_host, coordinator_host, plan_.coordinators);
-    opening_ = plan_.listeners.size();
-    for (auto& listener : plan_.listeners)
-      children_.add(tree::kafka_listener, {.start = [this, &listener] { return open_listener(listener); }});
+    start_listeners();
     serve_when_ready();
+  }
+
+  void start_listeners() {
+    opening_ = plan_.listeners.size();
+    if (opening_ == 0)
+      return;
+    auto network = kafka::client_network::start(self_->system(), plan_.client_threads);
+    if (!network) {
+      escalate(restart_policy::exit, network.error().message());
+      return;
+    }
+    for (auto& listener : plan_.listeners) {
+      listener.settings.network = *network;
+      children_.add(tree::kafka_listener, {.start = [this, &listener] { return open_listener(listener); }});
+    }
   }
 
   /// Starts a child whose handle sessions keep across its restarts.
@@ -113,8 +125,7 @@ private:
     options->listener_name = which.name;
     auto sessions = plan_.sessions;
     sessions.options = std::move(options);
-    auto listener =
-        self_->system().middleman().spawn_broker(kafka::kafka_listener, which.settings, std::move(sessions));
+    auto listener = self_->spawn(kafka::kafka_listener, which.settings, std::move(sessions));
     // The first connection must already see every topic.
     self_->send(caf::actor_cast<view_subscriber>(listener), view_update{view_});
     self_->send(manager_, view_subscription{caf::actor_cast<view_subscriber>(listener)});
@@ -127,7 +138,8 @@ private:
                 serve_when_ready();
             },
             [this, listener, address](const caf::error& cause) {
-              auto why = "cannot listen at " + address + ": the port is in use or the address is not this machine's";
+              auto why = cause.context().match_elements<std::string>() ? cause.context().get_as<std::string>(0)
+                                                                       : "cannot listen at " + address;
               if (opening_ > 0) {
                 escalate(restart_policy::exit, why);
               } else if (cause != caf::sec::request_receiver_down) {

@@ -77,6 +77,7 @@ struct broker_plan {
   coordinator_host_settings coordinators;
   kafka::session_environment sessions;
   std::vector<listener> listeners;
+  kafka::thread_counts client_threads;
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

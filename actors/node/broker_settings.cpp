@@ -1,5 +1,7 @@
 #include "actors/node/broker_settings.hpp"
 
+#include "config/listener_security.hpp"
+
 #include <concepts>
 #include <string>
 
@@ -49,10 +51,10 @@ private:
 
 std::string listeners_text(const config::node_options& options, bool advertised) {
   std::string text;
-  for (auto& listener : options.listeners) {
+  for (auto& listener : config::effective_listeners(options)) {
     auto& host = advertised && !listener.advertised_host.empty() ? listener.advertised_host : listener.host;
     auto port = advertised && listener.advertised_port != 0 ? listener.advertised_port : listener.port;
-    text += (text.empty() ? "PLAINTEXT://" : ",PLAINTEXT://") + host + ":" + std::to_string(port);
+    text += (text.empty() ? "" : ",") + listener.name + "://" + host + ":" + std::to_string(port);
   }
   return text;
 }

@@ -19,7 +19,8 @@ struct descriptor_budget {
 };
 
 /// `limit` is RLIMIT_NOFILE. Clients get what the other components leave, which may be nothing.
-inline descriptor_budget divide_descriptors(std::size_t limit, const config::node_options& options) {
+inline descriptor_budget divide_descriptors(std::size_t limit, const config::node_options& options,
+                                            std::size_t client_threads = 0) {
   // Standard streams, event loops, the directory lock, the metadata log, compaction and checkpoints.
   constexpr std::size_t fixed = 32;
   auto share = [limit](std::size_t divisor, std::size_t most) {
@@ -33,7 +34,7 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   auto peer_links = std::max(2 * options.peers.size(), share(32, 256)); // brokers may join later
   auto reserved = fixed + static_cast<std::size_t>(options.journal_files) + 2 * options.listeners.size() + peer_links
                   + 2 * budget.written_segments + budget.read_segments + budget.admin_connections
-                  + budget.peer_handshakes;
+                  + budget.peer_handshakes + 3 * client_threads;
   budget.client_connections = limit - std::min(limit, reserved);
   return budget;
 }

@@ -185,7 +185,8 @@ private:
 };
 
 embedded_node::embedded_node(embedded_options options)
-    : parts_(std::make_unique<parts>(std::make_unique<node_system_config>(), nullptr, std::move(options))) {}
+    : parts_(
+        std::make_unique<parts>(std::make_unique<node_system_config>(options.node.num_io_threads), nullptr, options)) {}
 
 embedded_node::embedded_node(caf::actor_system& system, embedded_options options)
     : parts_(std::make_unique<parts>(nullptr, &system, std::move(options))) {}

@@ -1,9 +1,11 @@
 // The settings of a broker's actors, from the node's options.
+#include "actors/node/node_listeners.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/storage/disk.hpp"
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader.hpp"
+#include "config/listener_security.hpp"
 
 namespace troupe {
 
@@ -100,6 +102,8 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
                                                   const metadata_actors& cluster) {
   auto options = std::make_shared<kafka::session_options>();
   options->self = node_id{parts.options.node_id};
+  if (!parts.options.listeners.empty())
+    options->listener_name = config::effective_listeners(parts.options).front().name;
   options->data_directory = parts.options.data_directory;
   options->auto_create_topics = parts.options.auto_create_topics_enable;
   options->request_max_bytes = parts.options.socket_request_max_bytes;
@@ -173,12 +177,13 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   plan.coordinators = coordinator_settings_of(*parts, shared, cluster);
   plan.sessions = session_environment_of(*parts, shared, cluster);
   plan.sessions.system = &system;
-  auto endpoints = kafka_endpoints_of(options);
-  for (std::size_t i = 0; parts->ports.open_listeners && i < endpoints.size(); ++i)
-    plan.listeners.push_back(
-        {endpoints[i].listener,
-         {options.listeners[i].host, options.listeners[i].port, static_cast<std::size_t>(options.connections_max),
-          parts->ports.descriptors.client_connections}});
+  if (parts->ports.open_listeners) {
+    plan.client_threads = client_threads_of(options);
+    for (const auto& listener : config::effective_listeners(options)) {
+      plan.listeners.push_back({listener.name, listener_settings_of(listener, options)});
+      plan.listeners.back().settings.descriptors_max = parts->ports.descriptors.client_connections;
+    }
+  }
   return plan;
 }
 

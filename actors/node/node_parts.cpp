@@ -2,6 +2,7 @@
 
 #include "actors/node/broker_settings.hpp"
 #include "actors/node/node_peers.hpp"
+#include "config/admin_listener.hpp"
 #include "runtime/base/random.hpp"
 
 #include <algorithm>
@@ -89,6 +90,10 @@ admin::admin_environment watch_of(const node_parts& parts) {
   watch.data_directory = parts.options.data_directory;
   watch.own_thread = parts.ports.own_threads;
   watch.supervision = std::make_shared<supervision_log>(*parts.ports.clock);
+  watch.security = parts.ports.security;
+  watch.enforces_acls = parts.options.authorizer_enable;
+  if (auto admin = config::parse_admin_listener(parts.options.admin_listener, {}); admin && *admin)
+    watch.requires_login = config::admin_requires_login(**admin, parts.options);
   return watch;
 }
 

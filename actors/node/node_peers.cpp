@@ -2,13 +2,13 @@
 
 #include "actors/controller/raft_messages.hpp"
 #include "config/listener.hpp"
+#include "config/listener_security.hpp"
 #include "runtime/metadata/commands.hpp"
 
 namespace troupe {
 
 namespace {
 
-constexpr auto kafka_listener_name = "PLAINTEXT";
 /// Whoever knows a node dials it more often than that.
 constexpr std::int64_t look_around_ms = 2'000;
 
@@ -68,9 +68,8 @@ std::map<node_id, metadata::endpoint> configured_peers_of(const config::node_opt
 
 std::vector<metadata::endpoint> kafka_endpoints_of(const config::node_options& options) {
   std::vector<metadata::endpoint> endpoints;
-  for (auto& listener : options.listeners)
-    endpoints.push_back({kafka_listener_name + (endpoints.empty() ? "" : std::to_string(endpoints.size())),
-                         listener.advertised_host.empty() ? listener.host : listener.advertised_host,
+  for (auto& listener : config::effective_listeners(options))
+    endpoints.push_back({listener.name, listener.advertised_host.empty() ? listener.host : listener.advertised_host,
                          listener.advertised_port == 0 ? listener.port : listener.advertised_port});
   return endpoints;
 }

@@ -1,6 +1,7 @@
 #include "actors/node/node_startup.hpp"
 
 #include "actors/admin/admin_listener.hpp"
+#include "actors/node/node_listeners.hpp"
 #include "actors/node/node_watch.hpp"
 #include "runtime/net/socket.hpp"
 
@@ -33,7 +34,8 @@ result<void> choose_port(config::listener_options& listener, node_ports& ports) 
 result<void> budget_descriptors(const config::node_options& options, node_ports& ports) {
   rlimit limit{RLIM_INFINITY, RLIM_INFINITY};
   ::getrlimit(RLIMIT_NOFILE, &limit);
-  auto& budget = ports.descriptors = divide_descriptors(limit.rlim_cur, options);
+  auto threads = client_threads_of(options);
+  auto& budget = ports.descriptors = divide_descriptors(limit.rlim_cur, options, threads.network + threads.login);
   auto& sizes = ports.sizes;
   sizes.segments.open_files_max = std::min(sizes.segments.open_files_max, budget.written_segments);
   sizes.reading.open_segments_max = std::min(sizes.reading.open_segments_max, budget.read_segments);
@@ -74,12 +76,15 @@ caf::actor spawn_admin_listener(caf::actor_system& system, const node_parts& par
   admin::admin_settings settings{where.host, where.port};
   settings.connections_max = std::min(settings.connections_max, parts.ports.descriptors.admin_connections);
   settings.allowed_hosts = parts.options.admin_allowed_hosts;
+  settings.tls = admin_tls_of(where, parts.options);
   return system.middleman().spawn_broker(admin::admin_listener, std::move(settings), parts.watch);
 }
 
 result<node_parts> prepare_node(caf::actor_system& system, config::node_options options, node_ports ports) {
   if (!ports.open_listeners)
     return open_node(options, ports);
+  if (auto checked = check_listener_security(options); !checked)
+    return fail(std::move(checked));
   if (auto divided = budget_descriptors(options, ports); !divided)
     return fail(std::move(divided));
   for (auto& listener : options.listeners)

@@ -7,7 +7,9 @@ namespace troupe {
 
 /// How CAF runs a node best; measured. Brings the middleman, which listeners need.
 struct node_system_config : caf::actor_system_config {
-  node_system_config();
+  node_system_config() : node_system_config(0) {}
+  /// `workers` is the option num_io_threads.
+  explicit node_system_config(std::int32_t workers);
 };
 
 } // namespace troupe

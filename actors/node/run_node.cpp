@@ -153,7 +153,7 @@ int run_node(const config::node_options& options, const std::function<void()>& w
   node_ports ports{&storage::posix_file_system(), &clock, system_seed()};
   stop_signals signals;
   ending end;
-  node_system_config config;
+  node_system_config config{options.num_io_threads};
   caf::actor_system system{config};
   signals.mask(SIG_UNBLOCK); // during recovery end_at_signals() applies
   auto parts = prepare_node(system, options, ports);

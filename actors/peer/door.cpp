@@ -1,6 +1,7 @@
 #include "actors/peer/door.hpp"
 
 #include "actors/interface/certificate_reload.hpp"
+#include "actors/interface/threads.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/base/clock.hpp"
 
@@ -87,7 +88,7 @@ void door::loop() {
   sigset_t signals;
   sigfillset(&signals); // those of the process are for others; a broken pipe is an ordinary answer here
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-  ::pthread_setname_np(::pthread_self(), "peer-door");
+  name_thread("peer-handshake");
   for (;;) {
     {
       std::lock_guard lock{mutex_};

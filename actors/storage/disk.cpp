@@ -1,5 +1,6 @@
 #include "actors/storage/disk.hpp"
 
+#include "actors/interface/threads.hpp"
 #include "actors/scheduler/blocking_section.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/log/partition_recovery.hpp"
@@ -401,7 +402,10 @@ threaded_disk::threaded_disk(caf::actor_config& config, std::shared_ptr<storage:
                              metrics = std::move(metrics)] { return disk(this, journal, files, directory, metrics); }) {
 }
 
-threaded_disk::behavior_type threaded_disk::make_behavior() { return std::exchange(begin_, {})(); }
+threaded_disk::behavior_type threaded_disk::make_behavior() {
+  name_thread(name());
+  return std::exchange(begin_, {})();
+}
 
 /// A partition hands over a small batch, and nothing has been written for a moment.
 bool threaded_disk::is_written_by_sender(const caf::mailbox_element& what, caf::execution_unit* context) const {

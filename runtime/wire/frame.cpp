@@ -45,7 +45,7 @@ result<bool> frame_reader::take_size(std::string_view& data) {
     return false;
   size_field_filled_ = 0;
   auto size = load_be<std::int32_t>(size_field_);
-  if (size < frame_min_bytes)
+  if (size < (allows_short_ ? 1 : frame_min_bytes))
     return fail(errc::malformed, "a frame of " + std::to_string(size) + " bytes");
   if (static_cast<std::size_t>(size) > max_bytes_)
     return fail(errc::too_large,

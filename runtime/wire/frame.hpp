@@ -21,6 +21,8 @@ public:
 
   /// For the frames whose size has not been read yet.
   void set_max_bytes(std::size_t max_bytes) noexcept { max_bytes_ = max_bytes; }
+  /// For bare SASL tokens, which have no header and may be a single byte.
+  void allow_short_frames(bool allow) noexcept { allows_short_ = allow; }
 
   /// Takes bytes from the front of `data` up to the end of the next frame and gives that frame (without its
   /// size); nothing when all of `data` was taken and the frame goes on. Errors, after which the stream makes
@@ -38,6 +40,7 @@ private:
   void grow(std::size_t arriving);
 
   std::size_t max_bytes_;
+  bool allows_short_ = false;
   char size_field_[4] = {};
   std::size_t size_field_filled_ = 0;
   std::size_t size_ = 0;   // of the current frame; 0 while its size is being read

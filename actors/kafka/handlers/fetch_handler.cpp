@@ -37,8 +37,8 @@ public:
   ~fetch_operation() override { hold(0); }
 
   void start(const operation_context& context) {
-    request_.max_bytes = static_cast<std::int32_t>(
-        std::min<std::int64_t>(request_.max_bytes, context.environment.options->fetch_max_bytes));
+    request_.max_bytes = static_cast<std::int32_t>(std::min<std::int64_t>(
+        {request_.max_bytes, context.environment.options->fetch_max_bytes, context.environment.fetch_quota_bytes}));
     request_.min_bytes = std::min(request_.min_bytes, request_.max_bytes); // KIP-541
     memory_ = context.environment.budget;
     sessions_ = context.environment.fetch_sessions;

@@ -1,213 +1,285 @@
 #include "actors/kafka/server/connection.hpp"
 
-#include <algorithm>
+#include "actors/kafka/server/pinned_actor.hpp"
+#include "actors/kafka/server/session_behavior.hpp"
+#include "actors/security/node_security.hpp"
+#include "runtime/net/stream.hpp"
 
-#include <caf/io/middleman.hpp>
+#include <array>
+
 #include <spdlog/spdlog.h>
-#include <sys/socket.h>
 
 namespace troupe::kafka {
 
 namespace {
 
-// Reads begin small, so that thousands of idle connections cost little, and grow while they come back full.
-constexpr std::size_t read_size_min_bytes = 4 * limits::kib;
-constexpr std::size_t read_size_max_bytes = 256 * limits::kib;
-/// A long answer is handed to CAF in pieces of this size, two at a time: the thread that serves all connections turns
-/// to the others in between, and a piece that was just copied is still in the processor's cache when the kernel copies
-/// it.
-constexpr std::size_t piece_bytes = 256 * limits::kib;
-/// How soon a connection that was halted for the sake of all others looks whether it may go on.
-constexpr auto retry_after = std::chrono::milliseconds{10};
+/// A connection reads and writes about this much before the thread's other connections get their turn.
+constexpr std::size_t turn_bytes = 1 * limits::mib;
+constexpr std::size_t login_read_bytes = 4 * limits::kib;
+/// How soon a connection that paused for the node's memory budget checks again.
+constexpr auto budget_retry_interval = std::chrono::milliseconds{10};
 
-void set_read_size(connection_actor* self, std::size_t size) {
-  auto& state = self->state;
-  if (state.read_size_bytes != size) {
-    state.read_size_bytes = size;
-    self->configure_read(state.handle, caf::io::receive_policy::at_most(size));
+class client_connection {
+public:
+  client_connection(pinned_actor* self, connection_setup setup)
+      : self_(self), keep_alive_(self->ctrl()), setup_(std::move(setup)),
+        stream_(std::move(setup_.client.socket), setup_.tls ? setup_.tls->accepting() : nullptr),
+        session_(own_environment(), std::move(setup_.view)), awaits_tls_(setup_.tls != nullptr),
+        last_moved_ns_(session_.now_ns()),
+        login_deadline_ns_(last_moved_ns_ + (setup_.login_timeout_ms + setup_.delay_ms) * ns_per_ms) {
+    if (setup_.sasl)
+      session_.require_sasl(*setup_.sasl, setup_.tls || setup_.client.from.is_loopback());
+    node().metrics->connections_accepted.add();
+    entry_ = metrics::connection_table::add(node().metrics->connections, setup_.client.from.to_string(),
+                                            node().clock->wall());
   }
-}
 
-// Whoever monitors stays in a list of the one that is monitored until he says so.
-void end(connection_actor* self) {
-  self->demonitor(self->state.listener);
-  self->quit();
-}
-
-// A graceful close waits for a peer that may never read; this one does not.
-void close_hard(connection_actor* self, std::string_view why) {
-  spdlog::debug("connection {}: closed: {}", self->state.handle.id(), why);
-  ::shutdown(static_cast<int>(self->state.handle.id()), SHUT_RDWR);
-  self->close(self->state.handle);
-  end(self);
-}
-
-void write_what_is_ready(connection_actor* self) {
-  auto& core = *self->state.core;
-  if (core.undelivered() > piece_bytes)
-    return;
-  auto& out = self->wr_buf(self->state.handle);
-  auto before = out.size();
-  core.drain(out, piece_bytes);
-  if (out.size() > before) {
-    core.set_undelivered(core.undelivered() + out.size() - before);
-    self->state.entry->sent_bytes.add_alone(out.size() - before);
-    self->flush(self->state.handle);
+  caf::behavior start() {
+    self_->set_exit_handler([this](caf::exit_msg&) { close("the node is shutting down"); });
+    self_->set_down_handler([this](caf::down_msg&) { close("the listener stopped"); });
+    auto listener = caf::actor_cast<caf::actor>(setup_.listener);
+    auto watch = net::socket_watch::create(setup_.ticket->network, stream_.descriptor(), socket_callback());
+    if (!watch || !listener) {
+      close(watch ? "the listener stopped" : watch.error().detail);
+      return {};
+    }
+    watch_ = std::move(*watch);
+    self_->monitor(listener);
+    if (setup_.delay_ms > 0)
+      pause(std::chrono::milliseconds{setup_.delay_ms});
+    pump();
+    return session_handlers(
+        [this](auto& message) {
+          session_.on(message);
+          pump_after_mailbox();
+        },
+        [this](caf::get_atom) { on_readable(); }, [this](caf::put_atom) { clear_and_pump(awaits_writable_); },
+        [this](caf::flush_atom) { clear_and_pump(pump_is_due_); },
+        [this](connection_resume) { clear_and_pump(paused_); }, [this](connection_tick) { on_tick(); },
+        [this](connection_drain) {
+          draining_ = true;
+          pump();
+        });
   }
-}
 
-/// For those who watch.
-void show(connection_state& state) {
-  state.entry->requests.set(static_cast<std::int64_t>(state.core->requests()));
-  state.entry->waiting_requests.set(static_cast<std::int64_t>(state.core->waiting_requests()));
-  state.entry->unsent_bytes.set(static_cast<std::int64_t>(state.core->unsent()));
-  if (!state.has_name && !state.core->client_name().empty()) {
-    state.has_name = true;
-    state.entry.client(state.core->client_name());
+private:
+  const session_environment& node() const { return session_.environment(); }
+
+  session_environment own_environment() {
+    auto environment = std::move(setup_.environment);
+    environment.self = caf::actor_cast<session_client>(keep_alive_);
+    environment.principal = {};
+    environment.principal.host = environment.client_address = setup_.client.from.host();
+    return environment;
   }
-}
 
-bool may_read(const connection_state& state) {
-  return !state.draining && state.core->unsent() < state.core->unsent_limit() && state.core->wants_input();
-}
-
-// CAF loses a `trigger` that comes in the same round of its event loop as the `halt`, and the other way round: the
-// connection would never be read again. So a connection is only halted while it is being read (in on_data), and only
-// triggered by way of a function that is posted to the loop, which runs in a later round; a mere message to itself may
-// still be handled in this one.
-void halt_if_needed(connection_actor* self) {
-  auto& state = self->state;
-  if (!state.halted && !may_read(state)) {
-    state.halted = true;
-    self->halt(state.handle);
+  /// Sends `get` when the socket is readable and `put` when it is writable. CAF matches atoms faster than structs.
+  std::function<void(net::socket_event)> socket_callback() const {
+    return [self = self_, address = self_->address()](net::socket_event event) {
+      auto atom = event == net::socket_event::readable ? caf::get_atom::get_value() : caf::put_atom::get_value();
+      if (auto alive = caf::actor_cast<caf::strong_actor_ptr>(address))
+        self->enqueue_from_network_thread(caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, atom));
+    };
   }
-}
 
-void resume_if_possible(connection_actor* self) {
-  auto& state = self->state;
-  if (!state.halted || state.resume_sent)
-    return;
-  if (may_read(state)) {
-    state.resume_sent = true;
-    self->system().middleman().backend().post(
-        [me = caf::actor_cast<caf::actor>(self)] { caf::anon_send(me, connection_resume{}); });
-  } else if (state.core->waits_for_others()) { // which do not say when they are done
-    state.resume_sent = true;
-    self->delayed_send(self, retry_after, connection_resume{});
+  bool is_logging_in() const { return awaits_tls_ || (node().sasl && !node().sasl->is_authenticated()); }
+
+  bool may_read() const {
+    return !closed_ && !paused_ && !draining_ && session_.unsent() < session_.unsent_limit() && session_.wants_input();
   }
-}
 
-void resume(connection_actor* self) {
-  auto& state = self->state;
-  state.resume_sent = false;
-  if (state.halted && may_read(state)) {
-    state.halted = false;
-    self->trigger(state.handle);
+  void on_readable() {
+    awaits_readable_ = false;
+    for (std::size_t total = 0; total < turn_bytes && may_read();) {
+      auto size = stream_.read([this](std::string_view data) { receive(data); },
+                               is_logging_in() ? login_read_bytes : net::stream::read_max_bytes);
+      if (!size) {
+        size.error() == errc::end_of_input ? close(size.error().detail) : reject(size.error().detail);
+        return;
+      }
+      finish_tls();
+      last_moved_ns_ = session_.now_ns();
+      total += *size;
+      if (*size < net::stream::read_max_bytes)
+        break;
+    }
+    if (!has_name_ && !session_.client_name().empty()) {
+      has_name_ = true;
+      entry_.client(session_.client_name());
+    }
+    pump();
   }
-}
 
-/// Writes what is ready, and reads on if there is room again.
-void pump(connection_actor* self) {
-  auto& state = self->state;
-  write_what_is_ready(self);
-  if (state.core->failed() && state.core->unsent() == 0)
-    close_hard(self, state.core->failure());
-  else if (state.draining && state.core->idle() && state.core->unsent() == 0)
-    close_hard(self, "the node is shutting down");
-  else
-    resume_if_possible(self);
-}
-
-void on_data(connection_actor* self, caf::io::new_data_msg& message) {
-  auto& state = self->state;
-  state.last_moved_ns = state.core->now_ns();
-  auto size = message.buf.size();
-  if (!state.draining)
-    state.core->receive({message.buf.data(), size});
-  state.entry->received_bytes.add_alone(size);
-  show(state);
-  if (size >= state.read_size_bytes && size < read_size_max_bytes)
-    set_read_size(self, std::min(size * 4, read_size_max_bytes));
-  halt_if_needed(self);
-  pump(self);
-}
-
-void on_sent(connection_actor* self, const caf::io::data_transferred_msg& message) {
-  auto& state = self->state;
-  state.last_moved_ns = state.core->now_ns();
-  state.core->set_undelivered(message.remaining);
-  pump(self);
-  show(state);
-}
-
-void on_tick(connection_actor* self) {
-  auto& state = self->state;
-  state.core->tick();
-  auto why = state.core->overdue(state.core->now_ns() - state.last_moved_ns, state.core->unsent() > 0);
-  if (!why.empty()) {
-    close_hard(self, why);
-    return;
+  void receive(std::string_view data) {
+    finish_tls();
+    entry_->received_bytes.add_alone(data.size());
+    if (!closed_)
+      session_.receive(data);
   }
-  pump(self);
-}
 
-template <class Message>
-auto pass_on(connection_actor* self) {
-  return [self](Message& message) {
-    self->state.core->on(message);
-    pump(self);
-  };
-}
+  /// A client certificate names the principal, unless SASL will.
+  void finish_tls() {
+    if (closed_ || !awaits_tls_ || !stream_.tls()->is_established())
+      return;
+    if (auto subject = stream_.tls()->peer_subject(); subject && !setup_.sasl) {
+      auto user = node().security->user_of_certificate(*subject);
+      if (!user) {
+        reject(user.error().detail);
+        return;
+      }
+      session_.set_user(*user);
+      node().metrics->authentications.add();
+      node().security->audit_login(node().principal, node().options->listener_name, "SSL");
+    }
+    awaits_tls_ = false;
+  }
+
+  void write() {
+    std::array<std::string_view, net::stream::write_parts_max> parts;
+    for (std::size_t total = 0; !awaits_writable_;) {
+      auto count = session_.gather(parts, turn_bytes);
+      auto buffered = stream_.buffered_bytes();
+      if (count == 0 && buffered == 0)
+        break;
+      auto size = stream_.write({parts.data(), count});
+      if (!size) {
+        close(size.error().detail);
+        return;
+      }
+      session_.consume(*size);
+      entry_->sent_bytes.add_alone(*size);
+      total += *size;
+      auto moved = *size > 0 || stream_.buffered_bytes() < buffered;
+      if (moved)
+        last_moved_ns_ = session_.now_ns();
+      if (!moved || stream_.buffered_bytes() > 0 || total >= turn_bytes) {
+        awaits_writable_ = true;
+        watch_->wait(net::socket_event::writable);
+      }
+    }
+    session_.set_undelivered(stream_.buffered_bytes());
+  }
+
+  /// Writes what is ready, then closes or waits for input.
+  void pump() {
+    if (closed_)
+      return;
+    self_->use_login_thread(is_logging_in());
+    if (!is_logging_in())
+      login_deadline_ns_ = INT64_MAX;
+    else if (!session_.failure().empty())
+      report_failed_login(session_.failure());
+    if (!session_.is_revoked())
+      write();
+    entry_->requests.set(static_cast<std::int64_t>(session_.requests()));
+    entry_->waiting_requests.set(static_cast<std::int64_t>(session_.waiting_requests()));
+    entry_->unsent_bytes.set(static_cast<std::int64_t>(session_.unsent()));
+    if (session_.is_revoked() || (session_.failed() && session_.unsent() == 0))
+      close(session_.failure());
+    else if (draining_ && session_.idle() && session_.unsent() == 0)
+      close("the node is shutting down");
+    else if (!awaits_readable_)
+      await_input();
+  }
+
+  void await_input() {
+    if (may_read()) {
+      awaits_readable_ = true;
+      watch_->wait(net::socket_event::readable);
+    } else if (!paused_ && session_.waits_for_others()) {
+      pause(budget_retry_interval);
+    }
+  }
+
+  /// Lets the responses to all replies in the mailbox leave in one write.
+  void pump_after_mailbox() {
+    if ((session_.has_output() || !awaits_readable_ || !session_.failure().empty())
+        && !std::exchange(pump_is_due_, true))
+      self_->send(self_, caf::flush_atom::value);
+  }
+
+  void clear_and_pump(bool& flag) {
+    flag = false;
+    pump();
+  }
+
+  void pause(std::chrono::milliseconds time) {
+    paused_ = true;
+    self_->delayed_send(self_, time, connection_resume{});
+  }
+
+  void on_tick() {
+    session_.tick();
+    auto now_ns = session_.now_ns();
+    if (now_ns > login_deadline_ns_)
+      reject(awaits_tls_ ? "the TLS handshake timed out" : "the SASL exchange timed out");
+    else if (auto why = session_.overdue(now_ns - last_moved_ns_, session_.unsent() > 0); !why.empty())
+      close(why);
+    pump();
+  }
+
+  void reject(const std::string& cause) {
+    if (is_logging_in())
+      report_failed_login(cause);
+    close(cause);
+  }
+
+  void report_failed_login(const std::string& cause) {
+    if (std::exchange(failure_reported_, true))
+      return;
+    const auto& host = node().client_address;
+    auto user = awaits_tls_ ? std::string{} : node().sasl->user();
+    node().metrics->authentication_failures.add();
+    node().security->audit_login(user.empty() ? node().principal : security::principal::of_user(user, host),
+                                 node().options->listener_name, awaits_tls_ ? "SSL" : node().sasl->method(), cause);
+    setup_.network->failed_logins().add("kafka_listener", host, user, cause, session_.now_ns());
+  }
+
+  void close(std::string_view why) {
+    if (std::exchange(closed_, true))
+      return;
+    spdlog::debug("connection {}: closed: {}", setup_.client.from.to_string(), printable(why));
+    self_->demonitor(setup_.listener); // or it would stay in the listener's list
+    self_->quit();
+  }
+
+  pinned_actor* self_;
+  caf::strong_actor_ptr keep_alive_; ///< so that the actor always terminates on one of its own threads
+  connection_setup setup_;
+  net::stream stream_;
+  std::unique_ptr<net::socket_watch> watch_;
+  session session_;
+  metrics::connection_table::entry entry_;
+  bool awaits_tls_;
+  std::int64_t last_moved_ns_; ///< the last byte, in or out
+  std::int64_t login_deadline_ns_;
+  bool awaits_readable_ = false;
+  bool awaits_writable_ = false;
+  bool pump_is_due_ = false;
+  bool paused_ = false;
+  bool draining_ = false;
+  bool closed_ = false;
+  bool has_name_ = false;
+  bool failure_reported_ = false;
+};
+
+class connection_actor final : public pinned_actor {
+public:
+  connection_actor(caf::actor_config& config, connection_setup setup)
+      : pinned_actor(config, *setup.ticket), state_(std::make_unique<client_connection>(this, std::move(setup))) {}
+
+  const char* name() const override { return "connection"; }
+  caf::behavior make_behavior() override { return state_->start(); }
+  void on_exit() override { state_.reset(); }
+
+private:
+  std::unique_ptr<client_connection> state_;
+};
 
 } // namespace
 
-caf::behavior connection(connection_actor* self, caf::io::connection_handle handle, session_environment environment,
-                         view_ptr view, const caf::actor& listener) {
-  auto& state = self->state;
-  state.handle = handle;
-  environment.self = caf::actor_cast<session_client>(self);
-  environment.client_address = self->remote_addr(handle);
-  environment.metrics->connections_accepted.add();
-  state.entry = metrics::connection_table::add(
-      environment.metrics->connections, self->remote_addr(handle) + ":" + std::to_string(self->remote_port(handle)),
-      environment.clock->wall());
-  state.core = std::make_unique<session>(std::move(environment), std::move(view));
-  state.last_moved_ns = state.core->now_ns();
-  self->ack_writes(handle, true);
-  set_read_size(self, read_size_min_bytes);
-  self->set_exit_handler([self](caf::exit_msg&) { close_hard(self, "the node is shutting down"); });
-  // Nobody would count it any more, give it new views, or end it.
-  state.listener = listener.address();
-  self->monitor(listener);
-  self->set_down_handler([self](caf::down_msg&) { close_hard(self, "the listener stopped"); });
-  return {
-      [self](caf::io::new_data_msg& m) { on_data(self, m); },
-      [self](const caf::io::data_transferred_msg& m) { on_sent(self, m); },
-      [self](const caf::io::connection_closed_msg&) { end(self); },
-      pass_on<append_reply>(self),
-      pass_on<fetch_reply>(self),
-      pass_on<fetch_wakeup>(self),
-      pass_on<list_offset_reply>(self),
-      pass_on<epoch_end_reply>(self),
-      pass_on<delete_records_reply>(self),
-      pass_on<partition_size_reply>(self),
-      pass_on<active_producers_reply>(self),
-      pass_on<controller_reply>(self),
-      pass_on<producer_id_reply>(self),
-      pass_on<group_reply>(self),
-      pass_on<transaction_reply>(self),
-      pass_on<request_deadline>(self),
-      pass_on<view_update>(self),
-      [self](connection_tick) { on_tick(self); },
-      [self](connection_resume) {
-        resume(self);
-        pump(self);
-      },
-      [self](connection_drain) {
-        self->state.draining = true;
-        pump(self);
-      },
-  };
+caf::actor spawn_connection(caf::actor_system& system, connection_setup setup) {
+  return system.spawn<connection_actor>(std::move(setup));
 }
 
 } // namespace troupe::kafka

@@ -1,42 +1,37 @@
-// One client connection: the CAF broker (I/O actor) around a session. It reads at most what the session wants, writes
-// what the session has ready, and closes hard when either side breaks a rule or goes quiet.
+// One client connection: the actor between a socket and a session. It reads while the session wants input, writes what
+// the session has ready, and closes when the client breaks a rule or goes quiet.
 #pragma once
 
+#include "actors/kafka/server/authenticator.hpp"
+#include "actors/kafka/server/client_network.hpp"
 #include "actors/kafka/server/session.hpp"
-
-#include <caf/io/broker.hpp>
+#include "runtime/net/socket.hpp"
+#include "runtime/net/tls.hpp"
 
 namespace troupe::kafka {
 
 /// INTERNAL: the listener's heartbeat to its connections: look for clients and requests that take too long.
 struct connection_tick {};
-/// INTERNAL: a connection that was halted looks whether it may go on.
+/// INTERNAL: a connection that paused reading checks whether it may go on.
 struct connection_resume {};
-/// INTERNAL: the node stops: read no more, answer what is under way, and close.
+/// INTERNAL: the node stops: read no more, answer the requests in flight, and close.
 struct connection_drain {};
 
-struct connection_state {
-  static inline const char* name = "connection";
-
-  connection_state() = default; // no aggregate: CAF would pass itself as the first member
-
-  caf::io::connection_handle handle;
+struct connection_setup {
+  net::accepted_socket client;
+  std::shared_ptr<client_network> network;
+  client_network::ticket ticket;
+  net::tls_context_ptr tls; ///< null: plaintext
+  std::optional<sasl_settings> sasl;
+  std::int64_t login_timeout_ms = 0;
+  std::int32_t delay_ms = 0; ///< before the first read, for the connection rate quota
+  session_environment environment;
+  view_ptr view;
   caf::actor_addr listener;
-  std::unique_ptr<session> core;
-  metrics::connection_table::entry entry;
-  bool has_name = false; ///< the entry
-  std::size_t read_size_bytes = 0;
-  bool halted = false;
-  bool resume_sent = false;
-  bool draining = false;
-  std::int64_t last_moved_ns = 0; ///< the last byte, in or out
 };
 
-using connection_actor = caf::stateful_actor<connection_state, caf::io::broker>;
-
-/// The behaviour of a connection that was just accepted. `environment.self` is filled in here. Ends with the listener.
-caf::behavior connection(connection_actor* self, caf::io::connection_handle handle, session_environment environment,
-                         view_ptr view, const caf::actor& listener);
+/// The connection ends with its listener.
+caf::actor spawn_connection(caf::actor_system& system, connection_setup setup);
 
 } // namespace troupe::kafka
 

@@ -4,6 +4,7 @@
 #include "actors/kafka/access/group_rules.hpp"
 #include "actors/kafka/access/topic_rules.hpp"
 #include "actors/kafka/access/transaction_rules.hpp"
+#include "actors/kafka/server/authenticator.hpp"
 #include "actors/kafka/server/handlers.hpp"
 
 #include <array>
@@ -32,6 +33,7 @@ constexpr api_row api_rows[] = {
     {api_key::sync_group, checked<rules::sync_group>, quota_class::request, handle_sync_group},
     {api_key::describe_groups, checked<rules::describe_groups>, quota_class::request, handle_describe_groups},
     {api_key::list_groups, checked<rules::list_groups>, quota_class::request, handle_list_groups},
+    {api_key::sasl_handshake, allow_all, quota_class::exempt, handle_sasl_handshake},
     {api_key::api_versions, allow_all, quota_class::request, handle_api_versions},
     {api_key::create_topics, audited<rules::create_topics>, quota_class::request, handle_create_topics},
     {api_key::delete_topics, audited<rules::delete_topics>, quota_class::request, handle_delete_topics},
@@ -47,6 +49,7 @@ constexpr api_row api_rows[] = {
     {api_key::alter_replica_log_dirs, audited<rules::alter_replica_log_dirs>, quota_class::request,
      handle_alter_replica_log_dirs},
     {api_key::describe_log_dirs, checked<rules::describe_log_dirs>, quota_class::request, handle_describe_log_dirs},
+    {api_key::sasl_authenticate, allow_all, quota_class::exempt, handle_sasl_authenticate},
     {api_key::create_partitions, audited<rules::create_partitions>, quota_class::request, handle_create_partitions},
     {api_key::create_delegation_token, allow_all, quota_class::request, refuse_delegation_tokens},
     {api_key::renew_delegation_token, allow_all, quota_class::request, refuse_delegation_tokens},

@@ -1,10 +1,11 @@
 #include "actors/kafka/server/kafka_listener.hpp"
 
+#include "actors/interface/certificate_reload.hpp"
+
 #include <algorithm>
 #include <chrono>
 
 #include <spdlog/spdlog.h>
-#include <sys/socket.h>
 
 namespace troupe::kafka {
 
@@ -14,20 +15,46 @@ constexpr auto tick_interval = std::chrono::seconds{1};
 /// How long a stopping listener lets its connections answer what is under way.
 constexpr auto drain_time = std::chrono::milliseconds{1'000};
 constexpr std::int64_t refusals_reported_every_ns = 10'000 * ns_per_ms;
+constexpr int accepts_per_turn = 32;
+constexpr auto accept_retry_interval = std::chrono::milliseconds{100};
+/// As in Kafka, a connection that its rate quota would delay for longer is closed instead.
+constexpr std::int32_t connection_delay_max_ms = 1'000;
 
-caf::result<std::uint16_t> open(listener_actor* self) {
+/// Loads the certificates and starts threads, as far as needed.
+result<void> prepare(listener_actor* self) {
   auto& settings = self->state.settings;
-  auto doorman = self->add_tcp_doorman(settings.port, settings.host.c_str(), true);
-  if (!doorman)
-    return doorman.error();
-  self->state.doorman = doorman->first;
-  self->state.settings.port = doorman->second;
-  return doorman->second;
+  if ((settings.tls || settings.sasl) && !self->state.environment.security)
+    return fail(errc::invalid_argument, "a listener with TLS or SASL needs session_environment::security");
+  if (settings.tls) {
+    auto tls = net::tls_context::load(*settings.tls);
+    if (!tls)
+      return fail(std::move(tls));
+    self->state.tls = std::move(*tls);
+  }
+  if (settings.network)
+    return {};
+  return client_network::start(self->system(), {}).map([&](auto network) { settings.network = std::move(network); });
 }
 
-void refuse(listener_actor* self, caf::io::connection_handle handle) {
-  ::shutdown(static_cast<int>(handle.id()), SHUT_RDWR);
-  self->close(handle);
+result<std::uint16_t> open(listener_actor* self) {
+  auto& state = self->state;
+  if (state.watch)
+    return state.settings.port;
+  auto socket = prepare(self).and_then([&] {
+    return net::listen_at(net::address{state.settings.host, state.settings.port});
+  });
+  if (!socket)
+    return fail(std::move(socket));
+  auto watch = net::socket_watch::create(state.settings.network->accept_loop(), socket->get(),
+                                         [address = self->address()](net::socket_event) {
+                                           caf::anon_send(caf::actor_cast<caf::actor>(address), accept_ready{});
+                                         });
+  if (!watch)
+    return fail(std::move(watch));
+  state.socket = std::move(*socket);
+  state.watch = std::move(*watch);
+  state.watch->wait(net::socket_event::readable);
+  return state.settings.port = net::port_of(state.socket.get());
 }
 
 /// What was set while the broker runs goes before its configuration.
@@ -38,35 +65,74 @@ std::size_t connections_max(const listener_state& state) {
                   state.settings.descriptors_max);
 }
 
-/// Of all listeners of the node. A connection enters the shared table only when its actor first runs.
-std::size_t open_connections(const listener_state& state) {
-  return std::max(state.connections.size(), state.environment.metrics->connections->size());
-}
-
 /// Once in a while: who is refused comes again at once.
-void report_refusals(listener_state& state) {
+void report_refusal(listener_state& state, const std::string& why) {
+  state.environment.metrics->connections_refused.add();
   ++state.unreported_refusals;
   auto now_ns = state.environment.clock->monotonic_ns();
   if (state.refusals_reported_ns && now_ns - *state.refusals_reported_ns < refusals_reported_every_ns)
     return;
   state.refusals_reported_ns = now_ns;
-  spdlog::warn("kafka_listener: refused {} connections: {} are open, which is {}",
-               std::exchange(state.unreported_refusals, 0), open_connections(state),
-               connections_max(state) == state.settings.descriptors_max ? "the most that the open-file limit allows"
-                                                                        : "connections_max");
+  spdlog::warn("kafka_listener: refused {} connections: {}", std::exchange(state.unreported_refusals, 0), why);
 }
 
-void accept(listener_actor* self, caf::io::connection_handle handle) {
+result<client_network::ticket> admit_connection(const listener_state& state, const std::string& host) {
+  const auto& settings = state.settings;
+  auto own = settings.connections_by_ip_max.find(host);
+  auto ticket = settings.network->admit(host, connections_max(state),
+                                        own == settings.connections_by_ip_max.end() ? settings.connections_per_ip_max
+                                                                                    : own->second);
+  if (ticket)
+    return ticket;
+  const auto* limit = ticket.error() != errc::busy                         ? "max_connections_per_ip"
+                      : connections_max(state) == settings.descriptors_max ? "the most that the open-file limit allows"
+                                                                           : "connections_max";
+  return fail(errc::busy, ticket.error().detail + ", which is " + limit);
+}
+
+/// Returns the throttle time in milliseconds.
+std::int32_t charge_connections(const listener_state& state, const std::string& host, double count) {
+  const auto& quotas = state.environment.security;
+  return quotas ? quotas->charge(state.view->image->security(), metadata::quota_type::connection_creation_rate,
+                                 {.host = host}, {}, count)
+                : 0;
+}
+
+void accept(listener_actor* self, net::accepted_socket client) {
   auto& state = self->state;
-  if (open_connections(state) >= connections_max(state)) {
-    report_refusals(state);
-    state.environment.metrics->connections_refused.add();
-    refuse(self, handle);
+  auto host = client.from.host();
+  auto ticket = admit_connection(state, host);
+  if (!ticket || charge_connections(state, host, 0) >= connection_delay_max_ms) {
+    report_refusal(state, ticket ? host + " exceeds its connection_creation_rate" : ticket.error().detail);
     return;
   }
-  auto child = self->fork(connection, handle, state.environment, state.view, caf::actor_cast<caf::actor>(self));
+  auto child = spawn_connection(self->system(),
+                                {std::move(client), state.settings.network, std::move(*ticket), state.tls,
+                                 state.settings.sasl, state.settings.login_timeout_ms,
+                                 charge_connections(state, host, 1), state.environment, state.view, self->address()});
   self->monitor(child);
   state.connections.insert(std::move(child));
+}
+
+void accept_waiting(listener_actor* self) {
+  auto& state = self->state;
+  if (!state.watch)
+    return;
+  for (int i = 0; i < accepts_per_turn; ++i) {
+    auto client = net::accept_from(state.socket.get());
+    if (!client) {
+      if (!std::exchange(state.out_of_descriptors, true))
+        spdlog::warn("kafka_listener: too many open files: accepting no connections until a descriptor is free");
+      self->delayed_send(self, accept_retry_interval, accept_ready{});
+      return;
+    }
+    if (!*client) {
+      state.out_of_descriptors = false;
+      break;
+    }
+    accept(self, std::move(**client));
+  }
+  state.watch->wait(net::socket_event::readable);
 }
 
 template <class Message>
@@ -84,8 +150,8 @@ void drain(listener_actor* self) {
   auto& state = self->state;
   if (std::exchange(state.draining, true))
     return;
-  if (state.doorman)
-    self->close(*state.doorman);
+  state.watch = nullptr;
+  state.socket = net::unique_socket{};
   tell_all(self, connection_drain{});
   self->delayed_send(self, drain_time, drain_over{});
   end_if_drained(self);
@@ -109,17 +175,21 @@ caf::behavior kafka_listener(listener_actor* self, listener_settings settings, s
   self->set_exit_handler([self](caf::exit_msg&) { drain(self); });
   self->delayed_send(self, tick_interval, connection_tick{});
   return {
-      [self](const caf::io::new_connection_msg& m) { accept(self, m.handle); },
-      [self](open_listener) { return open(self); },
+      [self](accept_ready) { accept_waiting(self); },
+      [self](open_listener) -> caf::result<std::uint16_t> {
+        auto port = open(self);
+        if (!port)
+          return caf::make_error(caf::sec::cannot_open_port, port.error().detail);
+        return *port;
+      },
       [self](drain_over) { end_now(self); },
       [self](const view_update& update) {
         self->state.view = update.view;
         tell_all(self, update);
       },
       [self](connection_tick tick) {
-        auto& state = self->state;
-        if (state.doorman && !state.draining && state.pause.update(self, *state.doorman))
-          spdlog::warn("kafka_listener: too many open files: accepting no connections until a descriptor is free");
+        if (self->state.tls)
+          reload_certificates(*self->state.tls, "kafka_listener");
         tell_all(self, tick);
         self->delayed_send(self, tick_interval, tick);
       },

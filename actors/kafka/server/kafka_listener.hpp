@@ -1,13 +1,12 @@
 // Accepts the connections of Kafka clients on one address, and tells them of newer views.
 #pragma once
 
-#include "actors/interface/accept_pause.hpp"
 #include "actors/kafka/server/connection.hpp"
 
 #include <optional>
 #include <set>
 
-#include <caf/io/broker.hpp>
+#include <caf/all.hpp>
 
 namespace troupe::kafka {
 
@@ -16,6 +15,12 @@ struct listener_settings {
   std::uint16_t port = 0; ///< 0: the system chooses
   std::size_t connections_max = limits::connections_max;
   std::size_t descriptors_max = SIZE_MAX; ///< caps connections_max and a dynamic max.connections
+  std::size_t connections_per_ip_max = SIZE_MAX;
+  std::map<std::string, std::size_t> connections_by_ip_max{}; ///< exceptions to it
+  std::optional<net::tls_settings> tls{};
+  std::optional<sasl_settings> sasl{};
+  std::int64_t login_timeout_ms = 10'000;    ///< for TLS and SASL together
+  std::shared_ptr<client_network> network{}; ///< null: the listener starts threads of its own
 };
 
 /// Starts to listen. The answer is the port, or an error that names the address.
@@ -23,6 +28,8 @@ struct open_listener {};
 
 /// INTERNAL: connections that are still open are closed now.
 struct drain_over {};
+/// INTERNAL: clients are waiting to be accepted.
+struct accept_ready {};
 
 struct listener_state {
   static inline const char* name = "kafka_listener";
@@ -35,12 +42,14 @@ struct listener_state {
   std::set<caf::actor> connections;
   std::uint64_t unreported_refusals = 0;
   std::optional<std::int64_t> refusals_reported_ns;
-  std::optional<caf::io::accept_handle> doorman;
-  accept_pause pause;
+  net::tls_context_ptr tls;
+  net::unique_socket socket;
+  std::unique_ptr<net::socket_watch> watch; ///< null unless it listens
+  bool out_of_descriptors = false;
   bool draining = false;
 };
 
-using listener_actor = caf::stateful_actor<listener_state, caf::io::broker>;
+using listener_actor = caf::stateful_actor<listener_state>;
 
 /// Handles open_listener (answers uint16_t), view_update. When it is told to exit, connections answer what is under
 /// way, for a second at the most, and are closed.
@@ -50,3 +59,4 @@ caf::behavior kafka_listener(listener_actor* self, listener_settings settings, s
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::kafka::open_listener)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::kafka::drain_over)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::kafka::accept_ready)

@@ -48,6 +48,12 @@ void kafka_metrics::collect(const byte_budget& budget, metrics::sink& to) const 
   to.counter("troupe_kafka_connections_accepted_total", "Connections that were accepted.", count(connections_accepted));
   to.counter("troupe_kafka_connections_refused_total", "Connections refused because the connection limit was reached.",
              count(connections_refused));
+  to.counter("troupe_kafka_authentications_total",
+             "Logins by SASL or client certificate, including re-authentications.", count(authentications));
+  to.counter("troupe_kafka_authentication_failures_total", "Connections closed because TLS or SASL failed.",
+             count(authentication_failures));
+  to.counter("troupe_kafka_requests_throttled_total", "Times that a client quota muted a connection.",
+             count(requests_throttled));
   to.gauge("troupe_kafka_waiting_request_bytes", "Bytes of in-flight requests.",
            as_number(budget.used.load(std::memory_order_relaxed)));
   to.gauge("troupe_kafka_waiting_request_limit_bytes",

@@ -33,6 +33,9 @@ public:
   metrics::counter connections_refused; ///< too many were open
   metrics::counter requests_refused;    ///< made no sense: their connection is closed
   std::shared_ptr<metrics::connection_table> connections = std::make_shared<metrics::connection_table>();
+  metrics::counter authentications;
+  metrics::counter authentication_failures;
+  metrics::counter requests_throttled;
 
   void collect(const byte_budget& budget, metrics::sink& to) const;
 

@@ -1,11 +1,12 @@
-// Answers on their way to one client: what was written for it, and slices of the log in between, which are shared and
-// copied only piece by piece, as the connection takes them.
+// Answers on their way to one client: what was written for it, and slices of the log in between, which are shared
+// instead of copied.
 #pragma once
 
 #include "runtime/wire/message.hpp"
 
 #include <algorithm>
 #include <cstddef>
+#include <span>
 #include <vector>
 
 namespace troupe::kafka {
@@ -15,51 +16,78 @@ public:
   std::size_t size() const noexcept { return size_; }
   bool empty() const noexcept { return size_ == 0; }
 
-  /// Takes an answer; only when empty. `write(own, splices)` writes it.
+  /// Appends a response, which `write(own, splices)` adds to those. Only while nothing of the content was consumed.
+  /// Returns where its header is, until the next call.
   template <class Write>
-  void fill(Write write) {
-    own_.clear();
-    splices_.clear();
-    own_at_ = splice_at_ = shared_at_ = 0;
+  char* fill(Write write) {
+    if (empty()) {
+      own_.clear();
+      splices_.clear();
+      at_ = {};
+    }
+    auto first_byte = own_.size();
+    auto first_splice = splices_.size();
     write(own_, splices_);
-    size_ = own_.size();
-    for (auto& s : splices_)
-      size_ += s.data.size();
+    size_ += own_.size() - first_byte;
+    for (auto i = first_splice; i < splices_.size(); ++i)
+      size_ += splices_[i].data.size();
+    return own_.data() + first_byte;
+  }
+
+  /// Points `parts` at the next `max_bytes` or fewer, without copying. Returns how many parts it has set.
+  std::size_t gather(std::span<std::string_view> parts, std::size_t max_bytes) const {
+    std::size_t count = 0;
+    auto at = at_;
+    for (auto left = std::min(max_bytes, size_); left > 0 && count < parts.size(); ++count) {
+      parts[count] = advance(at, left);
+      left -= parts[count].size();
+    }
+    return count;
+  }
+
+  void consume(std::size_t size_bytes) {
+    auto first_splice = at_.splice;
+    size_ -= size_bytes;
+    while (size_bytes > 0)
+      size_bytes -= advance(at_, size_bytes).size();
+    for (auto i = first_splice; i < at_.splice; ++i)
+      splices_[i].data = {}; // the log may have its memory back
   }
 
   /// Appends up to `max_bytes` to `out`.
   void drain(std::vector<char>& out, std::size_t max_bytes) {
-    while (max_bytes > 0 && size_ > 0) {
-      auto has_splice = splice_at_ < splices_.size();
-      auto own_end = has_splice ? splices_[splice_at_].position : own_.size();
-      std::size_t taken = 0;
-      if (own_at_ < own_end) {
-        taken = std::min(max_bytes, own_end - own_at_);
-        auto from = own_.begin() + static_cast<std::ptrdiff_t>(own_at_);
-        out.insert(out.end(), from, from + static_cast<std::ptrdiff_t>(taken));
-        own_at_ += taken;
-      } else {
-        auto& shared = splices_[splice_at_].data;
-        taken = std::min(max_bytes, shared.size() - shared_at_);
-        out.insert(out.end(), shared.data() + shared_at_, shared.data() + shared_at_ + taken);
-        shared_at_ += taken;
-        if (shared_at_ == shared.size()) {
-          shared = {}; // the log may have its memory back
-          shared_at_ = 0;
-          ++splice_at_;
-        }
-      }
-      max_bytes -= taken;
-      size_ -= taken;
+    for (std::string_view part; gather({&part, 1}, max_bytes) > 0; max_bytes -= part.size()) {
+      out.insert(out.end(), part.begin(), part.end());
+      consume(part.size());
     }
   }
 
 private:
+  struct position {
+    std::size_t own = 0;
+    std::size_t splice = 0;
+    std::size_t in_splice = 0;
+  };
+
+  /// Steps over the next contiguous part and returns it.
+  std::string_view advance(position& at, std::size_t max_bytes) const {
+    auto own_end = at.splice < splices_.size() ? splices_[at.splice].position : own_.size();
+    if (at.own < own_end) {
+      std::string_view part{own_.data() + at.own, std::min(max_bytes, own_end - at.own)};
+      at.own += part.size();
+      return part;
+    }
+    auto shared = splices_[at.splice].data.view();
+    auto part = shared.substr(at.in_splice, max_bytes);
+    at.in_splice += part.size();
+    if (at.in_splice == shared.size())
+      at = {at.own, at.splice + 1, 0};
+    return part;
+  }
+
   std::vector<char> own_;
   std::vector<wire::splice> splices_; ///< by position
-  std::size_t own_at_ = 0;
-  std::size_t splice_at_ = 0;
-  std::size_t shared_at_ = 0; ///< in the splice at splice_at_
+  position at_;
   std::size_t size_ = 0;
 };
 

@@ -1,6 +1,8 @@
 #include "actors/kafka/server/session.hpp"
 
+#include "actors/kafka/server/authenticator.hpp"
 #include "actors/kafka/server/dispatch_table.hpp"
+#include "actors/kafka/server/request_meter.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -14,6 +16,8 @@ namespace {
 
 /// A frame that has begun must be whole after this time, and where memory is short, unsent answers must move within it.
 constexpr std::int64_t stall_ns = 60'000 * ns_per_ms;
+/// Ready responses are collected for one write until they reach this size.
+constexpr std::size_t coalesced_bytes = 32 * limits::kib;
 
 std::string describe(const wire::request_header& header) {
   return std::string{wire::info(header.key).name} + " version " + std::to_string(header.version);
@@ -50,13 +54,54 @@ void session::set_undelivered(std::size_t size_bytes) noexcept {
 }
 
 void session::account_for_unsent() noexcept {
+  if (accounted_bytes_ == unsent()) // the counter is shared by all network threads
+    return;
   auto& total = environment_.budget->unsent;
   total.fetch_add(unsent(), std::memory_order_relaxed);
   total.fetch_sub(std::exchange(accounted_bytes_, unsent()), std::memory_order_relaxed);
 }
 
+void session::require_sasl(const sasl_settings& settings, bool is_private) {
+  sasl_ = std::make_unique<authenticator>(settings, is_private);
+  environment_.sasl = sasl_.get();
+  follow_authenticator();
+}
+
+void session::set_user(std::string_view user) {
+  environment_.principal = security::principal::of_user(user, environment_.client_address);
+}
+
+void session::follow_authenticator() {
+  frames_.set_max_bytes(sasl_->is_authenticated() ? static_cast<std::size_t>(environment_.options->request_max_bytes)
+                                                  : sasl_->frame_max_bytes());
+  frames_.allow_short_frames(sasl_->expects_bare_token());
+  if (sasl_->is_authenticated() && environment_.principal.user() != sasl_->user())
+    set_user(sasl_->user());
+  if (!sasl_->failure().empty())
+    refuse(sasl_->failure());
+}
+
+// KIP-219: the response leaves at once with the throttle time, and no further request is handled for that long.
+void session::mute(std::int32_t time_ms) {
+  if (time_ms <= 0)
+    return;
+  ++mutes_;
+  environment_.metrics->requests_throttled.add();
+  context_of(unmute_tag).wake_after(std::chrono::milliseconds{time_ms});
+}
+
+void session::unmute() {
+  frame_started_ns_ = 0;
+  if (--mutes_ == 0)
+    receive(std::exchange(held_input_, {}));
+}
+
 void session::receive(std::string_view data) {
   while (!data.empty() && failure_.empty()) {
+    if (mutes_ > 0) {
+      held_input_ += data;
+      break;
+    }
     auto frame = frames_.next(data);
     if (!frame)
       refuse(frame.error().message());
@@ -71,12 +116,17 @@ void session::receive(std::string_view data) {
 
 void session::handle_frame(const bytes& frame) {
   frame_started_ns_ = 0;
-  auto request = wire::open_request(frame);
+  auto request =
+      sasl_ && sasl_->expects_bare_token()
+          ? result<wire::request_frame>{wire::request_frame{{wire::api_key::sasl_authenticate, 0, 0, {}}, frame}}
+          : wire::open_request(frame);
   if (!request) {
     refuse("cannot decode the request: " + request.error().message());
     return;
   }
   auto work = start(*request, first_request_ + slots_.size());
+  if (sasl_)
+    follow_authenticator();
   if (!work) {
     refuse(describe(request->header) + ": " + work.error().message());
     return;
@@ -90,16 +140,30 @@ void session::handle_frame(const bytes& frame) {
   check_finished(first_request_ + slots_.size() - 1);
 }
 
-result<operation_ptr> session::start(const wire::request_frame& request, std::uint64_t number) {
+result<operation_ptr> session::start(wire::request_frame& request, std::uint64_t number) {
   auto& header = request.header;
   const auto* row = find_api_row(header.key);
   if (!row || !row->accepts(header.version))
     return fail(errc::unsupported_version);
-  return row->authorize(context_of(number), header, request.body, row->handle);
+  auto context = context_of(number);
+  if (sasl_ && sasl_->expects_bare_token())
+    return sasl_->authenticate(context, request.body.view());
+  if (sasl_ && !sasl_->admits(header.key, now_ns()))
+    return fail(errc::authentication_failed);
+  const request_meter meter{context, header};
+  environment_.fetch_quota_bytes = meter.fetch_max_bytes();
+  auto work = row->authorize(context, header, request.body, row->handle);
+  header.throttle_time_ms = std::max(meter.charge_request(request.body.size()), work ? (*work)->throttle_ms() : 0);
+  mute(header.throttle_time_ms);
+  return work;
 }
 
 void session::on(const view_update& update) {
   view_ = update.view;
+  if (sasl_ && !sasl_->is_still_valid(*view_->image)) {
+    revoked_ = true;
+    follow_authenticator();
+  }
   for (auto request = first_request_; request < first_request_ + slots_.size(); ++request) {
     find(request)->on_view(context_of(request));
     check_finished(request);
@@ -140,21 +204,36 @@ void session::refuse(std::string why) {
   environment_.metrics->requests_refused.add();
 }
 
+void session::fill_outbox(std::size_t min_bytes) {
+  if (!outbox_.empty())
+    return;
+  while (outbox_.size() < min_bytes && has_output()) {
+    auto& front = slots_.front();
+    const request_meter meter{context_of(first_request_), front.header};
+    auto before = outbox_.size();
+    auto* frame =
+        outbox_.fill([&](auto& own, auto& splices) { front.work->write_spliced(front.header, own, splices); });
+    mute(meter.charge_response(frame, outbox_.size() - before));
+    auto& counted = environment_.metrics->of(front.header.key);
+    counted.sent_bytes.add(outbox_.size() - before);
+    counted.duration.observe(now_ns() - front.begun_ns);
+    inflight_bytes_ -= front.size_bytes;
+    environment_.budget->used.fetch_sub(front.size_bytes, std::memory_order_relaxed);
+    slots_.pop_front();
+    ++first_request_;
+  }
+}
+
+std::size_t session::gather(std::span<std::string_view> parts, std::size_t max_bytes) {
+  fill_outbox(coalesced_bytes);
+  return outbox_.gather(parts, max_bytes);
+}
+
 void session::drain(std::vector<char>& out, std::size_t max_bytes) {
   for (auto left = max_bytes; left > 0;) {
-    if (outbox_.empty()) {
-      if (slots_.empty() || !slots_.front().work->done())
-        break;
-      auto& front = slots_.front();
-      outbox_.fill([&](auto& own, auto& splices) { front.work->write_spliced(front.header, own, splices); });
-      auto& counted = environment_.metrics->of(front.header.key);
-      counted.sent_bytes.add(outbox_.size());
-      counted.duration.observe(now_ns() - front.begun_ns);
-      inflight_bytes_ -= front.size_bytes;
-      environment_.budget->used.fetch_sub(front.size_bytes, std::memory_order_relaxed);
-      slots_.pop_front();
-      ++first_request_;
-    }
+    fill_outbox(1);
+    if (outbox_.empty())
+      break;
     auto before = out.size();
     outbox_.drain(out, left);
     left -= out.size() - before;
@@ -163,7 +242,7 @@ void session::drain(std::vector<char>& out, std::size_t max_bytes) {
 }
 
 bool session::wants_input() const noexcept {
-  return failure_.empty() && slots_.size() < limits::pipelined_requests_max
+  return failure_.empty() && mutes_ == 0 && slots_.size() < limits::pipelined_requests_max
          && inflight_bytes_ < limits::connection_inflight_max_bytes && !waits_for_others();
 }
 
@@ -178,7 +257,7 @@ std::string session::overdue(std::int64_t quiet_ns, bool has_unsent) const {
   auto idle_max_ns = idle_max_ms < 0 || idle_max_ms > INT64_MAX / ns_per_ms ? INT64_MAX : idle_max_ms * ns_per_ms;
   if (has_unsent && quiet_ns > (environment_.budget->is_tight() ? stall_ns : std::max(stall_ns, idle_max_ns)))
     return "the client is not reading its responses";
-  if (frame_started_ns_ != 0 && now_ns() - frame_started_ns_ > stall_ns)
+  if (mutes_ == 0 && frame_started_ns_ != 0 && now_ns() - frame_started_ns_ > stall_ns)
     return "timed out reading a request";
   if (slots_.empty() && quiet_ns > idle_max_ns)
     return "idle for too long";

@@ -1,7 +1,7 @@
 // The requests of one client, from bytes to bytes: frames are taken apart, each request becomes an operation,
 // operations run at the same time, and their answers leave in the order in which the requests came.
 //
-// A session owns no socket and no thread: a connection (CAF broker) or, in tests, a plain actor feeds it.
+// A session owns no socket and no thread: a connection or any other actor feeds it.
 #pragma once
 
 #include "actors/interface/broker_lease.hpp"
@@ -31,6 +31,9 @@ class worker_board;
 }
 
 namespace troupe::kafka {
+
+class authenticator;
+struct sasl_settings;
 
 /// Unsent answers on all connections beyond which a Fetch returns no more than fetch_tight_bytes (and one batch
 /// always).
@@ -71,6 +74,8 @@ struct session_environment {
   troupe::security::principal principal; ///< set by the host of the session after authentication
   transaction_actor transactions = {};
   std::shared_ptr<const worker::worker_board> workers = {}; ///< null in tests without a node
+  authenticator* sasl = nullptr;              ///< set by the session; null on a listener without SASL
+  std::int64_t fetch_quota_bytes = INT32_MAX; ///< set by the session: what its quota allows a Fetch to return
 };
 
 class session {
@@ -80,6 +85,11 @@ public:
 
   session(const session&) = delete;
   session& operator=(const session&) = delete;
+
+  // --- authentication, before the first input ---
+  /// Serves only ApiVersions until the client has authenticated. `is_private`: it may send a password.
+  void require_sasl(const sasl_settings& settings, bool is_private);
+  void set_user(std::string_view user);
 
   // --- input ---
   /// Bytes from the client.
@@ -93,7 +103,9 @@ public:
   requires requires(Reply& reply) { reply.tag.request; }
   void on(Reply& reply) {
     auto request = reply.tag.request;
-    if (auto* work = find(request)) {
+    if (request == unmute_tag) {
+      unmute();
+    } else if (auto* work = find(request)) {
       work->on(context_of(request), reply);
       check_finished(request);
     }
@@ -102,6 +114,10 @@ public:
   // --- output ---
   /// Appends up to `max_bytes` of answers that are ready, in order.
   void drain(std::vector<char>& out, std::size_t max_bytes);
+  /// The same without a copy: returns how many of `parts` it has set. They are valid until consume().
+  std::size_t gather(std::span<std::string_view> parts, std::size_t max_bytes);
+  void consume(std::size_t size_bytes) { outbox_.consume(size_bytes); }
+  bool has_output() const { return !slots_.empty() && slots_.front().work->done(); }
   /// How many bytes of what was drained the client has not taken yet.
   void set_undelivered(std::size_t size_bytes) noexcept;
   std::size_t undelivered() const noexcept { return undelivered_bytes_; }
@@ -118,6 +134,8 @@ public:
   bool waits_for_others() const noexcept;
   /// The client broke a rule of the protocol, and what it asked for before that has been answered: close.
   bool failed() const noexcept { return !failure_.empty() && slots_.empty(); }
+  /// The user was deleted: close without sending anything more.
+  bool is_revoked() const noexcept { return revoked_; }
   const std::string& failure() const noexcept { return failure_; }
   /// Why the connection is to be closed after `quiet_ns` without a byte in either direction; empty: it is not.
   std::string overdue(std::int64_t quiet_ns, bool has_unsent) const;
@@ -133,8 +151,12 @@ public:
   }
 
   std::int64_t now_ns() const { return environment_.clock->monotonic_ns(); }
+  const session_environment& environment() const noexcept { return environment_; }
 
 private:
+  /// In place of a request's number, in the timer that ends a quota delay.
+  static constexpr std::uint64_t unmute_tag = UINT64_MAX;
+
   struct slot {
     wire::request_header header;
     operation_ptr work;
@@ -143,7 +165,11 @@ private:
   };
 
   void handle_frame(const bytes& frame);
-  result<operation_ptr> start(const wire::request_frame& request, std::uint64_t number);
+  result<operation_ptr> start(wire::request_frame& request, std::uint64_t number);
+  void follow_authenticator();
+  void fill_outbox(std::size_t min_bytes);
+  void mute(std::int32_t time_ms);
+  void unmute();
   void check_finished(std::uint64_t request);
   void give_turns();
   void refuse(std::string why);
@@ -163,6 +189,10 @@ private:
   std::size_t undelivered_bytes_ = 0;
   std::size_t accounted_bytes_ = 0; ///< in the budget's `unsent`
   std::string failure_;
+  std::unique_ptr<authenticator> sasl_;
+  bool revoked_ = false;
+  std::size_t mutes_ = 0;  ///< quota delays that have not ended
+  std::string held_input_; ///< received while muted
 };
 
 } // namespace troupe::kafka

@@ -1,6 +1,8 @@
 // Finds the actors of a real actor system by name, without asking their supervisors.
 #pragma once
 
+#include "actors/kafka/server/kafka_listener.hpp"
+
 #include <map>
 #include <mutex>
 #include <set>
@@ -21,6 +23,9 @@ public:
   void before_resume(Worker*, caf::resumable* job) {
     if (auto* actor = dynamic_cast<caf::scheduled_actor*>(job))
       add(actor);
+    if (auto* listener = dynamic_cast<kafka::listener_actor*>(job)) // its connections run on network threads
+      for (const auto& connection : listener->state.connections)
+        add(caf::actor_cast<caf::scheduled_actor*>(connection));
   }
 
   /// For I/O brokers, which the scheduler does not run.

@@ -125,20 +125,25 @@ struct fixture {
       count->set_value(listener->state.connections.size());
     });
     if (connections.get() == 0)
-      if (auto socket = caf::io::network::new_tcp_connection("127.0.0.1", port))
-        sockets.push_back(*socket);
+      connect(port);
+  }
+
+  void connect(std::uint16_t port) {
+    if (auto socket = caf::io::network::new_tcp_connection("127.0.0.1", port))
+      sockets.push_back(*socket);
   }
 
   /// Asks for the actors that start on demand. True if every kind is running.
   bool populate() {
     if (!is_ready || log->count().waiting > 0)
       return false;
-    visit<kafka::listener_actor>(tree::kafka_listener, options.listeners[0].port);
     visit<admin::admin_listener_actor>(tree::admin_listener, admin_port);
     auto running = actor_census::running();
     auto lacks = [&](const child_spec* spec) { return running[std::string{spec->name}].empty(); };
     if (lacks(&tree::group_coordinator))
       caf::anon_send(access.sessions.groups, group_request{{}, "g", coordinator::find_coordinator{}, {}});
+    if (lacks(&tree::connection))
+      connect(options.listeners[0].port);
     if (lacks(&tree::log_cleaner)) {
       compaction_wanted of_missing_segment;
       of_missing_segment.order.segments.emplace_back();

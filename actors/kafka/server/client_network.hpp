@@ -1,0 +1,58 @@
+// What the Kafka listeners of a node share: threads and connection counts. Thread-safe.
+#pragma once
+
+#include "actors/interface/login_failure_log.hpp"
+#include "runtime/net/event_loop.hpp"
+
+#include <map>
+#include <vector>
+
+#include <caf/fwd.hpp>
+
+namespace troupe::kafka {
+
+struct thread_counts {
+  std::size_t network = 1;
+  /// For TLS handshakes and SASL exchanges, whose cryptography would delay the clients of a network thread.
+  std::size_t login = 1;
+};
+
+/// For the option num_network_threads.
+thread_counts thread_counts_for(std::size_t configured);
+
+/// The threads that run one connection.
+struct connection_threads {
+  std::shared_ptr<net::event_loop> network;
+  std::shared_ptr<net::event_loop> login;
+};
+
+class client_network : public std::enable_shared_from_this<client_network> {
+public:
+  /// Counts a connection, and keeps its threads running, until the last copy is destroyed.
+  using ticket = std::shared_ptr<const connection_threads>;
+
+  /// Starts the threads. They end with this object, and `system` waits for them when it is destroyed.
+  static result<std::shared_ptr<client_network>> start(caf::actor_system& system, thread_counts counts);
+  ~client_network();
+
+  /// Assigns a connection to the network thread that has the fewest. Errors: busy if `total_max` are open,
+  /// policy_violation if `host_max` are open from that host.
+  result<ticket> admit(const std::string& host, std::size_t total_max, std::size_t host_max);
+
+  const std::shared_ptr<net::event_loop>& accept_loop() const { return loops_.front(); }
+  login_failure_log& failed_logins() { return failed_logins_; }
+
+private:
+  client_network() = default;
+  void release(const std::string& host, std::size_t thread);
+
+  std::vector<std::shared_ptr<net::event_loop>> loops_; ///< of the network threads, then of the login threads
+  login_failure_log failed_logins_;
+  std::mutex mutex_;
+  std::vector<std::size_t> open_by_thread_;
+  std::map<std::string, std::size_t> open_by_host_;
+  std::size_t open_ = 0;
+  std::size_t admitted_ = 0;
+};
+
+} // namespace troupe::kafka

@@ -1,0 +1,68 @@
+#include "actors/node/node_listeners.hpp"
+
+#include "config/listener_security.hpp"
+
+namespace troupe {
+
+namespace {
+
+std::optional<net::tls_settings> tls_settings_of(const config::listener_options& listener) {
+  using enum net::peer_verification;
+  if (!config::has_tls(listener))
+    return std::nullopt;
+  net::tls_settings tls{listener.ssl_certificate_file, listener.ssl_key_file, listener.ssl_ca_file};
+  tls.verify = listener.ssl_client_auth == "NONE"        ? none
+               : listener.ssl_client_auth == "REQUESTED" ? requested
+                                                         : required;
+  tls.owner = listener.name.empty() ? "the admin listener" : "listener " + listener.name;
+  return tls;
+}
+
+} // namespace
+
+kafka::listener_settings listener_settings_of(const config::listener_options& listener,
+                                              const config::node_options& options) {
+  kafka::listener_settings settings{listener.host, listener.port, static_cast<std::size_t>(options.connections_max)};
+  settings.connections_per_ip_max = static_cast<std::size_t>(options.max_connections_per_ip);
+  if (auto overrides = config::parse_connection_overrides(options.max_connections_per_ip_overrides))
+    settings.connections_by_ip_max = std::move(*overrides);
+  settings.tls = tls_settings_of(listener);
+  if (config::has_sasl(listener))
+    settings.sasl = {options.connections_max_reauth_ms, options.connection_failed_authentication_delay_ms,
+                     static_cast<std::size_t>(options.sasl_server_max_receive_size)};
+  settings.login_timeout_ms = options.connection_authentication_timeout_ms;
+  return settings;
+}
+
+std::optional<net::tls_settings> admin_tls_of(const config::admin_address& where, const config::node_options& options) {
+  auto tls = tls_settings_of(config::admin_security(where, options));
+  if (tls && tls->verify == net::peer_verification::required)
+    tls->verify = net::peer_verification::requested; // health probes have no certificate
+  return tls;
+}
+
+kafka::thread_counts client_threads_of(const config::node_options& options) {
+  auto counts = kafka::thread_counts_for(static_cast<std::size_t>(options.num_network_threads));
+  if (std::ranges::all_of(config::effective_listeners(options), [](auto& one) { return one.protocol == "PLAINTEXT"; }))
+    counts.login = 0;
+  return counts;
+}
+
+result<void> check_listener_security(const config::node_options& options) {
+  auto listeners = config::effective_listeners(options);
+  if (auto admin = config::parse_admin_listener(options.admin_listener, {}); admin && *admin)
+    listeners.push_back(config::admin_security(**admin, options));
+  for (const auto& listener : listeners) {
+    if (auto problem = config::security_problem(listener); !problem.empty())
+      return fail(errc::invalid_config,
+                  (listener.name.empty() ? "admin_listener" : "listener " + listener.name) + ": " + problem);
+    if (auto tls = tls_settings_of(listener))
+      if (auto loaded = net::tls_context::load(*tls); !loaded)
+        return fail(std::move(loaded));
+  }
+  if (!config::parse_connection_overrides(options.max_connections_per_ip_overrides))
+    return fail(errc::invalid_config, "max_connections_per_ip_overrides: write IP:COUNT,IP:COUNT");
+  return {};
+}
+
+} // namespace troupe
