@@ -50,6 +50,7 @@ void broker_routes::connect(peer_due message) {
     return;
   auto& peer = known->second;
   pipeline_options options;
+  options.security = std::make_shared<link_security>(options_.security);
   options.client_id = options_.client_id;
   options.connect_timeout_ms = options_.connect_timeout_ms;
   options.request_timeout_ms = options_.request_timeout_ms;

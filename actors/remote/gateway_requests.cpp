@@ -36,6 +36,7 @@ void gateway_state::connect_control() {
   if (candidates.empty())
     return;
   pipeline_options options;
+  options.security = std::make_shared<link_security>(settings_.options.security);
   options.client_id = settings_.options.client_id;
   options.connect_timeout_ms = settings_.options.connect_timeout_ms;
   options.request_timeout_ms = settings_.options.request_timeout_ms;

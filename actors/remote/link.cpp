@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include <caf/io/middleman.hpp>
+#include <cstring>
 
 namespace troupe::remote {
 
@@ -19,13 +20,15 @@ constexpr std::size_t link_read_min_bytes = 4 * limits::kib;
 constexpr std::size_t link_read_max_bytes = 256 * limits::kib;
 /// So much lies in the socket's buffer here before requests wait as calls, which share their bytes.
 constexpr std::size_t link_unsent_max_bytes = 1 * limits::mib;
+/// How long a closing link tries to send what it has.
+constexpr std::int64_t link_linger_ns = 2'000 * ns_per_ms;
 
 std::int64_t now_ns(link_actor* self) {
   return std::chrono::duration_cast<std::chrono::nanoseconds>(self->clock().now().time_since_epoch()).count();
 }
 
 // A graceful close waits for a peer that may never read; this one does not.
-void lose_connection(link_actor* self, const std::string& why) {
+void lose_connection(link_actor* self, const std::string& why, errc code = errc::io_error) {
   auto& state = self->state;
   if (!state.core)
     return;
@@ -35,24 +38,103 @@ void lose_connection(link_actor* self, const std::string& why) {
   }
   state.core.reset(); // fails what is under way
   self->send(state.settings.owner,
-             link_trouble{caf::actor_cast<link_handle>(self), state.settings.server.to_string() + ": " + why});
-  if (state.announced)
+             link_trouble{caf::actor_cast<link_handle>(self), state.settings.server.to_string() + ": " + why, code});
+  if (state.announced && !state.exiting)
     self->delayed_send(self, link_refusing_time, link_over{});
   else
     self->quit(); // nobody but the owner knows it
 }
 
-void pump_link(link_actor* self) {
+void log_in_when_due(link_actor* self) {
+  auto& login = self->state.login;
+  if (!login || !self->state.core->is_ready() || !login->take_due(now_ns(self)))
+    return;
+  if (!login->needs_token()) {
+    login->start({}, now_ns(self));
+    return;
+  }
+  self->system().spawn<caf::detached>(
+      [from = self->state.settings.options.security, link = caf::actor_cast<caf::actor>(self)] {
+        caf::anon_send(link, link_token{from->settings.token()});
+      });
+}
+
+void write_requests(link_actor* self) {
   auto& state = self->state;
-  if (!state.core || !state.connected || state.unsent_bytes >= link_unsent_max_bytes)
+  if (state.unsent_bytes >= link_unsent_max_bytes)
     return;
   auto& out = self->wr_buf(state.handle);
   auto before = out.size();
   state.core->drain(out, link_unsent_max_bytes, now_ns(self));
+  if (state.tls) {
+    state.tls->send({out.data() + before, out.size() - before});
+    out.resize(before);
+    out.insert(out.end(), state.tls->output().begin(), state.tls->output().end());
+    state.tls->output().clear();
+  }
   if (out.size() > before) {
     state.unsent_bytes += out.size() - before;
     self->flush(state.handle);
   }
+}
+
+void pump_link(link_actor* self) {
+  auto& state = self->state;
+  if (!state.core || !state.connected)
+    return;
+  log_in_when_due(self);
+  write_requests(self);
+  if (state.login && state.login->failure())
+    lose_connection(self, state.login->failure()->detail, state.login->failure()->code);
+  else if (state.close_by_ns
+           && ((state.unsent_bytes == 0 && !state.core->has_unwritten()) || now_ns(self) >= *state.close_by_ns))
+    lose_connection(self, "the connection is no longer needed");
+}
+
+// A request with acks=0 has succeeded for its sender as soon as it is in the write buffer.
+void close_link(link_actor* self) {
+  auto& state = self->state;
+  if (!state.core || !state.announced || !state.has_one_way_calls)
+    lose_connection(self, "the connection is no longer needed");
+  else if (!state.close_by_ns)
+    state.close_by_ns = now_ns(self) + link_linger_ns;
+  pump_link(self);
+}
+
+result<void> secure_link(link_state& state) {
+  const auto& wanted = state.settings.options.security;
+  if (!wanted)
+    return {};
+  if (!wanted->tls)
+    return fail(errc::authentication_failed, wanted->tls.error().detail);
+  if (*wanted->tls)
+    state.tls = std::make_unique<net::tls_channel>((*wanted->tls)->connecting(state.settings.server.host));
+  if (uses_sasl(wanted->settings.protocol))
+    state.login = std::make_unique<sasl_login>(*state.core, wanted->settings);
+  return {};
+}
+
+result<void> receive_responses(link_actor* self, std::string_view data) {
+  auto& state = self->state;
+  state.has_answers = state.announced;
+  if (!state.tls)
+    return state.core->receive(data, now_ns(self));
+  result<void> taken;
+  auto decrypted = state.tls->receive(data, [&](std::string_view plain) {
+    if (taken)
+      taken = state.core->receive(plain, now_ns(self));
+  });
+  if (!decrypted && decrypted.error() != errc::end_of_input) // after close_notify, the socket closes too
+    return fail(state.announced ? errc::io_error : errc::authentication_failed, decrypted.error().detail);
+  return taken;
+}
+
+std::string cause_of_close(const link_state& state) {
+  if (!state.has_sent)
+    return "cannot connect to the broker";
+  return state.has_answers
+             ? "the node closed the connection"
+             : "the node closed the connection at once: check that security.protocol matches its listener";
 }
 
 void set_link_read_size(link_actor* self, std::size_t size) {
@@ -68,13 +150,18 @@ void connect_link(link_actor* self, const result<std::vector<socket_address>>& a
     lose_connection(self, addresses.error().message());
     return;
   }
+  if (auto secured = secure_link(state); !secured) {
+    lose_connection(self, secured.error().detail, secured.error().code);
+    return;
+  }
   auto fd = begin_connect((*addresses)[state.settings.attempt % addresses->size()]);
-  if (!fd) {
-    lose_connection(self, fd.error().message());
+  net::unique_socket socket{fd.value_or(-1)};
+  if (auto problem = fd ? net::connect_error(*fd) : 0; !fd || problem != 0) {
+    lose_connection(self, "cannot connect to the broker: " + (fd ? std::strerror(problem) : fd.error().detail));
     return;
   }
   // Still connecting: it can be written once it is connected, and is closed if it cannot be.
-  state.handle = self->add_scribe(*fd);
+  state.handle = self->add_scribe(socket.release());
   state.connected = true;
   self->ack_writes(state.handle, true);
   set_link_read_size(self, link_read_min_bytes);
@@ -92,11 +179,11 @@ void on_link_data(link_actor* self, const caf::io::new_data_msg& message) {
   auto size = message.buf.size();
   if (!state.core)
     return;
-  if (auto taken = state.core->receive({message.buf.data(), size}, now_ns(self)); !taken) {
-    lose_connection(self, taken.error().message());
+  if (auto taken = receive_responses(self, {message.buf.data(), size}); !taken) {
+    lose_connection(self, taken.error().message(), taken.error().code);
     return;
   }
-  if (state.core->is_ready() && !std::exchange(state.announced, true))
+  if (state.core->is_ready() && (!state.login || state.login->has_succeeded()) && !std::exchange(state.announced, true))
     self->send(state.settings.owner, link_up{caf::actor_cast<link_handle>(self)});
   if (size >= state.read_size_bytes && size < link_read_max_bytes)
     set_link_read_size(self, std::min(size * 4, link_read_max_bytes));
@@ -112,14 +199,11 @@ void on_link_tick(link_actor* self) {
     lose_connection(self, fine.error().detail);
     return;
   }
-  if (is_link_left(self)) {
-    lose_connection(self, "the connection is no longer needed");
-    return;
-  }
   if (self->state.core->late_ms(now_ns(self)) >= link_slow_ms)
     self->send(self->state.settings.owner, link_slow{caf::actor_cast<link_handle>(self)});
-  pump_link(self);
-  self->delayed_send(self, link_tick_interval, link_tick{});
+  is_link_left(self) ? close_link(self) : pump_link(self);
+  if (self->state.core)
+    self->delayed_send(self, link_tick_interval, link_tick{});
 }
 
 } // namespace
@@ -129,8 +213,8 @@ caf::behavior link(link_actor* self, link_settings settings) {
   state.settings = std::move(settings);
   state.core = std::make_unique<pipeline>(state.settings.options, now_ns(self));
   self->set_exit_handler([self](caf::exit_msg&) {
-    lose_connection(self, "the connection is no longer needed");
-    self->quit();
+    self->state.exiting = true;
+    self->state.core ? close_link(self) : self->quit();
   });
   self->delayed_send(self, link_tick_interval, link_tick{});
   if (auto addresses = resolve(state.settings.server, false))
@@ -143,20 +227,26 @@ caf::behavior link(link_actor* self, link_settings settings) {
           m.call->refuse(errc::not_leader);
           return;
         }
+        self->state.has_one_way_calls |= !m.call->what().is_answered();
         self->state.core->submit(m.call);
         pump_link(self);
       },
       [self](link_leave) { self->state.leaving = true; },
-      [self](link_close) { lose_connection(self, "the connection is no longer needed"); },
+      [self](link_close) { close_link(self); },
+      [self](link_token& m) {
+        if (self->state.core)
+          self->state.login->start(std::move(m.token), now_ns(self));
+        pump_link(self);
+      },
       [self](const caf::io::new_data_msg& m) { on_link_data(self, m); },
       [self](const caf::io::data_transferred_msg& m) {
         self->state.unsent_bytes = m.remaining;
+        self->state.has_sent = true;
         pump_link(self);
       },
       [self](const caf::io::connection_closed_msg&) {
         self->state.connected = false;
-        lose_connection(self,
-                        self->state.announced ? "the node closed the connection" : "cannot connect to the broker");
+        lose_connection(self, cause_of_close(self->state));
       },
       [self](const link_resolved& m) { connect_link(self, m.addresses); },
       [self](link_tick) { on_link_tick(self); },

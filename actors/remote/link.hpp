@@ -3,8 +3,10 @@
 // messages of a broker that has ended, and nobody would hear of them.
 #pragma once
 
+#include "actors/remote/link_security.hpp"
 #include "actors/remote/pipeline.hpp"
 #include "actors/remote/server_address.hpp"
+#include "runtime/net/tls_channel.hpp"
 
 #include <functional>
 #include <memory>
@@ -20,7 +22,7 @@ struct link_call {
   call_ptr call;
 };
 
-/// To a link: it is not needed any more. An exit message ends it at once: only when nobody uses it.
+/// To a link: it is not needed any more. It first sends what it has, as it does after an exit message.
 struct link_close {};
 
 /// To a link: nothing more comes; it is to end when everything is answered.
@@ -37,6 +39,7 @@ struct link_up {
 struct link_trouble {
   link_handle link;
   std::string why;
+  errc code = errc::io_error; ///< authentication_failed: TLS or SASL has failed, and will again
 };
 
 /// To the owner, again and again: the node has owed an answer for longer than one should wait without a look
@@ -48,6 +51,10 @@ struct link_slow {
 /// INTERNAL: the addresses of the node, from whoever asked the name service.
 struct link_resolved {
   result<std::vector<socket_address>> addresses;
+};
+/// INTERNAL: an OAUTHBEARER token, from the thread that waited for it.
+struct link_token {
+  result<std::string> token;
 };
 /// INTERNAL: the link to itself: look for answers that take too long; end, now that nobody knows it any more.
 struct link_tick {};
@@ -67,13 +74,20 @@ struct link_state {
   link_state() = default; // no aggregate: CAF would pass itself as the first member
 
   link_settings settings;
-  std::unique_ptr<pipeline> core; ///< null once the connection is lost
+  std::unique_ptr<net::tls_channel> tls; ///< null without TLS
+  std::unique_ptr<sasl_login> login;     ///< null without SASL
+  std::unique_ptr<pipeline> core;        ///< null once the connection is lost
   caf::io::connection_handle handle;
   bool connected = false; ///< `handle` means something
   bool announced = false;
   bool leaving = false; ///< ends once nothing waits for an answer
   std::size_t read_size_bytes = 0;
   std::size_t unsent_bytes = 0;
+  bool has_sent = false;
+  bool has_answers = false; ///< beyond ApiVersions
+  bool has_one_way_calls = false;
+  bool exiting = false;
+  std::optional<std::int64_t> close_by_ns; ///< set: closes once all is sent
 };
 
 using link_actor = caf::stateful_actor<link_state, caf::io::broker>;
@@ -96,3 +110,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_leave)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_slow)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_tick)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_over)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_token)

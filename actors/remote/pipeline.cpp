@@ -37,7 +37,9 @@ void pipeline::drain(std::vector<char>& out, std::size_t max_bytes, std::int64_t
                          wire::api_versions_request{}, out);
     expected_.push_back({nullptr, versions_version, next_correlation_id_++, 0, now_ns});
   }
-  while (ready_ && !waiting_.empty() && out.size() < max_bytes) {
+  if (ready_ && login_)
+    write(std::exchange(login_, nullptr), out, now_ns);
+  while (ready_ && !holds_calls_ && !waiting_.empty() && out.size() < max_bytes) {
     auto call = std::move(waiting_.front());
     waiting_.pop_front();
     write(std::move(call), out, now_ns);

@@ -17,6 +17,8 @@
 
 namespace troupe::remote {
 
+struct link_security;
+
 struct pipeline_options {
   std::string client_id = "troupe";
   std::int64_t connect_timeout_ms = 3'000;
@@ -25,6 +27,7 @@ struct pipeline_options {
   std::int64_t keep_alive_ms = 20'000;
   /// Requests that wait for their answer, together. One is always taken.
   std::size_t buffer_memory_bytes = 64 * limits::mib;
+  std::shared_ptr<const link_security> security{}; ///< applied by the link; null: plaintext
 };
 
 class pipeline {
@@ -34,6 +37,9 @@ public:
 
   /// Takes a call, or refuses it: busy (no room), unsupported_version.
   void submit(call_ptr call);
+  /// While calls are held, only that of submit_login() is sent.
+  void hold_calls(bool hold) noexcept { holds_calls_ = hold; }
+  void submit_login(call_ptr call) { login_ = std::move(call); }
   /// Appends requests until `out` has about `max_bytes` or nothing more may be sent.
   void drain(std::vector<char>& out, std::size_t max_bytes, std::int64_t now_ns);
   /// Bytes from the node. An error, which is one sentence: the connection is of no use any more.
@@ -46,6 +52,7 @@ public:
   /// waits.
   std::int64_t late_ms(std::int64_t now_ns) const;
   std::size_t unanswered() const noexcept { return expected_.size(); }
+  bool has_unwritten() const noexcept { return !waiting_.empty(); }
   /// No call is under way.
   bool is_idle() const noexcept {
     return waiting_.empty()
@@ -72,6 +79,8 @@ private:
   bool ready_ = false;
   bool asks_ = true; ///< for the versions: they are asked for with the next drain()
   std::map<wire::api_key, wire::api_version> versions_;
+  bool holds_calls_ = false;
+  call_ptr login_;
   std::deque<call_ptr> waiting_;
   std::deque<expected_answer> expected_; ///< a null call: the answer to ApiVersions
   std::size_t held_bytes_ = 0;           ///< of both

@@ -1,5 +1,6 @@
 #include "actors/remote/remote_options.hpp"
 
+#include "actors/remote/link_security.hpp"
 #include "actors/remote/server_address.hpp"
 #include "runtime/base/option_check.hpp"
 
@@ -31,6 +32,8 @@ result<void> check(const remote_options& o) {
   all.add(in_range("reconnect_backoff_max_ms", o.reconnect_backoff_max_ms, o.reconnect_backoff_ms, hour_ms));
   all.add(in_range("metadata_max_age_ms", o.metadata_max_age_ms, 1, day_ms));
   all.add(in_range("buffer_memory_bytes", o.buffer_memory_bytes, 1, 64 * limits::gib));
+  all.add(validate(o.security));
+  all.add(link_security{o.security}.tls.map([](const auto&) {}));
   return all.outcome();
 }
 

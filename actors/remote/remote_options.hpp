@@ -3,6 +3,7 @@
 
 #include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/security/client_security.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -26,6 +27,8 @@ struct remote_options {
   std::int64_t metadata_max_age_ms = 1'000;
   /// What may wait for its answer on one connection. Beyond it, partitions answer busy.
   std::size_t buffer_memory_bytes = 64 * limits::mib;
+  /// TLS and SASL. security::read_client_properties() reads them from a Kafka client.properties file.
+  troupe::security::client_security security{};
 };
 
 /// Error invalid_argument: an option that is out of its range, named in the detail.
