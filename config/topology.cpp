@@ -178,6 +178,7 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
   for (auto& [key, node] : flatten(table, known)) {
     auto& value = *node;
     auto at = place_of(key.source(), state.source());
+    into.declares_resources |= key.str() == "topic" || find_section(key.str()) != nullptr;
     if (auto row = find_option(cluster_option_table(), key.str())) {
       take_value(state.found, state.source(), state.cluster, *row, value);
       state.cluster_set_at.push_back(at);

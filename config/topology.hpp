@@ -45,6 +45,8 @@ struct topology {
   std::map<std::string, entry_places> topic_places = {};
   /// False: the file says nothing about nodes, and `nodes` holds the default one.
   bool declares_nodes = false;
+  /// The file has a topic, an actor or anything else to apply.
+  bool declares_resources = false;
   /// The file has [[node]] entries, controllers among them, so a broker that it lacks is not meant to be there.
   bool declares_all_nodes = false;
   std::vector<actor_entry> actors = {};
@@ -83,6 +85,9 @@ struct topology_request {
   /// The file is for a running cluster, which may have more brokers than it declares.
   bool for_running_cluster = false;
 };
+
+/// Makes a request validate topic configs and their broker defaults, and convert units.
+topology_request with_topic_checks(topology_request request);
 
 /// Every mistake there is, in the order of the text; a name that no node has is one.
 checked<topology> parse_topology(std::string_view text, const std::string& source,

@@ -36,11 +36,9 @@ constexpr std::array actor_option_rows{
                option_type::list),
     actor_choice("guarantee", "at-least-once,exactly-once",
                  "With exactly-once, outputs, state and offsets are committed in one transaction."),
-    actor_choice("start", "earliest,latest", "Where to start in a partition without a committed offset."),
     actor_choice("restart", "always,never", "Whether a failed instance is restarted."),
     actor_number("max.restarts", "-1", -1, 10'000,
-                 "An instance that fails more often within the restart period stays down; -1 is no limit."),
-    actor_number("restart.period.ms", "60000", 1, INT32_MAX, "The period in which restarts are counted."),
+                 "An instance that fails more often in a row stays down; -1 is no limit."),
     actor_number("restart.backoff.ms", "10", 1, INT32_MAX,
                  "The delay before a restart; doubles with each failure in a row."),
     actor_number("restart.backoff.max.ms", "10000", 1, INT32_MAX, "The longest delay before a restart."),
@@ -50,7 +48,7 @@ constexpr std::array actor_option_rows{
     actor_number("commit.interval.ms", "100", 1, 30'000, "The time between commits."),
     actor_number("store.max.bytes", "268435456", 1, INT64_MAX, "The size limit of an instance's state."),
     actor_text("principal",
-               "The principal whose ACLs apply to the actor, such as User:alice; by default the one that applies it."),
+               "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
     actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
     actor_number(actor_restart_epoch_key, "0", 0, INT64_MAX, "Raised by `troupe actor restart`."),
 };
@@ -62,9 +60,9 @@ void visit_actor_members(Actor& a, Visitor visit) {
     static_assert(sizeof...(members) == actor_option_rows.size());
     std::size_t row = 0;
     (visit(actor_option_rows[row++], members), ...);
-  }(a.type, a.inputs, a.outputs, a.placement, a.nodes, a.guarantee, a.start, a.restart, a.max_restarts,
-    a.restart_period_ms, a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts,
-    a.handler_timeout_ms, a.commit_interval_ms, a.store_max_bytes, a.principal, a.paused, a.restart_epoch);
+  }(a.type, a.inputs, a.outputs, a.placement, a.nodes, a.guarantee, a.restart, a.max_restarts, a.restart_backoff_ms,
+    a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.handler_timeout_ms, a.commit_interval_ms,
+    a.store_max_bytes, a.principal, a.paused, a.restart_epoch);
 }
 
 template <class T>

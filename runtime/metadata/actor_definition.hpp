@@ -21,7 +21,6 @@ constexpr std::size_t actor_definition_max_bytes = 32'000;
 enum class actor_placement : std::uint8_t { spread, with_leader, singleton };
 enum class actor_guarantee : std::uint8_t { at_least_once, exactly_once };
 enum class actor_restart : std::uint8_t { always, never };
-enum class actor_start : std::uint8_t { earliest, latest };
 
 using actor_configs = std::map<std::string, std::string, std::less<>>;
 
@@ -34,10 +33,8 @@ struct actor_definition {
   actor_placement placement = actor_placement::spread;
   std::vector<std::string> nodes = {}; ///< node names; empty: every node that has the type
   actor_guarantee guarantee = actor_guarantee::at_least_once;
-  actor_start start = actor_start::earliest;
   actor_restart restart = actor_restart::always;
-  std::int64_t max_restarts = -1; ///< within restart_period_ms; -1: no limit
-  std::int64_t restart_period_ms = 60'000;
+  std::int64_t max_restarts = -1; ///< in a row; -1: no limit
   std::int64_t restart_backoff_ms = 10;
   std::int64_t restart_backoff_max_ms = 10'000;
   std::string dead_letter_topic = {};

@@ -84,7 +84,8 @@ CAF_TEST(variables and their defaults) {
 
 CAF_TEST(the value of a variable stays text) {
   variables["X"] = "1\"\nnode_id = 7 # \\ ${X}";
-  CAF_CHECK_EQUAL(parse("rack = \"${X}\"").nodes[0].rack, variables["X"]);
+  auto file = parse("rack = \"${X}\"");
+  CAF_CHECK_EQUAL(file.nodes[0].rack, variables["X"]);
   CAF_CHECK_EQUAL(errors("num_partitions = ${X}"), "c.toml:1 variable X is not a number or boolean");
 }
 

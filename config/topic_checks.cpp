@@ -1,0 +1,37 @@
+// Checks topic configs against the tables in runtime/metadata.
+#include "config/quantity.hpp"
+#include "config/topology.hpp"
+#include "runtime/metadata/topic_config.hpp"
+
+namespace troupe::config {
+
+namespace {
+
+tl::expected<std::string, refusal> read_topic_option(std::string_view name, std::string_view text) {
+  auto value = plain_quantity(name, text);
+  if (auto valid = metadata::validate_topic_option(name, value); !valid)
+    return tl::unexpected(refusal{valid.error().detail, {}});
+  return value;
+}
+
+tl::expected<std::string, refusal> read_topic_default(std::string_view name, std::string_view text) {
+  auto value = plain_quantity(name, text);
+  auto& option = metadata::find_broker_option(name)->is;
+  if (metadata::validate_value(option, value))
+    return value;
+  return tl::unexpected(refusal{"'" + std::string{name} + "' is \"" + std::string{text} + '"',
+                                "it must be " + metadata::allowed_values(option)});
+}
+
+} // namespace
+
+topology_request with_topic_checks(topology_request request) {
+  request.read_topic_option = read_topic_option;
+  request.topic_defaults.read = read_topic_default;
+  for (auto& option : metadata::broker_options_table())
+    if (option.topic)
+      request.topic_defaults.names.push_back(option.is.name);
+  return request;
+}
+
+} // namespace troupe::config
