@@ -16,6 +16,7 @@ ROOMS = {
                        "runtime/metadata:topic_name"],
     "runtime/raft": ["runtime/base"],
     "runtime/metadata": ["runtime/base", "runtime/record"],
+    "runtime/topology": ["runtime/base", "runtime/metadata", "runtime/worker"],
     "runtime/replication": ["runtime/base"],
     "runtime/coordinator": ["runtime/base", "runtime/record"],
     "runtime/security": ["runtime/wire", "runtime/metadata", "runtime/base"],

@@ -1,0 +1,1 @@
+troupe_library(runtime/topology DEPENDS runtime/base runtime/metadata runtime/worker)

@@ -1,0 +1,24 @@
+// One difference between a topology file and the cluster, as a plan shows it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace troupe::topology {
+
+/// `remove` needs --prune. `start` and `restart` are left to the operator.
+enum class change_action : std::uint8_t { create, update, remove, reassign, start, restart };
+
+struct change {
+  change_action action = change_action::create;
+  std::string kind = {}; ///< "topic", "actor", "node", ...
+  std::string name = {};
+  std::vector<std::string> details = {}; ///< one line each; never a secret
+  bool discards_data = false;
+  std::int64_t bytes_to_move = 0;
+
+  bool is_manual() const { return action == change_action::start || action == change_action::restart; }
+};
+
+} // namespace troupe::topology

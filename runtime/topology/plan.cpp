@@ -1,0 +1,242 @@
+#include "runtime/topology/plan.hpp"
+
+#include "runtime/metadata/topic_name.hpp"
+#include "runtime/topology/node_plan.hpp"
+#include "runtime/worker/report.hpp"
+
+#include <algorithm>
+
+namespace troupe::topology {
+
+namespace {
+
+std::string value_in(const config_map& configs, const std::string& key, const std::string& otherwise = {}) {
+  auto found = configs.find(key);
+  return found == configs.end() ? otherwise : found->second;
+}
+
+config_changes difference(const config_map& from, const config_map& to) {
+  config_changes changes;
+  for (auto& [key, value] : to)
+    if (auto old = from.find(key); old == from.end() || old->second != value)
+      changes.emplace_back(key, value);
+  for (auto& [key, value] : from)
+    if (!to.contains(key))
+      changes.emplace_back(key, std::nullopt);
+  return changes;
+}
+
+bool discards_records(const std::string& key, const std::string& from, const std::string& to) {
+  // As unsigned, -1 (no limit) is the largest.
+  auto limit = [](const std::string& text) {
+    return static_cast<std::uint64_t>(metadata::to_int64(text).value_or(-1));
+  };
+  if (key == "retention.ms" || key == "retention.bytes" || key == "min.compaction.lag.ms"
+      || key == "delete.retention.ms")
+    return limit(to) < limit(from);
+  auto gains = [&](const char* policy) { return to.find(policy) != to.npos && from.find(policy) == from.npos; };
+  return key == "cleanup.policy" && (gains("delete") || gains("compact"));
+}
+
+class resource_planner {
+public:
+  resource_planner(const desired_state& desired, const cluster_state& actual, plan_scope scope, plan& into)
+      : desired_(desired), actual_(actual), scope_(scope), plan_(into) {}
+
+  void plan_topics() {
+    for (auto& [name, wanted] : desired_.topics) {
+      auto existing = actual_.topics.find(name);
+      if (existing == actual_.topics.end()) {
+        create(name, wanted);
+      } else if (scope_ != plan_scope::missing) {
+        resize(name, wanted.partitions, static_cast<std::int32_t>(existing->second.partitions.size()));
+        configure(name, wanted, existing->second);
+      }
+    }
+  }
+
+  void plan_actors() {
+    for (auto& [name, wanted] : desired_.actors) {
+      auto found = actual_.actors.find(name);
+      auto* existing = found == actual_.actors.end() ? nullptr : &found->second;
+      if (existing && scope_ == plan_scope::missing)
+        continue;
+      auto problems_before = plan_.problems.size();
+      check_topics(wanted);
+      // While a cluster starts, the node with the type may not be up yet.
+      if (scope_ == plan_scope::everything
+          && (!existing || existing->type != wanted.type || existing->nodes != wanted.nodes))
+        check_hosts(wanted);
+      if (plan_.problems.size() == problems_before)
+        define(wanted, existing);
+    }
+  }
+
+private:
+  void create(const std::string& name, const desired_topic& wanted) {
+    if (auto wrong = metadata::check_topic_name(name); wrong.code != errc::none)
+      return plan_.problems.push_back({"topic", name, "name", "invalid topic name", wrong.detail});
+    auto brokers = std::count_if(actual_.brokers.begin(), actual_.brokers.end(), [&](auto& broker) {
+      return !desired_.has_all_nodes || desired_.nodes.contains(broker.first);
+    });
+    if (scope_ == plan_scope::everything && wanted.replication_factor > brokers)
+      return plan_.problems.push_back(
+          {"topic", name, "replication_factor",
+           "topic '" + name + "' requires " + std::to_string(wanted.replication_factor) + " replicas",
+           "the number of brokers is " + std::to_string(brokers)});
+    change what{change_action::create, "topic", name};
+    if (wanted.partitions > 0)
+      what.details.push_back("partitions: " + std::to_string(wanted.partitions));
+    if (wanted.replication_factor > 0)
+      what.details.push_back("replication factor: " + std::to_string(wanted.replication_factor));
+    for (auto& [key, value] : wanted.configs)
+      what.details.push_back(key + ": " + value);
+    plan_.changes.push_back({std::move(what), create_topic{wanted}});
+  }
+
+  void resize(const std::string& name, std::int32_t wanted, std::int32_t existing) {
+    if (wanted == 0 || wanted == existing)
+      return;
+    if (wanted < existing)
+      return plan_.problems.push_back(
+          {"topic", name, "partitions", "topic '" + name + "' cannot have fewer partitions",
+           "it has " + std::to_string(existing) + " and the file declares " + std::to_string(wanted)});
+    change what{change_action::update,
+                "topic",
+                name,
+                {transition("partitions", std::to_string(existing), std::to_string(wanted))}};
+    for (auto& [reader, actor] : actual_.actors)
+      if (std::count(actor.inputs.begin(), actor.inputs.end(), name) > 0 && has_state(reader)
+          && actor.placement != metadata::actor_placement::singleton) {
+        what.details.push_back("keys move to other instances of actor " + reader + ", but their state does not");
+        what.discards_data = true;
+      }
+    plan_.changes.push_back({std::move(what), add_partitions{wanted}});
+  }
+
+  void configure(const std::string& name, const desired_topic& wanted, const topic_state& existing) {
+    auto changes = difference(existing.overrides, wanted.configs);
+    if (scope_ != plan_scope::everything)
+      std::erase_if(changes, [](auto& one) { return !one.second; });
+    change what{change_action::update, "topic", name};
+    for (auto& [key, value] : changes) {
+      auto by_default = value_in(existing.defaults, key);
+      auto from = value_in(existing.overrides, key, by_default);
+      what.details.push_back(transition(key, from, value.value_or(by_default + " (default)")));
+      what.discards_data |= discards_records(key, from, value.value_or(by_default));
+    }
+    if (!changes.empty())
+      plan_.changes.push_back({std::move(what), configure_topic{std::move(changes)}});
+  }
+
+  /// Sizes are not known while a cluster starts, so a changelog counts even if it is empty.
+  bool has_state(const std::string& actor) const { return actual_.topics.contains(worker::changelog_topic(actor)); }
+
+  void check_topics(const metadata::actor_definition& actor) {
+    for (auto& [key, topic] : topics_of(actor))
+      if (!desired_.topics.contains(topic) && !actual_.topics.contains(topic))
+        plan_.problems.push_back({"actor", actor.name, key,
+                                  "actor '" + actor.name + "' uses the missing topic '" + topic + "'",
+                                  "declare it with a [[topic]]"});
+  }
+
+  void check_hosts(const metadata::actor_definition& actor) {
+    for (auto& node : actor.nodes) {
+      auto has_name = [&](auto& entry) { return entry.second.name == node; };
+      if (std::ranges::none_of(desired_.nodes, has_name) && std::ranges::none_of(actual_.workers, has_name))
+        return plan_.problems.push_back(
+            {"actor", actor.name, "nodes", "unknown node '" + node + "'", "it is neither in the file nor running"});
+    }
+    std::set<std::string> types;
+    for (auto& [id, host] : actual_.workers)
+      if (actor.nodes.empty() || std::ranges::count(actor.nodes, host.name) > 0)
+        types.insert(host.types.begin(), host.types.end());
+    if (types.contains(actor.type))
+      return;
+    std::string known;
+    for (auto& type : types)
+      known += (known.empty() ? "; the actor's nodes have " : ", ") + type;
+    plan_.problems.push_back({"actor", actor.name, "type", "unknown actor type '" + actor.type + "'",
+                              "start a node from a program that registers it" + known});
+  }
+
+  void define(metadata::actor_definition wanted, const metadata::actor_definition* existing) {
+    change what{existing ? change_action::update : change_action::create, "actor", wanted.name};
+    config_map before;
+    if (existing) {
+      before = to_configs(*existing);
+      wanted.paused = existing->paused;
+      wanted.restart_epoch = existing->restart_epoch;
+      auto is_single = [](auto& actor) { return actor.placement == metadata::actor_placement::singleton; };
+      what.discards_data =
+          has_state(wanted.name) && !wanted.inputs.empty() && is_single(wanted) != is_single(*existing);
+    }
+    auto changes = difference(before, to_configs(wanted));
+    for (auto& [key, value] : changes) {
+      std::string by_default{metadata::find_actor_option(key)->default_value};
+      auto after = value.value_or(by_default);
+      what.details.push_back(existing ? transition(key, value_in(before, key, by_default), after) : key + ": " + after);
+    }
+    if (what.discards_data)
+      what.details.emplace_back("partitions move to other instances, but their state does not");
+    if (!changes.empty())
+      plan_.changes.push_back({std::move(what), configure_actor{std::move(changes)}});
+  }
+
+  const desired_state& desired_;
+  const cluster_state& actual_;
+  plan_scope scope_;
+  plan& plan_;
+};
+
+/// Not internal, not declared, and not used by a declared actor.
+std::set<std::string> undeclared_topics(const desired_state& desired, const cluster_state& actual) {
+  std::set<std::string> names;
+  for (auto& [name, topic] : actual.topics)
+    if (!desired.topics.contains(name) && !metadata::is_internal_topic(name))
+      names.insert(name);
+  for (auto& [name, actor] : desired.actors) {
+    names.erase(worker::changelog_topic(name));
+    for (auto& [key, topic] : topics_of(actor))
+      names.erase(topic);
+  }
+  return names;
+}
+
+} // namespace
+
+std::vector<std::pair<std::string, std::string>> topics_of(const metadata::actor_definition& actor) {
+  std::vector<std::pair<std::string, std::string>> topics;
+  for (auto& topic : actor.inputs)
+    topics.emplace_back("inputs", topic);
+  for (auto& topic : actor.outputs)
+    topics.emplace_back("outputs", topic);
+  if (!actor.dead_letter_topic.empty())
+    topics.emplace_back("dead_letter_topic", actor.dead_letter_topic);
+  return topics;
+}
+
+plan make_plan(const desired_state& desired, const cluster_state& actual, plan_scope scope, bool prune) {
+  plan made;
+  auto undeclared = undeclared_topics(desired, actual);
+  if (scope != plan_scope::placement) {
+    resource_planner resources{desired, actual, scope, made};
+    resources.plan_topics();
+    resources.plan_actors();
+  }
+  if (scope == plan_scope::everything) {
+    for (auto& [name, actor] : actual.actors)
+      if (!desired.actors.contains(name))
+        made.changes.push_back(
+            {{change_action::remove, "actor", name, {"with its committed offsets"}, true}, delete_actor{}});
+    for (auto& name : undeclared)
+      made.changes.push_back({{change_action::remove, "topic", name, {}, true}, delete_topic{}});
+  }
+  if (scope >= plan_scope::placement)
+    plan_placement(desired, actual, prune ? undeclared : std::set<std::string>{}, made);
+  if (scope == plan_scope::everything)
+    plan_membership(desired, actual, made);
+  return made;
+}
+
+} // namespace troupe::topology

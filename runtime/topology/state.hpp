@@ -1,0 +1,72 @@
+// The planner's inputs: what a topology file declares, and what the cluster has.
+#pragma once
+
+#include "runtime/metadata/actor_definition.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace troupe::topology {
+
+using config_map = std::map<std::string, std::string, std::less<>>;
+using broker_ids = std::vector<std::int32_t>;
+
+struct desired_topic {
+  std::int32_t partitions = 0;         ///< 0: the default for a new topic, unchanged for an existing one
+  std::int32_t replication_factor = 0; ///< likewise
+  config_map configs = {};
+};
+
+struct desired_node {
+  std::string name = {};
+  bool is_broker = true;
+  bool is_controller = false;
+  config_map settings = {}; ///< broker configs that are read at startup
+  bool joins = false;       ///< such a node cannot be declared a controller, so its vote is left alone
+};
+
+struct desired_state {
+  std::map<std::string, desired_topic> topics;
+  std::map<std::string, metadata::actor_definition> actors;
+  std::map<std::int32_t, desired_node> nodes;
+  /// Other brokers are to be drained, and other controllers removed from the quorum.
+  bool has_all_nodes = false;
+};
+
+struct partition_state {
+  broker_ids replicas = {}; ///< the target, while it is being reassigned
+  std::int64_t size_bytes = 0;
+  bool is_moving = false;
+};
+
+struct topic_state {
+  std::vector<partition_state> partitions = {};
+  // Needed for declared topics only.
+  config_map overrides = {};
+  config_map defaults = {};
+};
+
+struct broker_state {
+  std::string rack = {};
+  bool is_live = true;
+  config_map settings = {};
+};
+
+/// Any running node that can host actors.
+struct worker_state {
+  std::string name = {};
+  std::set<std::string> types = {};
+};
+
+struct cluster_state {
+  std::map<std::string, topic_state> topics;
+  std::map<std::string, metadata::actor_definition> actors;
+  std::map<std::int32_t, broker_state> brokers;
+  std::map<std::int32_t, worker_state> workers;
+  std::set<std::int32_t> voters;
+  std::set<std::int32_t> observers;
+};
+
+} // namespace troupe::topology

@@ -1,0 +1,1 @@
+troupe_test(topology ROOMS runtime/topology)

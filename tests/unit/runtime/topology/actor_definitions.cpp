@@ -1,0 +1,61 @@
+#define CAF_SUITE actor_definitions
+
+#include "runtime/metadata/actor_definition.hpp"
+#include "tests/unit/runtime/metadata/helpers.hpp"
+
+#include "caf/test/unit_test.hpp"
+
+using namespace troupe;
+using namespace troupe::metadata;
+
+namespace {
+
+struct fixture : controller_fixture {
+  void upgrade() { commit({feature_level_record{std::string{metadata_version_feature}, 8}}); }
+
+  error alter(const actor_configs& configs, bool replace = false) {
+    altered_resource actor{resource_kind::actor, "a", {}, replace};
+    for (auto& [key, value] : configs)
+      actor.changes.push_back({key, config_operation::set, value});
+    return run<alter_configs_reply>(alter_configs{{actor}}).resources.at(0).what;
+  }
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(definitions, fixture)
+
+CAF_TEST(the defaults of the struct are those of the table) { CAF_CHECK(to_configs({}).empty()); }
+
+CAF_TEST(a cluster that can still roll back stores no actor) {
+  CAF_CHECK(alter({{"type", "copy"}}).detail.ends_with(finalize_upgrade_hint));
+  CAF_CHECK(last.empty());
+}
+
+CAF_TEST(a definition is stored and changed and deleted) {
+  upgrade();
+  CAF_CHECK(alter({{"type", "copy"}, {"inputs", "x, y"}, {"restart", "always"}}) == errc::none);
+  CAF_CHECK(alter({{"paused", "true"}}) == errc::none);
+  auto restored = decode_snapshot(encode_snapshot(image()).view()).value();
+  CAF_CHECK((restored->actors().at("a") == actor_configs{{"type", "copy"}, {"inputs", "x,y"}, {"paused", "true"}}));
+  CAF_CHECK(alter({{"inputs", "x ,y"}}) == errc::none && last.empty());
+  CAF_CHECK(alter({}, true) == errc::none && image().actors().empty());
+}
+
+CAF_TEST(an invalid definition changes nothing) {
+  upgrade();
+  for (auto& [key, value] : actor_configs{{"type", ""},
+                                          {"inputs", "x,x"},
+                                          {"outputs", "a/b"},
+                                          {"placement", "with-leader"},
+                                          {"max.attempts", "0"},
+                                          {"principal", "alice"},
+                                          {"colour", "red"},
+                                          {"options.large", std::string(actor_definition_max_bytes, 'x')}}) {
+    auto refused = alter({{key, value}, {"type", "copy"}});
+    CAF_CHECK(refused == errc::invalid_config && refused.detail.starts_with(key));
+  }
+  CAF_CHECK(image().actors().empty());
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()

@@ -1,0 +1,175 @@
+#define CAF_SUITE plan
+
+#include "runtime/topology/plan.hpp"
+
+#include "runtime/base/random.hpp"
+#include "runtime/topology/drawing.hpp"
+
+#include "caf/test/unit_test.hpp"
+
+using namespace troupe;
+using namespace troupe::topology;
+
+namespace {
+
+struct fixture {
+  desired_state desired;
+  cluster_state actual;
+
+  fixture() {
+    desired.has_all_nodes = true;
+    for (auto id : {1, 2, 3})
+      add_broker(id);
+    desired.nodes[1].is_controller = true;
+    actual.voters = {1};
+    desired.topics["t"] = {3, 2};
+    actual.topics["t"] = {
+        {{{1, 2}, 100}, {{2, 3}, 100}, {{3, 1}, 100}}, {}, {{"retention.ms", "50"}, {"cleanup.policy", "delete"}}};
+  }
+
+  void add_broker(std::int32_t id) {
+    desired.nodes[id] = {"n" + std::to_string(id)};
+    actual.brokers[id] = {};
+    actual.workers[id] = {desired.nodes[id].name, {"copy"}};
+  }
+
+  /// Problems as "?kind name key", then changes with their details; "!" marks discarded data.
+  std::string summary(plan_scope scope = plan_scope::everything) const {
+    auto made = make_plan(desired, actual, scope);
+    std::string text;
+    for (auto& one : made.problems)
+      text += '?' + one.kind + ' ' + one.name + ' ' + one.key;
+    for (auto& [what, how] : made.changes) {
+      text += "+~->SR"[static_cast<int>(what.action)] + what.name + (what.discards_data ? "!" : "");
+      for (auto& detail : what.details)
+        text += '[' + detail + ']';
+    }
+    return text;
+  }
+
+  void move_replicas() {
+    for (auto& [what, how] : make_plan(desired, actual, plan_scope::placement).changes)
+      for (auto& one : std::get<move_partitions>(how).moves)
+        actual.topics[one.topic].partitions.at(static_cast<std::size_t>(one.partition)).replicas = one.to;
+  }
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(plans, fixture)
+
+CAF_TEST(partitions can only be added) {
+  CAF_CHECK_EQUAL(summary(), "");
+  desired.topics["t"].partitions = 4;
+  CAF_CHECK_EQUAL(summary(), "~t[partitions: 3 -> 4]");
+  CAF_CHECK_EQUAL(summary(plan_scope::missing), "");
+  desired.topics["t"].partitions = 2;
+  CAF_CHECK_EQUAL(summary(), "?topic t partitions");
+}
+
+CAF_TEST(configs that discard records are marked) {
+  auto& configs = desired.topics["t"].configs;
+  configs = {{"retention.ms", "-1"}};
+  CAF_CHECK_EQUAL(summary(), "~t[retention.ms: 50 -> -1]");
+  configs = {{"cleanup.policy", "compact,delete"}};
+  CAF_CHECK_EQUAL(summary(), "~t![cleanup.policy: delete -> compact,delete]");
+  configs = {};
+  actual.topics["t"].overrides = {{"retention.ms", "-1"}};
+  CAF_CHECK_EQUAL(summary(), "~t![retention.ms: -1 -> 50 (default)]");
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "");
+}
+
+CAF_TEST(an actor needs its topics and a node with its type) {
+  auto& actor = desired.actors["a"] = {"a", "count", {"t"}, {"u"}};
+  CAF_CHECK_EQUAL(summary(), "?actor a outputs?actor a type");
+  desired.topics["u"] = {};
+  actual.workers[2].types.insert("count");
+  CAF_CHECK_EQUAL(summary(), "+u+a[inputs: t][outputs: u][type: count]");
+  actor.nodes = {"n1"};
+  CAF_CHECK_EQUAL(summary(), "?actor a type+u");
+  actor.nodes = {"n9"};
+  CAF_CHECK_EQUAL(summary(), "?actor a nodes+u");
+}
+
+CAF_TEST(a declared actor keeps its pause and its topics) {
+  actual.actors["a"] = desired.actors["a"] = {"a", "copy", {"used"}};
+  actual.actors["a"].paused = true;
+  for (auto name : {"used", "a-changelog", "__consumer_offsets"})
+    actual.topics[name] = actual.topics["t"];
+  CAF_CHECK_EQUAL(summary(), "");
+  desired.actors.clear();
+  CAF_CHECK_EQUAL(summary(), "-a![with its committed offsets]-a-changelog!-used!");
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "");
+}
+
+CAF_TEST(only new replicas count as bytes to move) {
+  desired.topics["t"].replication_factor = 3;
+  CAF_CHECK_EQUAL(make_plan(desired, actual, plan_scope::everything).changes.at(0).what.bytes_to_move, 300);
+  move_replicas();
+  actual.topics["t"].partitions[1].is_moving = true;
+  CAF_CHECK_EQUAL(summary(), ">[partitions: 1, 1 already in progress]");
+}
+
+CAF_TEST(an offline broker keeps its replicas while it is declared) {
+  add_broker(4);
+  actual.brokers[3].is_live = false;
+  CAF_CHECK_EQUAL(summary(), "Sn3[it is not running; start it and apply again]");
+  desired.nodes.erase(3);
+  CAF_CHECK(summary().starts_with(">[drain broker 3: 2 -> 0 replicas][fill broker 4: 0 -> 2 replicas]"));
+  move_replicas();
+  CAF_CHECK_EQUAL(summary(), "~3[unregister the stopped broker]");
+}
+
+CAF_TEST(a file with some of the nodes drains none) {
+  desired.nodes.erase(1);
+  desired.has_all_nodes = false;
+  CAF_CHECK_EQUAL(summary(), "");
+}
+
+CAF_TEST(a controller is replaced only by one that runs) {
+  desired.nodes[1].is_controller = false;
+  desired.nodes[9] = {"c9", false, true};
+  CAF_CHECK_EQUAL(summary(), "Sc9[it is not running; start it and apply again]");
+  actual.observers = {9};
+  CAF_CHECK_EQUAL(summary(), "~9[add to the controller quorum]~1[remove from the controller quorum]");
+}
+
+CAF_TEST(a changed startup option needs a restart) {
+  desired.nodes[2].settings = {{"num.partitions", "6"}};
+  actual.brokers[2].settings = {{"num.partitions", "1"}};
+  CAF_CHECK_EQUAL(summary(), "Rn2[num.partitions: 1 -> 6]");
+}
+
+CAF_TEST(one round of moves leaves no difference) {
+  random_source random{1};
+  for (auto name : {"u", "v"})
+    actual.topics[name].partitions.assign(1 + random.below(12), {{1}});
+  for (int round = 0; round < 200; ++round) {
+    for (std::int32_t id = 4; id <= 7; ++id) {
+      add_broker(id);
+      actual.brokers[id].rack = std::to_string(random.below(2));
+      if (random.one_in(2))
+        desired.nodes.erase(id);
+    }
+    for (auto& [name, topic] : actual.topics)
+      desired.topics[name].replication_factor = static_cast<std::int32_t>(1 + random.below(3));
+    move_replicas();
+    CAF_REQUIRE_EQUAL(summary(), "");
+    for (auto& [name, topic] : actual.topics)
+      for (auto& partition : topic.partitions)
+        CAF_REQUIRE_EQUAL(
+            std::ranges::count_if(partition.replicas, [&](auto id) { return desired.nodes.contains(id); }),
+            desired.topics[name].replication_factor);
+  }
+}
+
+CAF_TEST(a cycle is drawn once) {
+  desired.nodes.clear();
+  desired.actors["t"] = {"t", "a\"b", {"t"}, {"t"}};
+  CAF_CHECK_EQUAL(draw_text(desired), "actor t (a\"b)\n  -> topic t (3 partitions)\n    -> actor t (see above)\n");
+  auto graph = draw_graphviz(desired);
+  for (auto part : {R"("topic t" -> "actor t";)", R"("actor t" -> "topic t";)", R"(label="t (a\"b)"})
+    CAF_CHECK(graph.find(part) != graph.npos);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
