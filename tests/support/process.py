@@ -1,6 +1,7 @@
 """Processes under a deadline: started with their own log, found out about through /proc, and never left behind."""
 import atexit
 import collections
+import contextlib
 import os
 import random
 import shutil
@@ -72,6 +73,19 @@ def free_port():
             except OSError:
                 continue
     raise RuntimeError(f"no free port in {low}-{high}")
+
+
+def free_ports(count):
+    """The first of so many ports in a row that nobody listens on."""
+    while True:
+        first = free_port()
+        try:
+            with contextlib.ExitStack() as sockets:
+                for port in range(first, first + count):
+                    sockets.enter_context(socket.socket()).bind(("127.0.0.1", port))
+                return first
+        except OSError:
+            continue
 
 
 def cpu_seconds(pid):

@@ -2,7 +2,6 @@
 
 Run alone: TROUPE_BIN=build/release/troupe tests/system/cli/up_test.py [part of a case's name ...]
 """
-import contextlib
 import fcntl
 import json
 import os
@@ -267,22 +266,9 @@ def status_of_a_cluster(folder):
     check("specify another broker with --server" in err, err)
 
 
-def free_ports(count):
-    """The first of so many ports in a row that nobody listens on."""
-    while True:
-        first = process.free_port()
-        try:
-            with contextlib.ExitStack() as sockets:
-                for port in range(first, first + count):
-                    sockets.enter_context(socket.socket()).bind(("127.0.0.1", port))
-                return first
-        except OSError:
-            continue
-
-
 def on_free_ports(nodes, text):
     """The first broker's address, and the file of a cluster on ports that nobody has, each kind from a place of its own."""
-    first = free_ports(3 * nodes)
+    first = process.free_ports(3 * nodes)
     ports = f"kafka_port = {first}\npeer_port = {first + nodes}\nadmin_port = {first + 2 * nodes}\n"
     return f"127.0.0.1:{first}", ports + text
 
