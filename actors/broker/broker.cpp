@@ -90,7 +90,9 @@ private:
       return;
     plan_.coordinators.partitions = manager_;
     plan_.sessions.producer_ids = start_service(tree::producer_ids, kafka::producer_ids, plan_.sessions.controller);
-    plan_.sessions.groups = start_service(tree::coordinator_host, coordinator_host, plan_.coordinators);
+    plan_.coordinators.directory = std::make_shared<shard_directory>();
+    plan_.sessions.groups = group_router(self_->system(), plan_.coordinators.directory);
+    start_service(tree::coordinator_host, coordinator_host, plan_.coordinators);
     start_listeners();
     serve_when_ready();
   }

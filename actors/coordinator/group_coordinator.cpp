@@ -1,7 +1,10 @@
 #include "actors/coordinator/group_coordinator.hpp"
 
-#include <algorithm>
-#include <chrono>
+#include "actors/coordinator/image_catalog.hpp"
+#include "actors/supervision/tree.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
 #include <utility>
 
 #include <spdlog/spdlog.h>
@@ -10,221 +13,223 @@ namespace troupe {
 
 namespace {
 
-constexpr auto reload_delay = std::chrono::milliseconds{100};
-
-/// What the partition says of a batch that it has not taken. Of any other one it is not known what becomes of it.
-bool is_refusal(errc code) {
-  switch (code) {
-  case errc::not_enough_replicas:
-  case errc::no_space:
-  case errc::too_large:
-  case errc::batch_beyond_segment:
-  case errc::invalid_record:
-  case errc::invalid_timestamp:
-    return true;
-  default:
-    return false;
-  }
-}
-
-/// As clients of a coordinator know it: they try again where it will pass.
-errc for_clients(errc code) {
-  return code == errc::not_enough_replicas || code == errc::no_space ? errc::coordinator_not_available : code;
-}
-
-bool is_deposed(errc code) {
-  return code == errc::not_leader || code == errc::fenced_leader_epoch || code == errc::shutting_down;
-}
+/// The requests that may wait for one group's actor to start.
+constexpr std::size_t held_calls_max = limits::connections_max;
+/// Offsets that outlast this many deletions, because their tombstones were refused, are pruned at the next load.
+constexpr std::size_t deleted_topics_max = 1'000;
 
 } // namespace
 
 void group_coordinator_state::start(group_coordinator_settings settings) {
   settings_ = std::move(settings);
   share_ = std::make_unique<coordinator_share>(settings_.metrics);
-  log_ = shard_log{settings_.log, settings_.epoch};
-  begin_anew();
+  supervisor_.log_to(settings_.supervision);
+  shard_driver::start({settings_.host, std::string{metadata::offsets_topic_name}, settings_.partition, settings_.log,
+                       settings_.epoch, std::move(settings_.image), settings_.seed, settings_.clock, settings_.lease});
 }
 
-void group_coordinator_state::begin_anew() {
-  turn_away(errc::not_coordinator);
-  core_ = std::make_unique<coordinator::group_shard>(settings_.groups, random_source{settings_.seed++}.next());
-  refuses_with_ = errc::coordinator_loading;
-  unreadable_ = 0;
+// --- the log ---
+
+void group_coordinator_state::reset() {
+  for (const auto& entry : std::exchange(children_, {}))
+    settings_.routes->close(entry.first);
+  supervisor_.abandon();
+  relayed_.clear();
+  calls_ = {};
+  core_ = std::make_unique<coordinator::group_shard>(settings_.groups, context().seed);
   share_->loads();
-  log_.begin(partition_client{self_});
 }
 
-coordinator::moment group_coordinator_state::now() const {
-  return {settings_.clock->monotonic_ns() / ns_per_ms, settings_.clock->wall()};
+result<void> group_coordinator_state::replay(const coordinator::logged_record& record) {
+  auto decoded = coordinator::decode(record.key, record.value);
+  if (!decoded)
+    return fail(std::move(decoded));
+  if (*decoded)
+    core_->replay(**decoded, record.transaction);
+  return {};
 }
 
-// --- loading ---
-
-void group_coordinator_state::on(const epoch_end_reply& reply) { take(log_.on(reply), reply.code); }
-
-void group_coordinator_state::on(const fetch_reply& reply) {
-  if (!refuses_with_)
-    return;
-  auto progress = log_.on(reply, [this](std::string_view key, std::optional<std::string_view> value) {
-    auto record = coordinator::decode(key, value);
-    if (!record && unreadable_++ == 0)
-      spdlog::error("group_coordinator: __consumer_offsets-{} has a record that cannot be read: {}",
-                    settings_.partition, record.error().message());
-    if (record && *record)
-      core_->replay(**record);
-  });
-  take(progress, reply.code);
+void group_coordinator_state::replay_marker(const coordinator::logged_marker& marker) {
+  for (const auto& group : core_->replay_marker(marker))
+    self_->send(actor_of(group), marker);
+  if (status() == errc::none)
+    share_->serves(core_->count());
 }
 
-void group_coordinator_state::take(shard_log::progress progress, errc code) {
-  if (progress == shard_log::progress::loaded) {
-    serve();
-  } else if (progress == shard_log::progress::failed) {
-    refuses_with_ = is_deposed(code) ? errc::not_coordinator : errc::coordinator_loading;
-    self_->delayed_send(self_, reload_delay, shard_reload{});
-  }
-}
-
-void group_coordinator_state::serve() {
-  refuses_with_.reset();
+void group_coordinator_state::loaded() {
+  core_->set_catalog(catalog_ = catalog_of(context().image));
   core_->loaded(now());
-  auto counts = core_->count();
-  if (counts.groups > 0 || unreadable_ > 0)
-    spdlog::info("group_coordinator: __consumer_offsets-{} is loaded: {} groups, {} offsets, {} unreadable records",
-                 settings_.partition, counts.groups, counts.offsets, unreadable_);
-  forget_all_that_is_gone();
-}
-
-/// Whatever was committed is of topics that the image knows, or of earlier ones, perhaps with the same names.
-void group_coordinator_state::forget_all_that_is_gone() {
-  carry_out(core_->forget([this](auto& name, auto& id) {
-    auto* known = settings_.image->find_topic(name);
-    return !known || (!id.is_zero() && known->id != id);
-  }));
-}
-
-// --- serving ---
-
-/// What was committed may be answered only while nobody else can have taken a later commit.
-bool group_coordinator_state::may_be_deposed() const {
-  return settings_.lease && !settings_.lease->holds(settings_.clock->monotonic_ns());
-}
-
-void group_coordinator_state::ask(group_request& request) {
-  auto code = refuses_with_.value_or(errc::none);
-  if (code == errc::none && std::holds_alternative<coordinator::fetch_offsets>(request.what) && may_be_deposed())
-    code = errc::coordinator_not_available;
-  if (code != errc::none) {
-    self_->send(request.reply_to, group_reply{request.tag, code, {}});
-    return;
-  }
-  auto who = next_ticket_++;
-  askers_.emplace(who, asker{request.tag, std::move(request.reply_to)});
-  carry_out(core_->ask(who, request.group, request.what, now()));
+  if (auto counts = core_->count(); counts.groups > 0)
+    spdlog::info("group_coordinator: __consumer_offsets-{} is loaded: {} groups, {} offsets", settings_.partition,
+                 counts.groups, counts.offsets);
+  for (const auto& group : core_->groups_with_members())
+    start_when_ready(group);
+  prune(true);
 }
 
 void group_coordinator_state::carry_out(coordinator::shard_output out) {
-  for (auto write : out.writes)
-    append(write);
-  for (auto& answer : out.answers) {
-    auto found = askers_.extract(answer.to);
-    if (!found.empty())
-      self_->send(found.mapped().reply_to,
-                  group_reply{found.mapped().tag, for_clients(answer.code), std::move(answer.what)});
+  for (auto write : out.writes) {
+    std::vector<coordinator::encoded_record> records;
+    for (const auto& record : core_->records_of(write))
+      records.push_back(coordinator::encode(record));
+    append(write, records, core_->transaction_of(write));
   }
+  calls_.reply(self_, out.answers);
   share_->serves(core_->count());
-  arm();
+  wake_at(core_->due_ms());
 }
 
-void group_coordinator_state::append(coordinator::write_id write) {
-  record::batch_builder builder;
-  auto time = settings_.clock->wall();
-  for (auto& record : core_->records_of(write)) {
-    auto [key, value] = coordinator::encode(record);
-    std::string_view key_view{key.data(), key.size()};
-    auto value_view = value ? std::optional{std::string_view{value->data(), value->size()}} : std::nullopt;
-    if (!builder.add(time, key_view, value_view)) {
-      carry_out(core_->written(write, errc::too_large, now()));
-      return;
-    }
+void group_coordinator_state::written(coordinator::write_id write, errc code) {
+  auto group = core_->group_of(write);
+  auto actor = actor_of(group);
+  auto is_transactional = core_->transaction_of(write).has_value();
+  if (auto relayed = relayed_.extract(write))
+    self_->send(actor, group_written{relayed.mapped(), code});
+  else if (auto records = core_->records_of(write); actor && code == errc::none)
+    self_->send(actor, group_pruned{{records.begin(), records.end()}});
+  carry_out(core_->written(write, code, now()));
+  if (children_.contains(group))
+    start_when_ready(group);
+  // The refused write may have held the tombstones for a deleted topic.
+  if (!is_transactional && std::exchange(was_refused_, code != errc::none) && !was_refused_)
+    prune(false);
+}
+
+// --- topics ---
+
+void group_coordinator_state::metadata_changed(const metadata_update& update) {
+  const auto& delta = *update.delta;
+  if (!is_outdated(*catalog_, *update.image, delta))
+    return;
+  core_->set_catalog(catalog_ = catalog_of(update.image));
+  for (const auto& [group, one] : children_)
+    self_->send(one.actor, catalog_);
+  if (deleted_topics_.size() > deleted_topics_max)
+    deleted_topics_.clear();
+  for (const auto& topic : delta.removed_topics)
+    deleted_topics_.insert(topic->id);
+  if (delta.everything || !delta.removed_topics.empty())
+    prune(delta.everything);
+}
+
+/// Deletes the offsets of deleted topics. A commit may arrive before the metadata of its new topic, so an unknown topic
+/// id counts as deleted only if the image is known to be current.
+void group_coordinator_state::prune(bool is_image_current) {
+  carry_out(core_->forget([&](const std::string& topic, const topic_id& id) {
+    if (id.is_zero())
+      return !catalog_->find(topic);
+    if (is_image_current && !catalog_->find(id))
+      deleted_topics_.insert(id);
+    return deleted_topics_.contains(id);
+  }));
+}
+
+// --- requests ---
+
+void group_coordinator_state::on(const group_call_ptr& call) {
+  serve(call);
+  settings_.routes->received(call->request.group);
+}
+
+void group_coordinator_state::serve(group_call_ptr call) {
+  auto group = call->request.group;
+  const auto& what = call->request.what;
+  if (status() != errc::none) {
+    call->refuse(status());
+  } else if (std::holds_alternative<coordinator::list_groups>(what)
+             || (!children_.contains(group) && !core_->may_join(group, what))) {
+    carry_out(calls_.ask(*core_, std::move(call), context()));
+  } else if (auto& one = children_[group]; one.actor) {
+    settings_.routes->forward(std::move(call));
+  } else if (one.held.size() < held_calls_max) {
+    one.held.push_back(std::move(call));
+    start_when_ready(group);
+  } else {
+    call->refuse(errc::coordinator_loading);
   }
-  log_.append(write, builder.build());
 }
 
-void group_coordinator_state::on(const append_reply& reply) {
-  if (!log_.is_current(reply.tag) || refuses_with_)
+// --- children ---
+
+void group_coordinator_state::start_when_ready(const std::string& group) {
+  auto& one = children_[group];
+  if (one.actor || one.is_backing_off || core_->is_writing(group))
     return;
-  if (reply.code == errc::none || is_refusal(reply.code)) {
-    carry_out(core_->written(reply.tag.request, reply.code, now()));
-    // What was refused may have been the end of a topic's offsets.
-    if (std::exchange(was_refused_, reply.code != errc::none) && !was_refused_)
-      forget_all_that_is_gone();
-    return;
-  }
-  spdlog::info("group_coordinator: __consumer_offsets-{} is reloading: {}", settings_.partition, sentence(reply.code));
-  begin_anew();
+  one.actor = spawn_active_group(self_->system(), {group, core_->delegate(group, now()), self_, context()});
+  if (one.id == 0)
+    one.id = supervisor_.add(supervision::tree::group, options_for(group), supervision::untyped(one.actor));
+  else
+    supervisor_.restarted(one.id, supervision::untyped(one.actor));
+  settings_.routes->open(group, one.actor, std::exchange(one.held, {}));
+  share_->serves(core_->count());
 }
 
-/// Topics are gone.
-void group_coordinator_state::on(const metadata_update& update) {
-  settings_.image = update.image;
-  if (refuses_with_)
-    return;
-  if (update.delta->everything) {
-    forget_all_that_is_gone();
-    return;
-  }
-  auto& removed = update.delta->removed_topics;
-  if (!removed.empty())
-    carry_out(core_->forget([&](auto& name, auto& id) {
-      return std::any_of(removed.begin(), removed.end(),
-                         [&](auto& one) { return one->name == name && (id.is_zero() || one->id == id); });
-    }));
+supervision::child_options group_coordinator_state::options_for(const std::string& group) {
+  supervision::child_options options{fmt::format("{:?}", group.substr(0, limits::topic_name_max_bytes))};
+  options.on_failure = [this, group](const std::string&) {
+    settings_.routes->close(group);
+    children_.at(group).actor = nullptr;
+    children_.at(group).is_backing_off = true;
+  };
+  options.start = [this, group] {
+    children_.at(group).is_backing_off = false;
+    start_when_ready(group);
+    return caf::actor{};
+  };
+  return options;
 }
 
-void group_coordinator_state::arm() {
-  auto due_ms = core_->due_ms();
-  if (due_ms >= armed_ms_)
+active_group_actor group_coordinator_state::actor_of(const std::string& group) const {
+  auto found = children_.find(group);
+  return found == children_.end() ? active_group_actor{} : found->second.actor;
+}
+
+/// False for a child that has been stopped since it sent the message.
+bool group_coordinator_state::is_sender(const std::string& group) const {
+  return caf::actor_cast<caf::strong_actor_ptr>(actor_of(group)) == self_->current_sender();
+}
+
+void group_coordinator_state::on(group_write& message) {
+  if (!is_sender(message.group))
     return;
-  armed_ms_ = due_ms;
-  std::chrono::milliseconds wait{std::max<std::int64_t>(due_ms - now().ms, 1)};
-  self_->delayed_send(self_, wait, shard_due{due_ms});
+  // The commit may have been on its way here when its topic was pruned.
+  auto is_late = std::ranges::any_of(message.records, [this](const auto& record) {
+    const auto* one = std::get_if<coordinator::offset_record>(&record);
+    return one && one->value && deleted_topics_.contains(one->value->topic);
+  });
+  auto write = core_->relay(message.group, std::move(message.records), std::move(message.transaction));
+  relayed_.emplace(write, message.write);
+  carry_out({{write}, {}});
+  if (is_late)
+    prune(false);
 }
 
-void group_coordinator_state::on_due(shard_due message) {
-  if (message.at_ms != armed_ms_)
-    return; // an earlier one took its place
-  armed_ms_ = std::numeric_limits<std::int64_t>::max();
-  if (!refuses_with_)
-    carry_out(core_->tick(now()));
+void group_coordinator_state::on(const group_changed& message) {
+  if (is_sender(message.listing.id))
+    core_->set_listing(message.listing);
 }
 
-void group_coordinator_state::turn_away(errc why) {
-  for (auto& [ticket, waiting] : askers_)
-    caf::anon_send(waiting.reply_to, group_reply{waiting.tag, why, {}});
-  askers_.clear();
+void group_coordinator_state::on(const group_idle& message) {
+  const auto& group = message.group;
+  if (!is_sender(group) || !settings_.routes->close(group, message.calls))
+    return;
+  supervisor_.remove(children_.extract(group).mapped().id);
+  if (core_->has_members(group)) // the write of its last generation was refused: their sessions expire again
+    start_when_ready(group);
+  else
+    core_->reclaim(group);
+  share_->serves(core_->count());
 }
 
 group_coordinator_actor::behavior_type
 group_coordinator(group_coordinator_actor::stateful_pointer<group_coordinator_state> self,
                   group_coordinator_settings settings) {
   auto* state = &self->state;
-  if (settings.host)
-    self->monitor(settings.host);
-  self->set_down_handler([self](const caf::down_msg&) { self->quit(); });
   state->start(std::move(settings));
-  return {
-      [state](const append_reply& m) { state->on(m); },
-      [state](const fetch_reply& m) { state->on(m); },
-      [state](const fetch_wakeup& m) { state->on(m); },
-      [](const list_offset_reply&) {}, // comes with the interface of those who read partitions
-      [state](const epoch_end_reply& m) { state->on(m); },
-      [state](group_request& m) { state->ask(m); },
-      [state](const metadata_update& m) { state->on(m); },
-      [self](shard_lost) { self->quit(); },
-      [state](shard_due m) { state->on_due(m); },
-      [state](shard_reload) { state->begin_anew(); },
-  };
+  return state->behavior<group_coordinator_actor>(
+      [state](group_request& m) { state->ask(m); }, [state](const group_call_ptr& m) { state->on(m); },
+      [state](group_write& m) { state->on(m); }, [state](const group_changed& m) { state->on(m); },
+      [state](const group_idle& m) { state->on(m); });
 }
 
 } // namespace troupe

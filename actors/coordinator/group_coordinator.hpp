@@ -1,40 +1,19 @@
-// Coordinates the groups of one partition of __consumer_offsets, as long as this node leads it in one epoch.
+// The shard actor of one partition of __consumer_offsets.
 //
-// The core decides; what it wants stored goes to the partition, and the answers wait until that is committed. Where the
-// fate of a record is not known, the coordinator begins anew from the log, so that what it says never differs from what
-// the next one will read there.
+// It keeps the committed state of all its groups and serves those without members. A group with members runs in a child
+// actor, which starts from a copy of that state once the group has no write in flight, and so misses no commit.
 #pragma once
 
+#include "actors/coordinator/active_group.hpp"
 #include "actors/coordinator/coordinator_metrics.hpp"
-#include "actors/coordinator/shard_log.hpp"
-#include "actors/interface/broker_lease.hpp"
-#include "actors/interface/controller_messages.hpp"
-#include "actors/interface/group_messages.hpp"
-#include "runtime/base/clock.hpp"
-#include "runtime/coordinator/group_shard.hpp"
 
-#include <cstdint>
-#include <limits>
 #include <map>
 #include <memory>
-#include <optional>
+#include <set>
 
 namespace troupe {
 
-/// Another node leads, or the partition is gone: everybody who waits is told, and the actor ends.
-struct shard_lost {};
-
-/// INTERNAL: the core wants to look at the time.
-struct shard_due {
-  std::int64_t at_ms = 0;
-};
-
-/// INTERNAL: reading failed a while ago.
-struct shard_reload {};
-
-using group_coordinator_actor =
-    partition_client::extend<caf::reacts_to<group_request>, caf::reacts_to<metadata_update>, caf::reacts_to<shard_lost>,
-                             caf::reacts_to<shard_due>, caf::reacts_to<shard_reload>>;
+using group_coordinator_actor = shard_actor::extend_with<group_actor, group_call_receiver, group_parent>;
 
 struct group_coordinator_settings {
   caf::actor_addr host; ///< it does not go on without
@@ -47,52 +26,59 @@ struct group_coordinator_settings {
   const clock_port* clock = nullptr;
   std::shared_ptr<const broker_lease> lease; ///< null: no other node could lead
   coordinator_metrics_ptr metrics;
+  supervision_log_ptr supervision = {};
+  std::shared_ptr<group_routes> routes = std::make_shared<group_routes>(); ///< of this incarnation only
 };
 
-class group_coordinator_state {
+class group_coordinator_state : public shard_driver {
 public:
   static inline const char* name = "group_coordinator";
 
-  explicit group_coordinator_state(group_coordinator_actor::pointer self) : self_(self) {}
-  /// Whoever waits is answered, however it ends.
-  ~group_coordinator_state() { turn_away(errc::not_coordinator); }
+  explicit group_coordinator_state(group_coordinator_actor::pointer self) : shard_driver(self, name), self_(self) {}
 
   void start(group_coordinator_settings settings);
-  void begin_anew();
-  void ask(group_request& request);
-  void on(const epoch_end_reply& reply);
-  void on(const fetch_reply& reply);
-  void on(const fetch_wakeup& wakeup) { log_.on(wakeup); }
-  void on(const append_reply& reply);
-  void on(const metadata_update& update);
-  void on_due(shard_due message);
+  void ask(group_request& request) { serve(std::make_shared<group_call>(std::move(request))); }
+  void on(const group_call_ptr& call);
+  void on(group_write& message);
+  void on(const group_changed& message);
+  void on(const group_idle& message);
 
 private:
-  struct asker {
-    request_tag tag;
-    group_client reply_to;
+  struct child {
+    active_group_actor actor; ///< null until it can start
+    supervision::child_id id = 0;
+    bool is_backing_off = false;
+    std::vector<group_call_ptr> held;
   };
 
-  void take(shard_log::progress progress, errc code);
-  void serve();
+  void reset() override;
+  result<void> replay(const coordinator::logged_record& record) override;
+  void loaded() override;
+  void written(coordinator::write_id write, errc code) override;
+  void tick() override { carry_out(core_->tick(now())); }
+  void metadata_changed(const metadata_update& update) override;
+  void actor_down(const caf::down_msg& down) override { supervisor_.on_down(down); }
+  bool awaits_markers() const override { return core_->awaits_markers(); }
+  void replay_marker(const coordinator::logged_marker& marker) override;
+
+  void serve(group_call_ptr call);
   void carry_out(coordinator::shard_output out);
-  void append(coordinator::write_id write);
-  void arm();
-  void turn_away(errc why);
-  void forget_all_that_is_gone();
-  bool may_be_deposed() const;
-  coordinator::moment now() const;
+  void start_when_ready(const std::string& group);
+  supervision::child_options options_for(const std::string& group);
+  active_group_actor actor_of(const std::string& group) const;
+  bool is_sender(const std::string& group) const;
+  void prune(bool is_image_current);
 
   group_coordinator_actor::pointer self_;
   group_coordinator_settings settings_;
-  shard_log log_;
   std::unique_ptr<coordinator::group_shard> core_;
-  bool was_refused_ = false;         ///< the last write
-  std::optional<errc> refuses_with_; ///< nothing: it is loaded
-  std::map<coordinator::ticket, asker> askers_;
-  coordinator::ticket next_ticket_ = 1;
-  std::uint64_t unreadable_ = 0; ///< records
-  std::int64_t armed_ms_ = std::numeric_limits<std::int64_t>::max();
+  coordinator::catalog_ptr catalog_;
+  group_calls calls_;
+  std::map<std::string, child> children_;
+  std::map<coordinator::write_id, coordinator::write_id> relayed_; ///< the id that the child knows a write by
+  supervision::supervisor supervisor_{self_, name};
+  std::set<topic_id> deleted_topics_; ///< that may still have offsets
+  bool was_refused_ = false;          ///< the last write
   std::unique_ptr<coordinator_share> share_;
 };
 
@@ -101,7 +87,3 @@ group_coordinator(group_coordinator_actor::stateful_pointer<group_coordinator_st
                   group_coordinator_settings settings);
 
 } // namespace troupe
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::shard_lost)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::shard_due)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::shard_reload)

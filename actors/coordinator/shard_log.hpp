@@ -4,8 +4,11 @@
 #pragma once
 
 #include "actors/interface/session_messages.hpp"
+#include "runtime/coordinator/group_commands.hpp"
+#include "runtime/record/batch_view.hpp"
 #include "runtime/record/builder.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -17,6 +20,8 @@ class shard_log {
 public:
   /// A record without a value is a deletion.
   using reader = std::function<void(std::string_view key, std::optional<std::string_view> value)>;
+  /// Sees each batch before its records.
+  using batch_observer = std::function<void(const record::batch_view&)>;
   enum class progress {
     reads,  ///< more is to come
     loaded, ///< all that may ever have been acknowledged has been read
@@ -29,17 +34,23 @@ public:
   /// Begins to read from the start. Whatever was under way means nothing any more.
   void begin(partition_client self);
   progress on(const epoch_end_reply& reply);
-  progress on(const fetch_reply& reply, const reader& read);
+  progress on(const fetch_reply& reply, const reader& read, const batch_observer& observe = {});
   void on(const fetch_wakeup& wakeup);
 
   /// The answer has `number` as its tag's request; see is_current().
-  void append(std::uint64_t number, bytes batch);
+  void append(std::uint64_t number, bytes batch,
+              const std::optional<coordinator::offset_transaction>& transaction = {});
   /// Whether the answer concerns what was done since begin().
   bool is_current(const request_tag& tag) const noexcept { return tag.part == attempt_; }
+  /// Fails an append as the partition would.
+  void refuse(std::uint64_t number, errc why);
+
+  /// Reads from position() on. An empty reply is followed by a fetch_wakeup.
+  void fetch();
+  offset position() const noexcept { return next_; }
+  void skip_to(offset next) noexcept { next_ = std::max(next_, next); }
 
 private:
-  void fetch();
-
   partition_actor partition_;
   leader_epoch epoch_;
   partition_client self_;

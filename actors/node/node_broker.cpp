@@ -23,8 +23,7 @@ coordinator::group_settings group_settings_of(const config::node_options& option
   settings.consumer_session_timeout_ms = options.group_consumer_session_timeout_ms;
   settings.consumer_heartbeat_interval_ms = options.group_consumer_heartbeat_interval_ms;
   settings.consumer_max_size = static_cast<std::size_t>(options.group_consumer_max_size);
-  auto assignors = metadata::split_list(options.group_consumer_assignors);
-  settings.consumer_assignors = std::vector<std::string>(assignors.begin(), assignors.end());
+  settings.consumer_assignors = coordinator::assignors_named(options.group_consumer_assignors);
   const auto& policy = options.group_consumer_migration_policy;
   settings.upgrades_live_groups = policy == "bidirectional" || policy == "upgrade";
   settings.downgrades_live_groups = policy == "bidirectional" || policy == "downgrade";

@@ -1,10 +1,8 @@
 #include "runtime/coordinator/group_records.hpp"
 
-#include "runtime/base/cursor.hpp"
+#include "runtime/coordinator/record_codec.hpp"
 
 #include <algorithm>
-#include <cstdlib>
-#include <limits>
 
 namespace troupe::coordinator {
 
@@ -18,67 +16,6 @@ constexpr std::int16_t generation_version = 3;
 constexpr std::uint32_t topic_id_tag = 0;
 /// Kafka stores an expiry time in version 1 of the value, which has no room for the topic id.
 constexpr std::uint32_t expiry_tag = 10'000;
-
-class record_writer {
-public:
-  explicit record_writer(std::int16_t version) : to_(out) { number(version); }
-
-  template <class T>
-  record_writer& number(T value) {
-    to_.number(value);
-    return *this;
-  }
-  record_writer& text(std::string_view value) {
-    to_.number(static_cast<std::int16_t>(value.size()));
-    to_.put(value);
-    return *this;
-  }
-  record_writer& optional_text(const std::optional<std::string>& value) {
-    return value ? text(*value) : number(std::int16_t{-1});
-  }
-  record_writer& short_text(std::string_view value) {
-    return uvarint(static_cast<std::uint32_t>(value.size() + 1)).raw(value);
-  }
-  record_writer& uvarint(std::uint32_t value) {
-    to_.uvarint(value);
-    return *this;
-  }
-  record_writer& raw(std::string_view value) {
-    to_.put(value);
-    return *this;
-  }
-  record_writer& blob(std::string_view value) {
-    to_.number(static_cast<std::int32_t>(value.size()));
-    to_.put(value);
-    return *this;
-  }
-
-  std::vector<char> out;
-
-private:
-  write_cursor to_;
-};
-
-std::optional<std::string> read_optional_text(read_cursor& from) {
-  auto size = from.number<std::int16_t>();
-  if (size < 0)
-    return std::nullopt;
-  return std::string{from.take(static_cast<std::size_t>(size))};
-}
-
-std::string read_text(read_cursor& from) {
-  auto text = read_optional_text(from);
-  if (!text)
-    from.fail();
-  return text.value_or("");
-}
-
-bytes read_blob(read_cursor& from) {
-  auto size = from.number<std::int32_t>();
-  if (size < 0)
-    from.fail();
-  return bytes::copy_of(from.take(size < 0 ? 0 : static_cast<std::size_t>(size)));
-}
 
 std::vector<char> encode_value(const stored_offset& what) {
   record_writer to{offset_version};
@@ -111,23 +48,14 @@ std::vector<char> encode_value(const stored_generation& what) {
   return std::move(to.out);
 }
 
-std::string read_short_text(read_cursor& from) {
-  auto size = from.uvarint();
-  if (size == 0)
-    from.fail();
-  return std::string{from.take(size == 0 ? 0 : size - 1)};
-}
-
 void read_offset_tags(read_cursor& from, stored_offset& into) {
   auto& id = into.topic;
-  for (auto left = from.uvarint(); left > 0 && from.ok(); --left) {
-    auto tag = from.uvarint();
-    auto value = from.take(from.uvarint());
+  read_tags(from, [&](std::uint32_t tag, std::string_view value) {
     if (tag == topic_id_tag && value.size() == id.bytes.size())
       std::copy(value.begin(), value.end(), id.bytes.begin());
     else if (tag == expiry_tag && value.size() == sizeof(std::int64_t))
       into.expires_at = timestamp_ms{read_cursor{value}.number<std::int64_t>()};
-  }
+  });
 }
 
 stored_offset read_offset(read_cursor& from, std::int16_t version) {
@@ -187,6 +115,8 @@ result<std::optional<group_record>> with_value(Record what, std::optional<std::s
 } // namespace
 
 encoded_record encode(const group_record& what) {
+  if (auto* one = std::get_if<consumer_record>(&what))
+    return encode_consumer_record(*one);
   encoded_record made;
   if (auto* one = std::get_if<offset_record>(&what)) {
     record_writer key{offset_key};
@@ -210,6 +140,8 @@ result<std::optional<group_record>> decode(std::string_view key, std::optional<s
   auto version = from.number<std::int16_t>();
   if (!from.ok())
     return fail(errc::malformed, "record key without a version");
+  if (is_consumer_key(version))
+    return decode_consumer_record(key, value);
   if (version < oldest_offset_key || version > generation_key)
     return std::optional<group_record>{};
   auto group = read_text(from);
@@ -232,25 +164,6 @@ std::optional<std::vector<std::string>> subscribed_topics(std::string_view subsc
   for (auto left = from.number<std::int32_t>(); left > 0 && from.ok(); --left)
     topics.push_back(read_text(from));
   return from.ok() ? std::optional{std::move(topics)} : std::nullopt;
-}
-
-// The hash of a string in Java, which adds up units of UTF-16.
-std::int32_t partition_of(std::string_view group, std::int32_t partitions) noexcept {
-  std::uint32_t hash = 0;
-  for (std::size_t i = 0; i < group.size();) {
-    auto lead = static_cast<unsigned char>(group[i]);
-    auto more = lead < 0xc0 ? 0u : lead < 0xe0 ? 1u : lead < 0xf0 ? 2u : 3u;
-    std::uint32_t point = more == 0 ? lead : lead & (0x3fu >> more);
-    for (++i; more > 0 && i < group.size(); --more, ++i)
-      point = point << 6 | (static_cast<unsigned char>(group[i]) & 0x3fu);
-    if (point >= 0x10000) {
-      hash = hash * 31 + (0xd800 + ((point - 0x10000) >> 10));
-      point = 0xdc00 + ((point - 0x10000) & 0x3ff);
-    }
-    hash = hash * 31 + point;
-  }
-  auto number = static_cast<std::int32_t>(hash);
-  return number == std::numeric_limits<std::int32_t>::min() ? 0 : std::abs(number) % partitions;
 }
 
 } // namespace troupe::coordinator

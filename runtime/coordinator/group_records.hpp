@@ -15,7 +15,9 @@
 // A record without a value says that there is nothing under the key any more. Older versions are read as well.
 #pragma once
 
+#include "runtime/coordinator/consumer/consumer_records.hpp"
 #include "runtime/coordinator/group_commands.hpp"
+#include "runtime/coordinator/shard.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -71,12 +73,7 @@ struct generation_record {
   friend bool operator==(const generation_record&, const generation_record&) = default;
 };
 
-using group_record = std::variant<offset_record, generation_record>;
-
-struct encoded_record {
-  std::vector<char> key;
-  std::optional<std::vector<char>> value;
-};
+using group_record = std::variant<offset_record, generation_record, consumer_record>;
 
 encoded_record encode(const group_record& what);
 /// Nothing: a record of another kind, which concerns nobody here. Errors: malformed, unsupported_version.
@@ -85,8 +82,5 @@ result<std::optional<group_record>> decode(std::string_view key, std::optional<s
 /// The topics that a member of a "consumer" group reads, by what it says of itself; nothing where that is no
 /// subscription.
 std::optional<std::vector<std::string>> subscribed_topics(std::string_view subscription);
-
-/// The partition of __consumer_offsets that keeps a group: where Kafka puts it.
-std::int32_t partition_of(std::string_view group, std::int32_t partitions) noexcept;
 
 } // namespace troupe::coordinator

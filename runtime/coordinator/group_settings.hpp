@@ -3,10 +3,20 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string>
-#include <vector>
+#include <span>
+#include <string_view>
 
 namespace troupe::coordinator {
+
+namespace detail {
+inline constexpr std::string_view assignor_cycle[] = {"uniform", "range", "uniform"};
+} // namespace detail
+
+/// Splits a valid value of group.consumer.assignors into static strings.
+constexpr std::span<const std::string_view> assignors_named(std::string_view list) {
+  return std::span{detail::assignor_cycle}.subspan(list.starts_with("range") ? 1 : 0,
+                                                   list.find(',') == std::string_view::npos ? 1 : 2);
+}
 
 struct group_settings {
   std::int64_t initial_rebalance_delay_ms = 3'000;
@@ -19,9 +29,9 @@ struct group_settings {
   std::int64_t consumer_session_timeout_ms = 45'000;
   std::int64_t consumer_heartbeat_interval_ms = 5'000;
   std::size_t consumer_max_size = 10'000;
-  std::vector<std::string> consumer_assignors = {"uniform", "range"}; ///< the first is the default
-  bool upgrades_live_groups = true;                                   ///< from the classic to the consumer protocol
-  bool downgrades_live_groups = true;                                 ///< and back
+  std::span<const std::string_view> consumer_assignors = assignors_named("uniform,range"); ///< the first is the default
+  bool upgrades_live_groups = true;   ///< from the classic to the consumer protocol
+  bool downgrades_live_groups = true; ///< and back
 };
 
 /// A new member that waits for the others for so long is given up: its client is gone.
@@ -32,6 +42,8 @@ constexpr std::int64_t rebalance_timeout_min_ms = 1'000;
 constexpr std::size_t member_metadata_max_bytes = 1024 * 1024;
 /// Kafka's records have room for no longer text.
 constexpr std::size_t text_max_bytes = 32'767;
+/// How long a consumer group waits before it repeats a refused write.
+constexpr std::int64_t group_write_retry_ms = 500;
 /// The groups of one partition.
 constexpr std::size_t groups_max = 100'000;
 

@@ -6,9 +6,13 @@
 //
 // A shard begins with replay() of all that the partition has, and then loaded(). A write whose fate is not known makes
 // its state good for nothing: begin anew with another one. The members that join at the moment are not stored.
+//
+// A group can be delegated to a shard object of its own, which may run elsewhere. This one then keeps a copy of the
+// group's committed state, by relaying its writes, and can delegate it again after a crash.
 #pragma once
 
-#include "runtime/coordinator/classic/classic_group.hpp"
+#include "runtime/coordinator/membership.hpp"
+#include "runtime/coordinator/offsets/offset_store.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -23,12 +27,10 @@
 
 namespace troupe::coordinator {
 
-/// Names a batch on its way to the log.
-using write_id = std::uint64_t;
-
 struct shard_output {
   std::vector<write_id> writes; ///< in the order in which they are to be appended, BEFORE anything later
   std::vector<given_answer> answers;
+  bool is_stuck = false; ///< a group's changes have outgrown a batch: discard it and start from its committed state
 };
 
 struct shard_counts {
@@ -39,18 +41,27 @@ struct shard_counts {
 class group_shard {
 public:
   /// The seed is that of members' ids.
-  group_shard(const group_settings& settings, std::uint64_t seed) : settings_(settings), ids_(seed) {}
+  group_shard(const group_settings& settings, std::uint64_t seed)
+      : settings_(std::make_shared<group_settings>(settings)), ids_(seed) {}
   group_shard(const group_shard&) = delete;
   group_shard& operator=(const group_shard&) = delete;
 
   /// A record that is committed.
-  void replay(const group_record& what);
+  void replay(const group_record& what, producer_id transaction = no_producer_id);
+  /// Returns the groups that had offsets in the transaction.
+  std::set<std::string> replay_marker(const logged_marker& marker);
+  bool awaits_markers() const noexcept { return !transactions_.empty(); }
+  void set_catalog(catalog_ptr cluster) { cluster_ = std::move(cluster); }
   /// All that was there has been replayed.
   void loaded(moment now);
 
   shard_output ask(ticket who, const std::string& group, group_command& what, moment now);
   /// The records of a write, until written() is told of it.
   std::span<const group_record> records_of(write_id write) const { return writes_.at(write).records; }
+  const std::string& group_of(write_id write) const { return writes_.at(write).group; }
+  const std::optional<offset_transaction>& transaction_of(write_id write) const {
+    return writes_.at(write).transaction;
+  }
   /// None: committed. Otherwise it was refused, and is not in the log.
   shard_output written(write_id write, errc code, moment now);
   shard_output tick(moment now);
@@ -59,29 +70,58 @@ public:
   shard_output forget(const std::function<bool(const std::string& topic, const topic_id& id)>& is_gone);
 
   shard_counts count() const noexcept { return {groups_.size(), offset_count_}; }
+  /// Nothing if there is no such group.
+  std::optional<list_groups_reply::group> listing_of(const std::string& id) const;
+
+  // --- delegation ---
+  /// Whether the command may add a member.
+  bool may_join(const std::string& id, const group_command& what) const;
+  bool has_members(const std::string& id) const;
+  std::vector<std::string> groups_with_members() const;
+  bool is_writing(const std::string& id) const;
+  /// A loaded shard with only this group, which must not be writing. Its commands go there until reclaim().
+  std::unique_ptr<group_shard> delegate(const std::string& id, moment now);
+  /// Takes on a write of a delegated group.
+  write_id relay(const std::string& id, std::vector<group_record> records,
+                 std::optional<offset_transaction> transaction);
+  /// What list_groups shows of a delegated group.
+  void set_listing(const list_groups_reply::group& listing) { delegated_.at(listing.id) = listing; }
+  /// The group has no members, and its delegate is gone.
+  void reclaim(const std::string& id);
 
 private:
   struct group {
-    static constexpr std::int64_t never_ms = std::numeric_limits<std::int64_t>::max();
     explicit group(const group_settings& settings) : members(settings) {}
-    classic_group members;
-    std::map<partition_name, stored_offset> offsets;
-    bool is_stored = false;         ///< a generation of it
-    std::size_t writing = 0;        ///< writes under way
-    std::int64_t due_ms = never_ms; ///< its place in the agenda
+    membership members;
+    offset_store offsets;
+    std::vector<std::pair<ticket, group_command>> deferred;
+    bool is_stored = false;               ///< a generation of it
+    std::size_t writing = 0;              ///< writes under way
+    std::int64_t due_ms = no_deadline_ms; ///< its place in the agenda
   };
   using group_map = std::map<std::string, group>;
   struct pending_write {
     std::string group;
     std::vector<group_record> records;
-    std::optional<given_answer> then;
+    std::optional<given_answer> then = {};
+    std::optional<offset_transaction> transaction = {};
   };
 
-  group_map::iterator make(const std::string& id) { return groups_.try_emplace(id, settings_).first; }
+  group_map::iterator make(const std::string& id) { return groups_.try_emplace(id, *settings_).first; }
+  group_context context_of(const std::string& id, moment now) { return {id, *settings_, *cluster_, ids_, now}; }
+  bool has_room_for(const std::string& id) const { return groups_.size() < groups_max || groups_.contains(id); }
+  /// Whether the members follow the log, rather than lead it.
+  bool is_passive(const std::string& id) const { return !is_loaded_ || delegated_.contains(id); }
+
+  void dispatch(ticket who, const std::string& id, group_command& what, moment now, shard_output& out);
+  template <class Command>
+  void ask_members(ticket who, const std::string& id, Command& what, moment now, shard_output& out);
+  template <class Command>
+  void on(ticket who, const std::string& id, Command& what, moment now, shard_output& out) {
+    ask_members(who, id, what, now, out);
+  }
   void on(ticket who, const std::string& id, join_group& what, moment now, shard_output& out);
-  void on(ticket who, const std::string& id, sync_group& what, moment now, shard_output& out);
-  void on(ticket who, const std::string& id, heartbeat& what, moment now, shard_output& out);
-  void on(ticket who, const std::string& id, leave_group& what, moment now, shard_output& out);
+  void on(ticket who, const std::string& id, consumer_heartbeat& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, commit_offsets& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, fetch_offsets& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, delete_offsets& what, moment now, shard_output& out);
@@ -89,28 +129,30 @@ private:
   void on(ticket who, const std::string& id, delete_group& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, list_groups& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, find_coordinator& what, moment now, shard_output& out);
-  template <class Command>
-  void on(ticket who, const std::string&, Command&, moment, shard_output& out) {
-    out.answers.push_back({who, errc::unsupported_version, {}});
-  }
 
-  void replay_one(const offset_record& what);
-  void replay_one(const generation_record& what);
-  void write(const std::string& id, std::vector<group_record> records, std::optional<given_answer> then,
-             shard_output& out);
-  void take(group_map::iterator of, group_output made, shard_output& out);
+  void replay_into(group_map::iterator of, const group_record& what, producer_id transaction);
+  write_id write(pending_write what);
+  void write_or_answer(pending_write what, shard_output& out);
+  void delete_in_batches(const std::string& id, const std::set<partition_name>& partitions, shard_output& out);
+  std::vector<group_record> group_tombstones(group_map::iterator of);
+  std::set<partition_name> offsets_in_flight(group_map::const_iterator of, bool only_transactional) const;
+  void take(group_map::iterator of, group_output made, moment now, shard_output& out);
   void schedule(group_map::iterator which);
+  void unschedule(group_map::iterator which);
   void forget_if_unused(group_map::iterator which);
-  void expire_offsets(moment now, shard_output& out);
+  void expire_offsets(group_map::iterator of, moment now, shard_output& out);
   bool has_expired(const group& of, const stored_offset& one, moment now) const;
   std::int64_t first_due_ms() const noexcept {
     return agenda_.begin()->first < next_expiry_ms_ ? agenda_.begin()->first : next_expiry_ms_;
   }
 
-  group_settings settings_;
+  std::shared_ptr<const group_settings> settings_;
+  catalog_ptr cluster_ = std::make_shared<cluster_catalog>();
   random_source ids_;
   group_map groups_;
-  std::set<std::pair<std::int64_t, std::string>> agenda_; ///< when which group has something to do
+  std::map<std::string, list_groups_reply::group> delegated_;
+  std::map<producer_id, std::set<std::string>> transactions_; ///< the groups with pending offsets
+  std::set<std::pair<std::int64_t, std::string>> agenda_;     ///< when which group has something to do
   std::map<write_id, pending_write> writes_;
   write_id next_write_ = 1;
   std::int64_t next_expiry_ms_ = 0;

@@ -1,6 +1,8 @@
 // What a shard does with each command.
 #include "runtime/coordinator/group_shard.hpp"
 
+#include "runtime/coordinator/consumer/consumer_requests.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -15,7 +17,7 @@ errc check_join(const join_group& what, const group_settings& settings) {
       || what.session_timeout_ms > settings.max_session_timeout_ms)
     return errc::invalid_session_timeout;
   std::size_t metadata_bytes = 0;
-  auto has_room = fits(what.client_id) && fits(what.client_host) && fits(what.protocol_type)
+  auto has_room = fits(what.client_id) && fits(what.client_host) && fits(what.protocol_type) && fits(what.who.member)
                   && fits(what.who.instance.value_or(""));
   for (auto& protocol : what.protocols) {
     has_room = has_room && fits(protocol.name);
@@ -38,71 +40,69 @@ shard_output group_shard::ask(ticket who, const std::string& group, group_comman
   if (!fits(group) || (group.empty() && needs_name(what)))
     out.answers.push_back({who, errc::invalid_group, {}});
   else
-    std::visit([&](auto& one) { on(who, group, one, now, out); }, what);
+    dispatch(who, group, what, now, out);
   return out;
 }
 
-void group_shard::on(ticket who, const std::string& id, join_group& what, moment now, shard_output& out) {
-  auto code = check_join(what, settings_);
-  if (code == errc::none && !groups_.contains(id))
-    code = !what.who.member.empty()       ? errc::unknown_member
-           : groups_.size() >= groups_max ? errc::coordinator_not_available
-                                          : errc::none;
-  if (code != errc::none) {
+void group_shard::dispatch(ticket who, const std::string& id, group_command& what, moment now, shard_output& out) {
+  auto of = groups_.find(id);
+  auto* join = std::get_if<join_group>(&what);
+  if (auto code = join ? check_join(*join, *settings_) : errc::none; code != errc::none) {
     out.answers.push_back({who, code, join_group_reply{}});
-    return;
+  } else if (of != groups_.end() && of->second.members.defers(what)) {
+    of->second.deferred.emplace_back(who, std::move(what));
+    take(of, {}, now, out);
+  } else {
+    std::visit([&](auto& one) { on(who, id, one, now, out); }, what);
   }
-  if (what.rebalance_timeout_ms <= 0)
-    what.rebalance_timeout_ms = what.session_timeout_ms;
+}
+
+/// A group that does not exist responds like an empty one, and is forgotten again.
+template <class Command>
+void group_shard::ask_members(ticket who, const std::string& id, Command& what, moment now, shard_output& out) {
   auto of = make(id);
   group_output made;
-  of->second.members.join(who, what, ids_, now, made);
-  take(of, std::move(made), out);
+  of->second.members.ask(who, what, context_of(id, now), made);
+  take(of, std::move(made), now, out);
 }
 
-void group_shard::on(ticket who, const std::string& id, sync_group& what, moment now, shard_output& out) {
-  auto of = groups_.find(id);
-  if (of == groups_.end()) {
-    out.answers.push_back({who, errc::unknown_member, sync_group_reply{}});
-    return;
-  }
-  group_output made;
-  of->second.members.sync(who, what, now, made);
-  take(of, std::move(made), out);
+void group_shard::on(ticket who, const std::string& id, join_group& what, moment now, shard_output& out) {
+  if (what.rebalance_timeout_ms <= 0)
+    what.rebalance_timeout_ms = what.session_timeout_ms;
+  if (what.who.member.empty() && !has_room_for(id))
+    out.answers.push_back({who, errc::coordinator_not_available, join_group_reply{}});
+  else
+    ask_members(who, id, what, now, out);
 }
 
-void group_shard::on(ticket who, const std::string& id, heartbeat& what, moment now, shard_output& out) {
-  auto of = groups_.find(id);
-  auto code = of == groups_.end() ? errc::unknown_member : of->second.members.beat(what, now);
-  out.answers.push_back({who, code, heartbeat_reply{}});
-}
-
-void group_shard::on(ticket who, const std::string& id, leave_group& what, moment now, shard_output& out) {
-  auto of = groups_.find(id);
-  if (of == groups_.end()) {
-    leave_group_reply nobody{std::vector<errc>(what.members.size(), errc::unknown_member)};
-    out.answers.push_back({who, errc::none, std::move(nobody)});
-    return;
-  }
-  group_output made;
-  out.answers.push_back({who, errc::none, of->second.members.leave(what, now, made)});
-  take(of, std::move(made), out);
+void group_shard::on(ticket who, const std::string& id, consumer_heartbeat& what, moment now, shard_output& out) {
+  auto valid = validate(what, *settings_);
+  if (id.empty())
+    valid = fail(errc::invalid_request, "GroupId must not be empty");
+  else if (valid && what.epoch != consumer_heartbeat::join_epoch && !groups_.contains(id))
+    valid = fail(errc::group_not_found);
+  else if (valid && !has_room_for(id))
+    valid = fail(errc::coordinator_not_available, "its partition of __consumer_offsets has too many groups");
+  if (valid)
+    ask_members(who, id, what, now, out);
+  else
+    out.answers.push_back({who, valid.error().code, consumer_heartbeat_reply{valid.error().message()}});
 }
 
 void group_shard::on(ticket who, const std::string& id, commit_offsets& what, moment now, shard_output& out) {
   auto of = groups_.find(id);
   auto code = errc::none;
   if (of != groups_.end())
-    code = of->second.members.admit_commit(what.who, what.generation, now);
+    code = of->second.members.admit(what, now);
   else if (what.generation >= 0)
     code = errc::illegal_generation;
-  else if (groups_.size() >= groups_max)
+  else if (!has_room_for(id))
     code = errc::coordinator_not_available;
   commit_offsets_reply reply;
   std::vector<group_record> records;
   if (code == errc::none)
     for (auto& one : what.offsets) {
-      auto fits = one.metadata.size() <= settings_.offset_metadata_max_bytes;
+      auto fits = one.metadata.size() <= settings_->offset_metadata_max_bytes;
       reply.offsets.push_back(fits ? errc::none : errc::offset_metadata_too_large);
       if (fits)
         records.emplace_back(offset_record{
@@ -110,30 +110,29 @@ void group_shard::on(ticket who, const std::string& id, commit_offsets& what, mo
             stored_offset{one.at, one.epoch, std::move(one.metadata), now.wall, one.topic, expiry_of(what, now)}});
     }
   given_answer then{who, code, std::move(reply)};
-  if (records.empty())
-    out.answers.push_back(std::move(then));
-  else
-    write(id, std::move(records), std::move(then), out);
+  write_or_answer({id, std::move(records), std::move(then), std::move(what.transaction)}, out);
 }
 
 void group_shard::on(ticket who, const std::string& id, fetch_offsets& what, moment, shard_output& out) {
-  static const std::map<partition_name, stored_offset> none;
-  auto of = groups_.find(id);
-  auto& known = of == groups_.end() ? none : of->second.offsets;
+  auto of = make(id);
+  auto& offsets = of->second.offsets;
+  // A transactional commit that has been admitted counts before it reaches the log: its member may be fenced by then.
+  auto in_flight = offsets_in_flight(of, true);
   fetch_offsets_reply reply;
-  auto tell = [&](const partition_name& name, const stored_offset& one) {
-    reply.offsets.push_back({name, one.at, one.epoch, one.metadata});
+  auto tell = [&](const partition_name& name) {
+    auto is_unstable = what.require_stable && (offsets.is_pending(name) || in_flight.contains(name));
+    if (auto found = offsets.committed().find(name); found != offsets.committed().end() && !is_unstable)
+      reply.offsets.push_back({name, found->second.at, found->second.epoch, found->second.metadata});
+    else
+      reply.offsets.push_back({name, no_offset, no_leader_epoch, {}, {}, is_unstable});
   };
   if (what.partitions)
-    for (auto& name : *what.partitions) {
-      auto found = known.find(name);
-      tell(name,
-           found == known.end() ? stored_offset{no_offset, no_leader_epoch, {}, no_timestamp, {}} : found->second);
-    }
+    std::ranges::for_each(*what.partitions, tell);
   else
-    for (auto& [name, one] : known)
-      tell(name, one);
-  out.answers.push_back({who, errc::none, std::move(reply)});
+    for (auto& entry : offsets.committed())
+      tell(entry.first);
+  out.answers.push_back({who, of->second.members.admit(what), std::move(reply)});
+  forget_if_unused(of);
 }
 
 void group_shard::on(ticket who, const std::string& id, delete_offsets& what, moment, shard_output& out) {
@@ -152,18 +151,14 @@ void group_shard::on(ticket who, const std::string& id, delete_offsets& what, mo
         gone.emplace_back(offset_record{id, std::move(name), {}});
     }
   given_answer then{who, code, std::move(reply)};
-  if (gone.empty())
-    out.answers.push_back(std::move(then));
-  else
-    write(id, std::move(gone), std::move(then), out);
+  write_or_answer({id, std::move(gone), std::move(then)}, out);
 }
 
-void group_shard::on(ticket who, const std::string& id, describe_group&, moment, shard_output& out) {
-  auto of = groups_.find(id);
-  if (of == groups_.end())
+void group_shard::on(ticket who, const std::string& id, describe_group& what, moment now, shard_output& out) {
+  if (!groups_.contains(id))
     out.answers.push_back({who, errc::group_not_found, describe_group_reply{}});
   else
-    out.answers.push_back({who, errc::none, of->second.members.describe()});
+    ask_members(who, id, what, now, out);
 }
 
 void group_shard::on(ticket who, const std::string& id, delete_group&, moment, shard_output& out) {
@@ -173,22 +168,17 @@ void group_shard::on(ticket who, const std::string& id, delete_group&, moment, s
     code = errc::group_not_empty;
   std::vector<group_record> gone;
   if (code == errc::none) {
-    for (auto& [name, value] : of->second.offsets)
-      gone.emplace_back(offset_record{id, name, {}});
-    if (of->second.is_stored)
-      gone.emplace_back(generation_record{id, {}});
+    of->second.offsets.for_each_latest([&](auto& name, auto&) { gone.emplace_back(offset_record{id, name, {}}); });
+    std::ranges::move(group_tombstones(of), std::back_inserter(gone));
   }
   given_answer then{who, code, delete_group_reply{}};
-  if (gone.empty())
-    out.answers.push_back(std::move(then));
-  else
-    write(id, std::move(gone), std::move(then), out);
+  write_or_answer({id, std::move(gone), std::move(then)}, out);
 }
 
 void group_shard::on(ticket who, const std::string&, list_groups&, moment, shard_output& out) {
   list_groups_reply reply;
   for (auto& [id, known] : groups_)
-    reply.groups.push_back({id, known.members.protocol_type(), known.members.state()});
+    reply.groups.push_back(delegated_.contains(id) ? delegated_.at(id) : *listing_of(id));
   out.answers.push_back({who, errc::none, std::move(reply)});
 }
 

@@ -12,6 +12,7 @@
 #pragma once
 
 #include "runtime/base/random.hpp"
+#include "runtime/coordinator/group_context.hpp"
 #include "runtime/coordinator/group_records.hpp"
 #include "runtime/coordinator/group_settings.hpp"
 
@@ -25,27 +26,6 @@
 #include <vector>
 
 namespace troupe::coordinator {
-
-/// Names a request that waits for its answer.
-using ticket = std::uint64_t;
-
-struct given_answer {
-  ticket to = 0;
-  errc code = errc::none;
-  group_answer what;
-};
-
-/// The time, by the clock that never goes back and by the one that people read.
-struct moment {
-  std::int64_t ms = 0;
-  timestamp_ms wall;
-};
-
-/// Adds a delay chosen by a client or an operator without overflow. A negative delay counts as none.
-constexpr std::int64_t time_after(std::int64_t time_ms, std::int64_t delay_ms) {
-  constexpr std::int64_t century_ms = 100LL * 365 * 24 * 60 * 60 * 1000;
-  return time_ms + std::clamp<std::int64_t>(delay_ms, 0, century_ms);
-}
 
 /// What is to be done, in this order.
 struct group_output {
@@ -96,6 +76,14 @@ public:
   std::optional<std::set<std::string>> topics_in_use() const;
   describe_group_reply describe() const;
 
+  // --- migration to and from the consumer protocol ---
+  /// The members as they are now, with the last assignments that were stored.
+  stored_generation snapshot() const { return to_store(since_); }
+  const std::vector<member_protocol>& protocols_of(const std::string& id) const { return members_.at(id).protocols; }
+  /// Tells the members that wait to join again, and forgets everything.
+  void dissolve(group_output& out);
+  void rebalance(moment now, group_output& out) { members_changed(now, out); }
+
 private:
   struct member {
     member_name who;
@@ -132,6 +120,7 @@ private:
   bool elect();
   std::string vote() const;
   std::int64_t rebalance_timeout_ms() const;
+  std::int64_t initial_delay_ms() const;
   void remove(member_map::iterator gone, errc why, group_output& out);
   void members_changed(moment now, group_output& out);
   bool expire(moment now, group_output& out);

@@ -8,22 +8,6 @@ namespace troupe::coordinator {
 
 namespace {
 
-/// Unique, and telling people whose it is: the client's or instance's name and a random UUID.
-std::string new_member_id(const join_group& what, random_source& ids) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  auto id = (what.who.instance ? *what.who.instance : what.client_id) + "-";
-  for (int half = 0; half < 2; ++half) {
-    auto bits = ids.next();
-    for (int i = 0; i < 16; ++i, bits >>= 4) {
-      auto at = half * 16 + i;
-      if (at == 8 || at == 12 || at == 16 || at == 20)
-        id += '-';
-      id += at == 12 ? '4' : digits[at == 16 ? 8 | (bits & 3) : bits & 15];
-    }
-  }
-  return id;
-}
-
 bool has(const std::vector<member_protocol>& protocols, const std::string& name) {
   return std::any_of(protocols.begin(), protocols.end(), [&](auto& one) { return one.name == name; });
 }
@@ -72,7 +56,7 @@ bool classic_group::is_supported(const join_group& what) const {
 }
 
 void classic_group::join_new(ticket who, join_group& what, random_source& ids, moment now, group_output& out) {
-  auto id = new_member_id(what, ids);
+  auto id = new_member_id(what.who, what.client_id, ids);
   if (what.who.instance && instances_.contains(*what.who.instance)) {
     replace_static(who, what, std::move(id), now, out);
   } else if (!what.who.instance && what.can_rejoin_with_id) {

@@ -27,6 +27,13 @@ std::int64_t classic_group::rebalance_timeout_ms() const {
   return longest;
 }
 
+/// Placed actors join together, so they need not wait long for each other.
+std::int64_t classic_group::initial_delay_ms() const {
+  constexpr std::int64_t placement_delay_max_ms = 100;
+  auto is_placement = !members_.empty() && members_.begin()->second.protocols.front().name == "troupe-placement";
+  return std::min(settings_->initial_rebalance_delay_ms, is_placement ? placement_delay_max_ms : never_ms);
+}
+
 void classic_group::prepare(moment now, group_output& out) {
   for (auto& [id, one] : members_) {
     one.owes_sync = false;
@@ -37,7 +44,7 @@ void classic_group::prepare(moment now, group_output& out) {
   }
   is_storing_ = false;
   auto timeout_ms = rebalance_timeout_ms();
-  auto delay_ms = settings_->initial_rebalance_delay_ms;
+  auto delay_ms = initial_delay_ms();
   // A group that begins has more members than the first one: others are about to come.
   waits_for_more_ = state_ == group_state::empty && delay_ms > 0;
   more_came_ = false;
@@ -135,6 +142,12 @@ void classic_group::remove(member_map::iterator gone, errc why, group_output& ou
     leader_ = members_.empty() ? std::string{} : members_.begin()->first;
 }
 
+void classic_group::dissolve(group_output& out) {
+  while (!members_.empty())
+    remove(members_.begin(), errc::rebalance_in_progress, out);
+  *this = classic_group{*settings_};
+}
+
 void classic_group::members_changed(moment now, group_output& out) {
   if (state_ == group_state::stable || state_ == group_state::completing_rebalance)
     prepare(now, out);
@@ -174,7 +187,7 @@ bool classic_group::expire(moment now, group_output& out) {
 void classic_group::end_of_wait(moment now, group_output& out) {
   if (state_ == group_state::preparing_rebalance) {
     if (waits_for_more_ && std::exchange(more_came_, false) && extension_ms_ > 0) {
-      auto longer_ms = std::min(settings_->initial_rebalance_delay_ms, extension_ms_);
+      auto longer_ms = std::min(initial_delay_ms(), extension_ms_);
       extension_ms_ -= longer_ms;
       ends_ms_ = now.ms + longer_ms;
     } else {

@@ -76,6 +76,7 @@ struct fixture {
     options.data_directory = path + "/data";
     options.journal_file_bytes = 32 << 20;
     options.offsets_topic_num_partitions = 1;
+    options.group_consumer_session_timeout_ms = 3'600'000;
     options.admin_listener = "127.0.0.1:" + std::to_string(admin_port);
     options.listeners[0].port = test::free_port();
     options.voters = {{1, "127.0.0.1", test::free_port()}};
@@ -133,6 +134,20 @@ struct fixture {
       sockets.push_back(*socket);
   }
 
+  /// The member is stored, so every later incarnation of its shard starts the group's actor by itself.
+  bool join_group() {
+    coordinator::consumer_heartbeat join;
+    join.who.member = "m";
+    join.rebalance_timeout_ms = 1'000;
+    join.topics.emplace();
+    join.owned.emplace();
+    caf::scoped_actor client{system, true};
+    caf::anon_send(access.sessions.groups, group_request{{}, "g", join, caf::actor_cast<group_client>(client)});
+    auto has_joined = false;
+    client->receive([&](const group_reply& reply) { has_joined = reply.code == errc::none; }, caf::after(30s) >> [] {});
+    return has_joined;
+  }
+
   /// Asks for the actors that start on demand. True if every kind is running.
   bool populate() {
     if (!is_ready || log->count().waiting > 0)
@@ -144,6 +159,8 @@ struct fixture {
       caf::anon_send(access.sessions.groups, group_request{{}, "g", coordinator::find_coordinator{}, {}});
     if (lacks(&tree::connection))
       connect(options.listeners[0].port);
+    if (!has_member)
+      has_member = join_group();
     if (lacks(&tree::log_cleaner)) {
       compaction_wanted of_missing_segment;
       of_missing_segment.order.segments.emplace_back();
@@ -223,6 +240,7 @@ struct fixture {
   std::atomic<int> exits = 0;
   caf::actor_addr orders;
   std::vector<int> sockets;
+  bool has_member = false;
   std::uint64_t seed = 0;
   std::int64_t written = 0;
 };

@@ -1,0 +1,60 @@
+#include "actors/coordinator/image_catalog.hpp"
+
+#include "runtime/metadata/group_config.hpp"
+
+#include <algorithm>
+
+namespace troupe {
+
+namespace {
+
+class image_catalog final : public coordinator::cluster_catalog {
+public:
+  explicit image_catalog(metadata::image_ptr image) : image_(std::move(image)) {}
+
+  std::int64_t version() const override { return static_cast<std::int64_t>(image_->version().value()); }
+  std::optional<topic> find(std::string_view name) const override { return convert(image_->find_topic(name)); }
+  std::optional<topic> find(const topic_id& id) const override { return convert(image_->find_topic(id)); }
+
+  std::vector<std::string_view> topic_names() const override {
+    std::vector<std::string_view> names;
+    image_->for_each_topic([&](const metadata::topic& one) { names.emplace_back(one.name); });
+    return names;
+  }
+
+  group_configs configs_of(const std::string& group) const override {
+    const auto& own = metadata::group_overrides(*image_, group);
+    auto number = [&](std::string_view key) {
+      auto found = own.find(key);
+      return found == own.end() ? std::nullopt : metadata::to_int64(found->second);
+    };
+    return {number(metadata::consumer_session_timeout_config), number(metadata::consumer_heartbeat_interval_config)};
+  }
+
+private:
+  static std::optional<topic> convert(const metadata::topic* one) {
+    if (!one)
+      return std::nullopt;
+    return topic{one->name, one->id, static_cast<std::int32_t>(one->partitions.size())};
+  }
+
+  metadata::image_ptr image_;
+};
+
+} // namespace
+
+coordinator::catalog_ptr catalog_of(metadata::image_ptr image) {
+  return std::make_shared<image_catalog>(std::move(image));
+}
+
+bool is_outdated(const coordinator::cluster_catalog& catalog, const metadata::metadata_image& image,
+                 const metadata::metadata_delta& delta) {
+  return delta.everything || delta.cluster || !delta.removed_topics.empty()
+         || std::ranges::any_of(delta.topics, [&](const auto& change) {
+              auto before = catalog.find(change.id);
+              const auto* after = image.find_topic(change.id);
+              return !before || !after || before->partitions != std::ssize(after->partitions);
+            });
+}
+
+} // namespace troupe

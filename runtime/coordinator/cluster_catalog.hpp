@@ -1,0 +1,39 @@
+// What groups need to know of the cluster's metadata.
+#pragma once
+
+#include "runtime/base/types.hpp"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace troupe::coordinator {
+
+/// An immutable snapshot. This base class is a cluster without topics or group configs.
+class cluster_catalog {
+public:
+  struct topic {
+    std::string_view name; ///< valid as long as the catalog
+    topic_id id;
+    std::int32_t partitions = 0;
+  };
+  /// A group's overrides of group_settings.
+  struct group_configs {
+    std::optional<std::int64_t> session_timeout_ms;
+    std::optional<std::int64_t> heartbeat_interval_ms;
+  };
+
+  virtual ~cluster_catalog() = default;
+
+  /// Differs between snapshots with different topics.
+  virtual std::int64_t version() const { return 0; }
+  virtual std::optional<topic> find(std::string_view) const { return std::nullopt; }
+  virtual std::optional<topic> find(const topic_id&) const { return std::nullopt; }
+  /// Sorted.
+  virtual std::vector<std::string_view> topic_names() const { return {}; }
+  virtual group_configs configs_of(const std::string& /*group*/) const { return {}; }
+};
+
+using catalog_ptr = std::shared_ptr<const cluster_catalog>;
+
+} // namespace troupe::coordinator

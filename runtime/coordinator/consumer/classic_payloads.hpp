@@ -1,0 +1,30 @@
+// The subscriptions and assignments of classic consumers, in terms of topic ids. Unknown topics are left out.
+//
+//     subscription  version:int16 [topic:string] user_data:bytes? owned:partitions (1) generation:int32 (2)
+//     rack:string? (3) assignment    version:int16 partitions user_data:bytes? partitions    [topic:string
+//     [partition:int32]]
+#pragma once
+
+#include "runtime/coordinator/cluster_catalog.hpp"
+#include "runtime/coordinator/group_commands.hpp"
+
+namespace troupe::coordinator {
+
+struct classic_subscription {
+  std::vector<std::string> topics; ///< sorted
+  partition_set owned;
+  std::optional<std::string> rack;
+};
+
+struct classic_assignment {
+  partition_set partitions;
+  bool has_user_data = false;
+};
+
+/// Nothing if it is malformed.
+std::optional<classic_subscription> parse_subscription(std::string_view data, const cluster_catalog& cluster);
+/// Empty data is an empty assignment.
+std::optional<classic_assignment> parse_assignment(std::string_view data, const cluster_catalog& cluster);
+bytes encode_assignment(const partition_set& partitions, const cluster_catalog& cluster);
+
+} // namespace troupe::coordinator
