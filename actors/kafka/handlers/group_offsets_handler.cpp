@@ -1,11 +1,12 @@
-// OffsetCommit, OffsetFetch and OffsetDelete: how far groups have read. Which topics there are is known here; the
-// coordinator knows them by name alone.
+// OffsetCommit, TxnOffsetCommit, OffsetFetch and OffsetDelete: how far groups have read. Which topics there are is
+// known here; the coordinator knows them by name alone.
 #include "actors/kafka/handlers/group_operation.hpp"
 #include "actors/kafka/handlers/topic_lookup.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/wire/offset_commit.hpp"
 #include "runtime/wire/offset_delete.hpp"
 #include "runtime/wire/offset_fetch.hpp"
+#include "runtime/wire/txn_offset_commit.hpp"
 
 #include <map>
 #include <optional>
@@ -17,6 +18,7 @@ namespace troupe::kafka {
 namespace {
 
 constexpr wire::api_version topics_have_ids_since = 10;
+constexpr wire::api_version member_epochs_since = 9;
 constexpr wire::api_version groups_fetch_together_since = 8;
 /// Before, an error of the whole group stands with each partition.
 constexpr wire::api_version fetch_has_error_since = 2;
@@ -66,7 +68,27 @@ private:
   std::vector<answer_place> asked_;
 };
 
-class offset_commit_operation final : public partitions_operation<wire::offset_commit_response> {
+template <class Response>
+class commit_operation : public partitions_operation<Response> {
+protected:
+  template <class Topic>
+  void add_offsets(const topic_match& match, Topic& topic, coordinator::commit_offsets& what) {
+    this->add(match, topic, [&](auto& partition) {
+      what.offsets.push_back({{match.topic->name, partition.partition_index},
+                              offset{partition.committed_offset},
+                              leader_epoch{partition.committed_leader_epoch},
+                              std::move(partition.committed_metadata).value_or(""),
+                              match.topic->id});
+    });
+  }
+
+  void fill(const operation_context&, std::size_t, errc code, coordinator::group_answer& what) override {
+    auto* committed = std::get_if<coordinator::commit_offsets_reply>(&what);
+    this->tell(code, code == errc::none && committed ? committed->offsets : std::vector<errc>{});
+  }
+};
+
+class offset_commit_operation final : public commit_operation<wire::offset_commit_response> {
 public:
   void start(const operation_context& context, const wire::request_header& header,
              wire::offset_commit_request& request) {
@@ -74,27 +96,52 @@ public:
     what.who = {std::move(request.member_id), std::move(request.group_instance_id)};
     what.generation = request.generation_id_or_member_epoch;
     what.retention_ms = request.retention_time_ms;
+    what.knows_member_epochs = header.version >= member_epochs_since;
     for (auto& topic : request.topics) {
       auto match = header.version < topics_have_ids_since ? find_topic(context.view, topic.name)
                                                           : find_topic(context.view, topic.topic_id);
-      add(match, topic, [&](auto& partition) {
-        what.offsets.push_back({{match.topic->name, partition.partition_index},
-                                offset{partition.committed_offset},
-                                leader_epoch{partition.committed_leader_epoch},
-                                std::move(partition.committed_metadata).value_or(""),
-                                match.topic->id});
-      });
+      add_offsets(match, topic, what);
       response_.topics.back().topic_id = topic.topic_id;
     }
     if (asks())
       ask(context, std::move(request.group_id), std::move(what));
   }
+};
+
+class txn_offset_commit_operation final : public commit_operation<wire::txn_offset_commit_response> {
+public:
+  void start(const operation_context& context, const wire::request_header& header,
+             wire::txn_offset_commit_request& request) {
+    version_ = header.version;
+    coordinator::commit_offsets what;
+    what.who = {std::move(request.member_id), std::move(request.group_instance_id)};
+    what.generation = request.generation_id;
+    what.transaction = {request.transactional_id, producer_id{request.producer_id},
+                        producer_epoch{request.producer_epoch}, version_ >= adds_group_since};
+    for (auto& topic : request.topics)
+      add_offsets(find_topic(context.view, topic.name), topic, what);
+    if (request.transactional_id.empty() || request.producer_id < 0)
+      tell(errc::invalid_producer_id_mapping, {});
+    else if (request.producer_epoch < 0)
+      tell(errc::invalid_producer_epoch, {});
+    else if (asks())
+      ask(context, std::move(request.group_id), std::move(what));
+  }
 
 private:
-  void fill(const operation_context&, std::size_t, errc code, coordinator::group_answer& what) override {
-    auto* committed = std::get_if<coordinator::commit_offsets_reply>(&what);
-    tell(code, code == errc::none && committed ? committed->offsets : std::vector<errc>{});
+  static constexpr wire::api_version retries_loading_since = 2;
+  static constexpr wire::api_version knows_abortable_since = 4;
+  static constexpr wire::api_version adds_group_since = 5;
+
+  void fill(const operation_context& context, std::size_t part, errc code, coordinator::group_answer& what) override {
+    if (code == errc::transaction_abortable && version_ < knows_abortable_since)
+      code = errc::invalid_txn_state;
+    if (code == errc::coordinator_loading && version_ < retries_loading_since)
+      code = errc::coordinator_not_available;
+    commit_operation::fill(context, part, code, what);
   }
+
+  wire::api_version version_ = 0;
 };
 
 // Clients commit without waiting and ask at once what was committed.
@@ -104,6 +151,7 @@ public:
     version_ = header.version;
     if (version_ < groups_fetch_together_since)
       request.groups = {{std::move(request.group_id), {}, -1, std::move(request.topics)}};
+    require_stable_ = request.require_stable;
     wanted_ = std::move(request.groups);
   }
 
@@ -122,7 +170,7 @@ private:
   void add(const operation_context& context, wire::offset_fetch_request::offset_fetch_group& group) {
     auto& answer = response_.groups.emplace_back();
     answer.group_id = group.group_id;
-    coordinator::fetch_offsets what;
+    coordinator::fetch_offsets what{{}, require_stable_, group.member_id, group.member_epoch};
     if (group.topics) {
       what.partitions.emplace();
       for (auto& topic : *group.topics)
@@ -185,7 +233,8 @@ private:
   using committed_offsets = std::map<coordinator::partition_name, coordinator::committed_offset>;
 
   static wire::offset_fetch_response::offset_fetch_partition_response told(const coordinator::committed_offset& what) {
-    return {what.of.partition, what.at.value(), what.epoch.value(), what.metadata, 0};
+    return {what.of.partition, what.at.value(), what.epoch.value(), what.metadata,
+            group_error_number(what.is_unstable ? errc::unstable_offset_commit : errc::none)};
   }
 
   /// All of them were asked for. A topic that is gone has no id to tell.
@@ -202,6 +251,7 @@ private:
   }
 
   wire::api_version version_ = 0;
+  bool require_stable_ = false;
   std::optional<std::vector<wire::offset_fetch_request::offset_fetch_group>> wanted_; ///< until it is its turn
 };
 
@@ -234,6 +284,11 @@ private:
 result<operation_ptr> handle_offset_commit(const operation_context& context, const wire::request_header& header,
                                            const bytes& body) {
   return ask_groups<offset_commit_operation, wire::offset_commit_request>(context, header, body);
+}
+
+result<operation_ptr> handle_txn_offset_commit(const operation_context& context, const wire::request_header& header,
+                                               const bytes& body) {
+  return ask_groups<txn_offset_commit_operation, wire::txn_offset_commit_request>(context, header, body);
 }
 
 result<operation_ptr> handle_offset_fetch(const operation_context& context, const wire::request_header& header,

@@ -44,6 +44,7 @@ constexpr api_row api_rows[] = {
     {api_key::describe_acls, checked<rules::describe_acls>, quota_class::request, handle_describe_acls},
     {api_key::create_acls, audited<rules::create_acls>, quota_class::request, handle_create_acls},
     {api_key::delete_acls, audited<rules::delete_acls>, quota_class::request, handle_delete_acls},
+    {api_key::txn_offset_commit, checked<rules::txn_offset_commit>, quota_class::request, handle_txn_offset_commit},
     {api_key::describe_configs, checked<rules::describe_configs>, quota_class::request, handle_describe_configs},
     {api_key::alter_configs, audited<rules::alter_configs>, quota_class::request, handle_alter_configs},
     {api_key::alter_replica_log_dirs, audited<rules::alter_replica_log_dirs>, quota_class::request,
