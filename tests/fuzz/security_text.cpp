@@ -1,0 +1,57 @@
+// The parsers of runtime/security. The first byte picks one. No input logs in, because no credential is known to it.
+#include "runtime/base/check.hpp"
+#include "runtime/security/authorizer.hpp"
+#include "runtime/security/crypto.hpp"
+#include "runtime/security/ip_range.hpp"
+#include "runtime/security/principal_mapper.hpp"
+#include "runtime/security/properties.hpp"
+#include "runtime/security/sasl_client.hpp"
+#include "runtime/security/text.hpp"
+#include "runtime/security/token_validator.hpp"
+
+using namespace troupe;
+using namespace troupe::security;
+
+namespace {
+
+void exchange(sasl_mechanism mechanism, std::string_view lines) {
+  static const auto tokens =
+      token_validator::parse(R"({"keys":[{"kty":"RSA","e":"AQAB","n":")" + std::string(344, 'x') + R"("}]})",
+                             {"idp", {"kafka"}})
+          .value();
+  metadata::security_image image;
+  image.replay(metadata::credential_record{"user", scram_hash::sha_256, scram_credential{"salt", "stored", "key", 1}});
+  sasl_server server{mechanism, tokens, "S"};
+  sasl_client client{{.mechanism = mechanism, .username = "user", .password = "password"}, "C"};
+  for (auto message : split_fields(lines, '\n')) {
+    CHECK(server.step(message, image, {}).outcome != sasl_step::status::success);
+    auto next = client.step(message);
+    CHECK(next || next.error() == errc::authentication_failed);
+  }
+}
+
+void read_configuration(std::string_view text) {
+  for (const auto& [key, entry] : parse_properties(text))
+    CHECK(entry.value.size() <= entry.verbatim.size());
+  static_cast<void>(parse_jaas_options(text));
+  static_cast<void>(parse_super_users(std::string{text}));
+  static_cast<void>(token_validator::parse(text, {}));
+  if (auto mapper = principal_mapper::parse(text))
+    CHECK(!mapper->user_of("CN=alice,O=example").value_or("none").empty());
+  if (auto address = canonical_ip(text))
+    CHECK(is_in_range(*address, text));
+  CHECK(from_base64(to_base64(text)) == text);
+}
+
+} // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  if (size == 0)
+    return 0;
+  std::string_view text{reinterpret_cast<const char*>(data) + 1, size - 1};
+  if (data[0] % 8 < 4)
+    exchange(static_cast<sasl_mechanism>(data[0] % 8), text);
+  else
+    read_configuration(text);
+  return 0;
+}

@@ -1,0 +1,109 @@
+#define CAF_SUITE tokens
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/security/crypto.hpp"
+#include "runtime/security/http_client.hpp"
+#include "runtime/security/openssl_handles.hpp"
+#include "runtime/security/token_validator.hpp"
+
+#include <jwt.h>
+
+using namespace troupe;
+using namespace troupe::security;
+
+namespace {
+
+const std::string good_claims = R"({"iss":"idp","aud":["x","kafka"],"sub":"alice","nbf":500,"exp":1000})";
+
+struct identity_provider {
+  std::string coordinate(const char* name) const {
+    BIGNUM* number = nullptr;
+    EVP_PKEY_get_bn_param(key.get(), name, &number);
+    std::string data(32, '\0');
+    BN_bn2binpad(number_ptr{number}.get(), reinterpret_cast<unsigned char*>(data.data()), 32);
+    return to_base64(data);
+  }
+
+  std::string sign(const std::string& claims, jwt_alg_t algorithm = JWT_ALG_ES256, const char* id = "one") const {
+    memory_ptr pem{BIO_new(BIO_s_mem())};
+    if (algorithm == JWT_ALG_ES256)
+      PEM_write_bio_PrivateKey(pem.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr);
+    else
+      PEM_write_bio_PUBKEY(pem.get(), key.get());
+    auto material = text_in(pem.get());
+    jwt_t* token = nullptr;
+    jwt_new(&token);
+    CAF_REQUIRE_EQUAL(jwt_add_grants_json(token, claims.c_str()), 0);
+    jwt_add_header(token, "kid", id);
+    if (algorithm != JWT_ALG_NONE)
+      jwt_set_alg(token, algorithm, input_bytes(material), input_size(material));
+    std::unique_ptr<char, freed_by<::free>> text{jwt_encode_str(token)};
+    jwt_free(token);
+    return text.get();
+  }
+
+  std::string verdict(const std::string& token, std::int64_t now_s = 900) const {
+    auto session = validator->validate(token, timestamp_ms{now_s * 1000});
+    return session ? session->user + " until " + std::to_string(session->expires.value()) : session.error().detail;
+  }
+
+  std::string verdict_with(const std::string& from, const std::string& to) const {
+    return verdict(sign(std::string{good_claims}.replace(good_claims.find(from), from.size(), to)));
+  }
+
+  key_ptr key{EVP_EC_gen("P-256")};
+  int unknown_keys = 0;
+  std::shared_ptr<const token_validator> validator =
+      token_validator::parse(R"({"keys":[7,{"kty":"EC","kid":"one","crv":"P-256","x":")" + coordinate("qx")
+                                 + R"(","y":")" + coordinate("qy") + R"("}]})",
+                             {"idp", {"kafka"}, "sub", 30'000, [this] { ++unknown_keys; }})
+          .value();
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(token_tests, identity_provider)
+
+CAF_TEST(a token is valid within its times and the clock skew) {
+  auto token = sign(good_claims);
+  CAF_CHECK_EQUAL(verdict(token, 469), "the token is not valid yet");
+  CAF_CHECK_EQUAL(verdict(token, 470), "alice until 1000000");
+  CAF_CHECK_EQUAL(verdict(token, 1029), "alice until 1030000");
+  CAF_CHECK_EQUAL(verdict(token, 1030), "the token has expired");
+}
+
+CAF_TEST(every claim is checked) {
+  CAF_CHECK_EQUAL(verdict_with(R"(["x","kafka"])", R"("kafka")"), "alice until 1000000");
+  CAF_CHECK_EQUAL(verdict_with("idp", "other"), "the token has the wrong issuer");
+  CAF_CHECK_EQUAL(verdict_with("kafka", "kafka2"), "the token has the wrong audience");
+  CAF_CHECK_EQUAL(verdict_with("aud", "a"), "the token has the wrong audience");
+  CAF_CHECK_EQUAL(verdict_with("exp", "e"), "the token has no expiry time");
+  CAF_CHECK_EQUAL(verdict_with(R"("alice")", "1"), "the token has no usable 'sub' claim");
+}
+
+CAF_TEST(only a signature by a key of the set counts) {
+  CAF_CHECK_EQUAL(verdict(identity_provider{}.sign(good_claims)), "the token has an invalid signature");
+  auto token = sign(good_claims);
+  CAF_CHECK_EQUAL(verdict(token.substr(0, token.size() - 8)), "the token has an invalid signature");
+  CAF_CHECK_EQUAL(verdict(sign(good_claims, JWT_ALG_NONE)), "the token is not a signed JWT");
+  for (const auto& bad : {sign(good_claims, JWT_ALG_NONE) + "AAAA", sign(good_claims, JWT_ALG_HS256)})
+    CAF_CHECK(verdict(bad).starts_with("the token has an unsupported signature algorithm"));
+  CAF_CHECK_EQUAL(unknown_keys, 0);
+  CAF_CHECK(verdict(sign(good_claims, JWT_ALG_ES256, "two")).ends_with("not in the JWKS"));
+  CAF_CHECK_EQUAL(unknown_keys, 1);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST(a key set without a usable key is an error) {
+  for (auto bad : {"", "[]", R"({"keys":3})",
+                   R"({"keys":[{"kty":"oct","k":"AAAA"},{"kty":"RSA","n":"AQAB","e":"AQAB"},{"kty":"EC"}]})"})
+    CAF_CHECK(!token_validator::parse(bad, {}));
+}
+
+CAF_TEST(plain HTTP is private only on loopback) {
+  for (auto url : {"https://idp.invalid/keys", "http://127.0.0.1:1/", "http://[::1]/", "http://localhost"})
+    CAF_CHECK(is_private_url(url));
+  for (auto url : {"http://idp.invalid", "http://127.0.0.1.invalid", "http://localhost@idp.invalid", "ftp://localhost"})
+    CAF_CHECK(!is_private_url(url));
+}
