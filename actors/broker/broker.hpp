@@ -26,6 +26,7 @@ struct node_access {
   partition_manager_actor partitions;
   view_ptr view;                       ///< every topic of before; `partitions` tells of newer ones
   kafka::session_environment sessions; ///< to host a kafka::session with; `self` is for the host to fill in
+  caf::actor native_listener{};        ///< set by the root
 };
 
 /// To the parent, once: the broker serves clients.

@@ -1,5 +1,8 @@
 #include "actors/client/consumer_actor.hpp"
 
+#include "actors/remote/partition_calls.hpp"
+#include "runtime/base/option_check.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <exception>
@@ -17,20 +20,71 @@ constexpr supervision::child_spec handler_spec{.name = "handler", .policy = supe
 } // namespace
 
 void consumer_state::start(const cluster_access& cluster, consumer_options options, handler_factory make_handler) {
+  prepare(cluster, std::move(options));
+  supervise(std::move(make_handler));
+}
+
+void consumer_state::prepare(const cluster_access& cluster, consumer_options options) {
   cluster_ = cluster;
   options_ = std::move(options);
-  make_handler_ = std::move(make_handler);
   core_.emplace(options_);
   added_.resize(options_.assignments.size());
   self_->send(cluster_.views, view_subscription{self_});
   self_->delayed_send(self_, review_every, consumer_review{});
+}
+
+void consumer_state::supervise(handler_factory make_handler) {
+  make_handler_ = std::move(make_handler);
   handler_id_ = supervisor_.add(handler_spec, {.start = [this] { return start_handler(); },
                                                .on_failure = [this](const std::string&) { handler_ended(); },
                                                .backoff_ms = [this] { return core_->handler_ended(); }});
 }
 
-std::int64_t consumer_state::now_ms() const {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(self_->clock().now().time_since_epoch()).count();
+std::int64_t consumer_state::now_ms() const { return monotonic_ms(self_->system()); }
+
+// --- the group ---
+
+void consumer_state::start_in_group(const cluster_access& cluster, const group_consumer_options& options,
+                                    handler_factory make_handler, bool handles_notices) {
+  prepare(cluster, options.consumer);
+  member_ = spawn_group_member(self_->system(), cluster, options.group, self_).value();
+  self_->monitor(member_);
+  group_.emplace(self_, *core_, options, handles_notices, group_hooks());
+  supervise(std::move(make_handler));
+}
+
+consumer_group_hooks consumer_state::group_hooks() {
+  consumer_group_hooks hooks;
+  hooks.add_partition = std::bind_front(&consumer_state::add_assigned, this);
+  hooks.commit = [this](offset_map offsets, const std::function<void(const error&)>& done) {
+    self_->request(member_, caf::infinite, commit_offsets{std::move(offsets)})
+        .then([done](const offsets_committed& outcome) { done(outcome.what); });
+  };
+  hooks.close = [this](close_member request) {
+    self_->request(member_, caf::infinite, std::move(request)).then([this](const member_closed& m) { end(m.what); });
+  };
+  hooks.kill_handler = [this](const std::string& why) { supervisor_.kill(handler_id_, why); };
+  hooks.step = [this] { step(); };
+  return hooks;
+}
+
+consumer_state::lane_id consumer_state::add_assigned(const named_partition& partition, start_point from) {
+  auto* topic = view_->image->find_topic(partition.topic);
+  auto* known = topic ? topic->find_partition(partition.partition) : nullptr;
+  if (!known || known->leader_epoch < from.last_epoch) // a commit may have been copied from another cluster
+    from.last_epoch = no_leader_epoch;
+  auto lane = core_->add(partition.topic, partition.partition, from);
+  routes_.resize(core_->lanes());
+  routes_[lane] = {};
+  follow_leader(lane);
+  return lane;
+}
+
+void consumer_state::on_down(const caf::down_msg& down) {
+  if (supervisor_.on_down(down) && group_)
+    step();
+  else if (member_ && down.source == member_.address() && down.reason)
+    stop(down.reason);
 }
 
 // --- the handler ---
@@ -46,21 +100,26 @@ result<caf::actor> consumer_state::start_handler() {
   if (!handler_)
     return fail(errc::invalid_argument, "the factory returned a null handle");
   complained_ = false;
-  core_->handler_started(now_ms());
+  if (group_)
+    group_->handler_started(handler_);
+  else
+    core_->handler_started(now_ms());
   step();
   return supervision::untyped(handler_);
 }
 
 void consumer_state::handler_ended() {
   handler_ = nullptr;
-  if (!closing_.empty())
+  if (group_)
+    group_->handler_ended();
+  else if (!closing_.empty())
     end();
 }
 
 void consumer_state::batch_done(const client::batch_done& message) {
   if (!core_->batch_done(message.id, now_ms()) && !std::exchange(complained_, true))
     spdlog::warn("consumer: the handler acknowledged batch {}, which is not outstanding", message.id);
-  if (!closing_.empty() && core_->unanswered() == 0)
+  if (!group_ && !closing_.empty() && core_->unanswered() == 0)
     return end();
   step();
 }
@@ -92,13 +151,13 @@ bool consumer_state::carry_out(const wish& what) {
 
 // Who has just started a consumer may seek at once: its topics are known a little later.
 void consumer_state::carry_out_or_keep(wish what) {
+  if (carry_out(what))
+    return step();
   if (!is_assigned(what)) {
     spdlog::warn("consumer: partition {} of topic '{}' is not assigned: cannot pause, resume or seek",
                  what.partition.value(), what.topic);
     return;
   }
-  if (carry_out(what))
-    return step();
   std::erase_if(early_, [&](auto& one) {
     return one.topic == what.topic && one.partition == what.partition && one.what.index() == what.what.index();
   });
@@ -126,6 +185,11 @@ caf::typed_response_promise<consumer_closed> consumer_state::close(const close_c
   auto promise = self_->make_response_promise<consumer_closed>();
   closing_.push_back(promise);
   core_->close();
+  if (group_) {
+    group_->close(message.timeout_ms);
+    step();
+    return promise;
+  }
   if (closing_.size() == 1)
     self_->delayed_send(self_, std::chrono::milliseconds{std::max<std::int64_t>(message.timeout_ms, 0)},
                         consumer_overdue{});
@@ -134,9 +198,9 @@ caf::typed_response_promise<consumer_closed> consumer_state::close(const close_c
   return promise;
 }
 
-void consumer_state::end() {
+void consumer_state::end(const error& what) {
   for (auto& promise : std::exchange(closing_, {}))
-    promise.deliver(consumer_closed{core_->unanswered()});
+    promise.deliver(consumer_closed{core_->unanswered(), what});
   stop({});
 }
 
@@ -181,6 +245,8 @@ void consumer_state::add_lanes(std::size_t which) {
 void consumer_state::follow_leader(lane_id which) {
   auto& route = routes_[which];
   auto* topic = view_->image->find_topic(core_->reader(which).topic());
+  if (topic && route.topic.is_zero())
+    route.topic = topic->id;
   if (topic && std::exchange(route.topic, topic->id) != topic->id)
     core_->topic_changed(which);
   auto* partition = topic ? topic->find_partition(core_->reader(which).partition()) : nullptr;
@@ -216,12 +282,13 @@ void consumer_state::on_fetched(fetch_reply& reply) {
   core_->take(lane,
               partition_reader::fetch_answer{reply.tag.request,
                                              {reply.code, std::move(reply.message)},
-                                             reply.high_watermark,
+                                             remote::readable_end(reply, reads_committed()),
                                              std::move(reply.batches),
                                              reply.size_bytes,
                                              reply.diverging_epoch,
                                              reply.diverging_end,
-                                             reply.nearest},
+                                             reply.nearest,
+                                             std::move(reply.aborted)},
               now_ms());
   if (reply.nearest && lane < routes_.size())
     follow_replica(lane);
@@ -241,7 +308,7 @@ void consumer_state::on_offset(const list_offset_reply& reply) {
 
 /// Why nothing may be coming; empty: nothing stands in the way.
 std::string consumer_state::hindrance() const {
-  if (!view_ || view_->image->version().value() == 0)
+  if (view_->image->version().value() == 0)
     return "no node of the cluster has answered";
   for (std::size_t i = 0; i < added_.size(); ++i) {
     auto& wanted = options_.assignments[i];
@@ -271,6 +338,8 @@ void consumer_state::review() {
 // --- effects ---
 
 void consumer_state::step() {
+  if (group_)
+    group_->advance();
   core_->advance(now_ms());
   send_questions();
   hand_out();
@@ -280,9 +349,11 @@ void consumer_state::step() {
 void consumer_state::send_questions() {
   for (auto& order : core_->take_offset_orders())
     if (auto* leader = leader_of(order.lane))
-      self_->send(*leader,
-                  list_offset_request{
-                      {order.number, order.lane}, order.timestamp, core_->reader(order.lane).current_epoch(), self_});
+      self_->send(*leader, list_offset_request{{order.number, order.lane},
+                                               order.timestamp,
+                                               core_->reader(order.lane).current_epoch(),
+                                               self_,
+                                               reads_committed()});
   auto orders = core_->take_fetch_orders();
   disk_allowance from_disk; // each fetch may return one batch that is far larger than was asked for
   if (orders.size() > 1)
@@ -297,6 +368,7 @@ void consumer_state::ask_for_records(const consumer_core::fetch_order& order, co
   fetch_request request{{order.number, order.lane}, plan.from, reader.current_epoch(),   plan.max_bytes, true,
                         plan.wake_below_bytes,      self_,     plan.replica.has_value(), plan.last_epoch};
   request.from_disk = from_disk;
+  request.read_committed = reads_committed();
   if (plan.says_rack)
     request.client_rack = options_.client_rack;
   auto replica = plan.replica ? view_->readers.find(*plan.replica) : view_->readers.end();
@@ -309,10 +381,13 @@ void consumer_state::ask_for_records(const consumer_core::fetch_order& order, co
 
 void consumer_state::hand_out() {
   for (auto& item : core_->take_deliveries())
-    if (auto* batch = std::get_if<handout>(&item))
+    if (auto* batch = std::get_if<handout>(&item)) {
+      if (group_)
+        group_->handed(batch->records);
       self_->send(handler_, handed_batch{batch->id, std::move(batch->records), batch->again, self_});
-    else
+    } else {
       self_->send(handler_, std::move(std::get<partition_notice>(item)));
+    }
 }
 
 void consumer_state::set_alarm() {
@@ -335,26 +410,45 @@ void consumer_state::on_alarm(consumer_alarm alarm) {
 consumer_internal::behavior_type consumer(consumer_internal::stateful_pointer<consumer_state> self,
                                           const cluster_access& cluster, const consumer_options& options,
                                           const handler_factory& make_handler) {
-  auto* state = &self->state;
-  state->start(cluster, options, make_handler);
-  self->set_down_handler([state](caf::down_msg& down) { state->on_down(down); });
-  self->set_exit_handler([state](caf::exit_msg& message) { state->stop(message.reason); });
+  self->state.start(cluster, options, make_handler);
+  return self->state.behavior();
+}
+
+consumer_internal::behavior_type consumer_state::behavior() {
+  self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
+  self_->set_exit_handler([this](caf::exit_msg& message) { stop(message.reason); });
   return {
-      [state](const client::batch_done& m) { state->batch_done(m); },
-      [state](const pause_partition& m) { state->pause(m.topic, m.partition, true); },
-      [state](const resume_partition& m) { state->pause(m.topic, m.partition, false); },
-      [state](const seek_partition& m) { state->seek(m); },
-      [state](const get_position& m) { return state->position(m); },
-      [state](const close_consumer& m) { return state->close(m); },
-      [state](const view_update& m) { state->on_view(m); },
+      [this](const client::batch_done& m) { batch_done(m); },
+      [this](const pause_partition& m) { pause(m.topic, m.partition, true); },
+      [this](const resume_partition& m) { pause(m.topic, m.partition, false); },
+      [this](const seek_partition& m) { seek(m); },
+      [this](const get_position& m) { return position(m); },
+      [this](const close_consumer& m) { return close(m); },
+      [this](const view_update& m) { on_view(m); },
       [](const append_reply&) {},
-      [state](fetch_reply& m) { state->on_fetched(m); },
-      [state](const fetch_wakeup& m) { state->on_woken(m); },
-      [state](const list_offset_reply& m) { state->on_offset(m); },
+      [this](fetch_reply& m) { on_fetched(m); },
+      [this](const fetch_wakeup& m) { on_woken(m); },
+      [this](const list_offset_reply& m) { on_offset(m); },
       [](const epoch_end_reply&) {},
-      [state](consumer_alarm m) { state->on_alarm(m); },
-      [state](consumer_overdue) { state->end(); },
-      [state](consumer_review) { state->review(); },
+      [this](consumer_alarm m) { on_alarm(m); },
+      [this](consumer_overdue) { end(); },
+      [this](consumer_review) { review(); },
+      [this](partitions_assigned& m) {
+        group_->on_assigned(std::move(m));
+        step();
+      },
+      [this](partitions_revoked& m) {
+        group_->on_revoked(std::move(m));
+        step();
+      },
+      [this](const group_failed& m) { group_->on_failed(m); },
+      [this](rebalance_done& m) {
+        group_->on_done(std::move(m));
+        step();
+      },
+      [this](request_rebalance& m) { self_->send(member_, std::move(m)); },
+      [this](commit_offsets& m) { return self_->delegate(member_, std::move(m)); },
+      [this](fetch_committed& m) { return self_->delegate(member_, std::move(m)); },
   };
 }
 
@@ -365,6 +459,26 @@ result<consumer_actor> spawn_consumer(caf::actor_system& system, const cluster_a
   if (!make_handler)
     return fail(errc::invalid_argument, "make_handler: must not be empty");
   return system.spawn(consumer, cluster, options, make_handler);
+}
+
+result<group_consumer_actor> detail::spawn_group_consumer(caf::actor_system& system, const cluster_access& cluster,
+                                                          group_consumer_options options, handler_factory make_handler,
+                                                          bool handles_notices) {
+  option_check all;
+  auto reading = options.consumer;
+  if (!std::exchange(reading.assignments, {{"from-the-group"}}).empty())
+    all.add(fail(errc::invalid_argument, "assignments: must be empty, because the group assigns the partitions"));
+  all.add(check(reading));
+  all.add(check(options.group));
+  all.add(in_range("auto_commit_interval_ms", options.auto_commit_interval_ms, 1, day_ms));
+  if (!make_handler)
+    all.add(fail(errc::invalid_argument, "make_handler: must not be empty"));
+  if (auto good = all.outcome(); !good)
+    return fail(std::move(good));
+  return system.spawn([=](consumer_internal::stateful_pointer<consumer_state> self) {
+    self->state.start_in_group(cluster, options, make_handler, handles_notices);
+    return self->state.behavior();
+  });
 }
 
 } // namespace troupe::client

@@ -1,6 +1,7 @@
 // The consumer's actor: puts messages into consumer_core, carries out what comes of it, and watches over the handler.
 #pragma once
 
+#include "actors/client/consumer_group.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/client/consumer_core.hpp"
 #include <troupe/consumer.hpp>
@@ -23,11 +24,10 @@ struct consumer_overdue {};
 /// INTERNAL: time has come to say what is waited for in vain.
 struct consumer_review {};
 
-using consumer_internal =
-    consumer_actor::extend<caf::reacts_to<view_update>, caf::reacts_to<append_reply>, caf::reacts_to<fetch_reply>,
-                           caf::reacts_to<fetch_wakeup>, caf::reacts_to<list_offset_reply>,
-                           caf::reacts_to<epoch_end_reply>, caf::reacts_to<consumer_alarm>,
-                           caf::reacts_to<consumer_overdue>, caf::reacts_to<consumer_review>>;
+using consumer_internal = group_consumer_actor::extend_with<group_listener>::extend<
+    caf::reacts_to<view_update>, caf::reacts_to<append_reply>, caf::reacts_to<fetch_reply>,
+    caf::reacts_to<fetch_wakeup>, caf::reacts_to<list_offset_reply>, caf::reacts_to<epoch_end_reply>,
+    caf::reacts_to<consumer_alarm>, caf::reacts_to<consumer_overdue>, caf::reacts_to<consumer_review>>;
 
 class consumer_state {
 public:
@@ -36,6 +36,9 @@ public:
   explicit consumer_state(consumer_internal::pointer self) : self_(self) {}
 
   void start(const cluster_access& cluster, consumer_options options, handler_factory make_handler);
+  void start_in_group(const cluster_access& cluster, const group_consumer_options& options,
+                      handler_factory make_handler, bool handles_notices);
+  consumer_internal::behavior_type behavior();
 
   void batch_done(const client::batch_done& message);
   void pause(const std::string& topic, partition_id partition, bool paused);
@@ -49,8 +52,8 @@ public:
   void on_woken(const fetch_wakeup& wakeup);
   void on_offset(const list_offset_reply& reply);
   void on_alarm(consumer_alarm alarm);
-  void on_down(const caf::down_msg& down) { supervisor_.on_down(down); }
-  void end();
+  void on_down(const caf::down_msg& down);
+  void end(const error& what = {});
   void stop(const caf::error& reason);
 
 private:
@@ -64,6 +67,11 @@ private:
 
   std::int64_t now_ms() const;
   void step();
+  void prepare(const cluster_access& cluster, consumer_options options);
+  void supervise(handler_factory make_handler);
+  consumer_group_hooks group_hooks();
+  lane_id add_assigned(const named_partition& partition, start_point from);
+  bool reads_committed() const { return options_.isolation == isolation_level::read_committed; }
   void add_lanes(std::size_t assignment);
   void follow_leader(lane_id which);
   void follow_replica(lane_id which);
@@ -92,7 +100,9 @@ private:
   supervision::supervisor supervisor_{self_, name};
   supervision::child_id handler_id_ = 0;
   std::optional<consumer_core> core_;
-  view_ptr view_;
+  std::optional<consumer_group> group_;
+  group_member_actor member_; ///< with `group_`
+  view_ptr view_ = std::make_shared<broker_view>();
   std::vector<route> routes_;               ///< by lane
   std::vector<std::int32_t> added_;         ///< by assignment: all partitions below have a lane
   batch_handler handler_;                   ///< null: none is running

@@ -1,20 +1,17 @@
 #include "actors/client/producer_actor.hpp"
 
+#include <troupe/blocking.hpp>
+
 #include <algorithm>
 #include <chrono>
-
-#include <caf/scheduler/test_coordinator.hpp>
-#include <spdlog/spdlog.h>
 
 namespace troupe::client {
 
 namespace {
 
-constexpr std::int64_t ask_for_topic_every_ms = 1'000;
 constexpr std::uint64_t close_token = 0;
 /// Whether a sender that did not read its reports does so now.
 constexpr std::int64_t look_for_readers_every_ms = 50;
-constexpr std::chrono::milliseconds sender_patience{100};
 
 const clock_port& machine_clock() {
   static const system_clock clock;
@@ -28,25 +25,34 @@ producer_state::~producer_state() {
     gate_->close(); // killed: nobody is told
 }
 
-void producer_state::start(const cluster_access& cluster, producer_options options, std::shared_ptr<send_gate> gate) {
+void producer_state::start(const cluster_access& cluster, producer_options options, std::shared_ptr<send_gate> gate,
+                           const std::optional<transaction_options>& transactions) {
   cluster_ = cluster;
   options_ = std::move(options);
   gate_ = std::move(gate);
   core_.emplace(options_, self_->id(), *gate_);
-  core_->topic_missing({errc::timed_out, "no broker responded within max_block_ms"});
+  topics_.emplace(options_, *core_);
+  if (transactions)
+    transactions_.emplace(self_, cluster_, options_, *transactions, *core_, *topics_);
   self_->send(cluster_.views, view_subscription{self_});
   step();
 }
 
-std::int64_t producer_state::now_ms() const {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(self_->clock().now().time_since_epoch()).count();
-}
+std::int64_t producer_state::now_ms() const { return monotonic_ms(self_->system()); }
 
 timestamp_ms producer_state::wall() const { return (cluster_.clock ? *cluster_.clock : machine_clock()).wall(); }
 
 // --- senders ---
 
 void producer_state::send(admitted_records& message) {
+  if (transactions_)
+    return in_turn([this, records = std::move(message)]() mutable { take(records, now_ms()); });
+  auto now = now_ms();
+  take(message, now);
+  step(now);
+}
+
+void producer_state::take(admitted_records& message, std::int64_t now) {
   gate_->took(message);
   if (message.from != no_sender) {
     auto& sender = senders_[message.from];
@@ -54,9 +60,10 @@ void producer_state::send(admitted_records& message) {
       sender.handle = std::move(message.what.reply_to);
     sender.outstanding += message.what.records.size();
   }
-  auto now = now_ms();
-  core_->send(message, now, wall());
-  step(now);
+  if (transactions_ && transactions_->core().refusal().code != errc::none)
+    core_->send(message, now, wall(), tl::unexpected{transactions_->core().refusal()});
+  else
+    core_->send(message, now, wall(), topics_->index_of(message.what.topic, now));
 }
 
 void producer_state::join(const join_sender& message) {
@@ -84,26 +91,36 @@ void producer_state::on_down(const caf::down_msg& down) {
 caf::typed_response_promise<producer_flushed> producer_state::flush() {
   auto promise = self_->make_response_promise<producer_flushed>();
   flushing_.emplace(++flushes_, promise);
-  core_->flush(flushes_);
-  step();
+  in_turn([this, token = flushes_] { core_->flush(token); });
   return promise;
 }
 
 caf::typed_response_promise<producer_closed> producer_state::close(const close_producer& message) {
   auto promise = self_->make_response_promise<producer_closed>();
-  if (closing_.empty()) {
+  closing_.push_back(promise);
+  if (closing_.size() > 1)
+    return promise;
+  self_->delayed_send(self_, std::chrono::milliseconds{std::max<std::int64_t>(message.timeout_ms, 0)},
+                      closing_overdue{});
+  if (transactions_)
+    in_turn([this] {
+      given_up_ += core_->outstanding_records();
+      if (transactions_->core().has_started() || given_up_ > 0)
+        transactions_->core().abort(now_ms());
+    });
+  in_turn([this] {
+    if (transactions_)
+      transactions_->core().fail_for_good({errc::shutting_down, "the producer is closed"});
     core_->close();
     core_->flush(close_token);
-    self_->delayed_send(self_, std::chrono::milliseconds{std::max<std::int64_t>(message.timeout_ms, 0)},
-                        closing_overdue{});
-  }
-  closing_.push_back(promise);
-  step();
+  });
   return promise;
 }
 
 void producer_state::on_overdue() {
-  given_up_ = core_->outstanding_records();
+  given_up_ += core_->outstanding_records();
+  if (transactions_)
+    transactions_->core().fail_for_good({errc::shutting_down, "the producer was closed"});
   core_->give_up_all({errc::shutting_down, "the producer was closed"});
   step();
 }
@@ -111,85 +128,78 @@ void producer_state::on_overdue() {
 void producer_state::stop(const caf::error& reason) {
   core_->close();
   core_->give_up_all({errc::shutting_down, "the producer was terminated"});
+  if (transactions_) {
+    transactions_->core().fail_for_good({errc::shutting_down, "the producer was terminated"});
+    transactions_->advance(now_ms());
+  }
   send_reports();
   resolve_promises();
   leave(reason);
 }
 
-// --- the cluster ---
+// --- transactions ---
 
-void producer_state::on_view(const view_update& message) {
-  view_ = message.view;
-  look_for_topic();
+void producer_state::in_turn(std::function<void()> action) {
+  if (transactions_)
+    transactions_->defer(std::move(action));
+  else
+    action();
   step();
 }
 
-void producer_state::look_for_topic() {
-  auto* topic = view_ ? view_->image->find_topic(options_.topic) : nullptr;
-  if (topic) {
-    if (std::exchange(topic_, topic->id) != topic->id)
-      core_->topic_changed();
-    core_->topic_found(static_cast<std::int32_t>(topic->partitions.size()), now_ms());
-  }
-  leaders_.resize(static_cast<std::size_t>(core_->partition_count()));
-  for (std::size_t i = 0; i < leaders_.size(); ++i) {
-    auto id = static_cast<std::int32_t>(i);
-    auto* leader = topic ? view_->find(topic_, id) : nullptr;
-    auto now = leader ? (*leader)->id() : caf::actor_id{0};
-    if (std::exchange(leaders_[i], now) != now)
-      core_->leader_changed(partition_id{id}, leader != nullptr);
-  }
-  if (!topic)
-    miss_topic();
+caf::typed_response_promise<transaction_result> producer_state::transact(std::function<void(transaction_core&)> start) {
+  auto promise = self_->make_response_promise<transaction_result>();
+  auto& core = transactions_->core();
+  transactions_->defer([&core, start = std::move(start)] { start(core); });
+  in_turn([&core, promise]() mutable { promise.deliver(transaction_result{core.outcome(), core.has_failed()}); });
+  return promise;
 }
 
-/// Only once the cluster is known can it be said that there is none.
-void producer_state::miss_topic() {
-  if (view_ && view_->image->version().value() > 0)
-    core_->topic_missing(
-        {errc::unknown_topic_or_partition, "there is no topic '" + options_.topic + "'" + creation_trouble_});
-  ask_for_topic();
+caf::typed_response_promise<transaction_result> producer_state::commit(commit_transaction message) {
+  return transact([this, wanted = std::move(message)](transaction_core& core) {
+    core_->flush(++flushes_);
+    core.commit(wanted.offsets, wanted.group, wanted.keep_open_on_rebalance);
+  });
 }
 
-/// Only once the cluster is known: before, the topic may be there.
-bool producer_state::may_create_topic() const {
-  return options_.allow_auto_create_topics && closing_.empty() && view_ && view_->image->version().value() > 0;
+void producer_state::on_spoiled() {
+  in_turn([this] { transactions_->core().record_failed({errc::busy, "records were refused for lack of credit"}); });
 }
 
-void producer_state::ask_for_topic() {
-  auto now = now_ms();
-  if (!may_create_topic() || (topic_asked_at_ms_ && now < *topic_asked_at_ms_ + ask_for_topic_every_ms))
+void producer_state::on_transaction_reply(const txn_reply& reply) {
+  transactions_->core().on_response(reply.id, reply.response, now_ms());
+  step();
+}
+
+// --- the cluster ---
+
+void producer_state::on_view(const view_update& message) {
+  topics_->on_view(message.view, now_ms());
+  step();
+}
+
+void producer_state::create_topics(std::int64_t now) {
+  if (!closing_.empty() && core_->outstanding_records() == 0)
     return;
-  topic_asked_at_ms_ = now;
-  metadata::create_topics wanted;
-  wanted.topics.emplace_back();
-  wanted.topics.back().name = options_.topic;
-  wanted.topics.back().partitions = options_.auto_create_partitions;
-  self_->send(cluster_.controller, controller_request{{}, std::move(wanted), self_});
+  if (auto wanted = topics_->take_creation(now))
+    self_->send(cluster_.controller, controller_request{{}, std::move(*wanted), self_});
 }
 
-void producer_state::on_controller(const controller_reply& reply) {
-  auto* made = std::get_if<metadata::create_topics_reply>(&reply.what);
-  auto what = reply.code != errc::none || !made || made->topics.empty() ? error{reply.code, {}} : made->topics[0].what;
-  if (what.code == errc::none || what.code == errc::topic_already_exists)
-    return;
-  spdlog::warn("producer: topic '{}' cannot be created: {}", options_.topic, what.message());
-  creation_trouble_ = ", and it cannot be created: " + what.message();
-  miss_topic();
-}
+void producer_state::on_controller(const controller_reply& reply) { topics_->on_created(reply); }
 
 void producer_state::on_appended(append_reply& reply) {
+  auto sent = append_tag::of(reply.tag);
   delivery_queue::answer answer{
-      reply.tag.request, {reply.code, std::move(reply.message)}, reply.base_offset, reply.log_append_time, {}};
+      sent.number, {reply.code, std::move(reply.message)}, reply.base_offset, reply.log_append_time, {}};
   for (auto& record : reply.refused)
     answer.refused.push_back({static_cast<std::uint32_t>(record.batch_index), std::move(record.message)});
   auto now = now_ms();
-  core_->answered(partition_id{static_cast<std::int32_t>(reply.tag.part)}, std::move(answer), now);
+  core_->answered(sent.partition, std::move(answer), now, sent.topic);
   step(now);
 }
 
 void producer_state::ask_for_producer_id(std::int64_t now) {
-  if (core_->take_identity_request())
+  if (!transactions_ && core_->take_identity_request())
     id_due_ms_ = now;
   if (!id_due_ms_ || *id_due_ms_ > now)
     return;
@@ -213,25 +223,26 @@ void producer_state::on_producer_id(const producer_id_reply& reply) {
 // --- effects ---
 
 void producer_state::step(std::int64_t now) {
-  core_->advance(now);
-  ask_for_producer_id(now);
-  send_orders();
-  send_reports();
+  do {
+    core_->advance(now);
+    ask_for_producer_id(now);
+    create_topics(now);
+    send_orders();
+    send_reports();
+  } while (transactions_ && transactions_->advance(now));
   resolve_promises();
   set_alarm();
 }
 
 void producer_state::send_orders() {
   core_->take_orders([this](producer_core::append_order& order) {
-    auto* leader = view_->find(topic_, order.to.value());
+    if (transactions_)
+      return transactions_->write(std::move(order));
+    auto* leader = topics_->leader(order.topic, order.to);
     if (leader)
-      self_->send(*leader, append_request{{order.number, static_cast<std::uint32_t>(order.to.value())},
-                                          std::move(order.batch),
-                                          static_cast<std::int16_t>(options_.acks),
-                                          true,
-                                          self_,
-                                          no_leader_epoch,
-                                          order.warrant});
+      self_->send(*leader, append_request{append_tag{order.topic, order.to, order.number}.packed(),
+                                          std::move(order.batch), static_cast<std::int16_t>(options_.acks), true, self_,
+                                          no_leader_epoch, order.warrant});
   });
 }
 
@@ -265,6 +276,8 @@ void producer_state::add_refusals(std::vector<send_gate::refusals> refused) {
 
 void producer_state::send_reports() {
   core_->take_reports([this](producer_core::report& report) {
+    if (transactions_ && !report.what.is_written())
+      transactions_->core().record_failed(report.what.what);
     if (auto* sender = dirty(report.to)) {
       sender->outstanding -= std::min<std::uint64_t>(sender->outstanding, report.what.count);
       sender->report.deliveries.push_back(std::move(report.what));
@@ -325,10 +338,12 @@ void producer_state::leave(const caf::error& reason) {
 void producer_state::set_alarm() {
   auto due = core_->due_at_ms();
   auto consider = [&](std::int64_t at) { due = due ? std::min(*due, at) : at; };
+  if (transactions_)
+    keep_earliest(due, transactions_->core().due_at_ms(now_ms()));
   if (id_due_ms_)
     consider(*id_due_ms_);
-  if (core_->outstanding_records() > 0 && !core_->has_topic() && may_create_topic() && topic_asked_at_ms_)
-    consider(*topic_asked_at_ms_ + ask_for_topic_every_ms);
+  if (auto at = topics_->creation_due_ms(); at && core_->outstanding_records() > 0)
+    consider(*at);
   if (!dirty_senders_.empty() || gate_->has_refusals())
     consider(now_ms() + look_for_readers_every_ms);
   if (!due || (alarm_at_ms_ && *alarm_at_ms_ <= *due))
@@ -341,74 +356,7 @@ void producer_state::set_alarm() {
 void producer_state::on_alarm(producer_alarm alarm) {
   if (alarm.at_ms == alarm_at_ms_)
     alarm_at_ms_.reset();
-  if (!core_->has_topic())
-    ask_for_topic();
   step();
-}
-
-// --- the actor ---
-
-gated_producer::gated_producer(caf::actor_config& config, cluster_access cluster, producer_options options)
-    : super(config), cluster_(std::move(cluster)), options_(std::move(options)) {
-  // In virtual time the producer does not get on while its sender waits.
-  auto is_virtual = dynamic_cast<caf::scheduler::test_coordinator*>(&home_system().scheduler()) != nullptr;
-  gate_ = std::make_shared<send_gate>(options_.buffer_memory_bytes,
-                                      is_virtual ? std::chrono::milliseconds{0} : sender_patience);
-}
-
-void gated_producer::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) {
-  if (!what || gate_->is_closed() || !what->content().match_elements<send_records>()) {
-    super::enqueue(std::move(what), context);
-    return;
-  }
-  auto message = what->content().move_if_unshared<send_records>(0);
-  auto verdict = gate_->admit(message, context);
-  if (verdict.admitted)
-    super::enqueue(caf::make_mailbox_element(std::move(what->sender), what->mid, std::move(what->stages),
-                                             std::move(*verdict.admitted)),
-                   context);
-  else if (verdict.wakes_producer)
-    super::enqueue(caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, refusals_wait{}), context);
-  else if (verdict.is_closed && message.reply_to)
-    caf::anon_send(message.reply_to, delivery_report{{{message.first_id,
-                                                       static_cast<std::uint32_t>(message.records.size()),
-                                                       any_partition,
-                                                       no_offset,
-                                                       no_timestamp,
-                                                       {errc::shutting_down, "the producer has terminated"},
-                                                       false}}});
-}
-
-gated_producer::behavior_type gated_producer::make_behavior() {
-  set_down_handler([this](caf::down_msg& down) { state.on_down(down); });
-  set_exit_handler([this](caf::exit_msg& message) { state.stop(message.reason); });
-  state.start(cluster_, options_, gate_);
-  // CAF tries one after the other: what comes with each batch stands first.
-  return {
-      [this](admitted_records& m) { state.send(m); },
-      [this](append_reply& m) { state.on_appended(m); },
-      [](const send_records&) {}, // the gate lets none through
-      [this](const join_sender& m) { state.join(m); },
-      [this](flush_producer) { return state.flush(); },
-      [this](const close_producer& m) { return state.close(m); },
-      [this](const view_update& m) { state.on_view(m); },
-      [](const fetch_reply&) {},
-      [](const fetch_wakeup&) {},
-      [](const list_offset_reply&) {},
-      [](const epoch_end_reply&) {},
-      [this](const controller_reply& m) { state.on_controller(m); },
-      [this](const producer_id_reply& m) { state.on_producer_id(m); },
-      [this](producer_alarm m) { state.on_alarm(m); },
-      [this](closing_overdue) { state.on_overdue(); },
-      [this](refusals_wait) { state.on_refusals(); },
-  };
-}
-
-result<producer_actor> spawn_producer(caf::actor_system& system, const cluster_access& cluster,
-                                      producer_options options) {
-  if (auto good = check(options); !good)
-    return fail(std::move(good));
-  return system.spawn<gated_producer>(cluster, std::move(options));
 }
 
 } // namespace troupe::client

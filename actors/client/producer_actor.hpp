@@ -1,6 +1,7 @@
 // The producer's actor: puts messages into producer_core and carries out what comes of it.
 #pragma once
 
+#include "actors/client/producer_transactions.hpp"
 #include "actors/client/send_gate.hpp"
 #include "runtime/client/producer_core.hpp"
 #include <troupe/producer.hpp>
@@ -23,11 +24,15 @@ struct closing_overdue {};
 /// INTERNAL: the gate has refused something.
 struct refusals_wait {};
 
-using producer_internal = producer_actor::extend<
-    caf::reacts_to<view_update>, caf::reacts_to<append_reply>, caf::reacts_to<fetch_reply>,
-    caf::reacts_to<fetch_wakeup>, caf::reacts_to<list_offset_reply>, caf::reacts_to<epoch_end_reply>,
-    caf::reacts_to<controller_reply>, caf::reacts_to<producer_id_reply>, caf::reacts_to<producer_alarm>,
-    caf::reacts_to<closing_overdue>, caf::reacts_to<admitted_records>, caf::reacts_to<refusals_wait>>;
+/// INTERNAL: the gate has refused records of the transaction that is open at this place in the mailbox.
+struct transaction_spoiled {};
+
+using producer_internal = transactional_producer_actor::extend<
+    caf::reacts_to<txn_reply>, caf::reacts_to<transaction_spoiled>, caf::reacts_to<view_update>,
+    caf::reacts_to<append_reply>, caf::reacts_to<fetch_reply>, caf::reacts_to<fetch_wakeup>,
+    caf::reacts_to<list_offset_reply>, caf::reacts_to<epoch_end_reply>, caf::reacts_to<controller_reply>,
+    caf::reacts_to<producer_id_reply>, caf::reacts_to<producer_alarm>, caf::reacts_to<closing_overdue>,
+    caf::reacts_to<admitted_records>, caf::reacts_to<refusals_wait>>;
 
 class producer_state {
 public:
@@ -38,13 +43,20 @@ public:
   producer_state& operator=(const producer_state&) = delete;
   ~producer_state();
 
-  void start(const cluster_access& cluster, producer_options options, std::shared_ptr<send_gate> gate);
+  void start(const cluster_access& cluster, producer_options options, std::shared_ptr<send_gate> gate,
+             const std::optional<transaction_options>& transactions = {});
 
   void send(admitted_records& message);
   void on_refusals() { step(); }
   void join(const join_sender& message);
   caf::typed_response_promise<producer_flushed> flush();
   caf::typed_response_promise<producer_closed> close(const close_producer& message);
+
+  /// Starts an operation in its turn, and responds when it is over.
+  caf::typed_response_promise<transaction_result> transact(std::function<void(transaction_core&)> start);
+  caf::typed_response_promise<transaction_result> commit(commit_transaction message);
+  void on_spoiled();
+  void on_transaction_reply(const txn_reply& reply);
 
   void on_view(const view_update& message);
   void on_appended(append_reply& reply);
@@ -68,6 +80,8 @@ private:
   timestamp_ms wall() const;
   void step() { step(now_ms()); }
   void step(std::int64_t now);
+  void take(admitted_records& message, std::int64_t now);
+  void in_turn(std::function<void()> action);
   void send_orders();
   void add_failures(delivery_listener& of, const std::vector<send_gate::refused_run>& runs, const error& why);
   void add_refusals(std::vector<send_gate::refusals> refused);
@@ -75,10 +89,7 @@ private:
   bool send_report(sender_key to, sender& of);
   sender* dirty(sender_key key);
   void set_alarm();
-  bool may_create_topic() const;
-  void look_for_topic();
-  void ask_for_topic();
-  void miss_topic();
+  void create_topics(std::int64_t now);
   void ask_for_producer_id(std::int64_t now);
   void resolve_promises();
   void end();
@@ -89,15 +100,12 @@ private:
   producer_options options_;
   std::shared_ptr<send_gate> gate_;
   std::optional<producer_core> core_;
-  view_ptr view_;
-  topic_id topic_;
-  std::vector<caf::actor_id> leaders_; ///< by partition; 0: none for now
+  std::optional<producer_topics> topics_;
+  std::optional<producer_transactions> transactions_;
   std::unordered_map<sender_key, sender> senders_;
   std::vector<sender_key> dirty_senders_;   ///< there is something to report to
   std::optional<std::int64_t> alarm_at_ms_; ///< nothing: none is set
-  std::optional<std::int64_t> topic_asked_at_ms_;
-  std::string creation_trouble_;          ///< why the topic could not be created, the latest time
-  std::optional<std::int64_t> id_due_ms_; ///< when the producer id is to be asked for (again); nothing: not at all
+  std::optional<std::int64_t> id_due_ms_;   ///< when the producer id is to be asked for (again); nothing: not at all
   std::uint64_t flushes_ = 0;
   std::unordered_map<std::uint64_t, caf::typed_response_promise<producer_flushed>> flushing_;
   std::vector<caf::typed_response_promise<producer_closed>> closing_;
@@ -109,7 +117,8 @@ class gated_producer : public producer_internal::stateful_base<producer_state> {
 public:
   using super = producer_internal::stateful_base<producer_state>;
 
-  gated_producer(caf::actor_config& config, cluster_access cluster, producer_options options);
+  gated_producer(caf::actor_config& config, cluster_access cluster, producer_options options,
+                 std::optional<transaction_options> transactions = {});
 
   using super::enqueue;
   void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) override;
@@ -118,13 +127,19 @@ protected:
   behavior_type make_behavior() override;
 
 private:
+  void note_refusal(bool is_refused, caf::execution_unit* context);
+
   cluster_access cluster_;
   producer_options options_;
   std::shared_ptr<send_gate> gate_;
+  std::optional<transaction_options> transactions_;
+  std::mutex spoiling_;
+  bool ends_spoiled_ = false; ///< the last message in the mailbox is transaction_spoiled
 };
 
 } // namespace troupe::client
 
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::transaction_spoiled)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::producer_alarm)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::closing_overdue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::refusals_wait)

@@ -59,14 +59,6 @@ void tell_when_left(std::shared_ptr<storage::file_lock>& lock, const std::shared
   });
 }
 
-/// Other nodes are reached by sockets, if the system has any.
-front_settings front_of(const caf::actor_system& system) {
-  front_settings settings;
-  if (system.has_middleman())
-    settings.open = remote::open_link;
-  return settings;
-}
-
 config::node_options options_of(const embedded_options& options) {
   auto node = options.node;
   node.data_directory = options.data_directory;
@@ -106,12 +98,11 @@ public:
   parts(std::unique_ptr<node_system_config> config, caf::actor_system* system, embedded_options options)
       : config_(std::move(config)), own_system_(config_ ? std::make_unique<caf::actor_system>(*config_) : nullptr),
         system_(own_system_ ? own_system_.get() : system), options_(std::move(options)), node_(options_of(options_)),
-        front_(system_->spawn(node_front, front_of(*system_))), access_(access_by(front_)) {}
+        clients_(*system_, node_) {}
 
   ~parts() {
     if (life_)
       stop(std::chrono::milliseconds{node_.shutdown_timeout_ms});
-    caf::anon_send_exit(front_, caf::exit_reason::user_shutdown);
   }
 
   result<void> start(std::chrono::milliseconds deadline) {
@@ -131,7 +122,7 @@ public:
     life_ = std::make_shared<node_life>();
     tell_when_left(opened->lock, life_);
     supervisor_ = system_->spawn(node_supervisor, std::make_shared<node_parts>(std::move(*opened)),
-                                 events_of(life_, front_, options_.on_failure));
+                                 events_of(life_, clients_.front, options_.on_failure));
     result<void> ready = fail(errc::timed_out, "the node was not ready within " + std::to_string(deadline.count())
                                                    + " ms: check that a majority of the controllers is running");
     if (life_->ready.wait_for(deadline) == std::future_status::ready)
@@ -155,7 +146,7 @@ public:
   }
 
   bool is_running() const { return life_ && !life_->has_ended; }
-  const cluster_access& access() const { return access_; }
+  const cluster_access& access() const { return clients_.access; }
   caf::actor_system& system() const { return *system_; }
 
 private:
@@ -164,7 +155,7 @@ private:
     if (!life_)
       return {};
     if (!life_->has_ended)
-      caf::anon_send(front_, node_detached{});
+      caf::anon_send(clients_.front, node_detached{});
     caf::anon_send_exit(supervisor_, caf::exit_reason::user_shutdown);
     if (life_->left.wait_for(deadline) != std::future_status::ready)
       return fail(errc::in_use, "cannot stop the node: a disk operation has not returned");
@@ -178,8 +169,7 @@ private:
   caf::actor_system* system_;
   embedded_options options_;
   config::node_options node_;
-  node_front_actor front_;
-  cluster_access access_;
+  node_clients clients_;
   std::shared_ptr<node_life> life_;
   node_supervisor_actor supervisor_;
 };

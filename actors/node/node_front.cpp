@@ -1,25 +1,12 @@
 #include "actors/node/node_front.hpp"
 
+#include "actors/remote/cluster_picture.hpp"
+#include "config/listener_security.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace troupe {
-
-namespace {
-
-/// Where other brokers serve Kafka clients.
-std::map<std::int32_t, remote::server_address> other_brokers(const metadata::metadata_image& image, node_id here) {
-  std::map<std::int32_t, remote::server_address> found;
-  image.for_each_broker([&](const metadata::broker& broker) {
-    auto served = std::find_if(broker.endpoints.begin(), broker.endpoints.end(),
-                               [](auto& one) { return one.listener != metadata::peer_listener; });
-    if (broker.node != here && served != broker.endpoints.end())
-      found[broker.node.value()] = {served->host, served->port};
-  });
-  return found;
-}
-
-} // namespace
 
 void node_front_state::attach(const node_attached& message) {
   answer_all_busy(); // an earlier life will not
@@ -29,11 +16,36 @@ void node_front_state::attach(const node_attached& message) {
   controller_ = message.node.sessions.controller;
   producer_ids_ = message.node.sessions.producer_ids;
   here_ = message.node.sessions.options->self;
-  if (settings_.open)
-    others_.emplace(self_, settings_.options, settings_.open);
+  forget_others();
+  listener_ = message.node.native_listener;
+  others_.emplace(self_, settings_.options, links());
   meet_others(*message.node.view->image);
   publish(message.node.view);
   self_->send(partitions_, view_subscription{self_});
+}
+
+remote::link_factory node_front_state::links() const {
+  return [native = remote::native_links(listener_, settings_.principal), sockets = settings_.open,
+          here = here_.value()](caf::actor_system& system, remote::link_settings wanted) {
+    auto& chosen = sockets && wanted.node >= 0 && wanted.node != here ? sockets : native;
+    return chosen(system, std::move(wanted));
+  };
+}
+
+void node_front_state::open(const open_stream& request) {
+  if (listener_)
+    caf::anon_send(listener_, request);
+  else
+    caf::anon_send(request.client, stream_frame::closing("the node is not running"));
+}
+
+void node_front_state::route(remote::routed_request& message) {
+  if (!listener_)
+    return message.request->complete(fail(errc::io_error, "the node is not running"));
+  if (!router_)
+    router_ = remote::spawn_request_router(self_->system(),
+                                           {settings_.options, {remote::any_native_broker()}, links(), self_});
+  caf::anon_send(router_, std::move(message));
 }
 
 void node_front_state::detach() {
@@ -72,7 +84,8 @@ void node_front_state::on_view(const view_update& update) {
 void node_front_state::meet_others(const metadata::metadata_image& image) {
   if (!others_)
     return;
-  auto brokers = other_brokers(image, here_);
+  auto brokers = remote::client_addresses(image);
+  brokers.erase(here_.value());
   has_others_ |= !brokers.empty();
   others_->take_brokers(brokers);
 }
@@ -116,6 +129,9 @@ void node_front_state::read(replica_fetch& message) {
 }
 
 void node_front_state::forget_others() {
+  listener_ = nullptr;
+  if (router_)
+    self_->send_exit(std::exchange(router_, nullptr), caf::exit_reason::user_shutdown);
   if (others_)
     others_->end();
   others_.reset();
@@ -208,7 +224,28 @@ node_front_actor::behavior_type node_front(node_front_actor::stateful_pointer<no
       [state](remote::peer_due m) { state->connect(m); },
       [state](const remote::proxies_retired& m) { state->retire(m); },
       [state](replica_fetch& m) { state->read(m); },
+      [state](const open_stream& m) { state->open(m); },
+      [state](remote::routed_request& m) { state->route(m); },
   };
+}
+
+node_clients::node_clients(caf::actor_system& system, const config::node_options& options) {
+  front_settings settings;
+  settings.principal.name = options.native_principal;
+  // A socket costs less CPU than the peer link and reaches older releases, but carries no principal.
+  auto is_plain = std::ranges::none_of(config::effective_listeners(options),
+                                       [](auto& one) { return config::has_tls(one) || config::has_sasl(one); });
+  if (system.has_middleman() && is_plain && !options.authorizer_enable)
+    settings.open = remote::open_link;
+  front = system.spawn(node_front, settings);
+  if (options.authorizer_enable)
+    authorized = remote::connect_in_node(system, caf::actor_cast<caf::actor>(front), settings.principal);
+  access = authorized ? authorized->access() : access_by(front);
+}
+
+void node_clients::close() {
+  authorized.reset();
+  caf::anon_send_exit(front, caf::exit_reason::user_shutdown);
 }
 
 } // namespace troupe

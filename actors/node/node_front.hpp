@@ -3,11 +3,15 @@
 // answered with busy.
 //
 // A node that is one of several has only the partitions that it leads. For those that others lead the front has
-// proxies, which talk to the others' listeners for Kafka clients; who leads what it knows from the node's own metadata.
+// proxies, which use the others' Kafka listeners or the peer links; who leads what it knows from the node's own
+// metadata.
 #pragma once
 
 #include "actors/node/node_supervisor.hpp"
 #include "actors/remote/broker_routes.hpp"
+#include "actors/remote/cluster_connection.hpp"
+#include "actors/remote/native_link.hpp"
+#include "actors/remote/request_router.hpp"
 #include <troupe/cluster_access.hpp>
 
 #include <map>
@@ -30,12 +34,14 @@ using node_front_actor =
                      caf::reacts_to<producer_id_reply>, caf::reacts_to<node_attached>, caf::reacts_to<node_detached>,
                      caf::reacts_to<remote::peer_up>, caf::reacts_to<remote::peer_trouble>,
                      caf::reacts_to<remote::metadata_stale>, caf::reacts_to<remote::peer_due>,
-                     caf::reacts_to<remote::proxies_retired>, caf::reacts_to<replica_fetch>>;
+                     caf::reacts_to<remote::proxies_retired>, caf::reacts_to<replica_fetch>,
+                     caf::reacts_to<open_stream>, caf::reacts_to<remote::routed_request>>;
 
 /// How the front reaches other nodes.
 struct front_settings {
   remote::remote_options options{};
-  remote::link_factory open{}; ///< none: it does not
+  remote::link_factory open{};     ///< null: over the peer links
+  security::principal principal{}; ///< of requests that use no socket
 };
 
 class node_front_state {
@@ -59,6 +65,8 @@ public:
   void retire(const remote::proxies_retired& message);
   /// Of a client that stands nearest to this node, which follows.
   void read(replica_fetch& message);
+  void open(const open_stream& request);
+  void route(remote::routed_request& message);
   void end(const caf::error& why);
 
 private:
@@ -66,6 +74,7 @@ private:
   void meet_others(const metadata::metadata_image& image);
   /// With the partitions that other nodes lead.
   view_ptr completed(const view_ptr& local);
+  remote::link_factory links() const;
   void forget_others();
   void answer_all_busy();
 
@@ -73,6 +82,8 @@ private:
   partition_manager_actor partitions_; ///< these three are empty while there is no node
   controller_actor controller_;
   producer_id_actor producer_ids_;
+  caf::actor listener_;
+  caf::actor router_; ///< started by the first request
   front_settings settings_;
   node_id here_ = metadata::no_leader;               ///< the node's
   std::optional<remote::broker_routes> others_;      ///< while there is a node
@@ -89,7 +100,25 @@ node_front_actor::behavior_type node_front(node_front_actor::stateful_pointer<no
                                            const front_settings& settings);
 
 /// All that a client needs: good as long as the front runs.
-inline cluster_access access_by(const node_front_actor& front) { return {front, front, front}; }
+inline cluster_access access_by(const node_front_actor& front) {
+  return {front, front, front, nullptr, caf::actor_cast<caf::actor>(front)};
+}
+
+/// Owns a front, and the access that the node's options give to clients in its process. With an authorizer they get
+/// no handles to partitions or the controller, so that every request passes the dispatch table.
+struct node_clients {
+  node_clients(caf::actor_system& system, const config::node_options& options);
+  ~node_clients() { close(); }
+  node_clients(const node_clients&) = delete;
+  node_clients& operator=(const node_clients&) = delete;
+
+  /// Tells the actors to terminate.
+  void close();
+
+  node_front_actor front;
+  std::optional<remote::cluster_connection> authorized;
+  cluster_access access;
+};
 
 } // namespace troupe
 

@@ -2,6 +2,7 @@
 #include "actors/controller/controller.hpp"
 #include "actors/controller/controller_access.hpp"
 #include "actors/controller/metadata_cache.hpp"
+#include "actors/kafka/native/native_listener.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/node/peer_directory.hpp"
@@ -72,7 +73,9 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
   controller_access_settings access{core, gate, node_id{parts.options.node_id}, parts.ports.clock};
   auto found = root.adopt(tree::controller_access, system.spawn(controller_access, std::move(access)));
   caf::anon_send(driver, quorum_subscription{found});
-  return metadata_actors{incarnation, gate, cache, driver, found};
+  auto listener = root.adopt(tree::native_listener,
+                             kafka::spawn_native_listener(system, node_id{parts.options.node_id}, gate, cache));
+  return metadata_actors{incarnation, gate, cache, driver, found, listener};
 }
 
 void log_awaited_nodes(const node_parts& parts) {

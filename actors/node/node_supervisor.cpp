@@ -1,5 +1,6 @@
 #include "actors/node/node_supervisor.hpp"
 
+#include "actors/kafka/native/native_listener.hpp"
 #include "actors/node/node_watch.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/random.hpp"
@@ -39,6 +40,7 @@ void node_supervisor_state::start_children() {
     fail(cluster.error().message());
     return;
   }
+  native_listener_ = cluster->native_listener;
   parts_->watch.has_quorum->store(!cluster->gate); // a single node is its own quorum
   if (cluster->gate)
     self_->send(cluster->driver, quorum_subscription{self_});
@@ -75,7 +77,11 @@ void node_supervisor_state::on_ready(const node_access& access) {
   phase_ = phase::ready;
   if (broker_ || parts_->watch.has_quorum->load()) // else a controller that waits for its peers: see on_quorum
     parts_->watch.phase->store(admin::node_phase::ready);
-  events_.ready(access);
+  if (access.partitions)
+    caf::anon_send(native_listener_, kafka::serve_streams{access.sessions, access.partitions, access.view});
+  auto complete = access;
+  complete.native_listener = native_listener_;
+  events_.ready(complete);
 }
 
 void node_supervisor_state::on_quorum(const quorum_leader& message) {

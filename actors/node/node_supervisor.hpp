@@ -56,6 +56,7 @@ private:
   node_shared shared_;
   supervision::supervisor children_;
   node_admin admin_;
+  caf::actor native_listener_;
   broker_actor broker_;
   std::optional<meta_file_writer> meta_; ///< only without a broker
   phase phase_ = phase::starting;

@@ -27,6 +27,7 @@ struct metadata_actors {
   metadata_cache_actor cache;
   raft_driver_actor driver;
   controller_actor controller;
+  caf::actor native_listener{};
 };
 
 /// Updates the data directory's meta file. Only one actor may use it: the broker, or the root of a node without one.

@@ -27,8 +27,8 @@ void peer_state::start(peer_settings settings) {
 }
 
 link_handle peer_state::open_link() {
-  auto link = settings_.open(
-      self_->system(), {settings_.server, settings_.options, settings_.attempt, caf::actor_cast<caf::actor>(self_)});
+  auto link = settings_.open(self_->system(), {settings_.server, settings_.options, settings_.attempt,
+                                               caf::actor_cast<caf::actor>(self_), settings_.node});
   self_->monitor(link);
   return link;
 }
@@ -72,7 +72,7 @@ void peer_state::on_reply(proxied_reply& message) {
     self_->send(settings_.owner, metadata_stale{});
   auto waits = reply.code == errc::none && reply.diverging_end == no_offset && !reply.nearest
                && reply.size_bytes < request.wake_below_bytes;
-  auto end = reply.high_watermark;
+  auto end = readable_end(reply, request.read_committed);
   self_->send(request.reply_to, std::move(reply));
   if (!waits)
     return;

@@ -61,6 +61,7 @@ struct peer_settings {
   std::size_t attempt = 0;
   link_factory open = open_link;
   peer_owner owner;
+  std::int32_t node = -1;
 };
 
 class peer_state {

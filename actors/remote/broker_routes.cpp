@@ -20,6 +20,16 @@ std::chrono::milliseconds reconnect_backoff(const remote_options& options, std::
   return std::chrono::milliseconds{std::min(wait_ms, options.reconnect_backoff_max_ms)};
 }
 
+pipeline_options pipeline_options_of(const remote_options& from) {
+  pipeline_options options;
+  options.security = std::make_shared<link_security>(from.security);
+  options.client_id = from.client_id;
+  options.connect_timeout_ms = from.connect_timeout_ms;
+  options.request_timeout_ms = from.request_timeout_ms;
+  options.buffer_memory_bytes = from.buffer_memory_bytes;
+  return options;
+}
+
 broker_routes::broker_routes(caf::local_actor* self, const remote_options& options, link_factory open)
     : self_(self), options_(options), open_(std::move(open)) {}
 
@@ -49,13 +59,8 @@ void broker_routes::connect(peer_due message) {
   if (known == peers_.end() || known->second.actor || known->second.attempt != message.attempt)
     return;
   auto& peer = known->second;
-  pipeline_options options;
-  options.security = std::make_shared<link_security>(options_.security);
-  options.client_id = options_.client_id;
-  options.connect_timeout_ms = options_.connect_timeout_ms;
-  options.request_timeout_ms = options_.request_timeout_ms;
-  options.buffer_memory_bytes = options_.buffer_memory_bytes;
-  peer.actor = self_->spawn(broker_peer, peer_settings{peer.where, options, peer.attempt, open_, owner()});
+  peer.actor = self_->spawn(broker_peer, peer_settings{peer.where, pipeline_options_of(options_), peer.attempt, open_,
+                                                       owner(), message.node});
   self_->monitor(peer.actor);
 }
 

@@ -34,6 +34,8 @@ using routes_owner = peer_owner::extend<caf::reacts_to<peer_due>, caf::reacts_to
 /// The doubled one for each attempt that failed.
 std::chrono::milliseconds reconnect_backoff(const remote_options& options, std::size_t attempt);
 
+pipeline_options pipeline_options_of(const remote_options& from);
+
 class broker_routes {
 public:
   /// Of the owner's own thread; `self` outlives this.

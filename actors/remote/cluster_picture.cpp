@@ -65,6 +65,17 @@ result<cluster_picture> picture_of(const wire::metadata_response& answer, metada
   return picture;
 }
 
+std::map<std::int32_t, remote::server_address> client_addresses(const metadata::metadata_image& image) {
+  std::map<std::int32_t, remote::server_address> found;
+  image.for_each_broker([&](const metadata::broker& broker) {
+    auto served = std::find_if(broker.endpoints.begin(), broker.endpoints.end(),
+                               [](auto& one) { return one.listener != metadata::peer_listener; });
+    if (served != broker.endpoints.end())
+      found[broker.node.value()] = {served->host, served->port};
+  });
+  return found;
+}
+
 bool is_behind(const wire::metadata_response& answer, const metadata::metadata_image& known) {
   return std::any_of(answer.topics.begin(), answer.topics.end(), [&](auto& topic) {
     auto* before = known.find_topic(topic.topic_id);

@@ -29,7 +29,7 @@ void fetch_watches::watch(const watcher& who, const partition_ref& partition, co
     drop(earlier);
   // What the reader has read last says nothing of what lies before `from` if that is further on.
   auto last_epoch = from <= request.from ? request.last_epoch : no_leader_epoch;
-  read_point point{from, request.current_epoch, last_epoch};
+  read_point point{from, request.current_epoch, last_epoch, request.read_committed};
   auto rack = request.any_replica ? request.client_rack : std::string{};
   watches_[who] = {partition, point, request.tag, request.reply_to, 0, point, false, {}, std::move(rack)};
 }
@@ -40,7 +40,8 @@ std::optional<fetch_reply> fetch_watches::take(const watcher& who, const fetch_r
     return std::nullopt;
   std::optional<fetch_reply> answer;
   auto& mine = found->second;
-  if (mine.kept && mine.point == read_point{request.from, request.current_epoch, request.last_epoch}
+  if (mine.kept
+      && mine.point == read_point{request.from, request.current_epoch, request.last_epoch, request.read_committed}
       && mine.kept->size_bytes <= request.max_bytes) {
     answer = *mine.kept;
     answer->tag = request.tag;
@@ -61,7 +62,11 @@ bool fetch_watches::has_idle() const {
 std::vector<awaited_partition> fetch_watches::begin(round_number round) {
   std::map<topic_partition, awaited_partition> wanted; // by topic, so that each is named once in the request
   for (auto& [who, entry] : watches_) {
-    if (!entry.is_idle() || (!wanted.empty() && wanted.begin()->second.client_rack != entry.client_rack))
+    auto* first = wanted.empty() ? nullptr : &wanted.begin()->second;
+    auto fits =
+        !first
+        || (first->client_rack == entry.client_rack && first->point.read_committed == entry.point.read_committed);
+    if (!entry.is_idle() || !fits)
       continue;
     entry.round = round;
     auto& mine = wanted.try_emplace(who.partition, awaited_partition{entry.partition, entry.point, entry.client_rack})
@@ -81,7 +86,7 @@ std::vector<awaited_partition> fetch_watches::begin(round_number round) {
 
 void fetch_watches::give(entry& to, const fetch_reply& reply, std::vector<wakeup>& woken) {
   auto has_news = reply.code != errc::none || reply.diverging_end != no_offset;
-  if (!has_news && reply.high_watermark <= to.point.from)
+  if (!has_news && readable_end(reply, to.point.read_committed) <= to.point.from)
     return; // another reader's offset was lower
   to.woken = true;
   woken.push_back({to.reply_to, to.tag});

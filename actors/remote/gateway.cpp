@@ -122,6 +122,7 @@ void gateway_state::on_down(const caf::down_msg& down) {
 
 // If it is dead, others lead what it led: at once, or as soon as the one that is asked has heard of it.
 void gateway_state::lose_broker() {
+  settings_.report->brokers_lost += view_->readers.size() - routes_->readers().size();
   publish();
   refresh(false);
   refresh(true);

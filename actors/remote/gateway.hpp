@@ -29,6 +29,8 @@ public:
   /// The latest; empty: none as yet.
   std::string trouble() const;
 
+  std::atomic<std::uint64_t> brokers_lost{0};
+
 private:
   mutable std::mutex mutex_;
   std::condition_variable changed_;

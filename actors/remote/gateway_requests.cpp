@@ -35,11 +35,7 @@ void gateway_state::connect_control() {
   auto candidates = this->candidates();
   if (candidates.empty())
     return;
-  pipeline_options options;
-  options.security = std::make_shared<link_security>(settings_.options.security);
-  options.client_id = settings_.options.client_id;
-  options.connect_timeout_ms = settings_.options.connect_timeout_ms;
-  options.request_timeout_ms = settings_.options.request_timeout_ms;
+  auto options = pipeline_options_of(settings_.options);
   // One host after the other, each time round by the next one of its addresses.
   control_ = settings_.open(self_->system(), {candidates[control_count_ % candidates.size()], options,
                                               control_count_ / candidates.size(), caf::actor_cast<caf::actor>(self_)});

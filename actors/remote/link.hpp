@@ -66,6 +66,7 @@ struct link_settings {
   /// Counts the attempts: each takes the next one of a host's addresses.
   std::size_t attempt = 0;
   caf::actor owner;
+  std::int32_t node = -1; ///< the broker at `server`; -1: not known
 };
 
 struct link_state {

@@ -2,6 +2,7 @@
 
 #include "actors/remote/error_codes.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/record/batch_view.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/list_offsets.hpp"
 #include "runtime/wire/offset_for_leader_epoch.hpp"
@@ -73,7 +74,31 @@ wire::fetch_request::fetch_partition wanted(const partition_name& name, const re
   return wanted;
 }
 
+/// Apache Kafka cuts a response at the size limit, usually within a batch, though never within the first.
+bytes whole_batches(const bytes& records) {
+  record::batch_cursor batches{records.view()};
+  while (batches.next()) {
+  }
+  return batches.error() == errc::end_of_input && batches.position() > 0 ? records.slice(0, batches.position())
+                                                                         : records;
+}
+
 } // namespace
+
+append_reply to_append_reply(result<wire::produce_response> response) {
+  append_reply reply;
+  using topic = wire::produce_response::topic_produce_response;
+  if (!response) {
+    reply.code = response.error().code;
+    reply.message = response.error().detail;
+  } else if (auto* from = only_partition(response->responses, &topic::partition_responses)) {
+    fill(reply, *from);
+    reply.code = errc_of(from->error_code);
+  } else {
+    reply.code = errc::timed_out; // whatever that was, it does not say that nothing was written
+  }
+  return reply;
+}
 
 call_ptr append_call(const partition_ref& partition, append_request request, std::int32_t timeout_ms, on_stale stale) {
   wire::produce_request message;
@@ -86,23 +111,16 @@ call_ptr append_call(const partition_ref& partition, append_request request, std
       std::move(message), {size, 0, is_answered},
       [tag = request.tag, to = std::move(request.reply_to), stale = std::move(stale),
        is_answered](result<wire::produce_response> answer) {
-        append_reply reply;
+        auto reply = answer && !is_answered ? append_reply{} : to_append_reply(std::move(answer));
         reply.tag = tag;
-        using topic = wire::produce_response::topic_produce_response;
-        if (!answer) {
-          refuse(reply, answer.error().code, stale);
-        } else if (auto* from = only_partition(answer->responses, &topic::partition_responses)) {
-          fill(reply, *from);
-          refuse(reply, errc_of(from->error_code), stale);
-        } else if (is_answered) {
-          reply.code = errc::timed_out; // whatever that was, it does not say that nothing was written
-        }
+        refuse(reply, reply.code, stale);
         caf::anon_send(to, std::move(reply));
       });
 }
 
 call_ptr list_offset_call(const partition_ref& partition, const list_offset_request& request, on_stale stale) {
   wire::list_offsets_request message;
+  message.isolation_level = request.read_committed;
   message.topics.push_back(
       {partition->topic, {{partition->partition, request.current_epoch.value(), request.timestamp}}});
   return question_call<list_offset_reply, wire::list_offsets_response>(std::move(message), request, std::move(stale),
@@ -132,6 +150,10 @@ fetch_reply to_fetch_reply(wire::fetch_response::partition_data& from) {
   reply.code = cannot_be_read ? errc::corrupt : errc_of(from.error_code);
   reply.high_watermark = offset{from.high_watermark};
   reply.log_start = offset{from.log_start_offset};
+  reply.last_stable = offset{from.last_stable_offset};
+  if (from.aborted_transactions)
+    for (auto& one : *from.aborted_transactions)
+      reply.aborted.push_back({producer_id{one.producer_id}, offset{one.first_offset}});
   if (from.diverging_epoch.end_offset >= 0) {
     reply.diverging_epoch = leader_epoch{from.diverging_epoch.epoch};
     reply.diverging_end = offset{from.diverging_epoch.end_offset};
@@ -142,6 +164,7 @@ fetch_reply to_fetch_reply(wire::fetch_response::partition_data& from) {
     reply.nearest = node_id{from.preferred_read_replica};
   else if (from.records)
     for (auto& slice : from.records->slices) {
+      slice = whole_batches(slice);
       reply.size_bytes += slice.size();
       if (!slice.empty())
         reply.batches.push_back(std::move(slice));
@@ -155,6 +178,7 @@ call_ptr fetch_call(const partition_ref& partition, const fetch_request& request
   wire::fetch_request message;
   message.max_bytes = static_cast<std::int32_t>(limits::fetch_max_bytes);
   message.rack_id = request.client_rack;
+  message.isolation_level = request.read_committed;
   message.topics.push_back(
       {partition->topic,
        partition->id,
@@ -184,6 +208,7 @@ call_ptr await_call(std::span<const awaited_partition> partitions, std::int64_t 
   message.max_bytes = static_cast<std::int32_t>(max_bytes);
   for (auto& [name, point, rack] : partitions) {
     message.rack_id = rack;
+    message.isolation_level = point.read_committed;
     if (message.topics.empty() || message.topics.back().topic_id != name->id)
       message.topics.push_back({name->topic, name->id, {}});
     message.topics.back().partitions.push_back(wanted(*name, point, partition_max_bytes));

@@ -4,6 +4,7 @@
 #include "actors/interface/session_messages.hpp"
 #include "actors/remote/request_call.hpp"
 #include "runtime/wire/fetch.hpp"
+#include "runtime/wire/produce.hpp"
 
 #include <functional>
 #include <memory>
@@ -39,6 +40,7 @@ struct read_point {
   offset from;
   leader_epoch current_epoch = no_leader_epoch;
   leader_epoch last_epoch = no_leader_epoch;
+  bool read_committed = false;
 
   friend bool operator==(const read_point&, const read_point&) = default;
 };
@@ -51,11 +53,17 @@ struct awaited_partition {
 };
 
 /// Waits up to `wait_ms` until one of the partitions, each of which is there once, has more. All of them name the same
-/// rack.
+/// rack and isolation level.
 call_ptr await_call(std::span<const awaited_partition> partitions, std::int64_t wait_ms, std::size_t max_bytes,
                     std::size_t partition_max_bytes, std::function<void(result<wire::fetch_response>)> done);
 
+/// Where the partition ends for a reader with this isolation level.
+inline offset readable_end(const fetch_reply& reply, bool read_committed) {
+  return read_committed && reply.last_stable != no_offset ? reply.last_stable : reply.high_watermark;
+}
+
 /// What a node said of one partition.
+append_reply to_append_reply(result<wire::produce_response> response);
 fetch_reply to_fetch_reply(wire::fetch_response::partition_data& from);
 
 } // namespace troupe::remote

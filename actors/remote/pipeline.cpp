@@ -50,15 +50,16 @@ void pipeline::write(call_ptr call, std::vector<char>& out, std::int64_t now_ns)
   auto key = call->what().key();
   auto size = call->what().size_bytes();
   auto version = versions_.find(key);
-  if (version == versions_.end()) {
+  if (version == versions_.end() || call->what().max_version() < wire::info(key).min) {
     held_bytes_ -= size;
     call->refuse(errc::unsupported_version);
     return;
   }
   auto is_answered = call->what().is_answered();
-  call->write({key, version->second, next_correlation_id_, options_.client_id}, out);
+  auto chosen = std::min(version->second, call->what().max_version());
+  call->write({key, chosen, next_correlation_id_, options_.client_id}, out);
   if (is_answered)
-    expected_.push_back({std::move(call), version->second, next_correlation_id_, size, now_ns});
+    expected_.push_back({std::move(call), chosen, next_correlation_id_, size, now_ns});
   else
     held_bytes_ -= size;
   ++next_correlation_id_;

@@ -1,5 +1,6 @@
 #include <troupe/remote_cluster.hpp>
 
+#include "actors/remote/cluster_connection.hpp"
 #include "actors/remote/gateway.hpp"
 
 #include <caf/io/middleman.hpp>
@@ -25,11 +26,8 @@ public:
       settings.options = std::move(options);
     }
     settings.report = report_;
-    gateway_ = system.spawn(gateway, std::move(settings));
-    access_ = {gateway_, gateway_, gateway_};
+    connection_.emplace(system, std::move(settings));
   }
-
-  ~parts() { caf::anon_send_exit(gateway_, caf::exit_reason::user_shutdown); }
 
   result<void> wait(std::chrono::milliseconds timeout) {
     if (wrong_.code != errc::none)
@@ -40,13 +38,13 @@ public:
     return fail(errc::timed_out, trouble.empty() ? "the cluster is not responding" : trouble);
   }
 
-  const cluster_access& access() const { return access_; }
+  const cluster_access& access() const { return connection_->access(); }
+  std::uint64_t reconnects() const { return report_->brokers_lost; }
 
 private:
   error wrong_;
   std::shared_ptr<gateway_report> report_ = std::make_shared<gateway_report>();
-  gateway_actor gateway_;
-  cluster_access access_;
+  std::optional<cluster_connection> connection_;
 };
 
 remote_cluster::remote_cluster(caf::actor_system& system, remote_options options)
@@ -57,5 +55,7 @@ remote_cluster::~remote_cluster() = default;
 result<void> remote_cluster::wait(std::chrono::milliseconds timeout) { return parts_->wait(timeout); }
 
 const cluster_access& remote_cluster::access() const { return parts_->access(); }
+
+std::uint64_t remote_cluster::reconnects() const { return parts_->reconnects(); }
 
 } // namespace troupe::remote

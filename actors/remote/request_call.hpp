@@ -19,6 +19,7 @@ public:
   virtual ~request_call() = default;
 
   virtual wire::api_key key() const = 0;
+  virtual wire::api_version max_version() const { return INT16_MAX; }
   /// What it holds in memory, about; for the connection's budget.
   virtual std::size_t size_bytes() const = 0;
   /// For so long the node may keep the answer back on purpose.

@@ -32,6 +32,8 @@ inline constexpr child_spec
     raft_driver            {"raft_driver",         &node,              exit,        2},
     controller             {"controller",          &node,              restart_all, 2},
     controller_access      {"controller_access",   &node,              restart_all, 2},
+    native_listener        {"native_listener",     &node,              restart_all, 2},
+      native_connection    {"native_connection",   &native_listener,   temporary,   0, dynamic},
     broker                 {"broker",              &node,              restart_all, 3, subtree},
       broker_registration  {"broker_registration", &broker,            restart_all, 0},
       disk                 {"disk",                &broker,            exit,        1},
@@ -50,6 +52,7 @@ inline constexpr child_spec
 
 /// Every row below the root.
 inline constexpr std::array all{
+  &native_listener, &native_connection,
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,

@@ -63,6 +63,7 @@ public:
         reader_(system_.spawn(test_reader, answers_)) {
     options_.node = on_small_disk(options_.node);
     access_.clock = &clock_;
+    access_.run_until = std::bind_front(&parts::run_until, this);
     // As on a machine that has been up for a while: no moment is 0, which some take for "none".
     scheduler_.advance_time(std::chrono::hours{1});
     if (!options_.log_level.empty())

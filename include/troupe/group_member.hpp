@@ -29,13 +29,23 @@ struct offsets_committed {
   error what{};
 };
 
-/// Replaces group_options::user_data and rejoins. Classic protocol only.
+/// Waits for earlier commits and for open transactions, up to commit_timeout_ms.
+struct fetch_committed {
+  partition_set partitions{};
+};
+struct committed_fetched {
+  offset_map offsets{}; ///< without the partitions that have no commit
+  error what{};
+};
+
+/// Replaces group_options::user_data, and rejoins if that changes it. Classic protocol only.
 struct request_rebalance {
   std::string user_data{};
 };
 
 using group_control = caf::typed_actor<caf::reacts_to<rebalance_done>, caf::reacts_to<request_rebalance>,
-                                       caf::replies_to<commit_offsets>::with<offsets_committed>>;
+                                       caf::replies_to<commit_offsets>::with<offsets_committed>,
+                                       caf::replies_to<fetch_committed>::with<committed_fetched>>;
 
 /// Ends every rebalance, even one that added nothing.
 struct partitions_assigned {
@@ -84,6 +94,8 @@ result<group_member_actor> spawn_group_member(caf::actor_system& system, const c
 
 } // namespace troupe::client
 
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::fetch_committed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::committed_fetched)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::rebalance_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::commit_offsets)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::offsets_committed)

@@ -34,6 +34,8 @@ struct group_options {
   std::int64_t request_timeout_ms = 30'000;
   std::int64_t commit_timeout_ms = 60'000; ///< including retries (Kafka: default.api.timeout.ms)
   std::int64_t retry_backoff_ms = 100;     ///< retries start after 10 ms and slow down to this
+  /// False: partitions_assigned comes without `committed`, and does not wait for open transactions.
+  bool fetch_committed_offsets = true;
 };
 
 /// Error invalid_argument: the detail names the option.

@@ -7,11 +7,12 @@
 // versions. Error codes inside the response are not interpreted. Without a response, the error is one of:
 //
 //     io_error                    not sent: no connection; the detail has the cause
-//     permission_denied           not sent: authentication failed, or FindCoordinator was not authorized
+//     authentication_failed       not sent: the login or the TLS handshake failed
+//     permission_denied           not sent: FindCoordinator was not authorized
 //     unknown_broker              not sent: fresh metadata does not list the broker
 //     coordinator_not_available   not sent: FindCoordinator failed with a retriable error
 //     unsupported_version         not sent: the broker lacks the API
-//     busy, too_large             not sent: a limit of the client
+//     busy                        not sent: 100,000 requests or 4,096 connections are in use
 //     timed_out                   may have been executed: the timeout expired or the connection was lost
 //     shutting_down               may have been executed: the node or the remote_cluster has stopped
 #pragma once

@@ -47,6 +47,9 @@ public:
   /// For producers and consumers; any thread. Good as long as this object lives.
   const cluster_access& access() const;
 
+  /// How often the connections to a broker were lost.
+  std::uint64_t reconnects() const;
+
 private:
   class parts;
   std::unique_ptr<parts> parts_;

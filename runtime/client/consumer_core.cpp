@@ -16,16 +16,39 @@ handout_rules handout_rules_of(const consumer_options& options) {
 consumer_core::consumer_core(const consumer_options& options) : options_(options), ledger_(handout_rules_of(options)) {}
 
 consumer_core::lane_id consumer_core::add(std::string topic, partition_id partition, start_point from) {
-  auto id = static_cast<lane_id>(lanes_.size());
-  lanes_.push_back({partition_reader{std::move(topic), partition, from, options_}});
+  auto id = by_partition_[{topic, partition}] = unused_.empty() ? static_cast<lane_id>(lanes_.size()) : unused_.back();
+  partition_reader reader{std::move(topic), partition, from, options_};
+  if (unused_.empty()) {
+    lanes_.push_back({std::move(reader)});
+  } else {
+    unused_.pop_back();
+    lanes_[id].reader = std::move(reader);
+  }
   return id;
 }
 
+void consumer_core::remove(lane_id which) {
+  auto& reader = lanes_[which].reader;
+  by_partition_.erase({reader.topic(), reader.partition()});
+  ledger_.forget(which);
+  reader = partition_reader{{}, {}, {}, options_};
+  hold(which, true);
+  unused_.push_back(which);
+}
+
 std::optional<consumer_core::lane_id> consumer_core::find(std::string_view topic, partition_id partition) const {
-  for (lane_id i = 0; i < lanes_.size(); ++i)
-    if (lanes_[i].reader.partition() == partition && lanes_[i].reader.topic() == topic)
-      return i;
-  return std::nullopt;
+  auto found = by_partition_.find({std::string{topic}, partition});
+  return found == by_partition_.end() ? std::nullopt : std::optional{found->second};
+}
+
+void consumer_core::hold(lane_id which, bool held) {
+  lanes_[which].reader.hold(held);
+  touch(which);
+}
+
+void consumer_core::stop(lane_id which, error why) {
+  lanes_[which].reader.stop(std::move(why));
+  touch(which);
 }
 
 void consumer_core::leader_changed(lane_id of, bool is_reachable, leader_epoch epoch) {

@@ -7,6 +7,7 @@
 #include "runtime/client/handout_ledger.hpp"
 #include "runtime/client/partition_reader.hpp"
 #include <troupe/consumer_options.hpp>
+#include <troupe/group_types.hpp>
 
 #include <cstdint>
 #include <deque>
@@ -38,6 +39,8 @@ public:
 
   /// Starts to read a partition; once for each.
   lane_id add(std::string topic, partition_id partition, start_point from);
+  /// Forgets the partition and its unacknowledged batches. The lane stays idle until `add` reuses it.
+  void remove(lane_id which);
   std::optional<lane_id> find(std::string_view topic, partition_id partition) const;
   std::size_t lanes() const noexcept { return lanes_.size(); }
   const partition_reader& reader(lane_id of) const { return lanes_[of].reader; }
@@ -51,6 +54,10 @@ public:
 
   void seek(lane_id which, start_point to);
   void pause(lane_id which, bool paused);
+  /// See partition_reader.
+  void hold(lane_id which, bool held);
+  void stop(lane_id which, error why);
+  bool has_unanswered(lane_id of) const { return ledger_.first_unanswered(of).has_value(); }
   /// Asks for nothing more and hands nothing more out.
   void close() noexcept { is_closed_ = true; }
   offset answered(lane_id of) const;
@@ -94,6 +101,8 @@ private:
   consumer_options options_;
   handout_ledger ledger_;
   std::deque<lane> lanes_;
+  std::map<named_partition, lane_id> by_partition_;
+  std::vector<lane_id> unused_;
   std::vector<lane_id> dirty_;
   std::deque<lane_id> ready_;      ///< have something to hand out; each hands out one item in its turn
   std::deque<lane_id> hungry_;     ///< have something to ask; each asks in its turn

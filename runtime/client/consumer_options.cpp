@@ -33,6 +33,8 @@ result<void> check(const consumer_options& o) {
   all.add(check_assignments(o));
   if (o.auto_offset_reset > offset_reset::none)
     all.add(fail(errc::invalid_argument, "auto_offset_reset: must be earliest, latest or none"));
+  if (o.isolation > isolation_level::read_committed)
+    all.add(fail(errc::invalid_argument, "isolation: must be read_uncommitted or read_committed"));
   all.add(in_range("max_partition_fetch_bytes", o.max_partition_fetch_bytes, 1, limits::fetch_max_bytes));
   all.add(in_range("fetch_min_bytes", o.fetch_min_bytes, 1, o.max_partition_fetch_bytes));
   all.add(in_range("fetch_max_wait_ms", o.fetch_max_wait_ms, 1, hour_ms));

@@ -51,7 +51,7 @@ offset next_of(const reader_item& item) {
 
 partition_reader::partition_reader(std::string topic, partition_id partition, start_point from,
                                    const consumer_options& options)
-    : options_(options), topic_(std::move(topic)), partition_(partition),
+    : options_(&options), topic_(std::move(topic)), partition_(partition),
       pause_(options.retry_backoff_ms, options.retry_backoff_max_ms) {
   begin(from);
 }
@@ -130,11 +130,11 @@ void partition_reader::replica_lost(std::int64_t now_ms) noexcept {
 // --- questions ---
 
 partition_reader::question partition_reader::next_question(std::int64_t now_ms) const noexcept {
-  if (!is_reachable_ || is_paused_ || asked_ != question::none || (retry_at_ms_ && now_ms < *retry_at_ms_))
+  if (!is_reachable_ || is_paused() || asked_ != question::none || (retry_at_ms_ && now_ms < *retry_at_ms_))
     return question::none;
   if (state_ == state::locating)
     return question::offset;
-  auto enough = queued_bytes_ >= options_.max_partition_fetch_bytes;
+  auto enough = queued_bytes_ >= options_->max_partition_fetch_bytes;
   return state_ == state::reading && !enough ? question::records : question::none;
 }
 
@@ -150,13 +150,13 @@ partition_reader::fetch_plan partition_reader::ask_records(std::uint64_t number,
   number_ = number;
   asked_at_ms_ = now_ms;
   if (!patient_until_ms_)
-    patient_until_ms_ = now_ms + options_.fetch_max_wait_ms;
-  auto wake_below = is_late(now_ms) ? 1 : options_.fetch_min_bytes;
+    patient_until_ms_ = now_ms + options_->fetch_max_wait_ms;
+  auto wake_below = is_late(now_ms) ? 1 : options_->fetch_min_bytes;
   place_.expire(now_ms);
   // What a follower lacks as yet is no other history: only leaders are asked for that.
   return {position_,
           place_.replica() ? no_leader_epoch : last_epoch_,
-          static_cast<std::uint32_t>(options_.max_partition_fetch_bytes),
+          static_cast<std::uint32_t>(options_->max_partition_fetch_bytes),
           static_cast<std::uint32_t>(wake_below),
           place_.replica(),
           place_.says_rack()};
@@ -168,12 +168,12 @@ void partition_reader::woken(std::uint64_t number) noexcept {
 }
 
 std::optional<std::int64_t> partition_reader::due_at_ms() const noexcept {
-  if (!is_reachable_ || is_paused_)
+  if (!is_reachable_ || is_paused())
     return std::nullopt;
   if (asked_ != question::none)
-    return asked_at_ms_ + options_.request_timeout_ms;
+    return asked_at_ms_ + options_->request_timeout_ms;
   if (state_ == state::waiting)
-    return has_a_little_ ? patient_until_ms_ : asked_at_ms_ + options_.request_timeout_ms;
+    return has_a_little_ ? patient_until_ms_ : asked_at_ms_ + options_->request_timeout_ms;
   return retry_at_ms_;
 }
 
@@ -199,7 +199,7 @@ void partition_reader::back_off(errc why, std::int64_t now_ms) {
 }
 
 std::string_view partition_reader::hindrance() const noexcept {
-  if (is_paused_ || state_ == state::stopped)
+  if (is_paused() || state_ == state::stopped)
     return {};
   if (!is_reachable_)
     return "its leader is not reachable";
@@ -257,8 +257,8 @@ void partition_reader::take(fetch_answer answer, std::int64_t now_ms) {
   if (answer.nearest)
     return place_.move_to(*answer.nearest, now_ms);
   if (!answer.batches.empty()
-      && (answer.size_bytes >= options_.fetch_min_bytes || is_late(now_ms) || ends_before(answer, high_watermark_)))
-    return accept(std::move(answer.batches), now_ms);
+      && (answer.size_bytes >= options_->fetch_min_bytes || is_late(now_ms) || ends_before(answer, high_watermark_)))
+    return accept(std::move(answer), now_ms);
   if (answer.batches.empty() && position_ < high_watermark_)
     return back_off(errc::none, now_ms);
   state_ = state::waiting;
@@ -267,20 +267,21 @@ void partition_reader::take(fetch_answer answer, std::int64_t now_ms) {
     tell_end();
 }
 
-void partition_reader::accept(std::vector<bytes> batches, std::int64_t now_ms) {
+void partition_reader::accept(fetch_answer answer, std::int64_t now_ms) {
   patient_until_ms_.reset();
-  auto opened = open_batches(topic_, partition_, position_, std::move(batches), options_.check_crcs);
+  auto opened = open_batches(topic_, partition_, position_, std::move(answer.batches), options_->check_crcs,
+                             std::move(answer.aborted));
   auto before = position_;
   for (auto& batch : opened.batches) {
     if (batch.first_offset() > position_)
       notice(partition_notice::kind::gap, position_, batch.first_offset());
     position_ = batch.next_offset();
     last_epoch_ = batch.last_epoch();
+    told_end_ = false;
     if (batch.empty())
       continue;
     queued_bytes_ += batch.size_bytes();
     items_.emplace_back(std::move(batch));
-    told_end_ = false;
   }
   if (opened.why.code != errc::none && !place_.leave(now_ms))
     return stop(std::move(opened.why), opened.behind_it);
@@ -307,7 +308,7 @@ void partition_reader::truncated(const fetch_answer& answer, std::int64_t now_ms
   if (lost_end <= position_)
     return;
   notice(partition_notice::kind::truncated, lost_end, position_);
-  if (options_.auto_offset_reset == offset_reset::none)
+  if (options_->auto_offset_reset == offset_reset::none)
     stop({errc::offset_out_of_range, "records that were read have been lost: the log was truncated"});
 }
 
@@ -333,10 +334,10 @@ bool partition_reader::drop_ahead() {
 }
 
 void partition_reader::out_of_range(const error& why) {
-  if (options_.auto_offset_reset == offset_reset::none)
+  if (options_->auto_offset_reset == offset_reset::none)
     return stop(why);
   is_reset_ = true;
-  locate(options_.auto_offset_reset == offset_reset::earliest ? list_offset::earliest : list_offset::latest);
+  locate(options_->auto_offset_reset == offset_reset::earliest ? list_offset::earliest : list_offset::latest);
 }
 
 void partition_reader::stop(error why, offset behind_it) {
@@ -350,12 +351,16 @@ bool partition_reader::may_be_repaired(errc code, std::int64_t now_ms) noexcept 
     return false;
   if (!damaged_at_ms_)
     damaged_at_ms_ = now_ms;
-  return now_ms < *damaged_at_ms_ + options_.request_timeout_ms;
+  return now_ms < *damaged_at_ms_ + options_->request_timeout_ms;
 }
 
 void partition_reader::tell_end() {
-  if (!std::exchange(told_end_, true))
-    notice(partition_notice::kind::end_of_partition, position_, position_);
+  if (std::exchange(told_end_, true))
+    return;
+  auto* last = items_.empty() ? nullptr : std::get_if<partition_notice>(&items_.back());
+  if (last && last->what == partition_notice::kind::end_of_partition) // only markers or aborted records came since
+    items_.pop_back();
+  notice(partition_notice::kind::end_of_partition, position_, position_);
 }
 
 void partition_reader::notice(partition_notice::kind what, offset from, offset next, error why) {

@@ -10,6 +10,7 @@
 
 #include "runtime/client/read_place.hpp"
 #include "runtime/client/retry_pause.hpp"
+#include "runtime/record/transaction_marker.hpp"
 #include <troupe/consumer_options.hpp>
 #include <troupe/record_batch.hpp>
 
@@ -48,6 +49,7 @@ public:
     leader_epoch diverging_epoch = no_leader_epoch; ///< see fetch_reply
     offset diverging_end = no_offset;
     std::optional<node_id> nearest{};
+    std::vector<record::aborted_transaction> aborted{};
   };
   struct offset_answer {
     std::uint64_t number = 0;
@@ -80,12 +82,16 @@ public:
   void pause(bool paused) noexcept { is_paused_ = paused; }
   /// What nobody has been handed yet is read again. False: it stays.
   bool drop_ahead();
-  bool is_paused() const noexcept { return is_paused_; }
+  bool is_paused() const noexcept { return is_paused_ || is_held_; }
+  /// A pause for a rebalance, independent of the user's.
+  void hold(bool held) noexcept { is_held_ = held; }
+  /// Until the next seek.
+  void stop(error why, offset behind_it = no_offset);
 
   std::optional<std::int64_t> due_at_ms() const noexcept;
   void expire(std::int64_t now_ms);
 
-  bool has_items() const noexcept { return !items_.empty() && !is_paused_; }
+  bool has_items() const noexcept { return !items_.empty() && !is_paused(); }
   const reader_item& front() const noexcept { return items_.front(); }
   reader_item take_item();
 
@@ -111,9 +117,8 @@ private:
   void locate(std::int64_t timestamp);
   void out_of_range(const error& why);
   void back_off(errc why, std::int64_t now_ms);
-  void stop(error why, offset behind_it = no_offset);
   bool may_be_repaired(errc code, std::int64_t now_ms) noexcept;
-  void accept(std::vector<bytes> batches, std::int64_t now_ms);
+  void accept(fetch_answer answer, std::int64_t now_ms);
   void truncated(const fetch_answer& answer, std::int64_t now_ms);
   void drop_items_from(offset end);
   void tell_end();
@@ -121,7 +126,7 @@ private:
   bool is_late(std::int64_t now_ms) const noexcept { return patient_until_ms_ && now_ms >= *patient_until_ms_; }
   void calm() noexcept;
 
-  const consumer_options& options_;
+  const consumer_options* options_;
   std::string topic_;
   partition_id partition_;
   state state_ = state::locating;
@@ -135,6 +140,7 @@ private:
   offset high_watermark_ = no_offset;
   bool is_reachable_ = false;
   bool is_paused_ = false;
+  bool is_held_ = false;
   bool told_end_ = false;
   question asked_ = question::none;
   std::uint64_t number_ = 0; ///< of the latest question

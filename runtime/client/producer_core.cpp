@@ -32,12 +32,15 @@ std::optional<std::string_view> text_of(const std::optional<bytes>& data) {
 producer_core::producer_core(const producer_options& options, std::uint64_t seed, credit_sink& gate)
     : options_(options), rules_(delivery_rules_of(options)), gate_(gate), seed_(seed) {
   wants_identity_ = awaits_identity_ = rules_.is_idempotent;
+  add_topic(options.topic);
 }
 
 // --- records come in ---
 
 void producer_core::take_records(record_run first, std::vector<new_record>& records, std::int64_t now_ms,
-                                 timestamp_ms wall) {
+                                 timestamp_ms wall, const result<topic_index>& topic) {
+  if (topic && !has_topic(*topic))
+    awaited_.insert(*topic);
   auto id = first.first_id;
   for (auto& record : records) {
     if (record.timestamp == no_timestamp)
@@ -46,49 +49,52 @@ void producer_core::take_records(record_run first, std::vector<new_record>& reco
     count(generation_, 1);
     if (is_closed_)
       fail_one(run, generation_, {errc::shutting_down, "the producer is closed"});
+    else if (!topic)
+      fail_one(run, generation_, topic.error());
     else if (run.cost_bytes > options_.max_request_size_bytes)
       fail_one(run, generation_,
                {errc::too_large, "a record of " + std::to_string(run.cost_bytes) + " bytes, max_request_size_bytes is "
                                      + std::to_string(options_.max_request_size_bytes)});
     else
-      take_record(run, record, generation_, now_ms);
+      take_record(topics_[*topic], run, record, generation_, now_ms);
   }
 }
 
-void producer_core::take_record(record_run run, new_record& record, std::uint64_t generation, std::int64_t now_ms) {
-  if (!has_topic()) {
-    waiting_.push_back({run, std::move(record), generation, now_ms});
+void producer_core::take_record(topic_state& topic, record_run run, new_record& record, std::uint64_t generation,
+                                std::int64_t now_ms) {
+  if (topic.partition_count == 0) {
+    topic.waiting.push_back({run, std::move(record), generation, now_ms});
     consider_due(now_ms + options_.max_block_ms);
     return;
   }
-  if (auto to = choose(record)) {
-    put(lanes_[static_cast<std::size_t>(to->value())], run, record, generation, now_ms);
+  if (auto to = topic.choose(record)) {
+    put(topic.at(to->value()), run, record, generation, now_ms);
     return;
   }
   fail_one(run, generation,
-           {errc::unknown_topic_or_partition, options_.topic + " has no partition "
+           {errc::unknown_topic_or_partition, topic.name + " has no partition "
                                                   + std::to_string(record.partition.value()) + ", it has "
-                                                  + std::to_string(partition_count())});
+                                                  + std::to_string(topic.partition_count)});
 }
 
-std::optional<partition_id> producer_core::choose(const new_record& record) {
+std::optional<partition_id> producer_core::topic_state::choose(const new_record& record) {
   if (record.partition != any_partition) {
-    auto is_there = record.partition.value() >= 0 && record.partition.value() < partition_count();
+    auto is_there = record.partition.value() >= 0 && record.partition.value() < partition_count;
     return is_there ? std::optional{record.partition} : std::nullopt;
   }
   if (record.key)
-    return record::partition_of_key(record.key->view(), partition_count());
-  if (!lanes_[static_cast<std::size_t>(sticky_)].is_reachable)
+    return record::partition_of_key(record.key->view(), partition_count);
+  if (!at(sticky).is_reachable)
     next_sticky();
-  return partition_id{sticky_};
+  return partition_id{sticky};
 }
 
 /// The next partition that has a leader, or if none has one, the next.
-void producer_core::next_sticky() noexcept {
-  auto count = partition_count();
+void producer_core::topic_state::next_sticky() noexcept {
+  auto count = partition_count;
   for (std::int32_t step = 1; step < count; ++step)
-    if (lanes_[static_cast<std::size_t>((sticky_ + step) % count)].is_reachable) {
-      sticky_ = (sticky_ + step) % count;
+    if (at((sticky + step) % count).is_reachable) {
+      sticky = (sticky + step) % count;
       return;
     }
 }
@@ -149,6 +155,7 @@ void producer_core::close(lane& which) {
   options.producer_id = done.identity.id;
   options.producer_epoch = done.identity.epoch;
   options.base_sequence = done.identity.base_sequence;
+  options.is_transactional = is_transactional_;
   done.data = batch.builder->build(&done.warrant);
   done.runs = std::move(batch.runs);
   done.deadline_ms = batch.opened_ms + options_.delivery_timeout_ms;
@@ -158,14 +165,15 @@ void producer_core::close(lane& which) {
     spare_builders_.push_back(std::move(batch.builder));
   batch.builder.reset();
   which.queue.add(std::move(done));
-  if (which.id.value() == sticky_)
-    next_sticky();
+  if (auto& topic = topics_[which.topic]; which.id.value() == topic.sticky)
+    topic.next_sticky();
 }
 
 void producer_core::refuse(const record_run& run, error why) {
   if (!reports_.empty()) {
     auto& last = reports_.back();
-    if (last.to == run.sender && last.what.what.code == why.code && last.what.partition == any_partition
+    if (last.to == run.sender && last.what.what.code == why.code
+        && (why == errc::too_large || last.what.what.detail == why.detail) && last.what.partition == any_partition
         && !last.what.may_be_written && last.what.first_id + last.what.count == run.first_id) {
       ++last.what.count;
       return;
@@ -182,47 +190,57 @@ void producer_core::fail_one(const record_run& run, std::uint64_t generation, er
 
 // --- what is known of the cluster ---
 
-void producer_core::topic_changed() {
-  for (auto& lane : lanes_) {
-    lane.queue.restart();
-    touch(lane);
+topic_index producer_core::add_topic(std::string name) {
+  topics_.push_back({std::move(name)});
+  return static_cast<topic_index>(topics_.size() - 1);
+}
+
+bool producer_core::has_records_for(topic_index topic) const {
+  auto has_records = [](const lane* one) { return one->open.builder || !one->queue.empty(); };
+  return !topics_[topic].waiting.empty() || std::ranges::any_of(topics_[topic].lanes, has_records);
+}
+
+void producer_core::topic_changed(topic_index topic) {
+  for (auto* lane : topics_[topic].lanes) {
+    lane->queue.restart();
+    touch(*lane);
   }
 }
 
-void producer_core::topic_found(std::int32_t partition_count, std::int64_t now_ms) {
-  auto is_new = !has_topic();
-  while (static_cast<std::int32_t>(lanes_.size()) < partition_count) {
-    auto& made = lanes_.emplace_back(partition_id{static_cast<std::int32_t>(lanes_.size())}, rules_);
+void producer_core::topic_found(std::int32_t partition_count, std::int64_t now_ms, topic_index topic) {
+  auto& found = topics_[topic];
+  auto is_new = !has_topic(topic);
+  for (auto next = static_cast<std::int32_t>(found.lanes.size()); next < partition_count; ++next) {
+    found.lanes.push_back(&lanes_.emplace_back(topic, partition_id{next}, rules_));
     if (id_ != no_producer_id)
-      made.queue.set_identity(id_, epoch_);
+      found.at(next).queue.set_identity(id_, epoch_);
   }
-  for (auto gone = partition_count; gone < partition_count_; ++gone) {
-    auto& lane = lanes_[static_cast<std::size_t>(gone)];
-    lane.is_reachable = false;
-    give_up(lane, {errc::unknown_topic_or_partition,
-                   options_.topic + " was recreated with " + std::to_string(partition_count) + " partitions"});
+  for (auto gone = partition_count; gone < found.partition_count; ++gone) {
+    found.at(gone).is_reachable = false;
+    give_up(found.at(gone), {errc::unknown_topic_or_partition,
+                             found.name + " was recreated with " + std::to_string(partition_count) + " partitions"});
   }
-  partition_count_ = partition_count;
-  if (sticky_ >= partition_count)
-    sticky_ = 0;
-  if (!is_new || !has_topic())
+  found.partition_count = partition_count;
+  if (found.sticky >= partition_count)
+    found.sticky = 0;
+  if (!is_new || !has_topic(topic))
     return;
-  sticky_ = static_cast<std::int32_t>(seed_ % static_cast<std::uint64_t>(partition_count));
-  for (auto& waiting : std::exchange(waiting_, {}))
-    take_record(waiting.run, waiting.record, waiting.generation, now_ms);
+  found.sticky = static_cast<std::int32_t>(seed_ % static_cast<std::uint64_t>(partition_count));
+  for (auto& waiting : std::exchange(found.waiting, {}))
+    take_record(found, waiting.run, waiting.record, waiting.generation, now_ms);
 }
 
-void producer_core::leader_changed(partition_id of, bool is_reachable) {
-  auto& lane = lanes_[static_cast<std::size_t>(of.value())];
+void producer_core::leader_changed(partition_id of, bool is_reachable, topic_index topic) {
+  auto& lane = topics_[topic].at(of.value());
   lane.is_reachable = is_reachable;
   lane.queue.leader_changed(is_reachable);
   touch(lane);
 }
 
-void producer_core::answered(partition_id by, delivery_queue::answer what, std::int64_t now_ms) {
-  if (by.value() < 0 || by.value() >= partition_count())
+void producer_core::answered(partition_id by, delivery_queue::answer what, std::int64_t now_ms, topic_index topic) {
+  if (topic >= topics_.size() || by.value() < 0 || by.value() >= partition_count(topic))
     return;
-  auto& lane = lanes_[static_cast<std::size_t>(by.value())];
+  auto& lane = topics_[topic].at(by.value());
   lane.queue.answered(std::move(what), now_ms);
   touch(lane);
 }
@@ -237,6 +255,14 @@ void producer_core::set_identity(producer_id id, producer_epoch epoch) {
     lane.queue.set_identity(id, epoch);
     touch(lane);
   }
+}
+
+void producer_core::set_transactional_identity(producer_id id, producer_epoch epoch) {
+  is_transactional_ = true;
+  id_ = id;
+  epoch_ = epoch;
+  for (auto& lane : lanes_)
+    lane.queue.set_identity(id, epoch);
 }
 
 void producer_core::no_identity(errc why) {
@@ -274,8 +300,9 @@ std::vector<std::uint64_t> producer_core::take_flushed() {
 }
 
 void producer_core::give_up_all(const error& why) {
-  for (auto& waiting : std::exchange(waiting_, {}))
-    fail_one(waiting.run, waiting.generation, why);
+  for (auto topic : awaited_)
+    for (auto& waiting : std::exchange(topics_[topic].waiting, {}))
+      fail_one(waiting.run, waiting.generation, why);
   for (auto& lane : lanes_)
     give_up(lane, why);
 }
@@ -303,7 +330,7 @@ void producer_core::touch(lane& which) {
 void producer_core::pump(lane& which, std::int64_t now_ms) {
   while (which.is_reachable) {
     if (auto order = which.queue.next(now_ms)) {
-      orders_.push_back({which.id, order->number, std::move(order->data), order->warrant});
+      orders_.push_back({which.id, order->number, std::move(order->data), order->warrant, which.topic});
       continue;
     }
     if (!which.open.builder || !is_due(which, now_ms) || !which.queue.has_room(now_ms))
@@ -336,13 +363,14 @@ void producer_core::consider_due(std::optional<std::int64_t> at) noexcept {
 
 void producer_core::expire(std::int64_t now_ms) {
   due_at_ms_.reset();
-  while (!waiting_.empty() && waiting_.front().taken_ms + options_.max_block_ms <= now_ms) {
-    auto& late = waiting_.front();
-    fail_one(late.run, late.generation, no_topic_);
-    waiting_.pop_front();
-  }
-  if (!waiting_.empty())
-    consider_due(waiting_.front().taken_ms + options_.max_block_ms);
+  std::erase_if(awaited_, [&](topic_index topic) {
+    auto& waiting = topics_[topic].waiting;
+    for (; !waiting.empty() && waiting.front().taken_ms + options_.max_block_ms <= now_ms; waiting.pop_front())
+      fail_one(waiting.front().run, waiting.front().generation, topics_[topic].why_missing);
+    if (!waiting.empty())
+      consider_due(waiting.front().taken_ms + options_.max_block_ms);
+    return waiting.empty();
+  });
   std::erase_if(active_, [](lane* which) {
     which->is_active = which->open.builder || !which->queue.empty() || which->queue.has_outcomes();
     return !which->is_active;

@@ -14,10 +14,14 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
 namespace troupe::client {
+
+/// Numbers the topics of a producer; 0 is producer_options::topic.
+using topic_index = std::uint32_t;
 
 class producer_core {
 public:
@@ -26,6 +30,7 @@ public:
     std::uint64_t number;
     bytes batch;
     record::batch_warrant warrant;
+    topic_index topic = 0;
   };
   struct report {
     sender_key to;
@@ -36,29 +41,36 @@ public:
   /// memory is given back there once it is reported. The gate outlives this.
   producer_core(const producer_options& options, std::uint64_t seed, credit_sink& gate);
 
-  /// Takes the contents of the records. `wall`: the time of those that have none.
+  /// Takes the contents of the records. `wall`: the time of those that have none. If `topic` is an error, they are
+  /// reported with it.
   template <class AdmittedRecords>
-  void send(AdmittedRecords& message, std::int64_t now_ms, timestamp_ms wall) {
-    take_records({message.from, message.what.first_id, 1, message.paid_from}, message.what.records, now_ms, wall);
+  void send(AdmittedRecords& message, std::int64_t now_ms, timestamp_ms wall, const result<topic_index>& topic = 0) {
+    take_records({message.from, message.what.first_id, 1, message.paid_from}, message.what.records, now_ms, wall,
+                 topic);
   }
 
+  topic_index add_topic(std::string name);
+  const std::string& topic_name(topic_index topic) const { return topics_[topic].name; }
+  bool has_records_for(topic_index topic) const;
   /// It is another topic of the same name. What was not answered goes there.
-  void topic_changed();
+  void topic_changed(topic_index topic = 0);
   /// The topic is there, with so many partitions. They become fewer only if it was made again: what waits for one that
   /// is gone is given up then.
-  void topic_found(std::int32_t partition_count, std::int64_t now_ms);
-  bool has_topic() const noexcept { return partition_count_ > 0; }
+  void topic_found(std::int32_t partition_count, std::int64_t now_ms, topic_index topic = 0);
+  bool has_topic(topic_index topic = 0) const noexcept { return partition_count(topic) > 0; }
   /// What is said of records that have waited for the topic in vain.
-  void topic_missing(error why) { no_topic_ = std::move(why); }
-  std::int32_t partition_count() const noexcept { return partition_count_; }
+  void topic_missing(error why, topic_index topic = 0) { topics_[topic].why_missing = std::move(why); }
+  std::int32_t partition_count(topic_index topic = 0) const noexcept { return topics_[topic].partition_count; }
   /// The partition has another leader than before, or (false) none for now.
-  void leader_changed(partition_id of, bool is_reachable);
-  void answered(partition_id by, delivery_queue::answer what, std::int64_t now_ms);
+  void leader_changed(partition_id of, bool is_reachable, topic_index topic = 0);
+  void answered(partition_id by, delivery_queue::answer what, std::int64_t now_ms, topic_index topic = 0);
 
   /// True once for each id that is to be fetched.
   bool take_identity_request() { return std::exchange(wants_identity_, false); }
   void set_identity(producer_id id, producer_epoch epoch);
   void no_identity(errc why);
+  /// Batches are transactional from now on, and all sequence numbers restart. No record may be outstanding.
+  void set_transactional_identity(producer_id id, producer_epoch epoch);
 
   /// `take_flushed` gives the token once all that was sent before has been reported.
   void flush(std::uint64_t token);
@@ -96,8 +108,9 @@ private:
   };
   /// What leads to one partition.
   struct lane {
-    lane(partition_id which, const delivery_rules& rules) : id(which), queue(rules) {}
+    lane(topic_index of, partition_id which, const delivery_rules& rules) : topic(of), id(which), queue(rules) {}
 
+    topic_index topic;
     partition_id id;
     delivery_queue queue;
     open_batch open;
@@ -112,15 +125,27 @@ private:
     std::uint64_t generation;
     std::int64_t taken_ms;
   };
+  struct topic_state {
+    std::string name;
+    std::vector<lane*> lanes{}; ///< by partition; from partition_count on: of an earlier topic of that name
+    std::int32_t partition_count = 0;
+    std::int32_t sticky = 0; ///< the partition for records without a key
+    std::deque<waiting_record> waiting{};
+    error why_missing{errc::unknown_topic_or_partition, {}};
+
+    lane& at(std::int32_t partition) { return *lanes[static_cast<std::size_t>(partition)]; }
+    std::optional<partition_id> choose(const new_record& record);
+    void next_sticky() noexcept;
+  };
   struct flush_mark {
     std::uint64_t token;
     std::uint64_t generation; ///< the last one that it waits for
   };
 
-  void take_records(record_run first, std::vector<new_record>& records, std::int64_t now_ms, timestamp_ms wall);
-  void take_record(record_run run, new_record& record, std::uint64_t generation, std::int64_t now_ms);
-  std::optional<partition_id> choose(const new_record& record);
-  void next_sticky() noexcept;
+  void take_records(record_run first, std::vector<new_record>& records, std::int64_t now_ms, timestamp_ms wall,
+                    const result<topic_index>& topic);
+  void take_record(topic_state& topic, record_run run, new_record& record, std::uint64_t generation,
+                   std::int64_t now_ms);
   void put(lane& to, const record_run& run, const new_record& record, std::uint64_t generation, std::int64_t now_ms);
   void open(lane& which, std::uint64_t generation, std::int64_t now_ms);
   void close(lane& which);
@@ -140,20 +165,19 @@ private:
   producer_options options_;
   delivery_rules rules_;
   credit_sink& gate_;
-  std::deque<lane> lanes_; ///< by partition; from partition_count_ on: of an earlier topic of that name
-  std::int32_t partition_count_ = 0;
-  std::deque<waiting_record> waiting_;
-  error no_topic_{errc::unknown_topic_or_partition, {}};
-  std::vector<lane*> dirty_;  ///< to be looked at by `advance`
-  std::vector<lane*> active_; ///< that have something, and perhaps some that have not
+  std::deque<lane> lanes_;
+  std::deque<topic_state> topics_;
+  std::set<topic_index> awaited_; ///< records wait for these topics
+  std::vector<lane*> dirty_;      ///< to be looked at by `advance`
+  std::vector<lane*> active_;     ///< that have something, and perhaps some that have not
   std::vector<std::unique_ptr<record::batch_builder>> spare_builders_;
   std::vector<record::header_view> headers_; ///< of the record at hand
-  std::int32_t sticky_ = 0;
   std::uint64_t seed_;
   producer_id id_ = no_producer_id;
   producer_epoch epoch_{-1};
   bool wants_identity_ = false;
   bool awaits_identity_ = false;
+  bool is_transactional_ = false;
   bool is_closed_ = false;
   std::uint64_t generation_ = 0;       ///< counts flushes
   std::uint64_t first_generation_ = 0; ///< of outstanding_by_generation_

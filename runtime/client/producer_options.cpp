@@ -1,6 +1,7 @@
 #include <troupe/producer_options.hpp>
 
 #include "runtime/base/option_check.hpp"
+#include "runtime/record/compression.hpp"
 
 namespace troupe::client {
 
@@ -41,7 +42,7 @@ result<void> check_compression(const producer_options& o) {
 
 result<void> check(const producer_options& o) {
   option_check all;
-  if (o.topic.empty())
+  if (o.topic.empty() && !o.topic_per_message)
     all.add(fail(errc::invalid_argument, "topic: must not be empty"));
   if (o.acks != required_acks::all && o.acks != required_acks::none && o.acks != required_acks::leader)
     all.add(fail(errc::invalid_argument, "acks: must be all, none or leader"));

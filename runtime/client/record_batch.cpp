@@ -7,6 +7,7 @@
 #include "runtime/record/builder.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace troupe::client {
 
@@ -35,12 +36,34 @@ namespace {
 
 using content = record_batch::content;
 
+/// Recognizes the batches of aborted transactions. It must see every batch of a fetch, in order.
+class abort_filter {
+public:
+  explicit abort_filter(std::vector<record::aborted_transaction> aborted) : upcoming_(std::move(aborted)) {
+    std::ranges::sort(upcoming_, std::greater{}, &record::aborted_transaction::first_offset);
+  }
+
+  bool skips(const record::batch_view& batch) {
+    for (; !upcoming_.empty() && upcoming_.back().first_offset < batch.next_offset(); upcoming_.pop_back())
+      aborting_.insert(upcoming_.back().producer);
+    if (!batch.is_control())
+      return batch.is_transactional() && aborting_.contains(batch.producer_id());
+    if (auto marker = record::marker_of(batch); marker && !marker->commits)
+      aborting_.erase(marker->producer);
+    return true;
+  }
+
+private:
+  std::vector<record::aborted_transaction> upcoming_; ///< the earliest last
+  std::set<producer_id> aborting_;
+};
+
 /// Adds what is wanted of one batch; with an error, nothing.
 result<void> add_batch(content& to, const record::batch_view& batch, offset from, bool check_crcs,
-                       record::decompression_budget& budget) {
+                       record::decompression_budget& budget, abort_filter& filter) {
   if (check_crcs && !batch.crc_ok())
     return fail(errc::checksum_mismatch);
-  if (batch.is_control())
+  if (filter.skips(batch))
     return {};
   content::section section;
   section.records = batch.records_section();
@@ -88,7 +111,8 @@ const std::shared_ptr<const content>& nothing() {
 } // namespace
 
 opened_batches open_batches(const std::string& topic, partition_id partition, offset from, std::vector<bytes> stored,
-                            bool check_crcs) {
+                            bool check_crcs, std::vector<record::aborted_transaction> aborted) {
+  abort_filter filter{std::move(aborted)};
   opened_batches done;
   std::shared_ptr<content> open;
   record::decompression_budget budget{limits::decompressed_large_batch_max_bytes};
@@ -110,7 +134,7 @@ opened_batches open_batches(const std::string& topic, partition_id partition, of
         continue;
       if (!open || open->next != batch->base_offset())
         begin_at(std::max(from, batch->base_offset()));
-      if (auto added = add_batch(*open, *batch, from, check_crcs, budget); !added) {
+      if (auto added = add_batch(*open, *batch, from, check_crcs, budget, filter); !added) {
         finish();
         if (added.error() == errc::too_large && !done.batches.empty())
           return done; // alone it may fit

@@ -44,6 +44,7 @@ std::optional<batch_halves> split_batch(const bytes& batch) {
     return std::nullopt;
   batch_options options;
   options.compression = view->compression();
+  options.is_transactional = view->is_transactional();
   options.producer_id = view->producer_id();
   options.producer_epoch = view->producer_epoch();
   options.base_sequence = view->base_sequence();

@@ -41,7 +41,9 @@ struct folder {
 
 class in_a_process : public place {
 public:
-  explicit in_a_process(bool listens) : node_(options(listens)) { CHECK(node_.start().has_value()); }
+  explicit in_a_process(bool listens, const config::node_options& node = {}) : node_(options(listens, node)) {
+    CHECK(node_.start().has_value());
+  }
 
   const char* name() const override { return "an embedded node"; }
   caf::actor_system& system() override { return node_.system(); }
@@ -59,8 +61,9 @@ protected:
   std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
 
 private:
-  embedded_options options(bool listens) const {
+  embedded_options options(bool listens, const config::node_options& node) const {
     embedded_options wanted;
+    wanted.node = node;
     wanted.data_directory = folder_.path + "/data";
     wanted.listen = listens;
     wanted.log_level = "error";
@@ -76,7 +79,8 @@ private:
 
 class elsewhere : public in_a_process {
 public:
-  elsewhere() : in_a_process(true), system_(config_), cluster_(system_, {.servers = {address()}}) {
+  explicit elsewhere(const config::node_options& node)
+      : in_a_process(true, node), system_(config_), cluster_(system_, {.servers = {address()}}) {
     CHECK(cluster_.wait(std::chrono::seconds{30}).has_value());
   }
 
@@ -94,6 +98,6 @@ private:
 
 std::unique_ptr<place> virtual_place() { return std::make_unique<in_virtual_time>(); }
 std::unique_ptr<place> embedded_place() { return std::make_unique<in_a_process>(false); }
-std::unique_ptr<place> remote_place() { return std::make_unique<elsewhere>(); }
+std::unique_ptr<place> remote_place(const config::node_options& node) { return std::make_unique<elsewhere>(node); }
 
 } // namespace troupe::test

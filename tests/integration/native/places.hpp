@@ -1,6 +1,7 @@
 // Where native clients may live: before a node in virtual time, inside a node's process, elsewhere.
 #pragma once
 
+#include "config/node_options.hpp"
 #include <troupe/cluster_access.hpp>
 
 #include <functional>
@@ -25,6 +26,6 @@ public:
 /// Each with a node of its own, which runs.
 std::unique_ptr<place> virtual_place();
 std::unique_ptr<place> embedded_place();
-std::unique_ptr<place> remote_place();
+std::unique_ptr<place> remote_place(const config::node_options& node = {});
 
 } // namespace troupe::test

@@ -2,6 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/admin/admin_listener.hpp"
+#include "actors/interface/native_stream.hpp"
 #include "actors/node/node_supervisor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "tests/integration/peer/peer_node.hpp"
@@ -166,6 +167,8 @@ struct fixture {
       of_missing_segment.order.segments.emplace_back();
       caf::anon_send(access.partitions, std::move(of_missing_segment));
     }
+    if (lacks(&tree::native_connection))
+      caf::anon_send(access.native_listener, open_stream{node_id{1}, {}, caf::actor_cast<caf::actor>(self)});
     if (lacks(&tree::seed_dialer)) {
       caf::anon_send(find(tree::peer_gate), peers_wanted{{other.address()}, {{"127.0.0.1", other.port()}}});
       caf::anon_send(find(tree::peer_gate), peers_wanted{{other.address()}});
@@ -197,7 +200,7 @@ struct fixture {
   void check_failure_of(const child_spec& victim) {
     const auto& failed = victim.policy == restart_policy::escalate ? *victim.parent : victim;
     std::vector<std::string> events;
-    if (failed.parent != &tree::kafka_listener && failed.parent != &tree::admin_listener) // connections are not logged
+    if (!failed.name.ends_with("connection")) // connections are not logged
       events.push_back("ended " + std::string{failed.name});
     if (failed.policy == restart_policy::restart)
       events.push_back("restarted " + std::string{failed.name});

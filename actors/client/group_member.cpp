@@ -1,0 +1,161 @@
+// The actor around member_core.
+#include "actors/client/variant_request.hpp"
+#include "actors/remote/deadline_timer.hpp"
+#include "runtime/base/option_check.hpp"
+#include "runtime/client/group/member_core.hpp"
+#include <troupe/group_member.hpp>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::client {
+
+/// INTERNAL: the outcome of a member_core::request.
+struct member_reply {
+  std::uint64_t id = 0;
+  result<member_response> response;
+};
+
+} // namespace troupe::client
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::member_reply)
+
+namespace troupe::client {
+
+namespace {
+
+using member_internal = group_member_actor::extend<caf::reacts_to<view_update>, caf::reacts_to<member_reply>>;
+
+class member_state {
+public:
+  static inline const char* name = "group_member";
+
+  explicit member_state(member_internal::pointer self) : self_(self), timer_(self, [this] { step(); }) {}
+  ~member_state() {
+    self_->demonitor(listener_.address());
+    self_->demonitor(cluster_.views.address());
+  }
+
+  member_internal::behavior_type start(const cluster_access& cluster, group_options options,
+                                       const group_listener& listener) {
+    cluster_ = cluster;
+    listener_ = listener;
+    core_.emplace(std::move(options));
+    self_->send(cluster_.views, view_subscription{self_});
+    self_->monitor(listener_);
+    self_->monitor(cluster_.views);
+    self_->set_down_handler([this](caf::down_msg& down) {
+      if (down.source == listener_.address())
+        return close({.timeout_ms = orphan_close_ms});
+      core_->disconnect();
+      step();
+    });
+    return {
+        [this](member_reply& m) {
+          core_->on_response(m.id, m.response, timer_.now_ms());
+          step();
+        },
+        [this](const view_update& m) {
+          core_->on_image(m.view->image);
+          step();
+        },
+        [this](rebalance_done& m) {
+          core_->acknowledge(m.id, std::move(m.offsets), timer_.now_ms());
+          step();
+        },
+        [this](request_rebalance& m) {
+          core_->set_user_data(std::move(m.user_data));
+          step();
+        },
+        [this](commit_offsets& m) { return await(commits_, core_->commit(std::move(m.offsets), timer_.now_ms())); },
+        [this](fetch_committed& m) { return await(fetches_, core_->fetch(std::move(m.partitions), timer_.now_ms())); },
+        [this](close_member& m) {
+          auto promise = closers_.emplace_back(self_->make_response_promise<member_closed>());
+          close(std::move(m));
+          return promise;
+        },
+    };
+  }
+
+private:
+  static constexpr std::int64_t orphan_close_ms = 2'000;
+
+  template <class T>
+  using promises = std::map<std::uint64_t, caf::typed_response_promise<T>>;
+
+  template <class T>
+  caf::typed_response_promise<T> await(promises<T>& waiting, std::uint64_t ticket) {
+    auto promise = waiting[ticket] = self_->make_response_promise<T>();
+    step();
+    return promise;
+  }
+
+  void close(close_member request) {
+    core_->close(std::move(request.offsets), request.remove_static_member,
+                 timer_.now_ms() + std::clamp<std::int64_t>(request.timeout_ms, 1, day_ms));
+    step();
+  }
+
+  void step() {
+    auto now = timer_.now_ms();
+    for (auto& effect : core_->advance(now))
+      std::visit([this](auto& one) { apply(one); }, effect);
+    timer_.set(core_->due_at_ms(now));
+  }
+
+  const std::string& group() const { return core_->state().options.group_id; }
+
+  void apply(member_core::request& request) {
+    send_variant<member_response>(cluster_, destination::group_coordinator(group()), std::move(request.body),
+                                  {request.timeout_ms, request.max_version, !request.is_retry},
+                                  [me = member_internal{self_}, id = request.id](result<member_response> response) {
+                                    caf::anon_send(me, member_reply{id, std::move(response)});
+                                  });
+  }
+  void apply(member_core::assigned& event) {
+    auto& member = core_->state();
+    self_->send(listener_,
+                partitions_assigned{event.id, std::move(event.added), member.owned, std::move(event.committed),
+                                    member.identity, member.assignor_data, self_});
+  }
+  void apply(member_core::revoked& event) {
+    self_->send(listener_,
+                partitions_revoked{event.id, std::move(event.partitions), event.lost, core_->state().identity, self_});
+  }
+  void apply(const member_core::failed& event) { self_->send(listener_, group_failed{event.why}); }
+  void apply(const member_core::warning& event) { spdlog::warn("group {}: {}", group(), event.text); }
+  void apply(offset_queue::outcome& outcome) {
+    if (auto commit = commits_.extract(outcome.ticket))
+      commit.mapped().deliver(offsets_committed{outcome.what});
+    else if (auto fetch = fetches_.extract(outcome.ticket))
+      fetch.mapped().deliver(committed_fetched{std::move(outcome.offsets), outcome.what});
+  }
+  void apply(const member_core::closed& event) {
+    for (auto& promise : closers_)
+      promise.deliver(member_closed{event.what});
+    self_->quit();
+  }
+
+  member_internal::pointer self_;
+  remote::deadline_timer timer_;
+  cluster_access cluster_;
+  group_listener listener_;
+  std::optional<member_core> core_;
+  promises<offsets_committed> commits_;
+  promises<committed_fetched> fetches_;
+  std::vector<caf::typed_response_promise<member_closed>> closers_;
+};
+
+} // namespace
+
+result<group_member_actor> spawn_group_member(caf::actor_system& system, const cluster_access& cluster,
+                                              group_options options, const group_listener& listener) {
+  if (auto good = check(options); !good)
+    return fail(std::move(good));
+  if (!listener)
+    return fail(errc::invalid_argument, "listener: must not be null");
+  return system.spawn([=](member_internal::stateful_pointer<member_state> self) {
+    return self->state.start(cluster, options, listener);
+  });
+}
+
+} // namespace troupe::client

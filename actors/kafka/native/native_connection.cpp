@@ -1,0 +1,91 @@
+#include "actors/kafka/native/native_connection.hpp"
+
+#include "actors/kafka/server/session_behavior.hpp"
+
+#include <deque>
+#include <optional>
+
+namespace troupe::kafka {
+
+namespace {
+
+class native_connection_state {
+public:
+  static inline const char* name = "native_connection";
+
+  explicit native_connection_state(caf::event_based_actor* self) : self_(self) {}
+  ~native_connection_state() { self_->demonitor(client_.address()); }
+
+  caf::behavior start(session_environment environment, view_ptr view, const caf::actor& client) {
+    client_ = client;
+    environment.self = caf::actor_cast<session_client>(self_);
+    session_.emplace(std::move(environment), std::move(view));
+    self_->monitor(client_);
+    self_->set_down_handler([this](caf::down_msg&) { self_->quit(); });
+    self_->send(client_, stream_frame{stream_frame::kind::opened});
+    auto deliver = [this](auto& message) {
+      session_->on(message);
+      pump();
+    };
+    return session_handlers(
+        deliver, [this](stream_frame& frame) { on_frame(frame); }, [this](caf::tick_atom) { on_tick(); });
+  }
+
+private:
+  static constexpr std::chrono::milliseconds tick_interval{100};
+
+  void on_frame(stream_frame& frame) {
+    if (frame.what == stream_frame::kind::closed)
+      return self_->quit();
+    input_.push_back(std::move(frame.data));
+    pump();
+  }
+
+  void on_tick() {
+    is_ticking_ = false;
+    session_->tick();
+    pump();
+  }
+
+  void pump() {
+    for (write(); !input_.empty() && session_->wants_input(); write()) {
+      session_->receive(input_.front().view());
+      owed_bytes_ += static_cast<std::uint32_t>(input_.front().size());
+      input_.pop_front();
+    }
+    if (owed_bytes_ >= stream_window_bytes / 4)
+      self_->send(client_, stream_frame{stream_frame::kind::credit, {}, std::exchange(owed_bytes_, 0)});
+    if (session_->failed()) {
+      self_->send(client_, stream_frame::closing(session_->failure()));
+      self_->quit();
+    } else if ((!session_->idle() || !input_.empty()) && !std::exchange(is_ticking_, true)) {
+      self_->delayed_send(self_, tick_interval, caf::tick_atom::value);
+    }
+  }
+
+  // Responses need no window: a client reserves memory for a fetch before it sends it.
+  void write() {
+    std::vector<char> out;
+    for (session_->drain(out, stream_window_bytes); !out.empty(); session_->drain(out, stream_window_bytes)) {
+      self_->send(client_, stream_frame{stream_frame::kind::data, bytes::copy_of({out.data(), out.size()})});
+      out.clear();
+    }
+  }
+
+  caf::event_based_actor* self_;
+  caf::actor client_;
+  std::optional<session> session_;
+  std::deque<bytes> input_; ///< bounded by the client's window
+  std::uint32_t owed_bytes_ = 0;
+  bool is_ticking_ = false;
+};
+
+} // namespace
+
+caf::actor spawn_native_connection(caf::actor_system& system, session_environment environment, view_ptr view,
+                                   const caf::actor& client) {
+  return system.spawn(
+      [=](caf::stateful_actor<native_connection_state>* self) { return self->state.start(environment, view, client); });
+}
+
+} // namespace troupe::kafka

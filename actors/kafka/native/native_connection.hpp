@@ -1,0 +1,13 @@
+// The broker's end of a native stream: hosts a session, so requests pass the same dispatch table as those of a socket.
+#pragma once
+
+#include "actors/interface/native_stream.hpp"
+#include "actors/kafka/server/session.hpp"
+
+namespace troupe::kafka {
+
+/// Exchanges stream frames with `client` and terminates with it. The caller forwards view updates.
+caf::actor spawn_native_connection(caf::actor_system& system, session_environment environment, view_ptr view,
+                                   const caf::actor& client);
+
+} // namespace troupe::kafka

@@ -1,0 +1,30 @@
+#include "actors/remote/cluster_connection.hpp"
+
+#include "actors/remote/gateway.hpp"
+#include "actors/remote/native_link.hpp"
+#include "actors/remote/request_router.hpp"
+
+namespace troupe::remote {
+
+cluster_connection::cluster_connection(caf::actor_system& system, gateway_settings settings) {
+  auto root = system.spawn(gateway, settings);
+  auto router = spawn_request_router(system, {settings.options, settings.servers, settings.open, root});
+  access_.reset(new cluster_access{root, root, root, nullptr, router}, [](const cluster_access* owned) {
+    caf::anon_send_exit(owned->requests, caf::exit_reason::user_shutdown);
+    caf::anon_send_exit(owned->views, caf::exit_reason::user_shutdown);
+    delete owned;
+  });
+}
+
+cluster_connection connect_in_node(caf::actor_system& system, const caf::actor& listener,
+                                   const security::principal& principal) {
+  gateway_settings settings;
+  settings.servers = {any_native_broker()};
+  settings.open = native_links(listener, principal);
+  // Neither costs a system call.
+  settings.options.reconnect_backoff_max_ms = 200;
+  settings.options.metadata_max_age_ms = 200;
+  return {system, std::move(settings)};
+}
+
+} // namespace troupe::remote

@@ -1,0 +1,3 @@
+troupe_test(client_groups
+  SOURCES ../native/places.cpp ../remote/relay.cpp
+  ROOMS actors/client actors/node actors/remote actors/testing)
