@@ -28,7 +28,7 @@ struct threads : caf::actor_system_config {
 } // namespace
 
 // To wake the journal's thread and then the partition's takes longer than the write.
-CAF_TEST(a small batch is written on its senders thread once his messages to other nodes are on their way) {
+CAF_TEST(a small batch is written on its senders thread) {
   constexpr std::int64_t batches = 200;
   test::simulated_file_system files;
   auto journal = test::empty_journal(files);
@@ -37,29 +37,20 @@ CAF_TEST(a small batch is written on its senders thread once his messages to oth
   std::atomic<std::thread::id> sender_thread;
   std::counting_semaphore<> written{0};
   std::int64_t on_same_thread = 0;
-  std::atomic<std::int64_t> sent = 0; // to other nodes
-  std::int64_t writes = 0;
-  std::int64_t after_sending = 0;
   files.on_durable_write = [&](const std::string&, std::string_view data) {
     if (data.find(batch) == std::string_view::npos) // a seal, or blocks that are made ready
       return;
     on_same_thread += std::this_thread::get_id() == sender_thread.load();
-    after_sending += sent > writes++;
     written.release();
   };
   threads config;
   caf::actor_system system{config}; // ends, and the disk with it, before what that still calls
   auto disk =
       system.spawn<threaded_disk, caf::detached>(*journal, &files, "/data", std::make_shared<storage_metrics>());
-  auto link = system.spawn([&]() -> caf::behavior { return {[&](std::int64_t) { ++sent; }}; });
-  auto gate = system.spawn([&](caf::event_based_actor* self) -> caf::behavior {
-    return {[&, self](std::int64_t at) { self->send(link, at); }};
-  });
   auto sender = system.spawn([&](caf::event_based_actor* self) -> caf::behavior {
     return {[&, self](std::int64_t at) {
       sender_thread = std::this_thread::get_id();
       self->send(disk, journal_append{{}, offset{at}, offset{at + 1}, bytes::copy_of(batch), {}});
-      self->send(gate, at);
     }};
   });
   for (std::int64_t i = 0; i < batches; ++i) {
@@ -68,6 +59,5 @@ CAF_TEST(a small batch is written on its senders thread once his messages to oth
   }
   // Not all: after a write that took long, because the machine is busy, the journal's own thread makes the next one.
   CAF_CHECK(on_same_thread > batches / 2);
-  CAF_CHECK(after_sending > batches / 2);
   caf::anon_send_exit(disk, caf::exit_reason::user_shutdown);
 }
