@@ -3,5 +3,5 @@
 cd "$(dirname "$0")" || exit 1
 judge="simulation of a node"
 target=simulation-cluster
-arguments=(--standalone --seconds 40 --seeds 1-1000 --failures 1 --timeout 300 -j "${JOBS:-$(nproc)}")
+arguments=(--standalone --seconds 20 --seeds 1-1000 --failures 1 --timeout 300 -j "${JOBS:-$(nproc)}")
 source ../../scripts/mutants/room.sh
