@@ -1,7 +1,7 @@
 # The command line: everything but the node itself, whose run_node() the executable brings along.
 find_package(nlohmann_json REQUIRED)
 troupe_library(cli EXCEPT main.cpp
-  DEPENDS actors/client actors/node actors/remote config runtime/base runtime/metadata runtime/security runtime/record runtime/storage runtime/wire
+  DEPENDS actors/worker actors/client actors/node actors/remote config runtime/base runtime/metadata runtime/security runtime/record runtime/storage runtime/wire
   LINK nlohmann_json::nlohmann_json)
 target_compile_definitions(troupe_cli PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")
 

@@ -117,6 +117,7 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   environment.controller = cluster.controller;
   environment.security = parts.ports.security;
   environment.budget = shared.budget;
+  environment.workers = shared.workers;
   environment.metrics = shared.kafka_metrics;
   environment.fetch_sessions = std::make_shared<kafka::fetch_session_cache>(parts.ports.seed, sessions);
   environment.options = std::move(options);

@@ -41,6 +41,7 @@ void node_supervisor_state::start_children() {
     return;
   }
   native_listener_ = cluster->native_listener;
+  worker_ = worker_child_of(system, *parts_, shared_, *cluster);
   parts_->watch.has_quorum->store(!cluster->gate); // a single node is its own quorum
   if (cluster->gate)
     self_->send(cluster->driver, quorum_subscription{self_});
@@ -79,7 +80,10 @@ void node_supervisor_state::on_ready(const node_access& access) {
     parts_->watch.phase->store(admin::node_phase::ready);
   if (access.partitions)
     caf::anon_send(native_listener_, kafka::serve_streams{access.sessions, access.partitions, access.view});
+  if (broker_ || parts_->options.is_worker_only())
+    children_.add(supervision::tree::worker, worker_);
   auto complete = access;
+  complete.sessions.workers = shared_.workers;
   complete.native_listener = native_listener_;
   events_.ready(complete);
 }
@@ -91,7 +95,7 @@ void node_supervisor_state::on_quorum(const quorum_leader& message) {
     parts_->watch.phase->store(admin::node_phase::ready);
   if (broker_)
     self_->send(broker_, message);
-  else if (!message.awaits_vote)
+  else if (parts_->options.is_worker_only() ? has_leader : !message.awaits_vote)
     on_ready({});
 }
 

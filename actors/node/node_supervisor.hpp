@@ -58,6 +58,7 @@ private:
   node_admin admin_;
   caf::actor native_listener_;
   broker_actor broker_;
+  supervision::child_options worker_;    ///< starts once the node is ready
   std::optional<meta_file_writer> meta_; ///< only without a broker
   phase phase_ = phase::starting;
   restart_backoff backoff_;

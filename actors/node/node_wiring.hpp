@@ -6,6 +6,7 @@
 #include "actors/node/node_parts.hpp"
 #include "actors/peer/peer_settings.hpp"
 #include "actors/supervision/supervisor.hpp"
+#include "runtime/worker/report.hpp"
 
 namespace troupe {
 
@@ -18,6 +19,7 @@ struct node_shared {
   std::shared_ptr<kafka::byte_budget> budget = std::make_shared<kafka::byte_budget>();
   coordinator_metrics_ptr group_metrics = std::make_shared<coordinator_metrics>();
   std::shared_ptr<kafka::kafka_metrics> kafka_metrics = std::make_shared<kafka::kafka_metrics>();
+  std::shared_ptr<worker::worker_board> workers = std::make_shared<worker::worker_board>();
 };
 
 /// The actors that connect one incarnation of a node to its cluster.
@@ -74,5 +76,8 @@ std::string admission_error(const node_parts& parts, const peer::welcome& welcom
 
 broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<const node_parts>& parts,
                            const node_shared& shared, const metadata_actors& cluster);
+
+supervision::child_options worker_child_of(caf::actor_system& system, const node_parts& parts,
+                                           const node_shared& shared, const metadata_actors& cluster);
 
 } // namespace troupe

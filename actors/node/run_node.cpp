@@ -9,6 +9,8 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
 
+#include <troupe/application.hpp>
+
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
@@ -144,6 +146,10 @@ int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t li
 } // namespace
 
 int run_node(const config::node_options& options, const std::function<void()>& when_ready) {
+  return run_node(options, {}, when_ready);
+}
+
+int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready) {
   end_at_signals();
   appoint_memory_heir();
   keep_memory();
@@ -151,6 +157,7 @@ int run_node(const config::node_options& options, const std::function<void()>& w
   take_descriptors();
   system_clock clock;
   node_ports ports{&storage::posix_file_system(), &clock, system_seed()};
+  ports.actor_types = std::make_shared<application>(types);
   stop_signals signals;
   ending end;
   node_system_config config{options.num_io_threads};

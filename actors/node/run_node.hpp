@@ -7,9 +7,13 @@
 
 namespace troupe {
 
+class application;
+
 /// Runs a node until it is told to stop. Gives the exit code of the process: 0 after an orderly stop;
 /// otherwise the reason has been said in one sentence on standard error. `when_ready` is called on a thread of the node
 /// and must not block.
 int run_node(const config::node_options& options, const std::function<void()>& when_ready);
+/// With actor types besides the built-in ones.
+int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready);
 
 } // namespace troupe

@@ -48,11 +48,20 @@ inline constexpr child_spec
         group_coordinator  {"group_coordinator",   &coordinator_host,  restart,     0, dynamic},
           group            {"group",               &group_coordinator, restart,     0, dynamic},
       kafka_listener       {"kafka_listener",      &broker,            restart,     3},
-        connection         {"connection",          &kafka_listener,    temporary,   0, dynamic};
+        connection         {"connection",          &kafka_listener,    temporary,   0, dynamic},
+    worker                 {"worker",              &node,              restart,     4},
+      placed_actor         {"placed_actor",        &worker,            restart,     0, dynamic},
+        actor_membership   {"actor_membership",    &placed_actor,      escalate,    0, dynamic},
+        actor_instance     {"actor_instance",      &placed_actor,      restart,     0, dynamic},
+          actor_client     {"actor_client",        &actor_instance,    escalate,    0, dynamic},
+          actor_handler    {"actor_handler",       &actor_instance,    restart,     0, dynamic};
 
-/// Every row below the root.
+/// The rows that exist for each [[actor]]. Its definition sets the back-off and the restart limit of its handlers.
+inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_instance, &actor_client, &actor_handler};
+
+/// Every other row below the root.
 inline constexpr std::array all{
-  &native_listener, &native_connection,
+  &native_listener, &native_connection, &worker,
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,

@@ -3,6 +3,7 @@
 #include "cli/commands.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/node/topic_maker.hpp"
+#include "cli/program.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -48,7 +49,7 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
   to.out.flush();
   auto server = client_address(*options);
   // Not again when the node begins a new life: somebody may have deleted one of them.
-  return run_node(*options, [&, is_first = true]() mutable {
+  return run_node(*options, program_types(), [&, is_first = true]() mutable {
     if (std::exchange(is_first, false) && server && !file->topics.empty() && !arguments.without_topics)
       make_topics_beside(*server, {file->topics, brokers_of(*file)});
   });

@@ -52,7 +52,7 @@ ROOMS = {
                            "runtime/base", "runtime/client", "runtime/metadata", "runtime/worker"],
     "actors/simulated": ["actors/interface", "runtime/base"],
     "actors/testing": ["*"],
-    "cli": ["actors/node", "actors/client:delivery_queue", "actors/remote:error_codes", "runtime/base",
+    "cli": ["actors/worker", "actors/node", "actors/client:delivery_queue", "actors/remote:error_codes", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config"],
 }

@@ -6,7 +6,7 @@ std::optional<troupe::config::node_options> latest_node_options;
 
 namespace troupe {
 
-int run_node(const config::node_options& options, const std::function<void()>&) {
+int run_node(const config::node_options& options, const troupe::application&, const std::function<void()>&) {
   latest_node_options = options;
   return 7;
 }

@@ -1,0 +1,46 @@
+// The settings of a node's worker, from the node's options.
+#include "actors/node/node_wiring.hpp"
+#include "actors/remote/cluster_connection.hpp"
+#include "actors/worker/state_actor.hpp"
+#include "actors/worker/worker.hpp"
+
+namespace troupe {
+
+namespace {
+
+/// Only a fallback: a node that dies is evicted from the groups at once.
+constexpr std::int64_t worker_session_timeout_ms = 10'000;
+
+} // namespace
+
+supervision::child_options worker_child_of(caf::actor_system& system, const node_parts& parts,
+                                           const node_shared& shared, const metadata_actors& cluster) {
+  const auto& options = parts.options;
+  worker::worker_settings settings;
+  settings.node = node_id{options.node_id};
+  settings.name = options.name;
+  settings.is_broker = options.is_broker();
+  if (parts.ports.actor_types)
+    settings.types = *parts.ports.actor_types;
+  settings.cache = cluster.cache;
+  settings.gate = cluster.gate;
+  settings.connect = [&system, listener = cluster.native_listener, clock = parts.ports.clock,
+                      fallback = options.native_principal](const std::optional<std::string>& name) {
+    auto principal = name ? security::principal{name->empty() ? fallback : *name} : security::principal::internal();
+    auto connection = remote::connect_in_node(system, listener, principal);
+    auto owner =
+        std::make_shared<std::pair<remote::cluster_connection, cluster_access>>(connection, connection.access());
+    owner->second.clock = clock;
+    return std::shared_ptr<const cluster_access>{owner, &owner->second};
+  };
+  settings.board = shared.workers;
+  settings.log = parts.watch.supervision;
+  settings.has_own_threads = parts.ports.own_threads;
+  settings.session_timeout_ms = std::min(std::max(worker_session_timeout_ms, options.group_min_session_timeout_ms),
+                                         options.group_max_session_timeout_ms);
+  settings.stop_timeout_ms = stage_timeout_of(options).count() / 2;
+  return {.start = [&system, settings]() -> result<caf::actor> { return worker::spawn_worker(system, settings); },
+          .stop = worker::ask_to_finish};
+}
+
+} // namespace troupe

@@ -1,0 +1,43 @@
+// A position in a fetched batch.
+#pragma once
+
+#include <troupe/group_types.hpp>
+#include <troupe/message.hpp>
+#include <troupe/record_batch.hpp>
+
+namespace troupe::worker {
+
+class batch_cursor {
+public:
+  explicit batch_cursor(client::record_batch records)
+      : input_{records.topic(), records.partition()}, end_{records.next_offset(), records.last_epoch()} {
+    auto batch = std::make_shared<const client::record_batch>(std::move(records));
+    at_ = batch->begin();
+    message_.topic_ = batch->topic();
+    message_.partition_ = batch->partition().value();
+    message_.batch_ = std::move(batch);
+  }
+  /// No records, only progress: past transaction markers, for example.
+  batch_cursor(client::named_partition input, offset next) : input_(std::move(input)), end_{next} {}
+
+  const client::named_partition& input() const noexcept { return input_; }
+  bool is_at_end() const noexcept { return at_ == client::record_batch::iterator{}; }
+  /// Where to resume if everything before the cursor is handled.
+  client::group_offset position() const { return is_at_end() ? end_ : client::group_offset{at_->offset}; }
+
+  const message& current() {
+    message_.offset_ = at_->offset.value();
+    message_.timestamp_ = at_->timestamp.value();
+    message_.record_ = at_->raw;
+    return message_;
+  }
+  void advance() { ++at_; }
+
+private:
+  client::named_partition input_;
+  client::group_offset end_;
+  client::record_batch::iterator at_;
+  message message_;
+};
+
+} // namespace troupe::worker

@@ -1,0 +1,57 @@
+#include "actors/worker/call_state.hpp"
+
+namespace troupe::worker {
+
+context::timer_id timer_queue::add(std::int64_t due_ms, std::int64_t period_ms, context::timer_action action) {
+  if (timers_.size() >= timers_max)
+    throw std::length_error{"an instance may have at most " + std::to_string(timers_max) + " timers"};
+  timers_.emplace(++last_id_, timer{due_ms, period_ms, std::make_shared<context::timer_action>(std::move(action))});
+  schedule_.emplace(due_ms, last_id_);
+  return last_id_;
+}
+
+void timer_queue::cancel(context::timer_id id) {
+  if (auto found = timers_.extract(id))
+    schedule_.erase({found.mapped().due_ms, id});
+}
+
+std::optional<std::int64_t> timer_queue::next_due_ms() const {
+  return schedule_.empty() ? std::nullopt : std::optional{schedule_.begin()->first};
+}
+
+std::shared_ptr<context::timer_action> timer_queue::pop(std::int64_t now_ms) {
+  if (schedule_.empty() || schedule_.begin()->first > now_ms)
+    return nullptr;
+  auto id = schedule_.extract(schedule_.begin()).value().second;
+  auto& due = timers_.at(id);
+  auto action = due.action;
+  if (due.period_ms == 0) {
+    timers_.erase(id);
+  } else {
+    due.due_ms += ((now_ms - due.due_ms) / due.period_ms + 1) * due.period_ms;
+    schedule_.emplace(due.due_ms, id);
+  }
+  return action;
+}
+
+const clock_port& call_state::clock() const {
+  static const system_clock real_time;
+  return settings.clock ? *settings.clock : real_time;
+}
+
+void call_state::accept() {
+  stores.accept();
+  outputs.accept();
+  if (!tentative_commits.empty())
+    for (auto& [input, position] : std::exchange(tentative_commits, {}))
+      manual_commits[input] = position;
+}
+
+void call_state::roll_back() {
+  stores.roll_back();
+  outputs.roll_back();
+  tentative_commits.clear();
+  wants_stop = false;
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,93 @@
+// What lies behind a troupe::context. The handler's thread owns it during a step and the processor between steps; only
+// `progress` is shared. After a timeout it is left to the thread that did not return.
+#pragma once
+
+#include "actors/worker/batch_cursor.hpp"
+#include "actors/worker/output_buffer.hpp"
+#include "runtime/base/clock.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/failure_tracker.hpp"
+#include "runtime/worker/state_store.hpp"
+
+#include <troupe/context.hpp>
+
+#include <atomic>
+#include <set>
+
+namespace troupe::worker {
+
+constexpr std::size_t call_output_max_bytes = 64 * limits::mib;
+constexpr std::size_t timers_max = 100'000;
+
+/// Thrown by a store that is full. The record is not at fault, so it does not become a dead letter.
+struct store_full : std::length_error {
+  using std::length_error::length_error;
+};
+
+class timer_queue {
+public:
+  /// A period of 0 makes it fire once.
+  context::timer_id add(std::int64_t due_ms, std::int64_t period_ms, context::timer_action action);
+  void cancel(context::timer_id id);
+  std::optional<std::int64_t> next_due_ms() const;
+  /// Removes or reschedules the earliest timer that is due; null if there is none. Missed periods are skipped.
+  std::shared_ptr<context::timer_action> pop(std::int64_t now_ms);
+
+private:
+  struct timer {
+    std::int64_t due_ms;
+    std::int64_t period_ms;
+    std::shared_ptr<context::timer_action> action;
+  };
+
+  std::map<context::timer_id, timer> timers_;
+  std::set<std::pair<std::int64_t, context::timer_id>> schedule_;
+  context::timer_id last_id_ = 0;
+};
+
+struct call_settings {
+  metadata::actor_definition definition;
+  std::int32_t instance = 0;
+  const clock_port* clock = nullptr; ///< null: the system clock
+  bool has_stores = false;
+  bool commits_manually = false;
+};
+
+struct call_progress {
+  std::atomic<std::uint64_t> calls{0};
+  std::atomic<std::int64_t> record_offset{0};
+  std::atomic<bool> should_yield{false}; ///< ends the step after the current call
+  std::atomic<int> thread{0};            ///< the kernel's id of the handler's own thread
+};
+
+class call_state {
+public:
+  explicit call_state(call_settings given)
+      : settings(std::move(given)), stores(static_cast<std::size_t>(settings.definition.store_max_bytes)) {}
+
+  const clock_port& clock() const;
+  std::int64_t monotonic_ms() const { return clock().monotonic_ns() / ns_per_ms; }
+
+  /// One of these ends each call.
+  void accept();
+  void roll_back();
+
+  struct typed_store {
+    std::string name;
+    const std::type_info* type;
+    std::shared_ptr<void> object;
+  };
+
+  const call_settings settings;
+  call_progress progress;
+  state_store stores;
+  std::vector<typed_store> typed_stores;
+  timer_queue timers;
+  output_buffer outputs;
+  client::offset_map tentative_commits;
+  client::offset_map manual_commits;
+  bool wants_stop = false;
+};
+
+} // namespace troupe::worker

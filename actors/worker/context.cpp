@@ -1,0 +1,121 @@
+// The out-of-line parts of the headers that handlers use.
+#include "actors/worker/call_state.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+#include <troupe/application.hpp>
+
+#include <algorithm>
+
+namespace troupe {
+
+namespace {
+
+constexpr std::size_t quoted_data_max_bytes = 40;
+constexpr std::chrono::milliseconds timer_delay_max = std::chrono::years{100};
+
+} // namespace
+
+decode_error::decode_error(std::string_view expected, std::string_view data, std::string_view reason)
+    : std::runtime_error("cannot decode '" + printable(data.substr(0, quoted_data_max_bytes))
+                         + (data.size() > quoted_data_max_bytes ? "...' as " : "' as ") + std::string{expected}
+                         + (reason.empty() ? "" : ": ") + std::string{reason}) {}
+
+std::optional<std::string_view> message::header(std::string_view name) const {
+  std::optional<std::string_view> last;
+  for (const auto& one : headers())
+    if (one.key == name)
+      last = one.value;
+  return last;
+}
+
+application& application::add(std::string name, handler_type type) {
+  if (name.empty() || types_.contains(name))
+    throw std::invalid_argument{"the actor type name '" + name + "' is empty or already added"};
+  types_.emplace(std::move(name), std::move(type));
+  return *this;
+}
+
+// --- stores ---
+
+const std::string* detail::byte_store::find(std::string_view key) const { return table_->find(key); }
+std::vector<std::string> detail::byte_store::keys() const { return table_->sorted_keys(); }
+std::size_t detail::byte_store::size() const { return table_->size(); }
+
+void detail::byte_store::set(std::string_view key, std::optional<std::string_view> value) {
+  auto stored = table_->set(key, value);
+  if (stored)
+    return;
+  if (stored.error() == errc::no_space)
+    throw worker::store_full{stored.error().detail};
+  throw std::length_error{stored.error().detail};
+}
+
+std::shared_ptr<void>& context::store_slot(std::string_view name, const std::type_info& type) {
+  for (auto& one : state_->typed_stores)
+    if (one.name == name && *one.type == type)
+      return one.object;
+  state_->typed_stores.push_back({std::string{name}, &type, nullptr});
+  return state_->typed_stores.back().object;
+}
+
+worker::state_table& context::table(std::string_view name) {
+  if (!state_->settings.has_stores)
+    throw std::logic_error{"a consumer or a stateless actor type has no stores: use an [[actor]] or cluster::run()"};
+  if (name.find(worker::state_name_separator) != std::string_view::npos)
+    throw std::invalid_argument{"the store name '" + std::string{name} + "' contains '/'"};
+  return state_->stores.table(name);
+}
+
+// --- records ---
+
+void context::send(std::string_view topic, const outgoing_message& what) {
+  if (outputs().empty()) {
+    if (auto problem = metadata::check_topic_name(topic); problem != errc::none)
+      throw std::invalid_argument{problem.message()};
+  } else if (std::ranges::find(outputs(), topic) == outputs().end()) {
+    throw std::invalid_argument{"topic '" + std::string{topic} + "' is not among the actor's outputs"};
+  }
+  auto record = worker::to_record(what);
+  if (state_->outputs.size_bytes() + client::credit_cost_bytes(record) > worker::call_output_max_bytes)
+    throw std::length_error{"one call of a handler may send at most 64 MiB: continue in a timer"};
+  state_->outputs.add(topic, std::move(record));
+}
+
+void context::commit(const message& handled) {
+  if (!state_->settings.commits_manually)
+    throw std::logic_error{"context::commit() needs a group consumer with commit_policy::manual"};
+  client::named_partition input{std::string{handled.topic()}, partition_id{handled.partition()}};
+  state_->tentative_commits[std::move(input)] = {offset{handled.offset() + 1}};
+}
+
+void context::stop() { state_->wants_stop = true; }
+
+// --- timers ---
+
+context::timer_id context::after(std::chrono::milliseconds delay, timer_action action) {
+  return state_->timers.add(state_->monotonic_ms() + std::clamp(delay, {}, timer_delay_max).count(), 0,
+                            std::move(action));
+}
+
+context::timer_id context::every(std::chrono::milliseconds period, timer_action action) {
+  if (period.count() <= 0)
+    throw std::invalid_argument{"the period of a timer must be at least 1 ms"};
+  period = std::min(period, timer_delay_max);
+  return state_->timers.add(state_->monotonic_ms() + period.count(), period.count(), std::move(action));
+}
+
+void context::cancel(timer_id timer) { state_->timers.cancel(timer); }
+std::int64_t context::now() const { return state_->clock().wall().value(); }
+
+// --- the definition ---
+
+const std::string& context::name() const { return state_->settings.definition.name; }
+std::int32_t context::instance() const { return state_->settings.instance; }
+bool context::is_exactly_once() const {
+  return state_->settings.definition.guarantee == metadata::actor_guarantee::exactly_once;
+}
+const std::vector<std::string>& context::outputs() const { return state_->settings.definition.outputs; }
+const metadata::actor_configs& context::options() const { return state_->settings.definition.options; }
+
+} // namespace troupe

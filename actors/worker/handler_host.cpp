@@ -1,0 +1,237 @@
+#include "actors/worker/handler_host.hpp"
+
+#include "actors/worker/state_actor.hpp"
+
+#include <troupe/actor_handler.hpp>
+
+#include <sys/prctl.h>
+#include <unistd.h>
+
+namespace troupe::worker {
+
+namespace {
+
+/// A step ends once it has produced this much, so that back-pressure applies.
+constexpr std::size_t step_output_bytes = 512 * limits::kib;
+constexpr int step_timers_max = 1'000;
+
+class handler_host {
+public:
+  static constexpr const char* name = "actor_handler";
+
+  handler_host(caf::event_based_actor* self, handler_host_settings settings)
+      : self_(self), settings_(std::move(settings)), state_(*settings_.state), context_(settings_.state) {}
+  ~handler_host() {
+    if (handler_)
+      destroy_handler();
+  }
+
+  caf::behavior start() {
+    if (settings_.has_own_thread)
+      ::prctl(PR_SET_NAME, name);
+    self_->set_down_handler([this](const caf::down_msg& down) { on_actor_error(down.reason); });
+    return {[this](handler_step& step) {
+      step_ = std::move(step);
+      resume();
+    }};
+  }
+
+private:
+  void resume() {
+    try {
+      run_step();
+    } catch (const decode_error& thrown) {
+      on_failure({.error = thrown.what(), .is_undecodable = true});
+    } catch (const store_full& thrown) {
+      on_failure({.error = thrown.what(), .is_instance_fault = true});
+    } catch (const std::exception& thrown) {
+      on_failure({.error = thrown.what()});
+    } catch (...) {
+      on_failure({.error = "the handler threw an exception that is not a std::exception"});
+    }
+    if (!awaits_actor_)
+      self_->send(settings_.processor, std::exchange(step_, {}));
+  }
+
+  void run_step() {
+    using enum handler_step::kind;
+    if (actor_error_ && step_.what != stop)
+      throw std::runtime_error{*actor_error_};
+    switch (step_.what) {
+    case start:
+      return call([this] { create_handler(); });
+    case assignment:
+      return tell_assignment();
+    case records:
+      return handle_records();
+    case timers:
+      return fire_timers();
+    case flush:
+      return call([this] { handler_->flush(context_); });
+    case stop:
+      tell_assignment();
+      return destroy_handler();
+    }
+  }
+
+  void count_call() {
+    auto& calls = state_.progress.calls;
+    calls.store(calls.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed); // one writer, so no lock prefix
+  }
+
+  template <class F>
+  void call(const F& user_code) {
+    user_code();
+    state_.accept();
+    count_call();
+  }
+
+  bool should_yield() const {
+    return state_.wants_stop || state_.outputs.size_bytes() >= step_output_bytes
+           || state_.progress.should_yield.load(std::memory_order_relaxed);
+  }
+
+  void create_handler() {
+    state_.progress.thread = settings_.has_own_thread ? ::gettid() : 0;
+    handler_ = settings_.type.create();
+    step_.has_flush = handler_->has_flush();
+    if (auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
+      actor_ = spawning->spawn(self_->system());
+      if (!actor_)
+        throw std::logic_error{"the handler's factory returned a null actor"};
+      self_->monitor(actor_);
+    }
+    handler_->start(context_);
+  }
+
+  void destroy_handler() {
+    if (actor_)
+      caf::anon_send_exit(std::exchange(actor_, {}), caf::exit_reason::user_shutdown);
+    if (!awaits_actor_)
+      state_.timers = {}; // they may refer to the handler
+    handler_.reset();
+  }
+
+  void on_failure(handler_failure failure) {
+    if (step_.cursor && !step_.cursor->is_at_end() && !actor_ended_idle_) {
+      failure.input = step_.cursor->input();
+      failure.record_offset = step_.cursor->position().next.value();
+    }
+    step_.failure = std::move(failure);
+    destroy_handler();
+    state_.roll_back();
+  }
+
+  void tell_assignment() {
+    for (const auto& one : told_)
+      if (!step_.partitions.contains(one))
+        call([&] { handler_->revoked(one.topic, one.partition.value()); });
+    for (const auto& one : step_.partitions)
+      if (!told_.contains(one))
+        call([&] {
+          if (auto first = handler_->assigned(one.topic, one.partition.value()))
+            step_.starts[one] = offset{*first};
+        });
+    told_ = step_.partitions;
+  }
+
+  void fire_timers() {
+    auto now_ms = state_.monotonic_ms();
+    for (int fired = 0; fired == 0 || (fired < step_timers_max && !should_yield()); ++fired) {
+      auto action = state_.timers.pop(now_ms);
+      if (!action)
+        return;
+      call([&] { (*action)(context_); });
+    }
+  }
+
+  void handle_records() {
+    auto& cursor = *step_.cursor;
+    while (!cursor.is_at_end() && (step_.handled == 0 || !should_yield())) {
+      const auto& input = cursor.current();
+      state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
+      if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
+        return send_dead_letter(input, dead->second);
+      if (actor_)
+        return ask_actor(input);
+      handler_->handle(input, context_);
+      record_handled();
+    }
+  }
+
+  void record_handled() {
+    call([this] { step_.cursor->advance(); });
+    ++step_.handled;
+  }
+
+  /// It gets a new timestamp, so that retention counts from the failure.
+  void send_dead_letter(const message& input, const failed_record& failure) {
+    const auto& definition = state_.settings.definition;
+    const std::pair<std::string_view, std::string> origin[] = {
+        {"troupe.origin.topic", std::string{input.topic()}},
+        {"troupe.origin.partition", std::to_string(input.partition())},
+        {"troupe.origin.offset", std::to_string(input.offset())},
+        {"troupe.origin.timestamp", std::to_string(input.timestamp())},
+        {"troupe.group", definition.name},
+        {"troupe.attempts", std::to_string(failure.attempts)},
+        {"troupe.error", failure.error}};
+    auto letter = input.forwarded();
+    letter.timestamp = no_timestamp.value();
+    for (const auto& [key, value] : origin)
+      letter.headers.push_back({key, value});
+    state_.outputs.add(definition.dead_letter_topic, to_record(letter));
+    record_handled();
+    ++step_.dead_lettered;
+  }
+
+  /// Any response but an error counts, whatever its type.
+  void ask_actor(const message& input) {
+    awaits_actor_ = true;
+    self_->request(actor_, caf::infinite, input, context_)
+        .then([this] { on_actor_response(); },
+              [this](const caf::error& error) {
+                if (error == caf::sec::unexpected_response)
+                  on_actor_response();
+                else
+                  on_actor_error(error);
+              });
+  }
+
+  void on_actor_response() {
+    if (!std::exchange(awaits_actor_, false))
+      return;
+    record_handled();
+    resume();
+  }
+
+  void on_actor_error(const caf::error& error) {
+    if (actor_error_)
+      return;
+    actor_error_ = error ? self_->system().render(error) : "the handler actor exited";
+    actor_ended_idle_ = !awaits_actor_;
+    if (std::exchange(awaits_actor_, false))
+      resume();
+  }
+
+  caf::event_based_actor* self_;
+  handler_host_settings settings_;
+  call_state& state_;
+  context context_;
+  std::unique_ptr<troupe::detail::any_handler> handler_;
+  handler_step step_;
+  client::partition_set told_;
+  caf::actor actor_; ///< if the handler is a CAF actor
+  std::optional<std::string> actor_error_;
+  bool awaits_actor_ = false;
+  bool actor_ended_idle_ = false; ///< then no record is to blame
+};
+
+} // namespace
+
+caf::actor spawn_handler_host(caf::actor_system& system, handler_host_settings settings) {
+  if (settings.has_own_thread)
+    return spawn_state<handler_host, caf::detached>(system, std::move(settings));
+  return spawn_state<handler_host>(system, std::move(settings));
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,263 @@
+#include "actors/worker/instance.hpp"
+
+#include "actors/supervision/tree.hpp"
+#include "actors/worker/processor.hpp"
+#include "actors/worker/state_actor.hpp"
+#include "runtime/worker/changelog_mark.hpp"
+
+#include <troupe/transactional_producer.hpp>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::int64_t transaction_margin_ms = 15'000;
+constexpr std::int64_t transaction_timeout_max_ms = 900'000; // the default of transaction.max.timeout.ms
+constexpr std::int64_t abort_timeout_ms = 2'000;
+constexpr std::chrono::seconds restore_stall_time{30};
+constexpr std::chrono::milliseconds commit_retry_time{20};
+
+processor_settings processor_settings_of(const instance_settings& instance) {
+  const auto& actor = *instance.actor;
+  call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
+  return {{actor.type, std::move(calls), instance.history, actor.has_own_threads}};
+}
+
+class actor_instance final : processor_owner {
+public:
+  static constexpr const char* name = "actor_instance";
+
+  actor_instance(caf::event_based_actor* self, instance_settings settings)
+      : self_(self), settings_(std::move(settings)),
+        actor_(*settings_.actor), changelog_{changelog_topic(actor_.definition.name), partition_id{settings_.number}},
+        children_(self, name), writer_(self),
+        processor_(self, children_, writer_, *this, processor_settings_of(settings_)) {}
+
+  caf::behavior start() {
+    children_.log_to(actor_.log);
+    self_->set_down_handler([this](const caf::down_msg& down) { children_.on_down(down); });
+    self_->set_exit_handler([this](const caf::exit_msg& exit) {
+      if (std::ranges::find(readers_, exit.source) == readers_.end()) // a consumer that ends sends one to its handler
+        self_->quit(exit.reason);
+    });
+    settings_.history->status->set_state(instance_state::starting);
+    fence();
+    return {
+        [this](client::handed_batch& batch) { on_batch(batch); },
+        [this](const client::partition_notice& notice) { on_notice(notice); },
+        [this](const client::delivery_report& report) { on_report(report); },
+        [this](handler_step& step) { processor_.on_step(step); },
+        [this](const identity_changed& change) { settings_.identity = change.identity; },
+        [this](finish_work) { processor_.finish(); },
+    };
+  }
+
+private:
+  template <class Response, class Handle, class Request, class Then>
+  void ask(const Handle& to, Request request, Then then) {
+    // A client that terminates is handled by its supervisor.
+    self_->request(to, caf::infinite, std::move(request))
+        .then([then](Response& response) { then(response); }, [](const caf::error&) {});
+  }
+
+  /// Terminates the instance if `what` is an error.
+  bool failed(std::string_view action, const error& what) {
+    if (what != errc::none)
+      quit("cannot " + std::string{action} + ": " + what.message());
+    return what != errc::none;
+  }
+
+  // --- starting ---
+
+  void fence() {
+    if (!actor_.has_changelog() && !actor_.is_exactly_once())
+      return fetch_commit();
+    const auto& definition = actor_.definition;
+    auto timeout_ms = transaction_margin_ms;
+    if (actor_.is_exactly_once()) // the transaction is open while the handler runs
+      timeout_ms += definition.handler_timeout_ms + definition.commit_interval_ms;
+    auto producer = client::spawn_transactional_producer(
+        self_->system(), *actor_.cluster, processor_producer_options(),
+        {definition.name + "-" + std::to_string(settings_.number), std::min(timeout_ms, transaction_timeout_max_ms)});
+    if (!producer)
+      return quit(producer.error().message());
+    transactions_ = *producer;
+    auto abort = [](const caf::actor& to) { caf::anon_send(to, client::close_producer{abort_timeout_ms}); };
+    transactions_id_ = children_.add(supervision::tree::actor_client, {.stop = abort}, supervision::untyped(*producer));
+    ask<client::transaction_result>(transactions_, client::init_transactions{}, [this](const auto& outcome) {
+      if (!failed("initialize transactions", outcome.what))
+        fetch_commit();
+    });
+  }
+
+  void fetch_commit() {
+    ask<client::committed_fetched>(settings_.member, client::fetch_committed{settings_.partitions},
+                                   [this](auto& found) {
+                                     if (failed("fetch the committed offsets", found.what))
+                                       return;
+                                     offsets_ = std::move(found.offsets);
+                                     for (const auto& one : settings_.partitions)
+                                       offsets_.try_emplace(one, client::group_offset{offset{0}});
+                                     if (!actor_.has_changelog())
+                                       return start_processing();
+                                     changelog_end_ = marked_changelog_end(settings_.changelog, offsets_);
+                                     settings_.history->status->set_state(instance_state::restoring);
+                                     restorer_ = read({{changelog_.topic, changelog_.partition}});
+                                     watch_restore();
+                                   });
+  }
+
+  supervision::child_id read(std::vector<client::assignment> assignments) {
+    auto options = processor_consumer_options({.assignments = std::move(assignments)});
+    options.isolation = client::isolation_level::read_committed;
+    options.buffer_memory_bytes = 4 * limits::mib;
+    options.max_unanswered_bytes = 2 * limits::mib;
+    auto me = [self = self_->address()](caf::actor_system&) { return caf::actor_cast<client::batch_handler>(self); };
+    auto consumer = client::spawn_consumer(self_->system(), *actor_.cluster, std::move(options), me);
+    if (!consumer) {
+      quit(consumer.error().message());
+      return 0;
+    }
+    readers_.push_back(consumer->address());
+    return children_.add(supervision::tree::actor_client, {}, supervision::untyped(*consumer));
+  }
+
+  void watch_restore() {
+    supervision::run_after(self_, restore_stall_time, [this, before = restored_] {
+      if (restorer_ != 0 && restored_ == before)
+        quit("cannot restore the stores: " + changelog_.to_string() + " is readable up to offset "
+             + std::to_string(restored_.value()) + ", and the last commit needs "
+             + std::to_string(changelog_end_.value()));
+      else if (restorer_ != 0)
+        watch_restore();
+    });
+  }
+
+  void on_batch(client::handed_batch& batch) {
+    if (!is_changelog(batch.records.topic()))
+      return processor_.on_batch(batch);
+    if (restorer_ == 0)
+      return;
+    for (const auto& record : batch.records)
+      if (auto applied = processor_.stores().restore(record.key.value_or(""), record.value); !applied)
+        return quit("cannot restore " + changelog_.to_string() + " offset " + std::to_string(record.offset.value())
+                    + ": " + applied.error().detail);
+    restored_ = batch.records.next_offset();
+    self_->send(batch.from, client::batch_done{batch.id});
+  }
+
+  void on_notice(const client::partition_notice& notice) {
+    using enum client::partition_notice::kind;
+    if (!is_changelog(notice.topic) || notice.what == stopped) {
+      if (auto taken = processor_.on_notice(notice); !taken)
+        quit(taken.error().detail);
+    } else if (restorer_ != 0 && notice.what == end_of_partition && notice.next >= changelog_end_) {
+      children_.remove(std::exchange(restorer_, 0));
+      start_processing();
+    }
+  }
+
+  bool is_changelog(const std::string& topic) const { return actor_.has_changelog() && topic == changelog_.topic; }
+
+  void start_processing() {
+    if (actor_.is_exactly_once())
+      processor_.start(transactions_);
+    else if (auto outputs = client::spawn_producer(self_->system(), *actor_.cluster, processor_producer_options()))
+      processor_.start(children_.adopt(supervision::tree::actor_client, *outputs));
+    else
+      return quit(outputs.error().message());
+    if (actor_.definition.inputs.empty())
+      return;
+    processor_.assign(settings_.partitions);
+    std::vector<client::assignment> inputs;
+    for (const auto& [input, position] : offsets_)
+      inputs.push_back({input.topic, input.partition, client::start_point::at(position.next, position.last_epoch)});
+    read(std::move(inputs));
+  }
+
+  // --- committing ---
+
+  void commit(const client::offset_map& offsets) override {
+    for (const auto& [input, position] : offsets)
+      offsets_[input] = position;
+    std::vector<client::new_record> changes;
+    processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
+      changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
+    });
+    awaits_changelog_ = !changes.empty();
+    if (!awaits_changelog_)
+      return commit_offsets();
+    writer_.write(transactions_, changelog_.topic, std::move(changes), [this](const auto& delivery, const auto&) {
+      changelog_end_ = std::max(changelog_end_, delivery.base_offset + delivery.count);
+    });
+  }
+
+  void on_report(const client::delivery_report& report) {
+    if (auto written = writer_.on_report(report); !written)
+      quit(written.error().detail);
+    else if (writer_.is_idle() && std::exchange(awaits_changelog_, false))
+      commit_offsets();
+    else
+      processor_.advance();
+  }
+
+  void commit_offsets() {
+    if (!transactions_)
+      return ask<client::offsets_committed>(settings_.member, client::commit_offsets{offsets_},
+                                            [this](const auto& outcome) {
+                                              if (!failed("commit", outcome.what))
+                                                processor_.committed();
+                                            });
+    for (auto& [input, position] : offsets_) {
+      if (actor_.has_changelog())
+        position.metadata = changelog_mark(settings_.changelog, changelog_end_);
+      if (is_changelog(input.topic))
+        position.next = changelog_end_;
+    }
+    client::commit_transaction request{
+        .offsets = offsets_, .group = settings_.identity, .keep_open_on_rebalance = true};
+    ask<client::transaction_result>(transactions_, std::move(request), [this](const auto& outcome) {
+      if (outcome.what == errc::illegal_generation || outcome.what == errc::rebalance_in_progress)
+        supervision::run_after(self_, commit_retry_time,
+                               [this] { commit_offsets(); }); // until the transaction times out
+      else if (!failed("commit", outcome.what))
+        processor_.committed();
+    });
+  }
+
+  // --- ending ---
+
+  void on_processor_ended() override { quit(settings_.history->status->get().last_error); }
+
+  /// The parent learns from the status whether this is a failure, and whose.
+  void quit(const std::string& why) {
+    settings_.history->exit_reason = why;
+    processor_.abandon();
+    children_.remove(transactions_id_); // an open transaction would hold up read_committed consumers
+    self_->quit(caf::make_error(caf::sec::runtime_error, why));
+  }
+
+  caf::event_based_actor* self_;
+  instance_settings settings_;
+  const placed_settings& actor_;
+  client::named_partition changelog_;
+  supervision::supervisor children_;
+  output_writer writer_;
+  processor processor_;
+  client::transactional_producer_actor transactions_;
+  supervision::child_id transactions_id_ = 0;
+  supervision::child_id restorer_ = 0;
+  std::vector<caf::actor_addr> readers_;
+  client::offset_map offsets_;
+  offset restored_{0};
+  offset changelog_end_{0};
+  bool awaits_changelog_ = false;
+};
+
+} // namespace
+
+caf::actor spawn_instance(caf::actor_system& system, instance_settings settings) {
+  return spawn_state<actor_instance>(system, std::move(settings));
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,36 @@
+// One instance of an [[actor]].
+//
+//     fence the previous owner -> fetch the commit -> restore the stores -> process and commit, until finish_work
+//
+// Store changes and input offsets always commit in one transaction, so that an old owner cannot overwrite newer state.
+// With exactly-once the outputs join that transaction; otherwise they are written before it. Every commit carries the
+// group's generation. After any error the instance terminates, and its replacement starts from the last commit.
+#pragma once
+
+#include "actors/worker/handler_slot.hpp"
+#include "actors/worker/placed_settings.hpp"
+
+#include <troupe/group_member.hpp>
+
+namespace troupe::worker {
+
+struct instance_settings {
+  std::shared_ptr<const placed_settings> actor;
+  std::int32_t number = 0;
+  client::partition_set partitions;
+  topic_id changelog;
+  client::group_control member;
+  client::group_identity identity;
+  std::shared_ptr<instance_history> history;
+};
+
+/// To an instance that has kept its partitions through a rebalance.
+struct identity_changed {
+  client::group_identity identity;
+};
+
+caf::actor spawn_instance(caf::actor_system& system, instance_settings settings);
+
+} // namespace troupe::worker
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::identity_changed)

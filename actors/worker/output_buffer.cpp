@@ -1,0 +1,39 @@
+#include "actors/worker/output_buffer.hpp"
+
+namespace troupe::worker {
+
+client::new_record to_record(const outgoing_message& what) {
+  auto copy = [](std::optional<std::string_view> text) {
+    return text ? client::make_record(*text).value : std::nullopt;
+  };
+  client::new_record record{
+      copy(what.key), copy(what.value), {}, timestamp_ms{what.timestamp}, partition_id{what.partition}};
+  for (const auto& header : what.headers)
+    record.headers.push_back({std::string{header.key}, copy(header.value)});
+  return record;
+}
+
+void output_buffer::add(std::string_view topic, client::new_record record) {
+  auto found = records_.find(topic);
+  if (found == records_.end())
+    found = records_.try_emplace(std::string{topic}).first;
+  size_bytes_ += client::credit_cost_bytes(record);
+  found->second.push_back(std::move(record));
+  tentative_.push_back(&found->second);
+}
+
+void output_buffer::roll_back() {
+  for (auto* records : std::exchange(tentative_, {})) {
+    size_bytes_ -= client::credit_cost_bytes(records->back());
+    records->pop_back();
+  }
+  std::erase_if(records_, [](const auto& topic) { return topic.second.empty(); });
+}
+
+records_by_topic output_buffer::take() {
+  accept();
+  size_bytes_ = 0;
+  return std::exchange(records_, {});
+}
+
+} // namespace troupe::worker

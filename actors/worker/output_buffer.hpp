@@ -1,0 +1,33 @@
+// Records that wait to be handed to a producer, by topic.
+#pragma once
+
+#include <troupe/message.hpp>
+#include <troupe/new_record.hpp>
+
+#include <map>
+
+namespace troupe::worker {
+
+using records_by_topic = std::map<std::string, std::vector<client::new_record>, std::less<>>;
+
+/// Copies the bytes.
+client::new_record to_record(const outgoing_message& what);
+
+class output_buffer {
+public:
+  void add(std::string_view topic, client::new_record record);
+  /// Keeps the records added since the last accept() or roll_back().
+  void accept() noexcept { tentative_.clear(); }
+  void roll_back();
+  records_by_topic take();
+
+  /// By client::credit_cost_bytes.
+  std::size_t size_bytes() const noexcept { return size_bytes_; }
+
+private:
+  records_by_topic records_;
+  std::vector<std::vector<client::new_record>*> tentative_;
+  std::size_t size_bytes_ = 0;
+};
+
+} // namespace troupe::worker

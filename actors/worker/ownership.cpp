@@ -1,0 +1,64 @@
+#include "actors/worker/ownership.hpp"
+
+#include "runtime/record/partitioner.hpp"
+#include "runtime/worker/placement.hpp"
+
+namespace troupe::worker {
+
+namespace {
+
+/// Members learn of a rebalance from a heartbeat, so this is part of the failover time.
+constexpr std::int64_t ownership_heartbeat_ms = 200;
+
+client::group_assignment assign_instances(const metadata::actor_definition& actor,
+                                          const std::vector<client::member_subscription>& members,
+                                          const client::topic_leaders& topics) {
+  std::vector<instance_place> places;
+  std::vector<client::partition_set> inputs;
+  for (const auto& [topic, leaders] : topics)
+    for (std::size_t i = 0; i < leaders.size(); ++i) {
+      const client::named_partition input{topic, partition_id{static_cast<std::int32_t>(i)}};
+      auto instance = static_cast<std::size_t>(instance_of(input, actor.placement));
+      places.resize(std::max(places.size(), instance + 1));
+      inputs.resize(places.size());
+      inputs[instance].insert(input);
+      auto pins = actor.placement == metadata::actor_placement::with_leader
+                  && (actor.inputs.empty() || topic == actor.inputs.front());
+      for (std::size_t member = 0; member < members.size(); ++member) {
+        if (members[member].owned.contains(input))
+          places[instance].owner = member;
+        if (pins && members[member].instance_id == member_name_of(leaders[i]))
+          places[instance].pinned = member;
+      }
+    }
+  client::group_assignment assignment;
+  auto placed = place_instances(places, members.size(), record::murmur2(actor.name));
+  for (std::size_t instance = 0; instance < placed.size(); ++instance) {
+    const auto& member = members[placed[instance]];
+    for (const auto& input : inputs[instance])
+      if (member.topics.contains(input.topic)) // members differ while a changed definition spreads
+        assignment[member.member_id].partitions.insert(input);
+  }
+  return assignment;
+}
+
+} // namespace
+
+client::group_options ownership_options(const placed_settings& actor) {
+  const auto& definition = actor.definition;
+  client::group_options options;
+  options.group_id = definition.name;
+  options.topics = definition.inputs.empty() ? std::vector{changelog_topic(definition.name)} : definition.inputs;
+  if (actor.node)
+    options.group_instance_id = member_name_of(*actor.node);
+  options.protocol = client::group_protocol::classic;
+  options.assignors = {{"troupe-placement", std::bind_front(assign_instances, definition), true,
+                        definition.placement == metadata::actor_placement::with_leader}};
+  options.session_timeout_ms = actor.session_timeout_ms;
+  options.heartbeat_interval_ms = ownership_heartbeat_ms;
+  options.rebalance_timeout_ms = actor.stop_timeout_ms + actor.session_timeout_ms;
+  options.fetch_committed_offsets = false; // an instance must first fence the open transaction of its predecessor
+  return options;
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,274 @@
+#include "actors/worker/placed_actor.hpp"
+
+#include "actors/supervision/tree.hpp"
+#include "actors/worker/actor_topics.hpp"
+#include "actors/worker/instance.hpp"
+#include "actors/worker/ownership.hpp"
+#include "actors/worker/state_actor.hpp"
+#include "runtime/base/text.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::chrono::milliseconds changelog_retry_time{500};
+/// An obstacle that lasts this long is logged; it ends a client's job that has not started yet.
+constexpr std::chrono::seconds obstacle_patience{10};
+constexpr std::int64_t instance_backoff_max_ms = 2'000;
+constexpr std::int64_t leave_timeout_ms = 1'000;
+
+struct placed_actor_arguments {
+  placed_settings settings;
+  std::function<void(const error&)> on_error;
+};
+
+class placed_actor {
+public:
+  static constexpr const char* name = "placed_actor";
+
+  placed_actor(caf::event_based_actor* self, placed_actor_arguments arguments)
+      : self_(self), actor_(std::make_shared<placed_settings>(std::move(arguments.settings))),
+        on_error_(std::move(arguments.on_error)), children_(self, name) {}
+
+  caf::behavior start() {
+    children_.log_to(actor_->log);
+    const auto& views = actor_->cluster->views;
+    self_->monitor(views);
+    self_->set_down_handler([this](const caf::down_msg& down) {
+      if (!children_.on_down(down) && down.source == actor_->cluster->views)
+        self_->quit(down.reason);
+    });
+    self_->send(views, view_subscription{caf::actor_cast<view_subscriber>(self_)});
+    check_topics();
+    return {
+        [this](const view_update& update) {
+          image_ = update.view->image;
+          check_topics();
+        },
+        [this](const client::partitions_assigned& notice) { on_assigned(notice); },
+        [this](const client::partitions_revoked& notice) { on_revoked(notice); },
+        [this](const client::group_failed& notice) {
+          kill_instances();
+          finish({notice.why.code, "cannot join the group '" + actor_->definition.name + "': " + notice.why.message()});
+        },
+        [this](finish_work) { finish({}); },
+    };
+  }
+
+private:
+  struct owned_instance {
+    client::partition_set partitions;
+    topic_id changelog;
+    std::shared_ptr<instance_history> history;
+    supervision::child_id id = 0;
+    caf::actor running{};
+    restart_backoff backoff{};
+    bool is_leaving = false;
+  };
+
+  // --- topics ---
+
+  void check_topics() {
+    auto missing = missing_changelog(*actor_, *image_);
+    has_topics_ = missing && !*missing;
+    if (!missing || has_topics_)
+      show_obstacle(missing ? error{} : missing.error());
+    else if (!std::exchange(is_creating_, true))
+      create_changelog(self_, *actor_, **missing, [this](const std::string& why) {
+        if (!has_topics_)
+          show_obstacle({errc::invalid_config, why});
+        supervision::run_after(self_, changelog_retry_time, [this] {
+          is_creating_ = false;
+          check_topics();
+        });
+      });
+    if (has_topics_ && !member_ && !is_finishing_)
+      join();
+    reconcile();
+  }
+
+  void show_obstacle(const error& what) {
+    if (what.detail == (obstacle_ ? obstacle_->get().last_error : ""))
+      return;
+    obstacle_ = nullptr;
+    if (what.detail.empty())
+      return;
+    obstacle_ = actor_->statuses->add({.actor = actor_->definition.name, .last_error = what.detail});
+    supervision::run_after(self_, obstacle_patience, [this, what, shown = std::weak_ptr{obstacle_}] {
+      if (shown.expired())
+        return;
+      if (actor_->node || member_)
+        spdlog::warn("actor {}: waiting to start: {}", actor_->definition.name, what.detail);
+      else
+        finish(what);
+    });
+  }
+
+  topic_id changelog_id() const {
+    const auto* topic =
+        actor_->has_changelog() ? image_->find_topic(changelog_topic(actor_->definition.name)) : nullptr;
+    return topic ? topic->id : topic_id{};
+  }
+
+  // --- the group ---
+
+  void join() {
+    auto member = client::spawn_group_member(self_->system(), *actor_->cluster, ownership_options(*actor_),
+                                             caf::actor_cast<client::group_listener>(self_));
+    if (!member)
+      return finish(member.error());
+    member_ = *member;
+    auto leave = [](const caf::actor& to) { caf::anon_send(to, client::close_member{{}, leave_timeout_ms, true}); };
+    children_.adopt(supervision::tree::actor_membership, member_, {.stop = leave});
+  }
+
+  void on_assigned(const client::partitions_assigned& notice) {
+    owned_ = notice.owned;
+    set_identity(notice.identity);
+    self_->send(member_, client::rebalance_done{notice.id});
+    reconcile();
+  }
+
+  void on_revoked(const client::partitions_revoked& notice) {
+    std::erase_if(owned_, [&](const auto& one) { return notice.partitions.contains(one); });
+    if (notice.lost)
+      kill_instances();
+    set_identity(notice.identity);
+    revocation_ = notice.id;
+    reconcile();
+  }
+
+  void set_identity(const client::group_identity& identity) {
+    identity_ = identity;
+    for (auto& [number, one] : instances_)
+      if (one.running)
+        self_->send(one.running, identity_changed{identity});
+  }
+
+  // --- instances ---
+
+  /// Stops and starts instances until they match the owned partitions.
+  void reconcile() {
+    std::map<std::int32_t, client::partition_set> wanted;
+    if (!is_finishing_)
+      for (const auto& input : owned_)
+        wanted[instance_of(input, actor_->definition.placement)].insert(input);
+    for (auto next = instances_.begin(); next != instances_.end();) {
+      auto& [number, one] = *next++;
+      if (has_topics_ && one.changelog != changelog_id())
+        remove_instance(number); // the changelog was deleted, so the stores no longer match it
+      else if (auto found = wanted.find(number); found == wanted.end() || found->second != one.partitions)
+        release(number);
+    }
+    for (auto& [number, partitions] : wanted)
+      if (has_topics_ && !instances_.contains(number))
+        add_instance(number, std::move(partitions));
+    if (std::ranges::any_of(instances_, [](const auto& one) { return one.second.is_leaving; }))
+      return;
+    if (revocation_)
+      self_->send(member_, client::rebalance_done{*std::exchange(revocation_, {})});
+    if (is_finishing_)
+      children_.stop(std::chrono::milliseconds{2 * leave_timeout_ms}, [this] { self_->quit(exit_reason_); });
+  }
+
+  void add_instance(std::int32_t number, client::partition_set partitions) {
+    const auto& definition = actor_->definition;
+    auto history = std::make_shared<instance_history>(definition, actor_->statuses->add({definition.name, number}));
+    auto& one = instances_[number] = {std::move(partitions), changelog_id(), history};
+    auto spawn = [this, number, &one]() -> result<caf::actor> {
+      one.running = spawn_instance(self_->system(),
+                                   {actor_, number, one.partitions, one.changelog, member_, identity_, one.history});
+      return one.running;
+    };
+    one.id = children_.add(supervision::tree::actor_instance,
+                           {.instance = definition.name + "-" + std::to_string(number),
+                            .start = spawn,
+                            .on_failure = [this, number](const std::string& why) { on_instance_ended(number, why); },
+                            .backoff_ms = [history] { return history->restart_delay_ms; }});
+  }
+
+  void release(std::int32_t number) {
+    auto& one = instances_.at(number);
+    if (!one.running)
+      return remove_instance(number);
+    if (std::exchange(one.is_leaving, true))
+      return;
+    self_->send(one.running, finish_work{});
+    supervision::run_after(self_, std::chrono::milliseconds{actor_->stop_timeout_ms}, [this, number, id = one.id] {
+      if (auto found = instances_.find(number); found != instances_.end() && found->second.id == id) {
+        spdlog::warn("actor {}: instance {} did not commit within {} ms: stopping it", actor_->definition.name, number,
+                     actor_->stop_timeout_ms);
+        remove_instance(number);
+        reconcile();
+      }
+    });
+  }
+
+  void remove_instance(std::int32_t number) {
+    children_.remove(instances_.at(number).id);
+    instances_.erase(number);
+  }
+
+  void kill_instances() {
+    while (!instances_.empty())
+      remove_instance(instances_.begin()->first);
+  }
+
+  /// The restart policy is about the handler. An instance that failed for the cluster's sake always restarts.
+  void on_instance_ended(std::int32_t number, const std::string& why) {
+    auto& one = instances_.at(number);
+    one.running = nullptr;
+    auto status = one.history->status->get();
+    auto reason = std::exchange(one.history->exit_reason, {});
+    auto has_failed = status.state == instance_state::failed;
+    if (one.is_leaving) {
+      remove_instance(number);
+      reconcile();
+    } else if (has_failed || status.state == instance_state::stopped) {
+      children_.remove(one.id); // it keeps its partitions, or it would fail on the next node too
+      if (!actor_->node)
+        finish(has_failed ? error{errc::invalid_record, status.last_error} : error{});
+      else if (has_failed)
+        spdlog::error("actor {0}: instance {1} failed ({2}): not restarting it until `troupe actor restart {0}`",
+                      status.actor, number, status.last_error);
+    } else if (status.state != instance_state::restarting) {
+      auto delay_ms = one.backoff.died(self_->clock().now().time_since_epoch() / std::chrono::milliseconds{1});
+      one.history->note_failure(printable(reason.empty() ? why : reason), std::min(delay_ms, instance_backoff_max_ms));
+    }
+  }
+
+  void finish(const error& why) {
+    if (!std::exchange(is_finishing_, true) && why != errc::none) {
+      exit_reason_ = caf::make_error(caf::sec::runtime_error, why.detail);
+      on_error_(why);
+    }
+    reconcile();
+  }
+
+  caf::event_based_actor* self_;
+  std::shared_ptr<const placed_settings> actor_;
+  std::function<void(const error&)> on_error_;
+  supervision::supervisor children_;
+  metadata::image_ptr image_ = metadata::metadata_image::empty();
+  status_entry obstacle_;
+  client::group_member_actor member_;
+  client::group_identity identity_;
+  client::partition_set owned_;
+  std::optional<std::uint64_t> revocation_; ///< the notice to answer once no instance is leaving
+  std::map<std::int32_t, owned_instance> instances_;
+  caf::error exit_reason_;
+  bool has_topics_ = false;
+  bool is_creating_ = false;
+  bool is_finishing_ = false;
+};
+
+} // namespace
+
+caf::actor spawn_placed_actor(placed_settings settings, std::function<void(const error&)> on_error) {
+  auto& system = settings.cluster->system();
+  return spawn_state<placed_actor>(system, placed_actor_arguments{std::move(settings), std::move(on_error)});
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,30 @@
+// What the actors that run one [[actor]] on one node share.
+#pragma once
+
+#include "actors/supervision/supervision_log.hpp"
+#include "actors/worker/status_table.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+
+#include <troupe/cluster_access.hpp>
+#include <troupe/handler.hpp>
+
+namespace troupe::worker {
+
+struct placed_settings {
+  metadata::actor_definition definition;
+  handler_type type;
+  std::shared_ptr<const cluster_access> cluster;
+  std::shared_ptr<status_table> statuses;
+  bool has_own_threads = true;
+  std::optional<node_id> node{}; ///< empty in a client's job, which ends as soon as one of its instances does
+  supervision_log_ptr log{};
+  std::int64_t session_timeout_ms = 10'000;
+  std::int64_t stop_timeout_ms = 5'000; ///< for an instance to commit before it is killed
+
+  /// An actor without inputs needs one in any case: its group owns that partition.
+  bool has_changelog() const { return !type.is_stateless() || definition.inputs.empty(); }
+  bool is_exactly_once() const { return definition.guarantee == metadata::actor_guarantee::exactly_once; }
+  bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }
+};
+
+} // namespace troupe::worker

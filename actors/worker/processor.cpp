@@ -1,0 +1,285 @@
+#include "actors/worker/processor.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::worker {
+
+client::producer_options processor_producer_options() {
+  return output_writer::suitable({.max_request_size_bytes = call_output_max_bytes}); // the topic's own limit applies
+}
+
+client::consumer_options processor_consumer_options(client::consumer_options options) {
+  options.max_poll_interval_ms = std::chrono::milliseconds{std::chrono::weeks{1}}.count(); // the maximum
+  return options;
+}
+
+processor::processor(caf::event_based_actor* self, supervision::supervisor& children, output_writer& writer,
+                     processor_owner& owner, processor_settings settings)
+    : self_(self), writer_(writer), owner_(owner), settings_(std::move(settings)), history_(*settings_.handler.history),
+      handler_(self, children, settings_.handler,
+               {[this] { supervision::run_after(self_, {}, [this] { advance(); }); },
+                [this](const handler_failure& failure) {
+                  on_handler_failure(failure, handler_.is_busy() || (has_flush_ && has_uncommitted_));
+                }}) {}
+
+void processor::start(client::producer_actor outputs) {
+  outputs_ = std::move(outputs);
+  phase_ = phase::running;
+  handler_.start();
+}
+
+// --- input ---
+
+void processor::assign(client::partition_set partitions, std::function<void(const start_offsets&)> done) {
+  partitions_ = std::move(partitions);
+  on_assigned_ = std::move(done);
+  if (phase_ == phase::ended)
+    return abandon();
+  for (auto& one : inputs_)
+    one.is_revoked |= !partitions_.contains(one.cursor.input());
+  for (auto* offsets : {&positions_, &checkpointed_})
+    std::erase_if(*offsets, [this](const auto& one) { return !partitions_.contains(one.first); });
+  handler_.interrupt();
+  advance();
+}
+
+void processor::on_batch(client::handed_batch& batch) {
+  const batch_cursor first{std::move(batch.records)};
+  inputs_.push_back({first, first, batch.id, batch.from, phase_ != phase::running});
+  if (phase_ == phase::ended)
+    abandon();
+  advance();
+}
+
+result<void> processor::on_notice(const client::partition_notice& notice) {
+  using enum client::partition_notice::kind;
+  const batch_cursor there{{notice.topic, notice.partition}, notice.next};
+  if (notice.what == stopped)
+    return fail(notice.why.code, "cannot read " + there.input().to_string() + " at offset "
+                                     + std::to_string(notice.from.value()) + ": " + notice.why.message());
+  if (notice.what == truncated || (notice.what == reset && notice.from > offset{0}))
+    spdlog::warn("{}: {} no longer has offset {}: continuing at {}", settings_.handler.calls.definition.name,
+                 there.input().to_string(), notice.from.value(), notice.next.value());
+  if (notice.what != end_of_partition || phase_ != phase::running)
+    return {};
+  auto unhandled_end = inputs_.rend() - static_cast<std::ptrdiff_t>(next_input_);
+  auto last =
+      std::find_if(inputs_.rbegin(), unhandled_end, [&](auto& one) { return one.cursor.input() == there.input(); });
+  if (last != unhandled_end && !last->from)
+    *last = {there, there};
+  else
+    inputs_.push_back({there, there});
+  advance();
+  return {};
+}
+
+void processor::note_position(const batch_cursor& cursor) {
+  auto now = cursor.position();
+  if (auto& before = positions_[cursor.input()]; before.next != now.next) {
+    before = std::move(now);
+    has_uncommitted_ = true;
+    schedule_checkpoint();
+  }
+}
+
+void processor::release_handled() {
+  for (; next_input_ > 0; --next_input_, inputs_.pop_front())
+    if (auto& handled = inputs_.front(); handled.from)
+      self_->send(handled.from, client::batch_done{handled.id});
+}
+
+// --- steps ---
+
+void processor::advance() {
+  if (phase_ == phase::created || phase_ == phase::ended || handler_.is_busy() || is_committing_)
+    return;
+  if ((is_checkpoint_due_ || on_assigned_ || phase_ == phase::finishing) && take_checkpoint())
+    return;
+  if (phase_ == phase::finishing)
+    return told_partitions_ ? run({handler_step::kind::stop}) : end();
+  if (!handler_.is_running())
+    return;
+  if (!told_partitions_)
+    return run({handler_step::kind::start});
+  if (*told_partitions_ != partitions_)
+    return run({handler_step::kind::assignment, partitions_});
+  if (on_assigned_)
+    std::exchange(on_assigned_, {})(std::exchange(starts_, {}));
+  if (writer_.is_backed_up() || (!timers_ran_last_ && run_timers()) || run_records())
+    return;
+  if (phase_ == phase::draining)
+    finish();
+  else if (!settings_.keeps_batches || !take_checkpoint())
+    run_timers();
+}
+
+void processor::run(handler_step step) {
+  timers_ran_last_ = step.what == handler_step::kind::timers;
+  schedule_checkpoint(); // which also interrupts a long step
+  handler_.run(std::move(step));
+}
+
+bool processor::run_timers() {
+  auto due_ms = handler_.state().timers.next_due_ms();
+  if (!due_ms)
+    return false;
+  auto wait_ms = *due_ms - handler_.state().monotonic_ms();
+  if (wait_ms <= 0) {
+    run({handler_step::kind::timers});
+  } else if (!wake_at_ms_ || *due_ms < *wake_at_ms_) {
+    wake_at_ms_ = due_ms;
+    supervision::run_after(self_, std::chrono::milliseconds{wait_ms}, [this, due_ms] {
+      if (wake_at_ms_ == due_ms)
+        wake_at_ms_.reset();
+      handler_.interrupt();
+      advance();
+    });
+  }
+  return wait_ms <= 0;
+}
+
+bool processor::run_records() {
+  for (; next_input_ < inputs_.size(); ++next_input_) {
+    auto& one = inputs_[next_input_];
+    if (one.is_revoked)
+      continue;
+    if (!one.cursor.is_at_end())
+      break;
+    note_position(one.cursor);
+  }
+  if (!settings_.keeps_batches || !has_uncommitted_)
+    release_handled();
+  if (next_input_ == inputs_.size())
+    return false;
+  const auto& cursor = inputs_[next_input_].cursor;
+  run({handler_step::kind::records, {}, cursor, history_.failures.dead_letters(cursor.input())});
+  return true;
+}
+
+void processor::on_step(handler_step& step) {
+  using enum handler_step::kind;
+  if (!handler_.step_returned() || phase_ == phase::ended)
+    return;
+  if (step.what == stop)
+    return end();
+  if (step.failure && has_flush_
+      && (has_uncommitted_ || step.handled > 0 || step.what == timers)) // its buffered work is gone
+    return on_handler_failure(*step.failure, true);
+  auto& state = handler_.state();
+  if (step.what == start) {
+    has_flush_ = step.has_flush;
+    told_partitions_.emplace();
+    history_.status->set_state(instance_state::running);
+  } else if (step.what == assignment) {
+    told_partitions_ = std::move(step.partitions);
+    starts_ = std::move(step.starts);
+  } else if (step.what == records && !inputs_[next_input_].is_revoked && step.handled > 0) {
+    inputs_[next_input_].cursor = *step.cursor;
+    note_position(*step.cursor);
+  }
+  has_uncommitted_ |= state.outputs.size_bytes() > 0 || state.stores.has_changes() || !state.manual_commits.empty();
+  needs_flush_ = has_flush_ && step.what != flush;
+  is_checkpoint_due_ |= has_flush_ && step.dead_lettered > 0; // else the next failure would repeat it
+  for (auto& [topic, sent] : state.outputs.take())
+    writer_.write(outputs_, topic, std::move(sent));
+  history_.status->update([&](instance_status& status) {
+    status.handled += step.handled - step.dead_lettered;
+    status.dead_letters += step.dead_lettered;
+    status.store_bytes = state.stores.size_bytes();
+  });
+  if (step.failure)
+    on_handler_failure(*step.failure, false);
+  else if (state.wants_stop)
+    finish();
+  else
+    advance();
+}
+
+// --- checkpoints ---
+
+void processor::schedule_checkpoint() {
+  if (is_checkpoint_due_ || std::exchange(is_checkpoint_scheduled_, true))
+    return;
+  const std::chrono::milliseconds interval{settings_.handler.calls.definition.commit_interval_ms};
+  supervision::run_after(self_, interval, [this] {
+    is_checkpoint_scheduled_ = false;
+    is_checkpoint_due_ = true;
+    handler_.interrupt();
+    advance();
+  });
+}
+
+bool processor::take_checkpoint() {
+  if (!has_uncommitted_) {
+    is_checkpoint_due_ = false;
+    return false;
+  }
+  if (needs_flush_) {
+    run({handler_step::kind::flush});
+  } else if (writer_.is_idle()) {
+    is_committing_ = true;
+    auto manual = std::exchange(handler_.state().manual_commits, {});
+    owner_.commit(settings_.handler.calls.commits_manually ? manual : positions_);
+  }
+  return true;
+}
+
+void processor::committed() {
+  is_committing_ = has_uncommitted_ = is_checkpoint_due_ = false;
+  checkpointed_ = positions_;
+  history_.failures.committed(positions_);
+  release_handled();
+  if (!inputs_.empty())
+    inputs_.front().at_checkpoint = inputs_.front().cursor;
+  advance();
+}
+
+// --- failures and the end ---
+
+void processor::on_handler_failure(const handler_failure& failure, bool lost_work) {
+  if (phase_ == phase::ended)
+    return;
+  auto can_continue = !lost_work || settings_.keeps_batches;
+  told_partitions_.reset();
+  needs_flush_ = false;
+  if (!handler_.fail(failure, can_continue))
+    phase_ = phase::finishing;
+  if (lost_work) {
+    handler_.discard_state();
+    positions_ = checkpointed_;
+    has_uncommitted_ = false;
+    next_input_ = 0;
+    for (auto& one : inputs_)
+      one.cursor = one.at_checkpoint;
+  }
+  if (can_continue)
+    return advance();
+  abandon();
+  owner_.on_processor_ended();
+}
+
+void processor::finish(bool drain) {
+  if (phase_ == phase::created)
+    return end();
+  phase_ = std::max(phase_, drain ? phase::draining : phase::finishing);
+  handler_.interrupt();
+  advance();
+}
+
+void processor::abandon() {
+  phase_ = phase::ended;
+  handler_.interrupt();
+  next_input_ = inputs_.size();
+  release_handled();
+  if (on_assigned_)
+    std::exchange(on_assigned_, {})({});
+}
+
+void processor::end() {
+  abandon();
+  if (history_.status->get().state != instance_state::failed)
+    history_.status->set_state(instance_state::stopped);
+  owner_.on_processor_ended();
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,38 @@
+// An actor whose state takes constructor arguments, which caf::stateful_actor does not allow.
+#pragma once
+
+#include <optional>
+
+#include <caf/all.hpp>
+
+namespace troupe::worker {
+
+/// `State` has a `name`, a constructor (self, Settings) and start(), which returns the behavior.
+template <class State, class Settings>
+class state_actor final : public caf::event_based_actor {
+public:
+  state_actor(caf::actor_config& config, Settings settings)
+      : caf::event_based_actor(config), settings_(std::move(settings)) {}
+
+  const char* name() const override { return State::name; }
+  caf::behavior make_behavior() override { return state_.emplace(this, *std::exchange(settings_, {})).start(); }
+  void on_exit() override { state_.reset(); }
+
+private:
+  std::optional<Settings> settings_;
+  std::optional<State> state_;
+};
+
+template <class State, caf::spawn_options Options = caf::no_spawn_options, class Settings>
+caf::actor spawn_state(caf::actor_system& system, Settings settings) {
+  return system.spawn<state_actor<State, Settings>, Options>(std::move(settings));
+}
+
+/// Asks an actor of this module to commit what it has handled and terminate. An exit message ends it at once.
+struct finish_work {};
+
+inline void ask_to_finish(const caf::actor& actor) { caf::anon_send(actor, finish_work{}); }
+
+} // namespace troupe::worker
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::finish_work)

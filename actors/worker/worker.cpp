@@ -1,0 +1,202 @@
+#include "actors/worker/worker.hpp"
+
+#include "actors/supervision/supervisor.hpp"
+#include "actors/supervision/tree.hpp"
+#include "actors/worker/member_evictor.hpp"
+#include "actors/worker/placed_actor.hpp"
+#include "actors/worker/state_actor.hpp"
+#include "runtime/metadata/image.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::chrono::milliseconds report_interval{250};
+
+class node_worker {
+public:
+  static constexpr const char* name = "worker";
+
+  node_worker(caf::event_based_actor* self, worker_settings settings)
+      : self_(self), settings_(std::move(settings)),
+        children_(self, name), report_{settings_.node.value(), settings_.name} {
+    for (const auto& [type, code] : settings_.types.types())
+      report_.types.push_back(type);
+  }
+
+  caf::behavior start() {
+    children_.log_to(settings_.log);
+    self_->set_down_handler([this](const caf::down_msg& down) { children_.on_down(down); });
+    settings_.board->clear();
+    settings_.board->set(report_);
+    if (settings_.gate)
+      self_->send(settings_.gate, peer_subscription{peer_service::worker, caf::actor_cast<peer_client>(self_)});
+    self_->send(settings_.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
+    return {
+        [this](const metadata_update& update) { on_metadata(update); },
+        [this](const peer_status& status) { on_peer_status(status); },
+        [this](const peer_received& received) { on_peer_message(received); },
+        [this](finish_work) {
+          is_finishing_ = true;
+          children_.stop(std::chrono::milliseconds{settings_.stop_timeout_ms}, [this] { self_->quit(); });
+        },
+    };
+  }
+
+private:
+  struct hosted_actor {
+    metadata::actor_definition definition;
+    supervision::child_id id = 0;
+    caf::actor running{};
+    status_entry status{}; ///< while it is paused or waits for its restart
+  };
+
+  // --- actors ---
+
+  void on_metadata(const metadata_update& update) {
+    image_ = update.image;
+    const auto& delta = *update.delta;
+    if (delta.everything || delta.actors) {
+      wanted_.clear();
+      for (const auto& [actor, configs] : image_->actors())
+        if (auto definition = metadata::parse_actor(actor, configs); !definition)
+          spdlog::error("actor {}: cannot run here: {}", actor, definition.error().message());
+        else if (can_run(*definition))
+          wanted_.emplace(actor, std::move(*definition));
+      reconcile();
+    }
+    const auto* offsets = image_->find_topic(metadata::offsets_topic_name);
+    if (offsets && (delta.everything || std::ranges::count(delta.topics, offsets->id, &metadata::topic_change::id) > 0))
+      evict_disconnected();
+  }
+
+  bool can_run(const metadata::actor_definition& actor) const {
+    return settings_.types.types().contains(actor.type)
+           && (actor.nodes.empty() || std::ranges::count(actor.nodes, settings_.name) > 0);
+  }
+
+  bool is_current(const hosted_actor& one) const {
+    auto found = wanted_.find(one.definition.name);
+    return found != wanted_.end() && found->second == one.definition;
+  }
+
+  /// An actor whose definition has changed finishes before its successor starts.
+  void reconcile() {
+    if (is_finishing_)
+      return;
+    std::erase_if(hosted_, [this](const auto& entry) {
+      const auto& one = entry.second;
+      if (is_current(one))
+        return false;
+      if (one.running)
+        ask_to_finish(one.running);
+      else
+        children_.remove(one.id);
+      return !one.running;
+    });
+    for (const auto& [actor, definition] : wanted_)
+      if (!hosted_.contains(actor))
+        host(hosted_[actor] = {definition});
+    if (!std::exchange(is_reporting_, true))
+      report();
+  }
+
+  void host(hosted_actor& one) {
+    const auto& actor = one.definition.name;
+    if (one.definition.paused) {
+      one.status = statuses_->add({actor, no_instance, instance_state::paused});
+      return;
+    }
+    auto spawn = [this, &one]() -> result<caf::actor> {
+      const auto& definition = one.definition;
+      one.status = nullptr;
+      one.running = spawn_placed_actor({definition, settings_.types.types().at(definition.type),
+                                        settings_.connect(definition.principal), statuses_, settings_.has_own_threads,
+                                        settings_.node, settings_.log, settings_.session_timeout_ms,
+                                        settings_.stop_timeout_ms * 2 / 3});
+      return one.running;
+    };
+    auto on_end = [this, &one](const std::string& why) {
+      one.running = nullptr;
+      one.status =
+          statuses_->add({.actor = one.definition.name, .state = instance_state::restarting, .last_error = why});
+      reconcile();
+    };
+    one.id = children_.add(supervision::tree::placed_actor, {actor, spawn, on_end, ask_to_finish});
+  }
+
+  void evict_disconnected() {
+    if (!settings_.is_broker || !settings_.gate || image_->actors().empty())
+      return;
+    if (!evictor_)
+      evictor_.emplace(self_, settings_.node, connected_, settings_.connect(std::nullopt));
+    std::vector<std::string> groups;
+    for (const auto& [actor, configs] : image_->actors())
+      groups.push_back(actor);
+    evictor_->check(std::move(groups));
+  }
+
+  // --- reports: a message is a report, or empty to ask for one ---
+
+  void report() {
+    if (auto instances = statuses_->list(); instances != report_.instances) {
+      report_.instances = std::move(instances);
+      settings_.board->set(report_);
+      auto text = bytes::copy_of(encode_report(report_));
+      for (auto node : connected_)
+        send_to(node, text);
+    }
+    is_reporting_ = !hosted_.empty() || !report_.instances.empty();
+    if (is_reporting_)
+      supervision::run_after(self_, report_interval, [this] { report(); });
+  }
+
+  void send_to(node_id node, bytes text) {
+    self_->send(settings_.gate, peer_send{node, peer_service::worker, std::move(text), {}});
+  }
+
+  void on_peer_status(const peer_status& status) {
+    if (status.connected && status.protocol >= peer_protocol::features) {
+      connected_.insert(status.node);
+      send_to(status.node, bytes::copy_of(encode_report(report_)));
+      send_to(status.node, {}); // its first report may have arrived before this worker started
+    } else if (connected_.erase(status.node) > 0) {
+      settings_.board->erase(status.node.value());
+      evict_disconnected();
+    }
+  }
+
+  void on_peer_message(const peer_received& received) {
+    if (received.head.empty())
+      return send_to(received.from, bytes::copy_of(encode_report(report_)));
+    auto theirs = decode_report(received.head.view());
+    if (!theirs)
+      spdlog::warn("worker: node {} sent a malformed message: {}", received.from.value(), theirs.error().detail);
+    else if (theirs->node == received.from.value() && connected_.contains(received.from))
+      settings_.board->set(std::move(*theirs));
+  }
+
+  caf::event_based_actor* self_;
+  worker_settings settings_;
+  supervision::supervisor children_;
+  node_report report_;
+  std::shared_ptr<status_table> statuses_ = std::make_shared<status_table>();
+  metadata::image_ptr image_ = metadata::metadata_image::empty();
+  std::map<std::string, metadata::actor_definition> wanted_;
+  std::map<std::string, hosted_actor> hosted_;
+  std::set<node_id> connected_;
+  std::optional<member_evictor> evictor_;
+  bool is_reporting_ = false;
+  bool is_finishing_ = false;
+};
+
+} // namespace
+
+caf::actor spawn_worker(caf::actor_system& system, worker_settings settings) {
+  return spawn_state<node_worker>(system, std::move(settings));
+}
+
+} // namespace troupe::worker
