@@ -1,3 +1,3 @@
 troupe_library(actors/testing
-  DEPENDS actors/interface actors/node config runtime/base runtime/record runtime/simulated
+  DEPENDS actors/simulated actors/interface actors/node config runtime/base runtime/record runtime/simulated
   LINK spdlog::spdlog)

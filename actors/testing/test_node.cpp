@@ -1,8 +1,9 @@
 #include <troupe/test_node.hpp>
 
 #include "actors/node/node_front.hpp"
+#include "actors/testing/simulated_process.hpp"
 #include "actors/testing/test_reader.hpp"
-#include "actors/testing/virtual_clock.hpp"
+#include "actors/testing/virtual_runtime.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/builder.hpp"
@@ -10,42 +11,12 @@
 
 #include <algorithm>
 
-#include <spdlog/spdlog.h>
-
 namespace troupe::testing {
 
 namespace {
 
-/// Actors that were told to end are through after so many jobs.
-constexpr int jobs_to_end_max = 1'000'000;
 constexpr auto answer_time = std::chrono::seconds{60};
 constexpr std::uint32_t read_size_bytes = 1 << 20;
-
-} // namespace
-
-struct test_system_config : caf::actor_system_config {
-  test_system_config() { set("scheduler.policy", caf::atom("testing")); }
-};
-
-/// What a life says; shared with its supervisor.
-struct test_life {
-  bool ready = false;
-  bool ended = false;
-  std::string why;
-};
-
-namespace {
-
-/// Small enough for a disk in memory.
-config::node_options on_small_disk(config::node_options node) {
-  config::node_options defaults;
-  node.data_directory = "data";
-  if (node.journal_file_bytes == defaults.journal_file_bytes)
-    node.journal_file_bytes = static_cast<std::int64_t>(32 * limits::mib);
-  if (node.cache_bytes == 0)
-    node.cache_bytes = static_cast<std::int64_t>(64 * limits::mib);
-  return node;
-}
 
 std::optional<std::string> owned(const std::optional<std::string_view>& text) {
   return text ? std::optional<std::string>{*text} : std::nullopt;
@@ -56,105 +27,55 @@ std::optional<std::string> owned(const std::optional<std::string_view>& text) {
 class test_node::parts {
 public:
   explicit parts(test_node_options options)
-      : options_(std::move(options)), system_(config_),
-        scheduler_(dynamic_cast<caf::scheduler::test_coordinator&>(system_.scheduler())), clock_(scheduler_.clock()),
-        disk_(options_.seed), random_(options_.seed ^ 0x7e57), front_(system_.spawn(node_front, front_settings{})),
-        access_(access_by(front_)), answers_(std::make_shared<test_answers>()),
-        reader_(system_.spawn(test_reader, answers_)) {
+      : options_(std::move(options)), runtime_(options_.seed, options_.log_level), disk_(options_.seed),
+        process_(runtime_.jobs, 0, nullptr), clients_(runtime_.system, options_.node),
+        answers_(std::make_shared<test_answers>()), reader_(runtime_.system.spawn(test_reader, answers_)) {
     options_.node = on_small_disk(options_.node);
-    access_.clock = &clock_;
-    access_.run_until = std::bind_front(&parts::run_until, this);
-    // As on a machine that has been up for a while: no moment is 0, which some take for "none".
-    scheduler_.advance_time(std::chrono::hours{1});
-    if (!options_.log_level.empty())
-      spdlog::set_level(spdlog::level::from_str(options_.log_level));
-    caf::anon_send(front_, view_subscription{reader_});
+    clients_.access.clock = &runtime_.clock;
+    clients_.access.run_until = std::bind_front(&parts::run_until, this);
+    caf::anon_send(clients_.front, view_subscription{reader_});
   }
 
   ~parts() {
     crash(false);
     caf::anon_send_exit(reader_, caf::exit_reason::user_shutdown);
-    caf::anon_send_exit(front_, caf::exit_reason::user_shutdown);
-    finish_jobs();
+    clients_.close();
+    runtime_.wind_down();
   }
 
-  bool run_job() {
-    auto& jobs = scheduler_.jobs;
-    if (jobs.empty())
-      return false;
-    std::swap(jobs.front(), jobs[random_.below(jobs.size())]);
-    scheduler_.run_once();
-    return true;
-  }
-
-  void advance(std::chrono::milliseconds time) {
-    run();
-    for (; time.count() > 0; time -= std::chrono::milliseconds{1}) {
-      scheduler_.advance_time(std::chrono::milliseconds{1});
-      run();
-    }
-  }
-
-  void run() {
-    while (run_job()) {
-    }
-  }
-
+  void advance(std::chrono::milliseconds time) { runtime_.advance(time); }
+  void run() { runtime_.run(); }
   bool run_until(const std::function<bool()>& done, std::chrono::milliseconds limit) {
-    for (auto end_ms = clock_.ms() + limit.count(); !done();) {
-      if (run_job())
-        continue;
-      if (clock_.ms() >= end_ms)
-        return false;
-      scheduler_.advance_time(std::chrono::milliseconds{1});
-    }
-    return true;
+    return runtime_.run_until(done, limit);
   }
 
   result<void> start() {
-    if (life_)
+    if (process_.root())
       return fail(errc::in_use, "this node is already running");
-    ++lives_;
-    node_ports ports;
-    ports.files = &disk_;
-    ports.clock = &clock_;
-    ports.seed = options_.seed * 1'000 + lives_;
-    ports.own_threads = false;
-    ports.open_listeners = false;
-    auto opened = open_node(options_.node, ports);
-    if (!opened)
-      return fail(std::move(opened));
-    life_ = std::make_shared<test_life>();
-    supervisor_ = system_.spawn(node_supervisor, std::make_shared<node_parts>(std::move(*opened)), events());
-    run_until([this] { return life_->ready || life_->ended; }, answer_time);
-    if (life_->ready)
+    node_ports ports{nullptr, &runtime_.clock, options_.seed * 1'000 + ++lives_};
+    if (auto started = process_.start(options_.node, disk_, std::move(ports), events()); !started)
+      return started;
+    run_until([this] { return process_.access() || process_.end_reason(); }, answer_time);
+    if (process_.access())
       return {};
-    auto why = life_->ended ? life_->why : "the node did not become ready";
+    auto why = process_.end_reason().value_or("the node did not become ready");
     crash(false);
     return fail(errc::io_error, why);
   }
 
   result<void> stop() {
-    if (!life_)
-      return {};
-    caf::anon_send(supervisor_, stop_node{});
-    auto in_time = run_until([this] { return life_->ended; }, answer_time);
+    process_.stop();
+    auto in_time = run_until([this] { return !is_running(); }, answer_time);
     crash(false);
     return in_time ? result<void>{} : fail(errc::timed_out, "the node did not stop");
   }
 
   void crash(bool power_cut) {
-    if (!life_)
+    if (!process_.root())
       return;
-    disk_.halt();
-    if (power_cut)
-      disk_.power_cut(random_);
-    caf::anon_send(front_, node_detached{});
-    caf::anon_send_exit(supervisor_, caf::exit_reason::user_shutdown);
-    supervisor_ = nullptr;
-    finish_jobs();
-    disk_.restart();
-    life_ = nullptr;
+    CHECK(process_.crash(power_cut ? &runtime_.random : nullptr), "actors that were told to end do so");
+    caf::anon_send(clients_.front, node_detached{});
+    run();
   }
 
   void kill_partition(const std::string& topic, std::int32_t partition) {
@@ -169,7 +90,7 @@ public:
     metadata::create_topics what;
     what.topics.push_back({name, partitions, -1, {}, {}});
     answers_->controller.reset();
-    caf::anon_send(access_.controller, controller_request{{}, std::move(what), reader_});
+    caf::anon_send(clients_.front, controller_request{{}, std::move(what), reader_});
     if (!run_until([this] { return answers_->controller.has_value(); }, answer_time))
       return fail(errc::timed_out, "the controller did not respond");
     auto& reply = *answers_->controller;
@@ -187,7 +108,7 @@ public:
     CHECK(!records.empty(), "a batch has records");
     record::batch_builder builder;
     for (auto& [key, value] : records)
-      if (auto added = builder.add(clock_.wall(), key, value); !added)
+      if (auto added = builder.add(clock().wall(), key, value); !added)
         return fail(std::move(added));
     run();
     auto* actor = find(topic, partition);
@@ -223,33 +144,19 @@ public:
     return found;
   }
 
-  caf::actor_system& system() { return system_; }
-  const cluster_access& access() const { return access_; }
-  const clock_port& clock() const { return clock_; }
+  caf::actor_system& system() { return runtime_.system; }
+  const cluster_access& access() const { return clients_.access; }
+  const clock_port& clock() const { return runtime_.clock; }
   test::simulated_file_system& disk() { return disk_; }
-  bool is_running() const { return life_ && !life_->ended; }
+  bool is_running() const { return process_.root() && !process_.end_reason(); }
 
 private:
   node_events events() {
     node_events events;
-    events.ready = [life = life_, front = front_](const node_access& node) {
-      caf::anon_send(front, node_attached{node});
-      life->ready = true;
-    };
-    events.restarting = [front = front_](const std::string&) { caf::anon_send(front, node_detached{}); };
-    events.ended = [life = life_, front = front_](const std::string& why) {
-      caf::anon_send(front, node_detached{});
-      life->ended = true;
-      life->why = why;
-    };
+    events.ready = [front = clients_.front](const node_access& node) { caf::anon_send(front, node_attached{node}); };
+    events.restarting = [front = clients_.front](const std::string&) { caf::anon_send(front, node_detached{}); };
+    events.ended = events.restarting;
     return events;
-  }
-
-  void finish_jobs() {
-    for (int jobs = 0; scheduler_.has_job(); ++jobs) {
-      scheduler_.run_once();
-      CHECK(jobs < jobs_to_end_max, "actors that were told to end do so");
-    }
   }
 
   const partition_actor* find(const std::string& topic, std::int32_t partition) const {
@@ -271,18 +178,12 @@ private:
   }
 
   test_node_options options_;
-  test_system_config config_;
-  caf::actor_system system_;
-  caf::scheduler::test_coordinator& scheduler_;
-  virtual_clock clock_;
+  virtual_runtime runtime_;
   test::simulated_file_system disk_;
-  random_source random_;
-  node_front_actor front_;
-  cluster_access access_;
+  simulated_process process_;
+  node_clients clients_;
   std::shared_ptr<test_answers> answers_;
   test_reader_actor reader_;
-  std::shared_ptr<test_life> life_;
-  node_supervisor_actor supervisor_;
   std::uint64_t lives_ = 0;
 };
 

@@ -1,6 +1,6 @@
 find_package(CLI11 REQUIRED)
 add_executable(simulation-cluster
-  admin.cpp auditor.cpp client.cpp consumer.cpp faults.cpp janitor.cpp job_pool.cpp main.cpp member.cpp observer.cpp peer_words.cpp plan.cpp
+  admin.cpp auditor.cpp client.cpp consumer.cpp faults.cpp janitor.cpp main.cpp member.cpp observer.cpp peer_words.cpp plan.cpp
   producer.cpp stored.cpp synced_logs.cpp tail_reader.cpp world.cpp)
 # Apart, so that tests can show each of them a bad history.
 add_library(simulation-cluster-checkers STATIC

@@ -25,7 +25,8 @@ std::int64_t up_for_ms(random_source& random) { return static_cast<std::int64_t>
 member::member(const member_parts& parts, int number, observations watched)
     : parts_(parts), number_(number), watched_(std::move(watched)),
       random_(parts.drawn.seed * seeds_per_run + static_cast<std::uint64_t>(number) * seeds_per_node),
-      clock_(parts.clock, up_for_ms(random_), draw_drift_ppm(parts.drawn, random_)) {
+      clock_(parts.clock, up_for_ms(random_), draw_drift_ppm(parts.drawn, random_)),
+      process_(parts.jobs, number, parts.drawn.standalone ? nullptr : &parts.network) {
   wipe();
 }
 
@@ -44,54 +45,16 @@ void member::wipe() {
   };
 }
 
-node_ports member::ports() {
-  node_ports made;
-  made.files = disk_.get();
-  made.clock = &clock_;
-  made.seed = random_.next();
-  made.own_threads = false;
-  made.open_listeners = false;
-  made.sizes = parts_.drawn.sizes;
-  if (parts_.drawn.standalone)
-    return made;
-  made.open_peers = [network = &parts_.network, id = id()](caf::actor_system&, peer_incarnation incarnation) {
-    network->close(id);
-    return network->open(id, incarnation);
-  };
-  return made;
-}
-
-node_events member::events() {
-  node_events told;
-  told.ready = [life = life_](const node_access& access) {
-    life->access = std::make_unique<node_access>(access);
-    life->ready = true;
-  };
-  told.restarting = [life = life_](const std::string&) {
-    life->access.reset();
-    life->ready = false;
-    life->restarting = true;
-  };
-  told.ended = [life = life_](const std::string& why) {
-    life->ended = true;
-    life->why = why;
-  };
-  return told;
-}
-
 bool member::start() {
   ++lives_;
-  auto opened = open_node(options(), ports());
+  auto opened =
+      process_.start(options(), *disk_, {.clock = &clock_, .seed = random_.next(), .sizes = parts_.drawn.sizes});
   if (!opened) {
     why_ = opened.error().message();
     note("life " + std::to_string(lives_) + " does not begin: " + why_);
     return false;
   }
   note("life " + std::to_string(lives_) + " begins");
-  life_ = std::make_shared<life>();
-  parts_.jobs.as(number_, [&] {
-    supervisor_ = parts_.system.spawn(node_supervisor, std::make_shared<node_parts>(std::move(*opened)), events());
-  });
   observe();
   return true;
 }
@@ -99,25 +62,25 @@ bool member::start() {
 void member::observe() {
   if (observer_)
     caf::anon_send_exit(observer_, caf::exit_reason::user_shutdown);
-  parts_.jobs.as(number_, [&] { observer_ = parts_.system.spawn(observer, supervisor_, ++observers_, watched_); });
+  parts_.jobs.as(number_, [&] { observer_ = parts_.system.spawn(observer, process_.root(), ++observers_, watched_); });
 }
 
 void member::settle() {
-  if (!life_)
+  if (has_ended()) {
+    why_ = *process_.end_reason();
     return;
-  if (std::exchange(life_->restarting, false)) {
+  }
+  const auto* access = process_.access();
+  if (std::exchange(was_ready_, access != nullptr) == (access != nullptr))
+    return;
+  if (!access) {
     note("all actors start anew");
-    end_front();
+    return end_front();
   }
-  if (life_->access && !front_ && !life_->ended) {
-    if (life_->access->partitions)
-      parts_.jobs.as(number_, [&] { front_ = parts_.system.spawn(front, *life_->access); });
-    life_->access.reset();
-    observe();
-    note("ready");
-  }
-  if (life_->ended)
-    why_ = life_->why;
+  if (access->partitions)
+    parts_.jobs.as(number_, [&] { front_ = parts_.system.spawn(front, *access); });
+  observe();
+  note("ready");
 }
 
 void member::kill_an_actor() {
@@ -129,23 +92,11 @@ void member::kill_an_actor() {
 
 void member::crash(bool power_cut) {
   note(power_cut ? "power cut" : "crash");
-  disk_->halt();
-  if (power_cut)
-    disk_->power_cut(random_);
   end_front();
-  for (auto actor : {caf::actor_cast<caf::actor>(supervisor_), caf::actor_cast<caf::actor>(observer_)})
-    if (actor)
-      caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
-  parts_.network.close(id());
-  supervisor_ = nullptr;
-  observer_ = nullptr;
-  if (life_)
-    life_->access.reset();
-  // The gate is dead as well: what the actors still try comes to nothing.
-  if (!parts_.jobs.run_all_of(number_))
+  caf::anon_send_exit(std::exchange(observer_, nullptr), caf::exit_reason::user_shutdown);
+  was_ready_ = false;
+  if (!process_.crash(power_cut ? &random_ : nullptr))
     parts_.report.fail(outcome::liveness, "the actors of a node that was crashed do not end");
-  disk_->restart();
-  life_.reset();
 }
 
 void member::end_front() {
@@ -159,7 +110,7 @@ void member::end_front() {
 
 void member::stop() {
   note("told to stop");
-  caf::anon_send(supervisor_, stop_node{});
+  process_.stop();
 }
 
 void member::pause() {

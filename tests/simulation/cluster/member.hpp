@@ -2,9 +2,7 @@
 // again.
 #pragma once
 
-#include "actors/simulated/simulated_peers.hpp"
-#include "runtime/simulated/simulated_file_system.hpp"
-#include "tests/simulation/cluster/job_pool.hpp"
+#include "actors/testing/simulated_process.hpp"
 #include "tests/simulation/cluster/node_clock.hpp"
 #include "tests/simulation/cluster/observer.hpp"
 #include "tests/simulation/cluster/plan.hpp"
@@ -19,7 +17,7 @@ namespace troupe::simulation::cluster {
 /// What all members share; outlives them.
 struct member_parts {
   caf::actor_system& system;
-  job_pool& jobs;
+  simulated::job_pool& jobs;
   simulated::simulated_network& network;
   const virtual_clock& clock;
   const plan& drawn;
@@ -47,10 +45,10 @@ public:
   int number() const { return number_; } ///< its place in the plan
   node_id id() const { return node_id{options().node_id}; }
   bool is_broker() const { return options().is_broker(); }
-  bool is_up() const { return supervisor_ != nullptr; }
-  bool is_ready() const { return front_ != nullptr || (life_ && life_->ready && !is_broker()); }
+  bool is_up() const { return process_.root() != nullptr; }
+  bool is_ready() const { return front_ != nullptr || (process_.access() && !is_broker()); }
   bool is_paused() const { return parts_.jobs.is_paused(number_); }
-  bool has_ended() const { return life_ && life_->ended; }
+  bool has_ended() const { return process_.end_reason().has_value(); }
   const std::string& why() const { return why_; }
   int lives() const { return lives_; }
   int observers() const { return observers_; } ///< so many so far: one for each time that its actors began
@@ -65,17 +63,6 @@ private:
   void note(const std::string& line);
   void end_front();
   void observe();
-  node_ports ports();
-  node_events events();
-
-  /// What the supervisor says; shared with it.
-  struct life {
-    std::unique_ptr<node_access> access;
-    bool ready = false;
-    bool restarting = false;
-    bool ended = false;
-    std::string why;
-  };
 
   member_parts parts_;
   int number_;
@@ -83,8 +70,8 @@ private:
   random_source random_;
   node_clock clock_;
   std::unique_ptr<test::simulated_file_system> disk_;
-  std::shared_ptr<life> life_;
-  node_supervisor_actor supervisor_;
+  testing::simulated_process process_;
+  bool was_ready_ = false; ///< at the last settle()
   observer_actor observer_;
   front_actor front_;
   std::string why_;

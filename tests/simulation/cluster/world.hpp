@@ -63,7 +63,7 @@ private:
   history report_;
   caf::actor_system_config config_;
   caf::actor_system system_;
-  job_pool jobs_;
+  simulated::job_pool jobs_;
   virtual_clock clock_;
   simulated::simulated_network network_;
   random_source random_;

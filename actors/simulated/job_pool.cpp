@@ -1,9 +1,9 @@
-#include "tests/simulation/cluster/job_pool.hpp"
+#include "actors/simulated/job_pool.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace troupe::simulation::cluster {
+namespace troupe::simulated {
 
 namespace {
 
@@ -18,7 +18,7 @@ job_pool::job_pool(caf::actor_system& system)
 }
 
 void job_pool::adopt(int node) {
-  owners_.resize(static_cast<std::size_t>(system_.latest_actor_id()) + 1, static_cast<std::int8_t>(node));
+  owners_.resize(static_cast<std::size_t>(system_.latest_actor_id()) + 1, static_cast<std::int16_t>(node));
 }
 
 int job_pool::owner_of(caf::resumable* job) const {
@@ -81,4 +81,4 @@ void job_pool::go_on(int node) {
   paused_.erase(found);
 }
 
-} // namespace troupe::simulation::cluster
+} // namespace troupe::simulated

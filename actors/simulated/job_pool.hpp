@@ -11,7 +11,7 @@
 #include <caf/all.hpp>
 #include <caf/scheduler/test_coordinator.hpp>
 
-namespace troupe::simulation::cluster {
+namespace troupe::simulated {
 
 class job_pool {
 public:
@@ -51,7 +51,7 @@ private:
 
   caf::actor_system& system_;
   caf::scheduler::test_coordinator& scheduler_;
-  std::vector<std::int8_t> owners_; ///< by actor id
+  std::vector<std::int16_t> owners_; ///< by actor id
   struct paused_node {
     int node;
     std::vector<caf::resumable*> jobs;
@@ -60,4 +60,4 @@ private:
   std::uint64_t jobs_run_ = 0;
 };
 
-} // namespace troupe::simulation::cluster
+} // namespace troupe::simulated
