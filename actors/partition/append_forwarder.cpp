@@ -21,7 +21,7 @@ constexpr auto answer_max = std::chrono::milliseconds{1'000};
 /// Its batches are told apart by their numbers, whichever way they come: none is appended twice or before another.
 bool is_idempotent(const bytes& batch) {
   auto view = record::batch_view::parse(batch.view());
-  return view && view->producer_id() != no_producer_id;
+  return view && view->producer_id() != no_producer_id && !view->is_transactional(); // which needs its transactional id
 }
 
 } // namespace

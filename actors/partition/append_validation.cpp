@@ -80,6 +80,7 @@ record::validation_rules rules_of(const metadata::topic_options& topic, const ap
   rules.compacted = topic.cleanup_compact;
   rules.zstd_allowed = request.zstd_allowed;
   rules.warrant = request.warrant;
+  rules.needs_sequence = !request.from_coordinator;
   return rules;
 }
 

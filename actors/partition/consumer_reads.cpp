@@ -24,6 +24,7 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
   reply.code = refusal;
   reply.high_watermark = replica_.high_watermark();
   reply.log_start = log().log_start();
+  reply.last_stable = replica_.last_stable();
   if (reply.code != errc::none) {
     context_.self->send(request.reply_to, std::move(reply));
     return;
@@ -33,7 +34,9 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
     context_.self->send(request.reply_to, std::move(reply));
     return;
   }
-  auto plan = log().read_for_consumer(request.from, replica_.high_watermark(), request.max_bytes, request.at_least_one);
+  auto limit = request.read_committed ? reply.last_stable : reply.high_watermark;
+  auto& aborted = log().transactions().aborted();
+  auto plan = log().read_for_consumer(request.from, limit, request.max_bytes, request.at_least_one);
   if (!plan) {
     reply.code = plan.error().code;
     context_.self->send(request.reply_to, std::move(reply));
@@ -42,11 +45,15 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
   if (plan->segment) {
     context_.self->send(context_.environment.reader,
                         read_order{std::move(*plan->segment), std::move(reply), request.reply_to, context_.counters,
-                                   context_.self, request.from_disk, request});
+                                   context_.self, request.from_disk, request,
+                                   request.read_committed ? aborted : storage::finished_transactions{}});
     return;
   }
   reply.batches = std::move(plan->batches);
   reply.size_bytes = plan->size_bytes;
+  if (request.read_committed && !reply.batches.empty())
+    reply.aborted =
+        aborted.overlapping(request.from, record::batch_view::parse(reply.batches.back().view())->next_offset());
   reply.has_more = plan->is_cut;
   context_.counters->fetched_bytes.add(reply.size_bytes);
   auto more_wanted = reply.size_bytes < request.wake_below_bytes && !plan->is_cut;

@@ -5,6 +5,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
+#include "runtime/storage/log/transaction_checks.hpp"
 
 namespace troupe {
 
@@ -40,6 +41,17 @@ leader_appends::outcome leader_appends::append(append_request& request) {
   return {};
 }
 
+void leader_appends::refuse_unverified(append_request& request, const error& why) {
+  append_reply reply;
+  reply.tag = request.tag;
+  reply.code = why.code;
+  reply.log_start = log().log_start();
+  reply.message = why.detail;
+  if (why == errc::not_enough_replicas)
+    note_refused(request, why.code);
+  refuse(request, std::move(reply));
+}
+
 void leader_appends::refuse(append_request& request, append_reply reply) {
   context_.counters->refused_batches.add_alone();
   context_.self->send(request.reply_to, std::move(reply));
@@ -60,6 +72,8 @@ errc leader_appends::validate(append_request& request, append_reply& reply) {
     return code;
   if (auto code = core_.admit(acks_of(request)); code != errc::none)
     return code;
+  if (marker_in(request)) // no topic setting may keep a transaction from ending
+    return errc::none;
   return validate_append(context_, log().options().segment_bytes, request, reply);
 }
 
@@ -71,8 +85,10 @@ bool leader_appends::skips_some(const storage::batch_facts& batch) const {
   auto known = all.find(batch.producer);
   if (known == all.end() || batch.producer_epoch > known->second.epoch)
     return true;
-  if (batch.producer_epoch < known->second.epoch || known->second.batches.empty())
+  if (batch.producer_epoch < known->second.epoch)
     return false;
+  if (known->second.batches.empty()) // only a marker is known
+    return batch.part == storage::transaction_part::records;
   return replication::comes_before(known->second.batches.back().last_sequence, batch.base_sequence - 1);
 }
 
@@ -98,7 +114,7 @@ leader_appends::outcome leader_appends::append_valid(append_request& request, ap
   auto view = record::batch_view::parse(request.batch.view());
   CHECK(view.has_value(), "a batch that was validated can be read");
   auto facts = storage::facts_of(*view);
-  auto original = log().check_producer(facts);
+  auto original = storage::check_append(log().producers(), log().transactions(), facts, request.transaction_v2);
   if (auto why = reason_to_wait(facts, original); why != errc::none) {
     reply.code = why;
     reply.message = "a batch that the producer sent before this one is missing";

@@ -15,6 +15,14 @@ inline replication::required_acks acks_of(const append_request& request) {
   return static_cast<replication::required_acks>(request.acks);
 }
 
+/// Nothing unless the request is a coordinator's marker.
+inline std::optional<record::transaction_marker> marker_in(const append_request& request) {
+  if (!request.from_coordinator)
+    return std::nullopt;
+  auto view = record::batch_view::parse(request.batch.view());
+  return view ? record::marker_of(*view) : std::nullopt;
+}
+
 class leader_appends {
 public:
   /// What is left to do for the leader role.
@@ -27,6 +35,7 @@ public:
 
   /// May move from `request`. It gets exactly one reply, now or from complete().
   [[nodiscard]] outcome append(append_request& request);
+  void refuse_unverified(append_request& request, const error& why);
   /// Carries out a produce_done effect.
   void complete(replication::token who, errc code);
 

@@ -71,6 +71,7 @@ std::vector<append_request> leader_role::resign() {
   carry_out(core_.resign(errc::not_leader));
   give_up_deletions(errc::not_leader);
   replica_.stop_leading();
+  verifier_.resign(held_);
   return std::exchange(held_, {});
 }
 
@@ -131,6 +132,12 @@ void leader_role::append(append_request& request) {
     append_held(); // in the order in which they came
     return;
   }
+  append_admitted(request);
+}
+
+void leader_role::append_admitted(append_request& request) {
+  if (!verifier_.admit(request))
+    return;
   auto outcome = appends_.append(request);
   if (!outcome.appended) {
     carry_out(outcome.effects);

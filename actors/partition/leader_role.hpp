@@ -7,6 +7,7 @@
 #include "actors/partition/leader_appends.hpp"
 #include "actors/partition/local_replica.hpp"
 #include "actors/partition/replication_timer.hpp"
+#include "actors/partition/transaction_verifier.hpp"
 #include "runtime/replication/leader_core.hpp"
 
 #include <vector>
@@ -29,6 +30,10 @@ public:
   // --- clients ---
 
   void append(append_request& request);
+  void on_verified(const transaction_reply& reply) {
+    verifier_.on_reply(reply, [this](append_request& request) { append_admitted(request); });
+  }
+  void expire_verifications() { verifier_.expire(); }
   void fetch(const fetch_request& request) { reads_.fetch_as_leader(request, core_); }
   void forget_client(const caf::actor_addr& client) { reads_.forget(client, &core_); }
   void delete_records(const delete_records_request& request);
@@ -60,6 +65,7 @@ private:
 
   void carry_out(replication::effects effects);
   void append_held();
+  void append_admitted(append_request& request);
   void answer_deletions();
   void answer_replica(const replication::follower_answer& answer);
   void look_for_room(node_id follower);
@@ -73,6 +79,7 @@ private:
   consumer_reads& reads_;
   replication::leader_core core_;
   leader_appends appends_{context_, replica_, core_};
+  transaction_verifier verifier_{context_, replica_, appends_};
   follower_feed feed_{context_, replica_, core_};
   replication_timer timer_{context_};
   std::vector<append_request> held_; ///< until enough replicas are in sync, or it seems that there will not be

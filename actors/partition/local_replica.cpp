@@ -178,6 +178,7 @@ void local_replica::publish_metrics() const {
     counters.expired_records.add_alone(static_cast<std::uint64_t>(log_start - shown));
   counters.log_start.set(log_start);
   counters.high_watermark.set(high_watermark().value());
+  counters.last_stable.set(last_stable().value());
   counters.log_end.set(log_->log_end().value());
   counters.size_bytes.set(static_cast<std::int64_t>(log_->size_bytes()));
   counters.unflushed_bytes.set(static_cast<std::int64_t>(log_->unflushed_bytes()));

@@ -31,6 +31,9 @@ public:
 
   /// Maintained by the current role, and kept between roles.
   offset high_watermark() const { return high_watermark_; }
+  offset last_stable() const { return log_->last_stable(high_watermark_); }
+  offset readable_end(bool read_committed) const { return read_committed ? last_stable() : high_watermark_; }
+  void restore_transactions(storage::transaction_index rebuilt) { log_->restore_transactions(std::move(rebuilt)); }
   void set_high_watermark(offset at) { high_watermark_ = at; }
   /// Records below `end` will not be truncated.
   void settle(offset end) { log_->settle(end); }

@@ -28,7 +28,7 @@ void offset_lookup::list_offset(const list_offset_request& request) {
     // An earlier leader may have said more (KIP-207).
     reply.code = leader_->settled() ? errc::none : errc::offset_not_available;
     if (leader_->settled())
-      reply.found = replica_.high_watermark();
+      reply.found = replica_.readable_end(request.read_committed);
     break;
   case list_offset::earliest:
   case list_offset::earliest_local: // nothing is kept anywhere else
@@ -44,15 +44,17 @@ void offset_lookup::list_offset(const list_offset_request& request) {
     find_max_timestamp(request);
     return;
   default:
-    find_time(request.tag, timestamp_ms{request.timestamp}, log().log_start(), request.reply_to);
+    find_time(request.tag, timestamp_ms{request.timestamp}, log().log_start(),
+              replica_.readable_end(request.read_committed), request.reply_to);
     return;
   }
   answer(request.reply_to, std::move(reply));
 }
 
-void offset_lookup::find_time(request_tag tag, timestamp_ms timestamp, offset from, const partition_client& reply_to) {
+void offset_lookup::find_time(request_tag tag, timestamp_ms timestamp, offset from, offset limit,
+                              const partition_client& reply_to) {
   from = std::max(from, log().log_start());
-  auto plan = log().find_by_time(timestamp, from, replica_.high_watermark());
+  auto plan = log().find_by_time(timestamp, from, std::min(limit, replica_.high_watermark()));
   if (plan.segment) {
     context_.self->send(context_.environment.reader,
                         search_order{std::move(*plan.segment), tag, reply_to, context_.self});
@@ -67,7 +69,7 @@ void offset_lookup::find_time(request_tag tag, timestamp_ms timestamp, offset fr
   record::decompression_budget budget;
   auto found = record::find_by_time(*batch, timestamp, from, budget);
   if (found && !*found) // it is young enough only because of records below `from`
-    find_time(tag, timestamp, batch->next_offset(), reply_to);
+    find_time(tag, timestamp, batch->next_offset(), limit, reply_to);
   else
     answer(reply_to, reply_of(tag, *batch, found));
 }
@@ -83,7 +85,7 @@ void offset_lookup::find_nothing(request_tag tag, const partition_client& reply_
 
 // After a deletion, the largest timestamp of a segment or batch may be one that is not there any more.
 void offset_lookup::find_max_timestamp(const list_offset_request& request) {
-  auto plan = log().max_timestamp(replica_.high_watermark());
+  auto plan = log().max_timestamp(replica_.readable_end(request.read_committed));
   auto known = plan.known.value_or(storage::timestamp_position{});
   if (plan.cut_batch) {
     auto batch = record::batch_view::parse(plan.cut_batch->view());
@@ -95,13 +97,14 @@ void offset_lookup::find_max_timestamp(const list_offset_request& request) {
   }
   if (plan.cut_segment)
     context_.self->spawn(max_timestamp_search, context_.environment.reader, std::move(*plan.cut_segment),
-                         max_timestamp_known{request.tag, known, request.reply_to}, partition_internal{context_.self});
+                         max_timestamp_known{request.tag, known, request.reply_to, request.read_committed},
+                         partition_internal{context_.self});
   else
-    find_max_timestamp(max_timestamp_known{request.tag, known, request.reply_to});
+    find_max_timestamp(max_timestamp_known{request.tag, known, request.reply_to, request.read_committed});
 }
 
 void offset_lookup::find_max_timestamp(const max_timestamp_known& message) {
-  if (message.known.batch == no_offset) {
+  if (message.known.batch == no_offset || (message.read_committed && message.known.batch >= replica_.last_stable())) {
     find_nothing(message.tag, message.reply_to);
     return;
   }
@@ -129,7 +132,7 @@ void offset_lookup::find_max_timestamp(const max_timestamp_known& message) {
 }
 
 void offset_lookup::search_missed_on(const search_missed& message) {
-  find_time(message.tag, message.timestamp, message.next, message.reply_to);
+  find_time(message.tag, message.timestamp, message.next, message.limit, message.reply_to);
 }
 
 void offset_lookup::answer(const partition_client& to, list_offset_reply reply) {

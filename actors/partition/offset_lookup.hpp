@@ -21,7 +21,7 @@ public:
 
 private:
   errc check_epoch(leader_epoch asked) const;
-  void find_time(request_tag tag, timestamp_ms timestamp, offset from, const partition_client& reply_to);
+  void find_time(request_tag tag, timestamp_ms timestamp, offset from, offset limit, const partition_client& reply_to);
   void find_nothing(request_tag tag, const partition_client& reply_to);
   void find_max_timestamp(const list_offset_request& request);
   void answer(const partition_client& to, list_offset_reply reply);

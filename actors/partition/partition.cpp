@@ -146,12 +146,24 @@ void partition_state::tell_producers(const active_producers_request& request) {
   reply.tag = request.tag;
   for (auto& [id, producer] : log().producers().producers()) {
     auto& known = reply.producers.emplace_back(active_producer{id, producer.epoch});
+    known.last_timestamp = producer.last_used;
+    known.coordinator_epoch = producer.coordinator_epoch;
+    if (auto* open = log().transactions().find_open(id))
+      known.transaction_start = open->first;
     if (producer.batches.empty())
       continue;
     known.last_sequence = producer.batches.back().last_sequence;
     known.last_timestamp = producer.batches.back().timestamp;
   }
+  for (auto& [id, open] : log().transactions().open())
+    if (!log().producers().find(id)) // a truncation took all batches that were remembered
+      reply.producers.push_back({id, open.epoch, -1, no_timestamp, -1, open.first});
   context_.self->send(request.reply_to, std::move(reply));
+}
+
+void partition_state::on_verified(const transaction_reply& reply) {
+  if (leader_)
+    leader_->on_verified(reply);
 }
 
 // --- other replicas and the controller ---
@@ -271,6 +283,7 @@ void partition_state::on_truncation(log_truncation::progress progress) {
     stop(caf::exit_reason::unhandled_exception);
   if (progress != log_truncation::progress::finished)
     return;
+  rescan_.cancel();
   account_for_memory();
   auto next = std::exchange(next_role_, std::nullopt);
   if (next && !is_same_part(*next)) {
@@ -295,6 +308,9 @@ void partition_state::keep_house(const housekeep& message) {
   replica_.schedule_housekeeping(message);
   if (truncation_.active())
     return;
+  if (leader_)
+    leader_->expire_verifications();
+  rescan_.advance();
   replica_.run_housekeeping(leader_.has_value());
   account_for_memory();
 }
@@ -308,6 +324,11 @@ void partition_state::on_compacted(segment_compacted& message) {
 void partition_state::on_rot(const rot_found& message) {
   if (!truncation_.active())
     repair_.on_corruption(message);
+}
+
+void partition_state::on_rescanned(const fetch_reply& reply) {
+  if (!truncation_.active())
+    rescan_.on_read(reply);
 }
 
 void partition_state::give_back(const give_back_memory& message) {
@@ -345,6 +366,7 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const fetch_request& m) { state->fetch(m); },
       [state](const replica_asked& m) { state->on_fetch(m); },
       [state](const replica_answered& m) { state->on_answer(m); },
+      [state](const transaction_reply& m) { state->on_verified(m); },
       [state](const list_offset_request& m) { state->list_offset(m); },
       [state](const epoch_end_request& m) { state->epoch_end(m); },
       [state](const delete_records_request& m) { state->delete_records(m); },
@@ -364,6 +386,7 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const replication_alarm& m) { state->on_alarm(m); },
       [state](const cut_done& m) { state->on_cut(m); },
       [state](const rot_found& m) { state->on_rot(m); },
+      [state](const fetch_reply& m) { state->on_rescanned(m); },
       [state](const repair_asked& m) { state->on_repair_fetch(m); },
       [state](const repair_answered& m) { state->on_repair(m); },
       [state](const repair_late& m) { state->on_late_repair(m); },

@@ -11,6 +11,7 @@
 #include "actors/partition/offset_lookup.hpp"
 #include "actors/partition/partition_context.hpp"
 #include "actors/partition/segment_repair.hpp"
+#include "actors/partition/transaction_rescan.hpp"
 #include "runtime/record/validator.hpp"
 
 #include <memory>
@@ -70,6 +71,8 @@ public:
   void on_late_append(const late_append_asked& message);
   void on_late_answer(const replication::late_appended& answer) { forwarder_.on_response(answer); }
   void on_late_overdue(late_append_overdue message) { forwarder_.on_timeout(message); }
+  void on_verified(const transaction_reply& reply);
+  void on_rescanned(const fetch_reply& reply);
   void change(const options_changed& message);
   void give_back(const give_back_memory& message);
   void on_down(const caf::down_msg& down);
@@ -92,6 +95,7 @@ private:
   segment_repair repair_{context_, replica_};
   log_truncation truncation_{context_, replica_, repair_};
   append_forwarder forwarder_{context_};
+  transaction_rescan rescan_{context_, replica_};
   /// At most one role is set, and none while the partition has no leader.
   std::optional<leader_role> leader_;
   std::optional<follower_role> follower_;

@@ -40,6 +40,7 @@ struct partition_environment {
   storage::log_options log; ///< what no topic says for itself: when to flush, how long producers are remembered
   /// Whether metadata.version allows producing large batches. Set by the partition manager.
   std::shared_ptr<std::atomic<bool>> large_batches = std::make_shared<std::atomic<bool>>(false);
+  transaction_router_actor transactions = {}; ///< null: transactional batches are refused
 };
 
 /// Written only by the partition actor. Its components hold a const reference.

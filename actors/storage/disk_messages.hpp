@@ -40,6 +40,7 @@ struct search_missed {
   timestamp_ms timestamp;
   offset next;
   partition_client reply_to;
+  offset limit = offset{std::numeric_limits<std::int64_t>::max()}; ///< of the search
 };
 
 /// A search for the largest timestamp went through the segment that it was given, and found nothing as large as what is
@@ -48,6 +49,7 @@ struct max_timestamp_known {
   request_tag tag;
   storage::timestamp_position known;
   partition_client reply_to;
+  bool read_committed = false;
 };
 
 /// The log is to be written to its segments, so that the journal's oldest file can be recycled.
@@ -176,7 +178,8 @@ using partition_internal = partition_actor::extend<
     caf::reacts_to<replication_alarm>, caf::reacts_to<cut_done>, caf::reacts_to<rot_found>,
     caf::reacts_to<repair_asked>, caf::reacts_to<repair_answered>, caf::reacts_to<repair_late>,
     caf::reacts_to<patch_done>, caf::reacts_to<segment_compacted>, caf::reacts_to<late_append_asked>,
-    caf::reacts_to<late_append_answered>, caf::reacts_to<late_append_overdue>>;
+    caf::reacts_to<late_append_answered>, caf::reacts_to<late_append_overdue>, caf::reacts_to<transaction_reply>,
+    caf::reacts_to<fetch_reply>>;
 
 /// A partition as it is on disk, for an actor that takes the place of one that died.
 struct partition_recalled {
@@ -280,6 +283,7 @@ struct read_order {
   disk_allowance allowance = nullptr;                 ///< of the request; used up: nothing is read
   /// The consumer's request. It goes back to `owner`, with a later offset, if the segments held only empty batches.
   std::optional<fetch_request> fetch = {};
+  storage::finished_transactions aborted = {}; ///< for a read_committed fetch
 };
 
 /// Finds the first record with a timestamp of at least that; answers the client, or the partition with search_missed.

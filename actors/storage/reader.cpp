@@ -78,6 +78,7 @@ void reader_state::read(read_order& order) {
     order.reply.batches = std::move(found->batches);
     order.reply.size_bytes = found->size_bytes;
     order.reply.from_disk = true;
+    order.reply.aborted = order.aborted.overlapping(order.read.from, found->next);
     metrics_->segment_read_bytes.add_alone(found->size_bytes);
     if (order.counters)
       order.counters->fetched_bytes.add(found->size_bytes);
@@ -104,14 +105,15 @@ void reader_state::search(search_order& order) {
   if (!found) {
     reply.code = refuse(found.error());
   } else if (found->batch.empty()) {
-    self_->send(order.partition, search_missed{order.tag, order.search.timestamp, found->next, order.reply_to});
+    self_->send(order.partition,
+                search_missed{order.tag, order.search.timestamp, found->next, order.reply_to, order.search.limit});
     return;
   } else if (auto batch = record::batch_view::parse(found->batch.view())) {
     record::decompression_budget budget;
     auto position = record::find_by_time(*batch, order.search.timestamp, order.search.from, budget);
     if (position && !*position) { // it is young enough only because of records below `from`
-      self_->send(order.partition,
-                  search_missed{order.tag, order.search.timestamp, batch->next_offset(), order.reply_to});
+      self_->send(order.partition, search_missed{order.tag, order.search.timestamp, batch->next_offset(),
+                                                 order.reply_to, order.search.limit});
       return;
     }
     reply = reply_of(order.tag, *batch, position);

@@ -48,6 +48,7 @@ struct alignas(64) partition_counters {
   gauge below_minimum;   ///< 1: this replica leads, and too few are in sync for acks=all
   gauge followers_shown; ///< the first so many of `followers`; 0 unless this replica leads
   std::array<follower_progress, followers_shown_max> followers;
+  gauge last_stable;
 };
 
 using partition_counters_ptr = std::shared_ptr<partition_counters>;

@@ -26,7 +26,7 @@ result<batch_view> only_batch(std::string_view data) {
   return batch;
 }
 
-result<void> check_header(const batch_view& batch) {
+result<void> check_header(const batch_view& batch, const validation_rules& rules) {
   if (batch.record_count() < 1 || batch.record_count() - 1 != batch.last_offset_delta())
     return invalid(std::to_string(batch.record_count()) + " records with the last offset delta "
                    + std::to_string(batch.last_offset_delta()));
@@ -38,7 +38,7 @@ result<void> check_header(const batch_view& batch) {
     return invalid("a transaction without a producer id");
   if (batch.has_producer_id() && batch.producer_epoch().value() < 0)
     return invalid("a producer id with the epoch " + std::to_string(batch.producer_epoch().value()));
-  if (batch.has_producer_id() && batch.base_sequence() < 0)
+  if (batch.has_producer_id() && batch.base_sequence() < 0 && rules.needs_sequence)
     return invalid("a producer id with the sequence " + std::to_string(batch.base_sequence()));
   if (batch.timestamp_type() == timestamp_type::log_append_time)
     return fail(errc::invalid_timestamp, "only the broker sets the append time");
@@ -181,7 +181,7 @@ result<batch_info> validate_batch(std::string_view data, const validation_rules&
   auto* known = rules.warrant.records_of(*batch);
   if (auto ok = check_envelope(*batch, rules, known != nullptr); !ok)
     return fail(std::move(ok));
-  if (auto ok = check_header(*batch); !ok)
+  if (auto ok = check_header(*batch, rules); !ok)
     return fail(std::move(ok));
   record_checks checks{*batch, rules, errors};
   auto fits = known && known->size_bytes <= budget.next_batch_bytes();

@@ -35,6 +35,8 @@ struct validation_rules {
   bool zstd_allowed = true;
   /// If it is for this batch, then neither its CRC nor its records are looked at, unless one of them is to be refused.
   batch_warrant warrant{};
+  /// False for the offsets that a group coordinator writes in a producer's transaction.
+  bool needs_sequence = true;
 };
 
 /// What the log needs to know of a valid batch.

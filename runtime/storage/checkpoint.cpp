@@ -11,7 +11,11 @@ namespace troupe::storage {
 namespace {
 
 constexpr std::string_view checkpoint_magic = "TRPCKPT1";
-constexpr std::uint32_t checkpoint_version = 3;
+constexpr std::uint32_t checkpoint_version = 4;
+/// Written as long as no partition has seen a transaction, so that the first release can still read the file.
+constexpr std::uint32_t before_transactions = 3;
+/// Set in the partition number of an entry that ends with its transactions.
+constexpr std::int32_t transactions_flag = std::numeric_limits<std::int32_t>::min();
 constexpr std::uint32_t before_settled = 2;             // it does not know what is committed
 constexpr std::uint32_t before_compaction = 1;          // nor revisions of segments, and no compaction
 constexpr std::size_t checkpoint_size_position = 8 + 4; // behind magic and version
@@ -150,6 +154,8 @@ std::vector<compaction_mark> get_compacted(read_cursor& in) {
 
 void get_partition(read_cursor& in, std::uint32_t version, checkpoint& out) {
   auto name = get_name(in);
+  auto has_transactions = (name.partition.value() & transactions_flag) != 0;
+  name.partition = partition_id{name.partition.value() & ~transactions_flag};
   partition_checkpoint state;
   state.log_start = get<offset>(in);
   state.flushed_end = get<offset>(in);
@@ -159,6 +165,11 @@ void get_partition(read_cursor& in, std::uint32_t version, checkpoint& out) {
   state.producers = get_producers(in);
   if (version != before_compaction)
     state.compacted = get_compacted(in);
+  if (has_transactions) {
+    for (auto& producer : state.producers)
+      producer.coordinator_epoch = in.number<std::int32_t>();
+    state.transactions = transaction_index::decode(in);
+  }
   if (in.ok())
     out.partitions.insert_or_assign(out.partitions.end(), name, std::move(state));
 }
@@ -172,7 +183,8 @@ std::uint32_t checksum_of_checkpoint(std::string_view file) {
 std::string encode_partition(const topic_partition& name, const partition_checkpoint& state) {
   std::vector<char> raw;
   write_cursor out{raw};
-  put_name(out, name);
+  auto has_transactions = state.transactions.is_used();
+  put_name(out, {name.topic, partition_id{name.partition.value() | (has_transactions ? transactions_flag : 0)}});
   put(out, state.log_start);
   put(out, state.flushed_end);
   put(out, state.settled);
@@ -180,6 +192,11 @@ std::string encode_partition(const topic_partition& name, const partition_checkp
   put_epochs(out, state.epochs);
   put_producers(out, state.producers);
   put_compacted(out, state.compacted);
+  if (has_transactions) {
+    for (auto& producer : state.producers)
+      out.number(producer.coordinator_epoch);
+    state.transactions.encode(out);
+  }
   return {raw.begin(), raw.end()};
 }
 
@@ -188,7 +205,11 @@ std::string encode_checkpoint(const std::map<topic_partition, std::string>& part
   std::vector<char> raw;
   write_cursor out{raw};
   out.put(checkpoint_magic);
-  out.number(checkpoint_version);
+  auto has_transactions = std::ranges::any_of(partitions, [](auto& entry) {
+    read_cursor in{entry.second};
+    return (get_name(in).partition.value() & transactions_flag) != 0;
+  });
+  out.number(has_transactions ? checkpoint_version : before_transactions);
   out.number(std::uint64_t{0});
   out.number(std::uint32_t{0});
   out.number(static_cast<std::uint32_t>(partitions.size()));

@@ -135,6 +135,9 @@ struct compaction_order {
   std::vector<epoch_start> epochs;      ///< to check the batches' epochs
   std::uint64_t segment_bytes = 0;
   std::uint64_t index_interval_bytes = 0;
+  finished_transactions aborted = {}; ///< every other transaction in `segments` is committed
+  bool has_markers = false;
+  bool is_replicated = false;
 };
 
 /// A file that takes the place of some segments. It is synced, and waits for its name: see new_segment_path().

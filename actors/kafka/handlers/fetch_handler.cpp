@@ -171,7 +171,8 @@ private:
                                            static_cast<std::uint32_t>(std::max(max_bytes, 0)), !part.nearest,
                                            part.nearest ? 0 : wake_below(), context.environment.self, says_rack(),
                                            leader_epoch{part.wanted->last_fetched_epoch}, from_disk_, std::string{},
-                                           [memory = memory_] { return memory->is_tight(); }});
+                                           [memory = memory_] { return memory->is_tight(); },
+                                           request_.isolation_level == read_committed});
   }
 
   /// Only clients that say their rack know that a follower may answer.
@@ -272,7 +273,7 @@ private:
       return answer;
     }
     answer.high_watermark = p.answer.high_watermark.value();
-    answer.last_stable_offset = p.answer.high_watermark.value();
+    answer.last_stable_offset = p.answer.last_stable.value();
     answer.log_start_offset = p.answer.log_start.value();
     if (diverges(p)) {
       answer.diverging_epoch = {p.answer.diverging_epoch.value(), p.answer.diverging_end.value()};
@@ -284,6 +285,9 @@ private:
     }
     answer.records->slices =
         budget.take(std::move(p.answer.batches), static_cast<std::size_t>(std::max(p.wanted->partition_max_bytes, 0)));
+    if (answer.aborted_transactions && !answer.records->slices.empty())
+      for (auto& aborted : p.answer.aborted)
+        answer.aborted_transactions->push_back({aborted.producer.value(), aborted.first_offset.value()});
     return answer;
   }
 

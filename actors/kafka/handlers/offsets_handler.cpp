@@ -35,9 +35,9 @@ struct list_offsets_api : questions_by_name {
                                                                              : wire::to_error_code(code);
   }
   static void ask(const partition_actor& partition, const request::list_offsets_partition& wanted, request_tag tag,
-                  const session_client& self) {
-    caf::anon_send(partition,
-                   list_offset_request{tag, wanted.timestamp, leader_epoch{wanted.current_leader_epoch}, self});
+                  const session_client& self, bool read_committed) {
+    caf::anon_send(partition, list_offset_request{tag, wanted.timestamp, leader_epoch{wanted.current_leader_epoch},
+                                                  self, read_committed});
   }
   static void fill(response::list_offsets_partition_response& answer, const reply& found) {
     answer.offset = found.found.value();

@@ -52,7 +52,11 @@ public:
         }
         ++waiting_;
         places_.back().asked = (*partition)->id();
-        Api::ask(*partition, wanted, context.part(places_.size() - 1), context.environment.self);
+        auto tag = context.part(places_.size() - 1);
+        if constexpr (requires { request.isolation_level; })
+          Api::ask(*partition, wanted, tag, context.environment.self, request.isolation_level == 1);
+        else
+          Api::ask(*partition, wanted, tag, context.environment.self);
       }
     }
   }

@@ -18,12 +18,16 @@ using wire::produce_request;
 using wire::produce_response;
 
 constexpr wire::api_version zstd_since = 7;
+constexpr wire::api_version produce_abortable_since = 11; ///< KIP-890
+constexpr wire::api_version produce_adds_partition_since = 12;
 
 class produce_operation final : public operation {
 public:
   explicit produce_operation(std::int16_t acks) : acks_(acks) {}
 
   void start(const operation_context& context, const wire::request_header& header, produce_request& request) {
+    knows_abortable_ = header.version >= produce_abortable_since;
+    transactional_id_ = std::move(request.transactional_id).value_or("");
     by_id_ = header.version >= topic_ids_since;
     deadline_ns_ = context.environment.clock->monotonic_ns() + std::max(request.timeout_ms, 0) * ns_per_ms;
     response_.responses.reserve(request.topic_data.size());
@@ -129,8 +133,15 @@ private:
     }
     ++waiting_;
     place.asked = (*partition)->id();
-    caf::anon_send(*partition, append_request{context.part(parts_.size() - 1), std::move(*part.records), acks_,
-                                              version >= zstd_since, context.environment.self});
+    caf::anon_send(*partition, append_request{context.part(parts_.size() - 1),
+                                              std::move(*part.records),
+                                              acks_,
+                                              version >= zstd_since,
+                                              context.environment.self,
+                                              no_leader_epoch,
+                                              {},
+                                              transactional_id_,
+                                              version >= produce_adds_partition_since});
   }
 
   void refuse(const operation_context& context, const asked_part& p, errc code, std::string message) {
@@ -140,6 +151,8 @@ private:
       answer.current_leader = leaders_.look_up(context, topic_of(context, p), answer.index);
     if (code == errc::malformed || code == errc::end_of_input)
       code = errc::invalid_record; // of the batch, not of the request
+    if (code == errc::transaction_abortable && !knows_abortable_)
+      code = errc::invalid_txn_state;
     answer.error_code = wire::number(wire::to_error_code(code));
     answer.base_offset = -1;
     answer.error_message = message.empty() ? std::string{sentence(code)} : std::move(message);
@@ -150,6 +163,8 @@ private:
   std::size_t waiting_ = 0;
   std::vector<asked_part> parts_;
   bool by_id_ = false;
+  bool knows_abortable_ = false;
+  std::string transactional_id_;
   std::int64_t deadline_ns_ = 0;
   leader_hints leaders_;
   produce_response response_;

@@ -51,11 +51,11 @@ struct describe_producers_api : questions_by_name {
   static void ask(const partition_actor& partition, std::int32_t, request_tag tag, const session_client& self) {
     caf::anon_send(admin_of(partition), active_producers_request{tag, self});
   }
-  // Without transactions there is neither a coordinator nor an offset at which one began.
   static void fill(response::partition_response& answer, const reply& found) {
     for (auto& one : found.producers)
-      answer.active_producers.push_back(
-          {one.id.value(), one.epoch.value(), one.last_sequence, one.last_timestamp.value(), -1, -1});
+      answer.active_producers.push_back({one.id.value(), one.epoch.value(), one.last_sequence,
+                                         one.last_timestamp.value(), one.coordinator_epoch,
+                                         one.transaction_start.value()});
   }
 };
 

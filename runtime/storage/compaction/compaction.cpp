@@ -7,16 +7,13 @@
 
 namespace troupe::storage {
 
-namespace {
-
-/// Of control batches nothing goes. Records of transactions supersede nothing, since they may have been aborted.
-bool has_keys(const record::batch_view& batch) { return !batch.is_control() && !batch.is_transactional(); }
-
-} // namespace
-
 bool compaction::learn(const record::batch_view& batch) {
+  auto facts = facts_of(batch);
+  transactions_.learn(facts);
+  if (facts.end() <= end_)
+    return true;
   auto from = std::exchange(end_, batch.next_offset());
-  if (!has_keys(batch))
+  if (facts.control || transactions_.is_aborted(facts))
     return true;
   record::decompression_budget budget;
   auto records = record::batch_records::open(batch, budget);
@@ -35,9 +32,11 @@ bool compaction::learn(const record::batch_view& batch) {
 void compaction::rewrite(const record::batch_view& batch, const bytes& data, std::vector<bytes>& out) {
   if (batch.record_count() == 0 && !batch.is_control() && !is_remembered(batch))
     return cover(batch, out);
-  auto left = has_keys(batch) && batch.record_count() > 0 && batch.base_offset() < end_
-                  ? record::thin_batch(batch, [this](auto& record, offset at) { return keeps(record, at); })
-                  : record::thinned_batch{batch.record_count(), {}};
+  result<record::thinned_batch> left = record::thinned_batch{batch.record_count(), {}};
+  if (transactions_.removes(facts_of(batch)))
+    left->record_count = 0;
+  else if (!batch.is_control() && batch.record_count() > 0 && batch.base_offset() < end_)
+    left = record::thin_batch(batch, [this](auto& record, offset at) { return keeps(record, at); });
   auto count = left ? left->record_count : batch.record_count(); // what cannot be read stays as it is
   removed_records_ += static_cast<std::uint64_t>(batch.record_count() - count);
   if (count == 0 && batch.record_count() > 0 && !is_remembered(batch))

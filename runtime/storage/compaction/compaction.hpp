@@ -5,7 +5,7 @@
 // batch says so. Hence a compacted log has no gaps, its epochs can be told from its batches as before, and it is
 // copied, cut and checked like any other.
 //
-//   learn(batch)     every batch from `dirty_from` on, in order, until it says that its memory is full
+//   learn(batch)     every batch from learns_from() on, in order, until it says that its memory is full
 //   rewrite(batch)   then every batch of the log below end(), in order
 #pragma once
 
@@ -13,6 +13,7 @@
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/record_view.hpp"
 #include "runtime/storage/compaction/key_table.hpp"
+#include "runtime/storage/compaction/transaction_filter.hpp"
 #include "runtime/storage/disk_orders.hpp"
 
 #include <cstddef>
@@ -27,6 +28,7 @@ public:
   compaction(const compaction_order& order, std::size_t memory_bytes, std::uint64_t seed)
       : order_(order), latest_(memory_bytes, seed), end_(order.dirty_from) {}
 
+  offset learns_from() const { return transactions_.needs_whole_log() ? offset{0} : order_.dirty_from; }
   /// False: there is no room for more keys.
   bool learn(const record::batch_view& batch);
   /// What was learned ends here; what lies behind stays as it is.
@@ -52,6 +54,7 @@ private:
   void cover(const record::batch_view& batch, std::vector<bytes>& out);
 
   const compaction_order& order_;
+  transaction_filter transactions_{order_};
   key_table latest_;
   offset end_;
   std::optional<covered> empty_; ///< batches of which nothing is left, one behind the other

@@ -50,7 +50,7 @@ struct compaction_run::output {
 compaction_run::compaction_run(file_system& fs, compaction_options options, compaction_order order)
     : fs_(fs), options_(std::move(options)), order_(std::move(order)),
       core_(order_, options_.memory_bytes, options_.seed) {
-  while (next_ < order_.segments.size() && order_.segments[next_].end <= order_.dirty_from)
+  while (next_ < order_.segments.size() && order_.segments[next_].end <= core_.learns_from())
     ++next_;
 }
 
@@ -127,7 +127,7 @@ result<bool> compaction_run::read_some(bool learns) {
     auto& [position, view, data] = **batch;
     read += data.size();
     read_bytes_ += data.size();
-    if (learns && view.next_offset() > core_.end() && !core_.learn(view))
+    if (learns && !core_.learn(view))
       return false;
     if (learns)
       continue;

@@ -6,6 +6,7 @@
 #include "runtime/base/types.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 #include "runtime/storage/log/producer_state.hpp"
+#include "runtime/storage/log/transaction_index.hpp"
 
 #include <cstdint>
 #include <limits>
@@ -93,6 +94,7 @@ struct partition_checkpoint {
   std::vector<epoch_start> epochs;        ///< ascending in both; what began below flushed_end
   std::vector<producer_memory> producers; ///< as of flushed_end
   std::vector<compaction_mark> compacted; ///< ascending in both
+  transaction_index transactions = {};    ///< as of flushed_end
 
   friend bool operator==(const partition_checkpoint&, const partition_checkpoint&) = default;
 };

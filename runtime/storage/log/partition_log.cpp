@@ -27,8 +27,11 @@ partition_log::partition_log(topic_partition name, const log_options& options, r
       flushed_end_(recovered.checkpoint.flushed_end), durable_end_(flushed_end_), log_end_(flushed_end_),
       handed_end_(flushed_end_), segments_(std::move(recovered.checkpoint.segments)),
       segments_size_bytes_(total_size(segments_)), tail_(flushed_end_), epochs_(std::move(recovered.checkpoint.epochs)),
-      producers_(std::move(recovered.checkpoint.producers)), compacted_(std::move(recovered.checkpoint.compacted)) {
+      producers_(std::move(recovered.checkpoint.producers)),
+      transactions_(std::move(recovered.checkpoint.transactions)),
+      compacted_(std::move(recovered.checkpoint.compacted)) {
   cut_compacted(flushed_end_);
+  transactions_.forget_aborts_below(compacted_end());
   // Of a log that began within its first batch that one is still to come, wherever it starts by now.
   if (segments_size_bytes_ == 0 && !recovered.tail.empty())
     log_end_ = std::min(log_end_, recovered.tail.front().facts.base);
@@ -52,6 +55,7 @@ void partition_log::append(bytes batch, const batch_facts& facts, timestamp_ms n
   epochs_.add(facts.epoch, facts.base);
   producers_.update(facts, now, std::min(durable_end_, settled_end_));
   log_end_ = facts.end();
+  transactions_.append(facts);
   unhanded_bytes_ += batch.size();
   auto known = facts;
   known.came_at = now;
@@ -87,6 +91,17 @@ bool partition_log::goes_straight() const noexcept {
 void partition_log::hand_over_all() noexcept {
   handed_end_ = log_end_;
   handed_bytes_ = unhanded_bytes_ = 0;
+}
+
+// An entry must go before compaction removes its marker, or consumers would drop the producer's later transactions too.
+void partition_log::forget_transactions() {
+  transactions_.forget_aborts_below(std::max(log_start_, compacted_end()));
+  transactions_.forget_commits_below(std::min(settled_end_, flushed_end_));
+}
+
+void partition_log::restore_transactions(transaction_index rebuilt) {
+  transactions_ = std::move(rebuilt);
+  forget_transactions();
 }
 
 void partition_log::mark_durable(offset end) {

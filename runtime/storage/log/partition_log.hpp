@@ -85,6 +85,13 @@ public:
   void options(const log_options& changed) { options_ = changed; }
   /// What is remembered of idempotent producers.
   const producer_state& producers() const noexcept { return producers_; }
+  const transaction_index& transactions() const noexcept { return transactions_; }
+  /// Where a read_committed consumer's log ends.
+  offset last_stable(offset high_watermark) const {
+    return std::min(high_watermark, std::max(log_start_, transactions_.last_stable(high_watermark)));
+  }
+  /// Replaces an index with a gap by one that was rebuilt up to log_end.
+  void restore_transactions(transaction_index rebuilt);
 
   offset log_start() const noexcept { return log_start_; }
   offset log_end() const noexcept { return log_end_; }
@@ -180,7 +187,7 @@ public:
   /// never goes back, whatever happens.
   std::optional<flush_request> expire(timestamp_ms now, offset high_watermark);
   /// Forgets idempotent producers that were silent for too long; whoever leads.
-  void expire_producers(timestamp_ms now) { producers_.expire(now, options_.producer_expiration_ms); }
+  void expire_producers(timestamp_ms now) { producers_.expire(now, options_.producer_expiration_ms, transactions_); }
   /// The part of it that `delete_records_before` asked for.
   std::optional<flush_request> next_deletion(offset high_watermark);
   /// The answer to either. A failed order is simply given again by the next call; nothing is lost. True: some segments
@@ -197,7 +204,7 @@ public:
 
   // --- compaction ---
 
-  /// What is to be compacted now, if it is worth it; never at or above `high_watermark`. One at a time: until its last
+  /// What is to be compacted now, if it is worth it; only below the last stable offset. One at a time: until its last
   /// segment is in its place, or compaction_failed() was told.
   std::optional<compaction_order> next_compaction(timestamp_ms now, offset high_watermark);
   /// A part of what was ordered is done.
@@ -239,6 +246,7 @@ private:
   void date_segments(timestamp_ms now) noexcept;
   bool flush_is_due(timestamp_ms now) const noexcept;
   void hand_over_all() noexcept;
+  void forget_transactions();
   bool must_roll(const segment_info& segment, const batch_facts& next, std::size_t size) const noexcept;
   void begin_segment(flush_request& order, offset base) const;
   void take_batch(flush_request& order, const tail_batch& batch, std::uint64_t& index_gap_bytes) const;
@@ -278,6 +286,7 @@ private:
   log_tail tail_;
   epoch_cache epochs_;
   producer_state producers_;
+  transaction_index transactions_;
   std::optional<outstanding_order> outstanding_;
   bool is_cutting_ = false;
   std::uint64_t compaction_round_ = 0;

@@ -27,7 +27,8 @@ std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now,
   std::uint64_t clean_bytes = 0;
   std::uint64_t dirty_bytes = 0;
   auto is_late = false;
-  for (std::size_t i = 0; i + 1 < segments_.size() && segment_end(i) <= high_watermark; ++i) {
+  auto stable_end = last_stable(high_watermark);
+  for (std::size_t i = 0; i + 1 < segments_.size() && segment_end(i) <= stable_end; ++i) {
     auto& segment = segments_[i];
     auto is_dirty = segment_end(i) > order.dirty_from;
     auto lag_min_ms = options_.compaction_lag_min_ms;
@@ -50,6 +51,9 @@ std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now,
     for (auto& batch : producer.batches)
       order.remembered.push_back(batch.base);
   std::sort(order.remembered.begin(), order.remembered.end());
+  order.aborted = transactions_.aborted();
+  order.has_markers = transactions_.is_used();
+  order.is_replicated = may_be_cut_;
   order.epochs = epochs_.starts();
   order.segment_bytes = options_.segment_bytes;
   order.index_interval_bytes = options_.index_interval_bytes;

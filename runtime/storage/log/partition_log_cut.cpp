@@ -17,10 +17,12 @@ std::optional<segment_cut> partition_log::truncate(offset end) {
     // Where the log start lies in a batch that goes, nothing is left, and the log ends there.
     log_end_ = durable_end_ = std::max(log_start_, tail_.empty() ? flushed_end_ : tail_[tail_.size() - 1].facts.end());
     producers_.truncate(log_end_);
+    transactions_ = transactions_.as_of(log_end_);
     hand_over_all();
     return std::nullopt;
   }
   producers_.truncate(end);
+  transactions_ = transactions_.as_of(end);
   segment_cut order{name_, end, {}};
   order.checkpoint.log_start = log_start_;
   order.checkpoint.flushed_end = flushed_end_;
@@ -48,6 +50,7 @@ void partition_log::on_cut(const result<segment_cut_result>& done) {
   epochs_.truncate_back(log_end_);
   producers_.truncate(log_end_);
   log_start_wanted_ = log_start_;
+  transactions_ = transactions_.as_of(log_end_);
 }
 
 flush_request partition_log::begin_at(offset start, leader_epoch last_epoch) {
@@ -74,6 +77,7 @@ flush_request partition_log::begin_at(offset start, leader_epoch last_epoch) {
   epochs_ = {};
   epochs_.add(last_epoch, start - 1);
   producers_ = {};
+  transactions_ = {};
   segments_.clear();
   segments_size_bytes_ = 0;
   log_start_ = log_start_wanted_ = flushed_end_ = durable_end_ = log_end_ = start;

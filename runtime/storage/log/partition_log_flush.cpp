@@ -144,6 +144,8 @@ void partition_log::complete_checkpoint(partition_checkpoint& out) const {
   out.settled = std::min(settled_end_, out.flushed_end);
   out.producers = producers_.snapshot(out.flushed_end);
   out.compacted = compacted_;
+  out.transactions = transactions_.as_of(out.flushed_end);
+  out.transactions.forget_commits_below(out.settled);
 }
 
 bool partition_log::on_flushed(const result<flush_result>& done) {
@@ -169,6 +171,7 @@ bool partition_log::on_flushed(const result<flush_result>& done) {
   if (!segments_.empty())
     epochs_.truncate_front(segments_.front().base);
   compacted_ = std::move(order.compacted);
+  forget_transactions();
   tail_.mark_flushed(flushed_end_);
   tail_.drop_below(std::max(log_start_, order.replaced_end));
   return order.removes || order.replaced_end > offset{0};

@@ -68,7 +68,10 @@ void producer_state::update(const batch_facts& batch, timestamp_ms now, offset d
     known.batches.clear();
   }
   known.last_used = std::max(known.last_used, now);
-  if (batch.control || batch.base_sequence < 0)
+  known.coordinator_epoch = std::max(known.coordinator_epoch, batch.coordinator_epoch);
+  // A checkpoint may already have the epoch of a marker that is replayed after this batch.
+  auto is_fenced = batch.part == transaction_part::records && batch.producer_epoch < known.epoch;
+  if (batch.control || batch.base_sequence < 0 || is_fenced)
     return;
   auto& list = known.batches;
   list.push_back({batch.base, batch.last, batch.base_sequence, batch.last_sequence, batch.max_timestamp});
@@ -83,17 +86,18 @@ void producer_state::truncate(offset end) {
     auto gone = std::find_if(batches.begin(), batches.end(), [&](const remembered_batch& b) { return b.last >= end; });
     auto loses_all = gone == batches.begin() && gone != batches.end();
     batches.erase(gone, batches.end());
-    it = loses_all ? producers_.erase(it) : std::next(it);
+    it = loses_all && it->second.coordinator_epoch < 0 ? producers_.erase(it) : std::next(it);
   }
 }
 
-std::size_t producer_state::expire(timestamp_ms now, std::int64_t expiration_ms) {
+std::size_t producer_state::expire(timestamp_ms now, std::int64_t expiration_ms,
+                                   const transaction_index& transactions) {
   auto before = producers_.size();
   for (auto it = producers_.begin(); it != producers_.end();) {
     auto& last_used = it->second.last_used;
     if (last_used == no_timestamp) // recovered: its time begins now
       last_used = now;
-    it = now - last_used > expiration_ms ? producers_.erase(it) : std::next(it);
+    it = now - last_used > expiration_ms && !transactions.find_open(it->first) ? producers_.erase(it) : std::next(it);
   }
   return before - producers_.size();
 }
@@ -103,12 +107,13 @@ std::vector<producer_memory> producer_state::snapshot(offset end) const {
   out.reserve(producers_.size());
   for (auto& [id, producer] : producers_) {
     auto below = [&](const remembered_batch& b) { return b.last < end; };
-    if (!producer.batches.empty() && !below(producer.batches.front()))
+    if (!producer.batches.empty() && !below(producer.batches.front()) && producer.coordinator_epoch < 0)
       continue;
     auto& copy = out.emplace_back();
     copy.id = id;
     copy.epoch = producer.epoch;
     copy.last_used = producer.last_used;
+    copy.coordinator_epoch = producer.coordinator_epoch;
     auto stop = std::find_if_not(producer.batches.begin(), producer.batches.end(), below);
     copy.batches.assign(producer.batches.begin(), stop);
   }

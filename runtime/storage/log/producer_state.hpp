@@ -6,6 +6,7 @@
 #include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
+#include "runtime/storage/log/transaction_index.hpp"
 
 #include <cstdint>
 #include <map>
@@ -31,6 +32,7 @@ struct producer_memory {
   producer_epoch epoch;
   timestamp_ms last_used;
   std::vector<remembered_batch> batches;
+  std::int32_t coordinator_epoch = -1; ///< of its latest marker
 
   friend bool operator==(const producer_memory&, const producer_memory&) = default;
 };
@@ -51,15 +53,20 @@ public:
   /// `now` is no_timestamp at recovery: then the first call of `expire` sets the time.
   void update(const batch_facts& batch, timestamp_ms now, offset durable_end);
 
-  /// Forgets the batches at and behind `end`, and producers that have no others.
+  /// Forgets the batches at and behind `end`, and producers that have no others and no marker.
   void truncate(offset end);
 
-  /// Forgets producers that were not used for `expiration_ms`. Returns how many.
-  std::size_t expire(timestamp_ms now, std::int64_t expiration_ms);
+  /// Forgets producers that were not used for `expiration_ms` and have no open transaction. Returns how many.
+  std::size_t expire(timestamp_ms now, std::int64_t expiration_ms, const transaction_index& transactions = {});
 
   /// All that is known of the batches below `end`, by producer id.
   std::vector<producer_memory> snapshot(offset end) const;
 
+  /// Null if the producer is not known.
+  const producer_memory* find(producer_id producer) const {
+    auto found = producers_.find(producer);
+    return found == producers_.end() ? nullptr : &found->second;
+  }
   std::size_t size() const noexcept { return producers_.size(); }
   const std::map<producer_id, producer_memory>& producers() const noexcept { return producers_; }
 

@@ -41,6 +41,9 @@ struct scanned_log {
     segment.size_bytes = walk.position();
     state.flushed_end = facts.end();
     epochs.add(facts.epoch, facts.base);
+    state.transactions.append(facts);
+    if (facts.control)
+      state.transactions.forget_commits_below(offset{(facts.base.value() / cut_max - 1) * cut_max});
     auto known_epoch = producers_epochs.epoch_at(facts.base);
     if (facts.base < producers_end && known_epoch != no_leader_epoch && known_epoch != facts.epoch) {
       producers.truncate(facts.base);
@@ -86,6 +89,7 @@ public:
               + std::to_string(end_.value() - 1) + " were flushed, and are missing");
     log_.state.epochs = log_.epochs.starts();
     log_.state.producers = log_.producers.snapshot(log_.state.flushed_end);
+    log_.state.transactions = log_.state.transactions.as_of(log_.state.flushed_end);
     state = std::move(log_.state);
     return {};
   }
@@ -109,8 +113,10 @@ private:
       auto batch = walk.next();
       if (!batch)
         return fail(std::move(batch));
-      if (auto& damage = walk.damaged(); damage)
+      if (auto& damage = walk.damaged(); damage) {
         report_(path + " at " + std::to_string(damage->position) + ": " + damage->sentence);
+        log_.state.transactions.note_gap(damage->expected);
+      }
       if (!*batch || (*batch)->view.next_offset() > stop)
         break;
       log_.add(facts_of((*batch)->view), walk);
@@ -175,6 +181,7 @@ public:
       state.log_start = std::max(state.log_start, options_.old->log_start);
     state.epochs = log_.epochs.starts();
     state.producers = log_.producers.snapshot(state.flushed_end);
+    state.transactions = state.transactions.as_of(state.flushed_end);
     return rebuilt_partition{std::move(state), std::move(leftovers_)};
   }
 
@@ -261,8 +268,10 @@ private:
       auto batch = walk.next();
       if (!batch)
         return fail(std::move(batch));
-      if (auto& damage = walk.damaged(); damage)
+      if (auto& damage = walk.damaged(); damage) {
         options_.report(path + " at " + std::to_string(damage->position) + ": " + damage->sentence);
+        log_.state.transactions.note_gap(damage->expected);
+      }
       if (!*batch)
         break;
       auto facts = facts_of((*batch)->view);

@@ -38,6 +38,7 @@ result<segment_cut_result> segment_store::cut(const segment_cut& request) {
   std::erase_if(after.epochs, [&](const epoch_start& e) { return e.start >= after.flushed_end; });
   after.log_start = std::min(after.log_start, after.flushed_end);
   after.settled = std::min(after.settled, after.flushed_end);
+  after.transactions = after.transactions.as_of(after.flushed_end);
   encoded_[request.partition] = encode_partition(request.partition, after);
   dirty_ = true;
   if (!after.segments.empty())
