@@ -1,5 +1,6 @@
 #include "actors/broker/broker.hpp"
 
+#include "actors/coordinator/transaction/transaction_router.hpp"
 #include "actors/kafka/handlers/producer_ids.hpp"
 #include "actors/supervision/stable_address.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -70,6 +71,8 @@ private:
   void start_storage() {
     auto settings = std::move(plan_.partitions);
     auto& shared = settings.environment;
+    shared.transactions = plan_.transactions.router = transaction_router_.as<transaction_router_actor>();
+    gate_ = shared.gate;
     shared.disk = children_.adopt(tree::disk, plan_.spawn_disk());
     shared.reader =
         children_.adopt(tree::reader_keeper, self_->spawn(reader_keeper, plan_.spawn_reader, plan_.supervision));
@@ -98,6 +101,7 @@ private:
   }
 
   void start_listeners() {
+    start_transactions();
     opening_ = plan_.listeners.size();
     if (opening_ == 0)
       return;
@@ -110,6 +114,17 @@ private:
       listener.settings.network = *network;
       children_.add(tree::kafka_listener, {.start = [this, &listener] { return open_listener(listener); }});
     }
+  }
+
+  void start_transactions() {
+    auto& host = plan_.transaction_host;
+    host.partitions = manager_;
+    plan_.sessions.transactions = host_transactions(self_->system(), host, plan_.transactions);
+    transaction_router_settings routing{
+        plan_.sessions.options->self, manager_, plan_.sessions.transactions, gate_, host.clock, host.seed};
+    auto spawn = [=, this] { return transaction_router_.point_to(spawn_transaction_router(self_->system(), routing)); };
+    children_.add(tree::transaction_router, {.start = spawn});
+    start_service(tree::transaction_host, run_shard_host<tree::transaction_host>, host);
   }
 
   /// Starts a child whose handle sessions keep across its restarts.
@@ -196,6 +211,8 @@ private:
   phase phase_ = phase::starting;
   broker_registration_actor registration_;
   partition_manager_actor manager_;
+  peer_gate_actor gate_;
+  supervision::stable_address transaction_router_{self_->system()};
   broker_registered stored_; ///< the last registration that is on disk
   view_ptr view_;            ///< the newest; the first one has every partition that the node had when it started
   std::size_t opening_ = 0;  ///< listeners that have not opened their port yet

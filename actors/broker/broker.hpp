@@ -2,12 +2,13 @@
 //
 //   broker_registration
 //   -> registered, and the epoch is on disk -> disk, reader_keeper, flusher, partition_manager
-//   -> the first view with all partitions   -> producer_ids, coordinator_host, kafka_listener -> ready
+//   -> the first view with all partitions   -> producer_ids, coordinators, transaction_router, kafka_listener -> ready
 #pragma once
 
 #include "actors/controller/broker_registration.hpp"
 #include "actors/controller/raft_messages.hpp"
 #include "actors/coordinator/coordinator_host.hpp"
+#include "actors/coordinator/transaction/transaction_coordinator.hpp"
 #include "actors/kafka/server/kafka_listener.hpp"
 #include "actors/partition/partition_manager.hpp"
 #include "actors/storage/reader_keeper.hpp"
@@ -78,6 +79,8 @@ struct broker_plan {
   coordinator_host_settings coordinators;
   kafka::session_environment sessions;
   std::vector<listener> listeners;
+  shard_host_settings transaction_host;
+  transaction_coordinator_settings transactions;
   kafka::thread_counts client_threads;
 };
 

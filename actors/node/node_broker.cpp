@@ -50,6 +50,23 @@ coordinator_host_settings coordinator_settings_of(const node_parts& parts, const
   return settings;
 }
 
+/// After `plan.coordinators`, whose connections to the node it shares.
+void plan_transactions(broker_plan& plan, const config::node_options& options, const node_shared& shared) {
+  auto& host = plan.transaction_host;
+  host.controller = plan.coordinators.controller;
+  host.cache = plan.coordinators.cache;
+  host.seed = ~plan.coordinators.seed;
+  host.clock = plan.coordinators.clock;
+  host.lease = plan.coordinators.lease;
+  host.supervision = plan.supervision;
+  host.topic_partitions = options.transaction_state_log_num_partitions;
+  host.topic_replicas = options.transaction_state_log_replication_factor;
+  host.requires_all_replicas =
+      options.transaction_state_log_replication_factor_is_set || host.topic_replicas != config::replicas_by_default;
+  plan.transactions.limits = {options.transaction_max_timeout_ms, options.transactional_id_expiration_ms};
+  plan.transactions.metrics = shared.transactions;
+}
+
 broker_registration_settings registration_settings_of(const node_parts& parts, const node_shared& shared,
                                                       const metadata_actors& cluster) {
   broker_registration_settings settings;
@@ -175,6 +192,7 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   plan.recovered = parts->recovered;
   plan_storage(plan, system, *parts);
   plan.coordinators = coordinator_settings_of(*parts, shared, cluster);
+  plan_transactions(plan, options, shared);
   plan.sessions = session_environment_of(*parts, shared, cluster);
   plan.sessions.system = &system;
   if (parts->ports.open_listeners) {

@@ -47,6 +47,9 @@ inline constexpr child_spec
       coordinator_host     {"coordinator_host",    &broker,            restart,     3},
         group_coordinator  {"group_coordinator",   &coordinator_host,  restart,     0, dynamic},
           group            {"group",               &group_coordinator, restart,     0, dynamic},
+      transaction_router   {"transaction_router",  &broker,            restart,     3},
+      transaction_host     {"transaction_host",    &broker,            restart,     3},
+        transaction_coordinator {"transaction_coordinator", &transaction_host, restart, 0, dynamic},
       kafka_listener       {"kafka_listener",      &broker,            restart,     3},
         connection         {"connection",          &kafka_listener,    temporary,   0, dynamic},
     worker                 {"worker",              &node,              restart,     4},
@@ -65,7 +68,8 @@ inline constexpr std::array all{
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,
-  &group, &kafka_listener, &connection};
+  &group, &transaction_router, &transaction_host, &transaction_coordinator,
+  &kafka_listener, &connection};
 // clang-format on
 
 /// restart_all spares the root's children below this stage.

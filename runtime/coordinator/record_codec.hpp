@@ -3,7 +3,9 @@
 
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/cursor.hpp"
+#include "runtime/base/types.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 
@@ -36,6 +38,9 @@ public:
   record_writer& raw(std::string_view value) {
     to_.put(value);
     return *this;
+  }
+  record_writer& uuid(const topic_id& id) {
+    return raw({reinterpret_cast<const char*>(id.bytes.data()), id.bytes.size()});
   }
   record_writer& blob(std::string_view value) {
     to_.number(static_cast<std::int32_t>(value.size()));
@@ -75,6 +80,12 @@ inline std::string read_short_text(read_cursor& from) {
   if (size == 0)
     from.fail();
   return std::string{from.take(size == 0 ? 0 : size - 1)};
+}
+
+inline topic_id read_uuid(read_cursor& from) {
+  topic_id id;
+  std::ranges::copy(from.take(id.bytes.size()), id.bytes.begin());
+  return id;
 }
 
 /// Calls `read(tag, value)` for each tagged field.

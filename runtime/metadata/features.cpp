@@ -13,6 +13,7 @@ constexpr auto latest_level = static_cast<std::int16_t>(metadata_level::latest);
 const feature_ranges& supported_features() {
   static const feature_ranges table{
       {std::string{metadata_version_feature}, {initial_level, latest_level}},
+      {"transaction.version", {0, 2}}, // tells clients to use KIP-890; brokers serve both flows at any level
   };
   return table;
 }

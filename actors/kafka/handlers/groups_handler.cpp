@@ -1,8 +1,11 @@
 // FindCoordinator, DescribeGroups, ListGroups and DeleteGroups: where groups are, which there are and how they do.
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "actors/kafka/handlers/group_operation.hpp"
+#include "actors/kafka/handlers/transaction_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/coordinator/shard.hpp"
 #include "runtime/metadata/config_option.hpp"
+#include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/delete_groups.hpp"
 #include "runtime/wire/describe_groups.hpp"
 #include "runtime/wire/find_coordinator.hpp"
@@ -41,12 +44,13 @@ public:
     is_alone_ = header.version < several_since;
     if (is_alone_)
       request.coordinator_keys = {std::move(request.key)};
-    auto is_unsupported =
-        request.key_type == transactions || (request.key_type == share_groups && header.version >= share_groups_since);
+    auto is_unsupported = request.key_type == share_groups && header.version >= share_groups_since;
     for (auto& key : request.coordinator_keys) {
       response_.coordinators.push_back({key, -1, "", -1, 0, {}});
       if (request.key_type == groups)
         ask(context, key, coordinator::find_coordinator{});
+      else if (request.key_type == transactions)
+        find_transaction_coordinator(context, header, response_.coordinators.back());
       else
         refuse(response_.coordinators.back(), is_unsupported ? errc::coordinator_not_available : errc::invalid_request);
     }
@@ -67,7 +71,7 @@ private:
   // say it.
   static void warn(const operation_context& context, const wire::request_header& header) {
     if (auto client = context.environment.without_coordinator->first(header.client_id.value_or("")))
-      spdlog::warn("kafka: client '{}' requested a transaction or share group coordinator; neither is supported, and "
+      spdlog::warn("kafka: client '{}' requested a share group coordinator; share groups are not supported, and "
                    "the client may retry indefinitely",
                    *client);
   }
@@ -78,17 +82,38 @@ private:
   }
 
   void fill(const operation_context& context, std::size_t part, errc code, coordinator::group_answer& what) override {
-    auto& answer = response_.coordinators[part];
     auto* found = std::get_if<coordinator::find_coordinator_reply>(&what);
-    if (code == errc::none && found)
+    locate(context, response_.coordinators[part], code, found ? found->node : metadata::no_leader);
+    if (done())
+      tell_alone();
+  }
+
+  static void find_transaction_coordinator(const operation_context& context, const wire::request_header& header,
+                                           wire::find_coordinator_response::coordinator& answer) {
+    if (!has_transactions(context)) {
+      refuse(answer, errc::unsupported_version);
+      answer.error_message = "transactions need metadata.version 8: " + std::string{metadata::finalize_upgrade_hint};
+      if (auto client = context.environment.without_coordinator->first(header.client_id.value_or("")))
+        spdlog::warn("kafka: refused client '{}': {}", *client, *answer.error_message);
+    } else if (auto* log = context.view.image->find_topic(metadata::transaction_topic_name)) {
+      auto index = coordinator::partition_of(answer.key, static_cast<std::int32_t>(log->partitions.size()));
+      locate(context, answer, errc::none, log->find_partition(partition_id{index})->leader);
+    } else {
+      caf::anon_send(context.environment.transactions,
+                     transaction_request{{}, {}, coordinator::create_transaction_topic{}, {}});
+      refuse(answer, errc::coordinator_not_available);
+    }
+  }
+
+  static void locate(const operation_context& context, wire::find_coordinator_response::coordinator& answer, errc code,
+                     node_id node) {
+    if (code == errc::none)
       for_each_live_broker(context, [&](const metadata::broker& broker, const metadata::endpoint& at) {
-        if (broker.node == found->node)
+        if (broker.node == node)
           answer = {answer.key, broker.node.value(), at.host, at.port, 0, {}};
       });
     if (answer.node_id < 0)
       refuse(answer, code == errc::none ? errc::coordinator_not_available : code);
-    if (done())
-      tell_alone();
   }
 
   /// Where the version's answer has room for one coordinator.

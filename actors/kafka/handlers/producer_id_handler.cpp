@@ -1,4 +1,5 @@
-// InitProducerId: an id for an idempotent producer. Transactions need a coordinator, which does not run here yet.
+// InitProducerId: a new id for an idempotent producer, or the next epoch of a transactional id.
+#include "actors/kafka/handlers/transaction_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/init_producer_id.hpp"
@@ -52,6 +53,19 @@ private:
   bool done_ = false;
 };
 
+class init_transactions_operation final : public transaction_operation<wire::init_producer_id_response> {
+public:
+  void start(const operation_context& context, wire::api_version version, wire::init_producer_id_request& request) {
+    constexpr wire::api_version fenced_since = 4;
+    ask_with_unused_id(context, std::move(*request.transactional_id),
+                       coordinator::init_producer{identity_in(request), request.transaction_timeout_ms},
+                       [this, version](auto&, transaction_reply& reply) {
+                         response_ = {0, transaction_error_number(reply.code, version >= fenced_since),
+                                      reply.what.producer.id.value(), reply.what.producer.epoch.value()};
+                       });
+  }
+};
+
 } // namespace
 
 result<operation_ptr> handle_init_producer_id(const operation_context& context, const wire::request_header& header,
@@ -59,9 +73,15 @@ result<operation_ptr> handle_init_producer_id(const operation_context& context, 
   auto request = wire::decode<wire::init_producer_id_request>(body, header.version);
   if (!request)
     return fail(std::move(request));
-  if (request->transactional_id)
-    return answer(
-        refusal(request->transactional_id->empty() ? errc::invalid_request : errc::coordinator_not_available));
+  if (request->transactional_id) {
+    if (request->transactional_id->empty() || (request->producer_id == -1) != (request->producer_epoch == -1))
+      return answer(refusal(errc::invalid_request));
+    if (!has_transactions(context))
+      return answer(refusal(errc::unsupported_version));
+    auto init = std::make_unique<init_transactions_operation>();
+    init->start(context, header.version, *request);
+    return init;
+  }
   auto work = std::make_unique<producer_id_operation>();
   work->start(context);
   return work;

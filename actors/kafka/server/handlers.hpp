@@ -59,6 +59,17 @@ result<operation_ptr> handle_update_features(const operation_context&, const wir
 result<operation_ptr> handle_add_raft_voter(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_remove_raft_voter(const operation_context&, const wire::request_header&,
                                                const bytes& body);
+result<operation_ptr> handle_add_partitions_to_txn(const operation_context&, const wire::request_header&,
+                                                   const bytes& body);
+result<operation_ptr> handle_add_offsets_to_txn(const operation_context&, const wire::request_header&,
+                                                const bytes& body);
+result<operation_ptr> handle_end_txn(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> handle_write_txn_markers(const operation_context&, const wire::request_header&,
+                                               const bytes& body);
+result<operation_ptr> handle_describe_transactions(const operation_context&, const wire::request_header&,
+                                                   const bytes& body);
+result<operation_ptr> handle_list_transactions(const operation_context&, const wire::request_header&,
+                                               const bytes& body);
 result<operation_ptr> handle_init_producer_id(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_offset_commit(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_txn_offset_commit(const operation_context&, const wire::request_header&,

@@ -77,6 +77,7 @@ struct fixture {
     options.data_directory = path + "/data";
     options.journal_file_bytes = 32 << 20;
     options.offsets_topic_num_partitions = 1;
+    options.transaction_state_log_num_partitions = 1;
     options.group_consumer_session_timeout_ms = 3'600'000;
     options.admin_listener = "127.0.0.1:" + std::to_string(admin_port);
     options.listeners[0].port = test::free_port();
@@ -162,6 +163,9 @@ struct fixture {
       connect(options.listeners[0].port);
     if (!has_member)
       has_member = join_group();
+    if (lacks(&tree::transaction_coordinator))
+      caf::anon_send(access.sessions.transactions,
+                     transaction_request{{}, {}, coordinator::create_transaction_topic{}, {}});
     if (lacks(&tree::log_cleaner)) {
       compaction_wanted of_missing_segment;
       of_missing_segment.order.segments.emplace_back();

@@ -48,7 +48,7 @@ struct fixture : kafka_node {
 
   void find_coordinator(std::string client) {
     send_as(std::move(client), find_coordinator_request{"transaction", 1, {}}, 3);
-    CAF_CHECK_EQUAL(take<find_coordinator_response>().error_code, number(error_code::coordinator_not_available));
+    CAF_CHECK_EQUAL(take<find_coordinator_response>().error_code, number(error_code::unsupported_version));
   }
 };
 
@@ -89,13 +89,13 @@ CAF_TEST(who asks for a coordinator is named in the log once) {
   test::captured_log log;
   for (int i = 0; i < 3; ++i)
     find_coordinator("consumer-1");
-  CAF_CHECK_EQUAL(log.count("neither is supported"), 1u);
+  CAF_CHECK_EQUAL(log.count("transactions need metadata.version 8"), 1u);
   CAF_CHECK_EQUAL(log.count("'consumer-1'"), 1u);
   find_coordinator("two\nlines" + std::string(1000, 'x'));
   CAF_CHECK_EQUAL(log.count("'two?lines" + std::string(91, 'x') + "'"), 1u);
   for (int i = 0; i < 300; ++i)
     find_coordinator("client-" + std::to_string(i));
-  CAF_CHECK_EQUAL(log.count("neither is supported"), kafka::once_by_client::clients_max);
+  CAF_CHECK_EQUAL(log.count("transactions need metadata.version 8"), kafka::once_by_client::clients_max);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

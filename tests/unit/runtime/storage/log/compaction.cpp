@@ -162,7 +162,7 @@ CAF_TEST(batches without a record become one and have no time) {
   CAF_CHECK_EQUAL(log.records().size(), 1u);
 }
 
-CAF_TEST(records without a key go and what belongs to a transaction stays) {
+CAF_TEST(records without a key go and a committed transaction supersedes older ones) {
   auto make = [](std::int64_t base, std::optional<std::string_view> key, bool is_transactional) {
     record::batch_options options;
     options.base_offset = offset{base};
@@ -176,7 +176,7 @@ CAF_TEST(records without a key go and what belongs to a transaction stays) {
   log.batches = {make(0, std::nullopt, false), make(1, "k", false), make(2, "k", true)};
   random_source random{1};
   log.compact({}, limits::mib, random);
-  keyed_records left{{offset{1}, {"k", "v", timestamp_ms{1}}}, {offset{2}, {"k", "v", timestamp_ms{1}}}};
+  keyed_records left{{offset{2}, {"k", "v", timestamp_ms{1}}}};
   CAF_CHECK(log.records() == left);
 }
 

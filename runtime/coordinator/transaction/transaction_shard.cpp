@@ -1,0 +1,258 @@
+#include "runtime/coordinator/transaction/transaction_shard.hpp"
+
+#include "runtime/coordinator/group_settings.hpp"
+#include "runtime/coordinator/transaction/transaction_rules.hpp"
+
+#include <algorithm>
+
+namespace troupe::coordinator {
+
+namespace {
+
+constexpr std::int64_t marker_backoff_min_ms = 10;
+constexpr std::int64_t marker_backoff_max_ms = 250;
+constexpr std::int64_t abort_retry_ms = 1'000;
+constexpr std::int64_t id_expiry_check_min_ms = 1'000;
+constexpr std::int64_t id_expiry_check_max_ms = 60'000;
+
+} // namespace
+
+const transaction_state* transaction_shard::find(const std::string& id) const {
+  auto found = states_.find(id);
+  return found == states_.end() ? nullptr : &found->second;
+}
+
+void transaction_shard::replay(transaction_record record) {
+  if (auto* before = find(record.transactional_id); before && is_open(before->status))
+    open_since_.erase(open_since_.find(before->started_at));
+  if (!record.state) {
+    states_.erase(record.transactional_id);
+    return;
+  }
+  if (is_open(record.state->status))
+    open_since_.insert(record.state->started_at);
+  states_.insert_or_assign(std::move(record.transactional_id), std::move(*record.state));
+}
+
+transaction_output transaction_shard::loaded(moment now) {
+  transaction_output out;
+  for (auto& [id, state] : states_)
+    if (is_open(state.status))
+      advance(id, now, out);
+  return out;
+}
+
+// --- commands ---
+
+transaction_output transaction_shard::ask(ticket who, const std::string& id, transaction_command command, moment now) {
+  transaction_output out;
+  if (auto* listing = std::get_if<list_transactions>(&command)) {
+    out.answers.push_back({who, errc::none, list()});
+    out.answers.back().what.shards = listing->shards;
+  } else if (auto code = admit(id, command); code != errc::none) {
+    out.answers.push_back({who, code});
+  } else if (std::holds_alternative<describe_transaction>(command)) {
+    out.answers.push_back({who, errc::none, {.transactions = {{id, *find(id)}}}});
+  } else {
+    active_[id].queue.push_back({who, std::move(command), now.ms + transaction_wait_ms});
+    advance(id, now, out);
+  }
+  return out;
+}
+
+errc transaction_shard::admit(const std::string& id, const transaction_command& command) const {
+  if (id.empty() || id.size() > text_max_bytes)
+    return errc::invalid_request;
+  if (std::holds_alternative<describe_transaction>(command))
+    return find(id) ? errc::none : errc::transactional_id_not_found;
+  if (auto* init = std::get_if<init_producer>(&command)) {
+    if (init->timeout_ms <= 0 || init->timeout_ms > settings_.max_timeout_ms)
+      return errc::invalid_transaction_timeout;
+    if (states_.size() >= settings_.ids_max && !find(id))
+      return errc::policy_violation;
+  }
+  auto work = active_.find(id);
+  return work != active_.end() && work->second.queue.size() >= transaction_queue_max ? errc::concurrent_transactions
+                                                                                     : errc::none;
+}
+
+transaction_result transaction_shard::list() const {
+  transaction_result all;
+  all.transactions.reserve(states_.size());
+  for (auto& [id, state] : states_) {
+    all.transactions.push_back({id, state});
+    all.transactions.back().state.partitions.clear();
+  }
+  return all;
+}
+
+/// Does whatever the id can do now.
+void transaction_shard::advance(const std::string& id, moment now, transaction_output& out) {
+  auto& work = active_[id];
+  auto* state = find(id);
+  if (state && is_prepared(state->status))
+    drive_markers(id, work, now, out);
+  if (!state || state->status != transaction_status::ongoing) {
+    work.timeout_at_ms = no_deadline_ms;
+  } else if (work.timeout_at_ms == no_deadline_ms) {
+    // The start time may come from another broker's clock.
+    work.timeout_at_ms =
+        time_after(now.ms, state->timeout_ms - std::max<std::int64_t>(now.wall - state->started_at, 0));
+  }
+  if (!work.write && now.ms >= work.timeout_at_ms) {
+    pending_write abort{*state, {}, true};
+    time_out(*abort.state);
+    start_write(id, std::move(abort), now, out);
+  }
+  if (!work.write && !work.markers && !work.queue.empty())
+    run_commands(id, work, now, out);
+  for (; !work.queue.empty() && work.queue.front().deadline_ms <= now.ms; work.queue.pop_front())
+    out.answers.push_back({work.queue.front().who, errc::concurrent_transactions});
+  schedule(id, work);
+}
+
+void transaction_shard::run_commands(const std::string& id, activity& work, moment now, transaction_output& out) {
+  pending_write draft;
+  if (auto* state = find(id))
+    draft.state = *state;
+  auto writes = false;
+  while (!work.queue.empty() && !(draft.state && is_prepared(draft.state->status))) {
+    auto done = apply_command(draft.state, work.queue.front().command, now.wall);
+    writes |= done.writes;
+    if (done.repeats)
+      break;
+    transaction_output::answer answer{work.queue.front().who, done.code};
+    if (done.code == errc::none)
+      answer.what = {next_identity(*draft.state), coordinator_epoch_};
+    (writes ? draft.answers : out.answers).push_back(std::move(answer));
+    work.queue.pop_front();
+  }
+  if (writes)
+    start_write(id, std::move(draft), now, out);
+}
+
+// --- the log ---
+
+void transaction_shard::start_write(const std::string& id, pending_write write, moment now, transaction_output& out) {
+  if (write.state)
+    write.state->updated_at = now.wall;
+  owners_[++last_number_] = id;
+  out.writes.push_back({last_number_, encode_transaction({id, write.state})});
+  active_[id].write = std::move(write);
+}
+
+transaction_output transaction_shard::written(write_id write, errc code, moment now) {
+  transaction_output out;
+  auto owner = owners_.extract(write);
+  if (owner.empty())
+    return out;
+  auto& id = owner.mapped();
+  auto& work = active_.at(id);
+  auto done = *std::exchange(work.write, std::nullopt);
+  if (code == errc::none) {
+    replay({id, std::move(done.state)});
+    out.answers = std::move(done.answers);
+    if (done.times_out)
+      out.timed_out.push_back(id);
+  } else {
+    for (auto& answer : done.answers)
+      out.answers.push_back({answer.to, code});
+    for (auto& waiting : std::exchange(work.queue, {}))
+      out.answers.push_back({waiting.who, errc::coordinator_not_available});
+    if (done.times_out)
+      work.timeout_at_ms = now.ms + abort_retry_ms;
+  }
+  advance(id, now, out);
+  return out;
+}
+
+// --- markers ---
+
+// Only responses of the latest round count. Messages to a leader keep their order, so no older attempt can arrive after
+// the transaction is complete.
+void transaction_shard::drive_markers(const std::string& id, activity& work, moment now, transaction_output& out) {
+  auto& state = states_.at(id);
+  auto commits = state.status == transaction_status::prepare_commit;
+  if (!work.markers) {
+    work.markers = marker_progress{};
+    for (std::uint32_t i = 0; i < state.partitions.size(); ++i)
+      work.markers->missing.insert(i);
+  }
+  auto& markers = *work.markers;
+  if (!markers.missing.empty() && now.ms < markers.next_round_ms)
+    return;
+  owners_.erase(markers.round);
+  if (markers.missing.empty()) {
+    // Nothing waits for this record. If neither it nor a later one is stored, the next load repeats the markers.
+    transaction_record record{id, state};
+    complete(*record.state);
+    record.state->updated_at = now.wall;
+    out.writes.push_back({++last_number_, encode_transaction(record)});
+    replay(std::move(record));
+    ++(commits ? out.committed : out.aborted);
+    work.markers.reset();
+    return;
+  }
+  markers.round = ++last_number_;
+  markers.in_flight = markers.missing;
+  markers.next_round_ms = now.ms + marker_timeout_ms;
+  owners_[markers.round] = id;
+  record::transaction_marker marker{state.producer.id, state.producer.epoch, commits, coordinator_epoch_};
+  for (auto index : markers.missing)
+    out.markers.push_back({{markers.round, index}, state.partitions[index].id, marker, state.bumped_epoch});
+}
+
+transaction_output transaction_shard::marker_written(marker_attempt attempt, errc code, moment now) {
+  transaction_output out;
+  auto owner = owners_.find(attempt.round);
+  if (owner == owners_.end())
+    return out;
+  auto id = owner->second;
+  auto& markers = active_.at(id).markers;
+  if (!markers || markers->in_flight.erase(attempt.index) == 0)
+    return out;
+  if (code == errc::none || code == errc::invalid_producer_epoch) // the partition is past this transaction
+    markers->missing.erase(attempt.index);
+  if (markers->in_flight.empty()) {
+    markers->backoff_ms = std::clamp(2 * markers->backoff_ms, marker_backoff_min_ms, marker_backoff_max_ms);
+    markers->next_round_ms = now.ms + markers->backoff_ms;
+    advance(id, now, out);
+  }
+  return out;
+}
+
+// --- time ---
+
+void transaction_shard::schedule(const std::string& id, activity& work) {
+  timers_.erase({work.due_ms, id});
+  work.due_ms = std::min({work.write ? no_deadline_ms : work.timeout_at_ms,
+                          work.markers ? work.markers->next_round_ms : no_deadline_ms,
+                          work.queue.empty() ? no_deadline_ms : work.queue.front().deadline_ms});
+  if (work.due_ms != no_deadline_ms)
+    timers_.emplace(work.due_ms, id);
+  else if (!work.write)
+    active_.erase(id);
+}
+
+std::int64_t transaction_shard::due_ms() const {
+  return std::min(timers_.empty() ? no_deadline_ms : timers_.begin()->first,
+                  states_.empty() ? no_deadline_ms : next_expiry_ms_);
+}
+
+transaction_output transaction_shard::tick(moment now) {
+  transaction_output out;
+  while (!timers_.empty() && timers_.begin()->first <= now.ms)
+    advance(std::string{timers_.begin()->second}, now, out);
+  if (now.ms >= next_expiry_ms_)
+    expire_ids(now, out);
+  return out;
+}
+
+void transaction_shard::expire_ids(moment now, transaction_output& out) {
+  next_expiry_ms_ = now.ms + std::clamp(settings_.id_expiration_ms / 2, id_expiry_check_min_ms, id_expiry_check_max_ms);
+  for (auto& [id, state] : states_)
+    if (now.wall - state.updated_at >= settings_.id_expiration_ms && !active_.contains(id))
+      start_write(id, {}, now, out);
+}
+
+} // namespace troupe::coordinator

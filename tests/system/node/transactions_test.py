@@ -1,0 +1,229 @@
+"""Transactions over the raw protocol: invalid requests, isolation, recovery, repair, compaction and metrics."""
+import struct
+import time
+
+import admin_http
+import cluster
+import node
+import process
+import released
+import wire
+from report import Cases, check, check_equal, main
+
+cases = Cases("transactions")
+FIND_COORDINATOR, INIT_PRODUCER_ID, ADD_PARTITIONS, END_TXN = 10, 22, 24, 26
+RETRIABLE = {6, 14, 15, 16, 19, 51}
+INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, INVALID_MAPPING, INVALID_TIMEOUT, INVALID_RECORD, PRODUCER_FENCED = 47, 48, 49, 50, 87, 90
+TRANSACTIONAL, CONTROL = 0x10, 0x20
+SETTINGS = {"transaction_state_log_num_partitions": 1}
+
+
+def retried(request):
+    """The first error code that is not retriable."""
+    return process.wait_until(lambda: {request()} - RETRIABLE, 30, "a final response").pop()
+
+
+class Producer:
+    """Uses the flow before KIP-890 on partition 0 of a topic. Each request returns its error code."""
+
+    def __init__(self, broker, topic):
+        self.broker, self.topic, self.name = broker, topic, wire.string(topic + "-writer")
+        self.identity, self.sequence = (-1, -1), 0
+        check_equal(self.init(), 0, "InitProducerId")
+
+    def ask(self, api, version, body, error_of=lambda reader: reader.number("h")):
+        def once():
+            with self.broker.connect_leader(self.topic) as connection:
+                r = connection.call(FIND_COORDINATOR, 1, self.name + b"\1")
+            _, error, _, _, _, port = r.number("i"), r.number("h"), r.string(), r.number("i"), r.string(), r.number("i")
+            if error:
+                return error
+            with wire.Connection(port) as connection:
+                r = connection.call(api, version, self.name + body)
+            r.number("i")
+            return error_of(r)
+        return retried(once)
+
+    def init(self, timeout_ms=600_000):
+        def take(reader):
+            error = reader.number("h")
+            if not error:
+                self.identity, self.sequence = (reader.number("q"), reader.number("h")), 0
+            return error
+        return self.ask(INIT_PRODUCER_ID, 1, struct.pack(">i", timeout_ms), take)
+
+    def add(self, topic=None, partitions=(0,)):
+        body = struct.pack(">qhi", *self.identity, 1) + wire.string(topic or self.topic)
+        body += struct.pack(f">{len(partitions) + 1}i", len(partitions), *partitions)
+        return self.ask(ADD_PARTITIONS, 2, body,
+                        lambda r: r.array(lambda: (r.string(), dict(r.array(lambda: (r.number("i"), r.number("h"))))))[0][1][0])
+
+    def end(self, commits, version=2):
+        return self.ask(END_TXN, version, struct.pack(">qh?", *self.identity, commits))
+
+    def produce(self, value=b"v", attributes=TRANSACTIONAL):
+        batch = wire.batch([value], attributes, int(time.time() * 1000), (*self.identity, self.sequence), body=wire.record(0, b"key", value))
+        body = self.name + struct.pack(">hii", -1, 10_000, 1) + wire.string(self.topic) + struct.pack(">iii", 1, 0, len(batch))
+
+        def once():
+            with self.broker.connect_leader(self.topic) as connection:
+                connection.send(wire.PRODUCE, 7, body + batch)
+                return connection.produced()[0]
+        error = retried(once)
+        self.sequence += not error
+        return error
+
+    def run(self, *outcomes):
+        """A transaction of one record for each outcome; None leaves it open."""
+        for commits in outcomes:
+            check_equal((self.add(), self.produce(), 0 if commits is None else self.end(commits)), (0, 0, 0), "a transaction")
+        return self
+
+
+def read_committed(broker, topic):
+    """(high watermark, last stable offset, first offsets of aborted transactions, offsets of the records and markers)"""
+    body = struct.pack(">iiiibi", -1, 0, 0, 1 << 20, 1, 1) + wire.string(topic) + struct.pack(">iiqi", 1, 0, 0, 1 << 20)
+    with broker.connect_leader(topic) as connection:
+        r = connection.call(wire.FETCH, 4, body)
+    r.take(8 + len(wire.string(topic)) + 10)
+    high, stable, aborted = r.number("q"), r.number("q"), r.array(lambda: (r.number("q"), r.number("q"))[1])
+    return high, stable, aborted, [batch.base_offset for batch in wire.batches(r.bytes() or b"") if batch.count]
+
+
+def await_read(broker, topic, expected):
+    try:
+        process.wait_until(lambda: read_committed(broker, topic) == expected, 30, "the expected records", step_s=0.05)
+    except process.DeadlineExceeded:
+        check_equal(read_committed(broker, topic), expected, "a read_committed fetch")
+
+
+def stable_offset(broker, topic, timestamp):
+    body = struct.pack(">ibi", -1, 1, 1) + wire.string(topic) + struct.pack(">iiq", 1, 0, timestamp)
+    with broker.connect() as connection:
+        return struct.unpack(">q", connection.call(wire.LIST_OFFSETS, 2, body).data[-8:])[0]
+
+
+def lose_checkpoint(one):
+    for path in one.data.glob("checkpoint*"):
+        path.unlink()
+
+
+@cases.case
+def invalid_requests_change_nothing(broker):
+    producer = Producer(broker, broker.create_topic("invalid"))
+    check_equal(producer.init(timeout_ms=900_001), INVALID_TIMEOUT, "an excessive timeout")
+    check_equal([producer.end(True), producer.end(False)], [INVALID_TXN_STATE] * 2, "EndTxn without a transaction")
+    check_equal(producer.add(partitions=(0, 7)), 55, "OPERATION_NOT_ATTEMPTED beside an unknown partition")
+    check_equal(producer.produce(), INVALID_TXN_STATE, "a write to a partition that was not added")
+    check_equal(read_committed(broker, "invalid"), (0, 0, [], []), "the log")
+    producer.run(None)
+    check_equal(producer.produce(attributes=TRANSACTIONAL | CONTROL), INVALID_RECORD, "a client's control batch")
+    check_equal(producer.produce(attributes=0), INVALID_TXN_STATE, "a plain batch inside a transaction")
+    check_equal(producer.end(True), 0, "the commit")
+    await_read(broker, "invalid", (2, 2, [], [0, 1]))
+    check_equal(producer.produce(), INVALID_TXN_STATE, "a write after the marker")
+    producer.identity = (producer.identity[0] + 1, 0)
+    check_equal(producer.add(), INVALID_MAPPING, "another producer id")
+    check_equal(read_committed(broker, "invalid"), (2, 2, [], [0, 1]), "the log")
+
+
+@cases.case
+def a_fenced_producer_changes_nothing(broker):
+    zombie = Producer(broker, broker.create_topic("fenced")).run(None)
+    Producer(broker, "fenced")
+    check_equal([zombie.add(), zombie.end(True)], [PRODUCER_FENCED] * 2, "the coordinator's errors")
+    check_equal([zombie.end(True, version=1), zombie.produce()], [INVALID_PRODUCER_EPOCH] * 2, "an old EndTxn, and Produce")
+    check_equal(read_committed(broker, "fenced"), (2, 2, [0], [0, 1]), "the log")
+
+
+@cases.case
+def list_offsets_stops_at_an_open_transaction(broker):
+    producer = Producer(broker, broker.create_topic("listed")).run(None)
+    check_equal([stable_offset(broker, "listed", at) for at in (-1, 0)], [0, -1], "the latest offset, and one by time")
+    producer.end(True)
+    await_read(broker, "listed", (2, 2, [], [0, 1]))
+    check_equal([stable_offset(broker, "listed", at) for at in (-1, 0)], [2, 0], "after the commit")
+
+
+@cases.case
+def a_deleted_topic_does_not_block_the_commit(broker):
+    producer = Producer(broker, broker.create_topic("kept"))
+    check_equal(producer.add(broker.create_topic("deleted")), 0, "adding the topic")
+    with broker.connect() as connection:
+        connection.delete_topic("deleted")
+    producer.run(True, True)
+    await_read(broker, "kept", (4, 4, [], [0, 1, 2, 3]))
+
+
+@cases.case
+def transactions_survive_restarts_and_a_lost_checkpoint(broker):
+    port = process.free_port()
+
+    def metrics():
+        lines = admin_http.get(port, "/metrics")[2].decode().splitlines()
+        return {line.split()[0]: float(line.split()[1]) for line in lines if "transaction" in line and "{" not in line and line[0] != "#"}
+    with node.Node(broker.folder / "restarts", settings={**SETTINGS, "admin_listener": f"127.0.0.1:{port}"}) as one:
+        producer = Producer(one, one.create_topic("t")).run(True, False, None)
+        seen = metrics()
+        check_equal([seen["troupe_" + name] for name in ("open_transactions", "transactions_committed_total", "transactions_aborted_total")],
+                    [1, 1, 1], "metrics")
+        for stop in (one.kill, one.stop, lambda: (one.stop(), lose_checkpoint(one))):
+            stop()
+            await_read(one.start(), "t", (5, 4, [2], [0, 1, 2, 3]))
+        process.wait_until(lambda: metrics()["troupe_oldest_open_transaction_age_seconds"] > 0, 10, "the age of the transaction")
+        check_equal(producer.end(True), 0, "the commit")
+        process.wait_until(lambda: metrics()["troupe_open_transactions"] == 0, 10, "the end of the transaction")
+        check_equal(read_committed(one, "t")[:2], (6, 6), "the high watermark and the last stable offset")
+
+
+@cases.case
+def compaction_removes_aborted_records_and_old_markers(broker):
+    configs = {"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0", "delete.retention.ms": "0"}
+    with node.Node(broker.folder / "compacted", settings={**SETTINGS, "admin_listener": "off"}) as one:
+        producer = Producer(one, one.create_topic("t", configs=configs)).run(True, False, True)
+
+        def is_compacted():
+            one.stop()  # which moves the journal's batches to segments
+            one.start()
+            producer.run(False)
+            time.sleep(1.2)  # the next housekeeping
+            return read_committed(one, "t")[3][:2] == [4, 5]
+        process.wait_until(is_compacted, 60, "only the last committed record and its marker to be left")
+        check(2 not in read_committed(one, "t")[2], "an aborted transaction is listed after its marker was removed")
+
+
+@cases.case
+def a_marker_that_was_corrupt_at_recovery_counts_after_its_repair(broker):
+    with cluster.Cluster(broker.folder / "repair", settings=SETTINGS) as nodes:
+        producer = Producer(nodes, nodes.create_topic("t"))
+        check_equal((producer.add(), producer.produce(b"aborted" * 50_000), producer.end(False)), (0, 0, 0), "the abort")
+        check_equal((producer.add(), producer.produce(b"x" * 350_000), producer.end(True)), (0, 0, 0), "the commit")
+        await_read(nodes, "t", (4, 4, [0], [0, 1, 2, 3]))
+        victim = nodes.member(nodes.leaders("t")[0])
+        victim.stop()
+        segment = max(victim.data.glob("topics/*/0/*.log"), key=lambda path: path.stat().st_size)
+        data = bytearray(segment.read_bytes())
+        data[data.rindex(b"aborted") + 75] ^= 0xff
+        segment.write_bytes(data)
+        lose_checkpoint(victim)
+        victim.start()
+        process.wait_until(lambda: "rebuilt the transaction index" in victim.log_text(), 60, "the rescan", step_s=0.1)
+        process.wait_until(lambda: nodes.leaders("t")[0] == victim.node_id, 60, "the preferred leader", step_s=0.2)
+        await_read(nodes, "t", (4, 4, [0], [0, 1, 2, 3]))
+
+
+@cases.case
+def data_of_the_first_release_needs_the_upgrade(_):
+    with released.restore("single-stopped") as old:
+        with old.connect() as connection:
+            r = connection.call(FIND_COORDINATOR, 1, wire.string("id") + b"\1")
+        _, error, message = r.number("i"), r.number("h"), r.string()
+        check(error == 35 and "troupe cluster upgrade" in message, f"error {error}: {message}")
+        old.command("cluster", "upgrade")
+        Producer(old, old.create_topic("transactional")).run(False, True)
+        await_read(old, "transactional", (4, 4, [0], [0, 1, 2, 3]))
+
+
+if __name__ == "__main__":
+    with node.Node(process.workdir("transactions"), settings={**SETTINGS, "admin_listener": "off"}) as shared:
+        main(cases, shared)

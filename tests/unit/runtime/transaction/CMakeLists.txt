@@ -1,0 +1,1 @@
+troupe_test(transaction ROOMS runtime/coordinator runtime/storage)
