@@ -3,6 +3,7 @@
   "check"   takes BROKERS and prints a line for each check
   "read"    takes the arguments of outside/reader.py that follow the client's name
   "write"   takes the arguments of outside/steady_writer.py that follow the client's name
+  "transact" takes BROKERS and runs the steps of transactions.py
 """
 import functools
 import pathlib
@@ -20,7 +21,7 @@ HERE = pathlib.Path(__file__).resolve().parent / "outside"
 def python_program(interpreter, name, checks, role):
     if role == "check":
         return [interpreter, HERE / checks]
-    return [interpreter, HERE / {"read": "reader.py", "write": "steady_writer.py"}[role], name]
+    return [interpreter, HERE / {"read": "reader.py", "write": "steady_writer.py", "transact": "transactor.py"}[role], name]
 
 
 def kcat(role):
@@ -48,7 +49,8 @@ def kafkajs(role):
                             "zstd-codec@0.1.5"], 300)
         check(done.returncode == 0, f"npm install: {done.stderr.decode()[-600:]}")
         (folder / "installed").touch()
-    programs = {"check": [HERE / "kafkajs_client.js"], "read": [HERE / "reader.js"], "write": [HERE / "steady_writer.js", "kafkajs"]}
+    programs = {"check": [HERE / "kafkajs_client.js"], "read": [HERE / "reader.js"], "write": [HERE / "steady_writer.js", "kafkajs"],
+                "transact": [HERE / "transactor.js"]}
     return ["env", f"NODE_PATH={folder / 'node_modules'}", "node", *programs[role]]
 
 
@@ -72,7 +74,7 @@ def fetch_kafka():
 
 def java(role):
     fetch_kafka()
-    source = {"check": "JavaClient.java", "read": "JavaReader.java"}[role]
+    source = {"check": "JavaClient.java", "read": "JavaReader.java", "transact": "Transactor.java", "count": "StreamsCount.java"}[role]
     return ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{node.Kafka.home}/libs/*", HERE / source]
 
 

@@ -16,12 +16,13 @@ import packages  # noqa: E402
 import process  # noqa: E402
 import reading  # noqa: E402
 import released  # noqa: E402
+import transactions  # noqa: E402
 import wire  # noqa: E402
 from libraries import HERE, LIBRARIES, fetch_kafka  # noqa: E402
 from report import Cases, check, check_equal  # noqa: E402
 
 SAMPLE = ("confluent_kafka_one_down", "kafka_go_single", "kcat_compacted", "kafka_go_compacted", "kafkajs_compacted",
-          "kafka_python_2_0_2_compacted")
+          "kafka_python_2_0_2_compacted", "transactions_confluent_kafka")
 cases = Cases("clients")
 
 
@@ -74,6 +75,7 @@ def add_cases(name, library):
 
 for entry in LIBRARIES.items():
     add_cases(*entry)
+transactions.add_cases(cases)
 
 
 @cases.case
