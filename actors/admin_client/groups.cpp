@@ -1,0 +1,121 @@
+// The admin client's consumer group calls.
+#include "actors/admin_client/routing.hpp"
+#include "runtime/client/consumer_protocol.hpp"
+#include "runtime/wire/delete_groups.hpp"
+#include "runtime/wire/describe_groups.hpp"
+#include "runtime/wire/list_groups.hpp"
+#include "runtime/wire/offset_commit.hpp"
+#include "runtime/wire/offset_delete.hpp"
+#include "runtime/wire/offset_fetch.hpp"
+
+namespace troupe {
+
+namespace {
+
+/// Later versions of OffsetCommit and OffsetFetch identify topics by id.
+constexpr wire::api_version offsets_by_name_version = 9;
+
+template <class Response, class Request, class Take>
+result<void> call_group(admin_client& admin, const std::string& group, const Request& request, Take take,
+                        wire::api_version max_version = INT16_MAX) {
+  return admin_routing{admin}
+      .to_coordinator<Response>(coordinator_type::group, group, request, take, max_version)
+      .map([](std::int32_t) {});
+}
+
+admin_client::group_member to_group_member(const wire::describe_groups_response::described_group_member& from) {
+  admin_client::group_member member{from.member_id, from.group_instance_id, from.client_id, from.client_host, {}};
+  if (auto assigned = client::read_assignment(from.member_assignment.view()))
+    for (const auto& one : assigned->partitions)
+      member.assignment[one.topic].push_back(one.partition);
+  return member;
+}
+
+} // namespace
+
+result<std::vector<admin_client::group_listing>> admin_client::list_groups() {
+  std::map<std::string, group_listing> found;
+  auto take = [&](std::int32_t, const wire::list_groups_response& response) -> result<void> {
+    for (const auto& group : response.groups)
+      found[group.group_id] = {group.group_id, group.group_state, group.protocol_type};
+    return {};
+  };
+  return admin_routing{*this}.to_all_brokers<wire::list_groups_response>(wire::list_groups_request{}, take).map([&] {
+    return sorted_values(std::move(found));
+  });
+}
+
+result<admin_client::group_info> admin_client::describe_group(const std::string& group) {
+  group_info info;
+  auto take = [&](const wire::describe_groups_response& response) -> result<void> {
+    if (auto good = only_entry_error(response.groups); !good)
+      return good;
+    const auto& found = response.groups.front();
+    if (found.group_state == "Dead") // how versions before 6 say it
+      return retriable_result(wire::number(wire::error_code::group_id_not_found));
+    info = {{group, found.group_state, found.protocol_type}, found.protocol_data, -1, {}};
+    for (const auto& member : found.members)
+      info.members.push_back(to_group_member(member));
+    return {};
+  };
+  auto coordinator = admin_routing{*this}.to_coordinator<wire::describe_groups_response>(
+      coordinator_type::group, group, wire::describe_groups_request{{group}, false}, take);
+  if (!coordinator)
+    return fail(std::move(coordinator));
+  info.coordinator = *coordinator;
+  return info;
+}
+
+result<void> admin_client::delete_group(const std::string& group) {
+  auto take = [](const wire::delete_groups_response& response) { return only_entry_error(response.results); };
+  return call_group<wire::delete_groups_response>(*this, group, wire::delete_groups_request{{group}}, take);
+}
+
+result<admin_client::topic_offsets> admin_client::committed_offsets(const std::string& group) {
+  wire::offset_fetch_request request{group, std::nullopt, {{group, std::nullopt, -1, std::nullopt}}, false};
+  topic_offsets found;
+  auto collect = [&](const auto& from) {
+    for (const auto& topic : from.topics)
+      for (const auto& partition : topic.partitions)
+        if (partition.committed_offset >= 0)
+          found[topic.name][partition_id{partition.partition_index}] = offset{partition.committed_offset};
+    return retriable_result(from.error_code);
+  };
+  auto take = [&](const wire::offset_fetch_response& response) {
+    return response.groups.empty() ? collect(response) : collect(response.groups.front());
+  };
+  return call_group<wire::offset_fetch_response>(*this, group, request, take, offsets_by_name_version).map([&] {
+    return std::move(found);
+  });
+}
+
+result<void> admin_client::commit_offsets(const std::string& group, const topic_offsets& offsets) {
+  wire::offset_commit_request request;
+  request.group_id = group;
+  for (const auto& [topic, partitions] : offsets) {
+    // The coordinator's error for a missing topic is retriable, so it would only come at the timeout.
+    if (auto known = describe_topic(topic); !known)
+      return fail(std::move(known));
+    request.topics.push_back({topic, {}, {}});
+    for (auto [partition, next] : partitions)
+      request.topics.back().partitions.push_back({partition.value(), next.value(), -1, ""});
+  }
+  auto take = [](const wire::offset_commit_response& response) { return first_partition_error(response.topics); };
+  return call_group<wire::offset_commit_response>(*this, group, request, take, offsets_by_name_version);
+}
+
+result<void> admin_client::delete_offsets(const std::string& group, const partitions_by_topic& partitions) {
+  wire::offset_delete_request request{group, {}};
+  for (const auto& [topic, numbers] : partitions) {
+    request.topics.push_back({topic, {}});
+    for (auto number : numbers)
+      request.topics.back().partitions.push_back({number.value()});
+  }
+  return call_group<wire::offset_delete_response>(
+      *this, group, request, [](const wire::offset_delete_response& response) {
+        return response.error_code != 0 ? retriable_result(response.error_code)
+                                        : first_partition_error(response.topics);
+      });
+}
+
+} // namespace troupe
