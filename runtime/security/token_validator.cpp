@@ -6,7 +6,9 @@
 #include "runtime/security/openssl_handles.hpp"
 #include "runtime/security/text.hpp"
 
-#include <jwt.h>
+#include <map>
+
+#include <jwt/algorithm.hpp>
 #include <openssl/core_names.h>
 #include <openssl/param_build.h>
 
@@ -15,7 +17,11 @@ namespace troupe::security {
 namespace {
 
 /// Never "none", and never HMAC, for which the public key would serve as the secret.
-constexpr std::string_view signature_algorithms[] = {"RS256", "RS384", "RS512", "ES256", "ES384", "ES512"};
+const std::map<std::string, jwt::verify_func_t> signature_algorithms{
+    {"RS256", jwt::PEMSign<jwt::algo::RS256>::verify}, {"RS384", jwt::PEMSign<jwt::algo::RS384>::verify},
+    {"RS512", jwt::PEMSign<jwt::algo::RS512>::verify}, {"ES256", jwt::PEMSign<jwt::algo::ES256>::verify},
+    {"ES384", jwt::PEMSign<jwt::algo::ES384>::verify}, {"ES512", jwt::PEMSign<jwt::algo::ES512>::verify},
+};
 constexpr int rsa_min_bits = 2048;
 
 using parameter_builder = std::unique_ptr<OSSL_PARAM_BLD, freed_by<OSSL_PARAM_BLD_free>>;
@@ -58,10 +64,8 @@ std::string pem_of_jwk(const nlohmann::json& jwk) {
 }
 
 bool has_valid_signature(const std::string& token, const std::string& algorithm, const std::string& pem) {
-  jwt_t* decoded = nullptr;
-  auto valid = jwt_decode(&decoded, token.c_str(), input_bytes(pem), input_size(pem)) == 0
-               && jwt_get_alg(decoded) == jwt_str_alg(algorithm.c_str());
-  jwt_free(decoded);
+  auto dot = token.rfind('.');
+  auto valid = signature_algorithms.at(algorithm)(pem, token.substr(0, dot), token.substr(dot + 1)).first;
   ERR_clear_error();
   return valid;
 }
@@ -105,8 +109,7 @@ result<std::string> token_validator::verified_claims(std::string_view token) con
     return invalid_token("is not a signed JWT");
   auto header = parse_json(*from_base64(parts[0]));
   auto algorithm = text_field(header, "alg");
-  if (std::count(std::begin(signature_algorithms), std::end(signature_algorithms), algorithm) == 0
-      || header.contains("crit"))
+  if (!signature_algorithms.contains(algorithm) || header.contains("crit"))
     return invalid_token("has an unsupported signature algorithm or critical header");
   auto id = text_field(header, "kid");
   auto is_known = false;

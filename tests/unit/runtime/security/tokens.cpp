@@ -6,7 +6,7 @@
 #include "runtime/security/openssl_handles.hpp"
 #include "runtime/security/token_validator.hpp"
 
-#include <jwt.h>
+#include <jwt/algorithm.hpp>
 
 using namespace troupe;
 using namespace troupe::security;
@@ -24,22 +24,16 @@ struct identity_provider {
     return to_base64(data);
   }
 
-  std::string sign(const std::string& claims, jwt_alg_t algorithm = JWT_ALG_ES256, const char* id = "one") const {
+  std::string sign(const std::string& claims, const std::string& algorithm = "ES256", const char* id = "one") const {
     memory_ptr pem{BIO_new(BIO_s_mem())};
-    if (algorithm == JWT_ALG_ES256)
+    if (algorithm == "ES256")
       PEM_write_bio_PrivateKey(pem.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr);
     else
       PEM_write_bio_PUBKEY(pem.get(), key.get());
-    auto material = text_in(pem.get());
-    jwt_t* token = nullptr;
-    jwt_new(&token);
-    CAF_REQUIRE_EQUAL(jwt_add_grants_json(token, claims.c_str()), 0);
-    jwt_add_header(token, "kid", id);
-    if (algorithm != JWT_ALG_NONE)
-      jwt_set_alg(token, algorithm, input_bytes(material), input_size(material));
-    std::unique_ptr<char, freed_by<::free>> text{jwt_encode_str(token)};
-    jwt_free(token);
-    return text.get();
+    auto text =
+        to_base64(R"({"typ":"at+jwt","alg":")" + algorithm + R"(","kid":")" + id + R"("})") + "." + to_base64(claims);
+    auto signer = algorithm == "ES256" ? jwt::PEMSign<jwt::algo::ES256>::sign : jwt::HMACSign<jwt::algo::HS256>::sign;
+    return text + "." + (algorithm == "none" ? "" : to_base64(signer(text_in(pem.get()), text).first));
   }
 
   std::string verdict(const std::string& token, std::int64_t now_s = 900) const {
@@ -85,11 +79,11 @@ CAF_TEST(only a signature by a key of the set counts) {
   CAF_CHECK_EQUAL(verdict(identity_provider{}.sign(good_claims)), "the token has an invalid signature");
   auto token = sign(good_claims);
   CAF_CHECK_EQUAL(verdict(token.substr(0, token.size() - 8)), "the token has an invalid signature");
-  CAF_CHECK_EQUAL(verdict(sign(good_claims, JWT_ALG_NONE)), "the token is not a signed JWT");
-  for (const auto& bad : {sign(good_claims, JWT_ALG_NONE) + "AAAA", sign(good_claims, JWT_ALG_HS256)})
+  CAF_CHECK_EQUAL(verdict(sign(good_claims, "none")), "the token is not a signed JWT");
+  for (const auto& bad : {sign(good_claims, "none") + "AAAA", sign(good_claims, "HS256")})
     CAF_CHECK(verdict(bad).starts_with("the token has an unsupported signature algorithm"));
   CAF_CHECK_EQUAL(unknown_keys, 0);
-  CAF_CHECK(verdict(sign(good_claims, JWT_ALG_ES256, "two")).ends_with("not in the JWKS"));
+  CAF_CHECK(verdict(sign(good_claims, "ES256", "two")).ends_with("not in the JWKS"));
   CAF_CHECK_EQUAL(unknown_keys, 1);
 }
 
