@@ -1,4 +1,5 @@
 // The settings of a node's worker, from the node's options.
+#include "actors/builtin/builtin_actors.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/remote/cluster_connection.hpp"
 #include "actors/worker/state_actor.hpp"
@@ -22,6 +23,7 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
   settings.is_broker = options.is_broker();
   if (parts.ports.actor_types)
     settings.types = *parts.ports.actor_types;
+  add_builtin_actors(settings.types, options);
   settings.cache = cluster.cache;
   settings.gate = cluster.gate;
   settings.connect = [&system, listener = cluster.native_listener, clock = parts.ports.clock,

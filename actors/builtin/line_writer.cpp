@@ -1,0 +1,74 @@
+#include "actors/builtin/line_writer.hpp"
+
+#include <utility>
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+namespace troupe::builtin {
+
+namespace {
+
+constexpr std::size_t line_buffer_max_bytes = 1 << 20;
+
+} // namespace
+
+line_writer::line_writer(file_location location) : location_(std::move(location)), file_(open()) {}
+
+user_file line_writer::open() const {
+  auto file = location_.open(location_.name(), O_RDWR | O_APPEND | O_CREAT).value();
+  if (file.status().st_size == 0)
+    file.check(::fsync(location_.directory().descriptor()), "sync the directory of");
+  return file;
+}
+
+void line_writer::claim(const std::function<std::optional<file_mark>(std::uint64_t)>& committed) {
+  if (::flock(file_.descriptor(), LOCK_EX | LOCK_NB) != 0)
+    throw std::runtime_error{file_.path()
+                             + " is in use by another instance: with exactly-once, put {partition} in the "
+                               "path or set placement = \"singleton\""};
+  is_claimed_ = true;
+  if (auto end = committed(file_.status().st_ino); end && file_.matches(*end))
+    return file_.check(::ftruncate(file_.descriptor(), end->offset), "truncate");
+  if (file_.status().st_size == 0)
+    return;
+  auto directory = location_.directory().descriptor();
+  auto old_name = location_.name();
+  for (auto number = 1; location_.open(old_name, O_RDONLY); ++number)
+    old_name = location_.name() + ".old-" + std::to_string(number);
+  file_.check(::renameat(directory, location_.name().c_str(), directory, old_name.c_str()), "rename");
+  file_ = open();
+  claim(committed);
+}
+
+void line_writer::add(std::string_view line) {
+  if (!std::exchange(has_unsynced_, true) && !is_claimed_)
+    file_ = open();
+  if (buffer_.size() >= line_buffer_max_bytes)
+    write_buffer();
+  buffer_.append(line) += '\n';
+}
+
+void line_writer::write_buffer() {
+  file_.check(::flock(file_.descriptor(), LOCK_EX), "lock");
+  if (auto size = file_.status().st_size; size > 0 && file_.read(size - 1, 1) != "\n")
+    buffer_.insert(0, 1, '\n'); // a writer crashed in the middle of a line
+  while (!buffer_.empty()) {
+    auto count = ::write(file_.descriptor(), buffer_.data(), buffer_.size());
+    file_.check(count, "write");
+    buffer_.erase(0, static_cast<std::size_t>(count));
+  }
+  if (!is_claimed_)
+    file_.check(::flock(file_.descriptor(), LOCK_UN), "unlock");
+}
+
+std::optional<file_mark> line_writer::sync() {
+  if (!std::exchange(has_unsynced_, false))
+    return std::nullopt;
+  write_buffer();
+  file_.check(::fdatasync(file_.descriptor()), "sync");
+  return file_.mark(file_.status().st_size);
+}
+
+} // namespace troupe::builtin

@@ -1,0 +1,69 @@
+// Files of the file actors, confined to the node's file_directories. Errors are thrown, which fails the actor.
+#pragma once
+
+#include <cstdint>
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <sys/stat.h>
+
+namespace troupe::builtin {
+
+/// A position in a file, with a checksum of the file's first bytes and of those before the position. The checksum
+/// recognizes a copy of the file, a truncation and a reused inode.
+struct file_mark {
+  std::uint64_t inode = 0;
+  std::int64_t offset = 0;
+  std::uint32_t checksum = 0;
+  std::int64_t modified_ns = 0;
+
+  std::string to_string() const;
+  static file_mark parse(const std::string& text);
+  friend bool operator==(const file_mark&, const file_mark&) = default;
+};
+
+class user_file {
+public:
+  /// Takes ownership of the descriptor. `path` is for messages.
+  user_file(int descriptor, std::string path);
+
+  int descriptor() const { return ::fileno(stream_.get()); }
+  const std::string& path() const { return path_; }
+  struct stat status() const;
+  std::int64_t modified_ns() const;
+  /// Fewer bytes only at the end of the file.
+  std::string read(std::int64_t offset, std::int64_t size) const;
+  file_mark mark(std::int64_t offset) const;
+  /// Whether the file has the content that the mark was made of.
+  bool matches(const file_mark& earlier) const;
+  /// Throws with errno if a system call returned -1.
+  void check(std::int64_t result, const char* verb) const;
+
+private:
+  std::unique_ptr<std::FILE, int (*)(std::FILE*)> stream_;
+  std::string path_;
+};
+
+/// The place of a file. Its directory stays open, so that a symbolic link added later leads nowhere else.
+class file_location {
+public:
+  /// A relative path is below the first of the `allowed` directories. The file's directory must exist.
+  file_location(const std::vector<std::string>& allowed, const std::filesystem::path& path);
+
+  const std::string& name() const { return name_; }
+  const user_file& directory() const { return directory_; }
+  /// The regular files in the directory.
+  std::vector<std::string> list() const;
+  /// Nothing if it does not exist. Refuses a symbolic link and whatever is not a regular file.
+  std::optional<user_file> open(const std::string& name, int flags) const;
+
+private:
+  user_file directory_;
+  std::string name_;
+};
+
+} // namespace troupe::builtin

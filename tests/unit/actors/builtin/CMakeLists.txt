@@ -1,0 +1,1 @@
+troupe_test(builtin ROOMS actors/builtin)
