@@ -10,6 +10,7 @@
 #include "runtime/wire/describe_configs.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/list_config_resources.hpp"
+#include "runtime/worker/report.hpp"
 
 #include <algorithm>
 #include <array>
@@ -98,10 +99,27 @@ bool is_wanted(const std::optional<std::vector<std::string>>& keys, std::string_
   return !keys || keys->empty() || std::find(keys->begin(), keys->end(), name) != keys->end();
 }
 
+/// The actor resource with an empty name has the nodes' reports. A string's size is limited, so "NODE/0" has the types
+/// and each further entry one instance.
+template <class Result>
+void describe_workers(const worker::worker_board& board, Result& into) {
+  for (auto& report : board.reports())
+    for (std::size_t part = 0; part <= report.instances.size(); ++part) {
+      auto& config = into.configs.emplace_back();
+      config.name = std::to_string(report.node) + '/' + std::to_string(part);
+      config.value = encode_report(part == 0 ? worker::node_report{report.node, report.name, report.types}
+                                             : worker::node_report{report.node, {}, {}, {report.instances[part - 1]}});
+      config.read_only = true;
+    }
+}
+
 /// An actor that does not exist has no configs.
 template <class Result>
-void describe_actor(const metadata::actor_table& actors, const std::optional<std::vector<std::string>>& keys,
+void describe_actor(const operation_context& context, const std::optional<std::vector<std::string>>& keys,
                     Result& into) {
+  if (into.resource_name.empty() && context.environment.workers)
+    return describe_workers(*context.environment.workers, into);
+  auto& actors = context.view.image->actors();
   auto actor = actors.find(into.resource_name);
   if (actor == actors.end())
     return;
@@ -193,7 +211,7 @@ result<operation_ptr> handle_describe_configs(const operation_context& context, 
       continue;
     }
     if (resource.resource_type == static_cast<std::int8_t>(resource_kind::actor))
-      describe_actor(context.view.image->actors(), resource.configuration_keys, answer);
+      describe_actor(context, resource.configuration_keys, answer);
     for (auto& config : *configs)
       if (is_wanted(resource.configuration_keys, config.option->name))
         answer.configs.push_back(told(config, *request));
