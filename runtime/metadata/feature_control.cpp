@@ -55,6 +55,13 @@ result<std::vector<record>> feature_control::update(const metadata_image& image,
                                               + std::to_string(one.level) + ": " + *why);
     wanted[one.feature] = one.level;
   }
+  // Every other feature stores records that the first release cannot read.
+  const std::string base{metadata_version_feature};
+  if (metadata_level{level_of(wanted.contains(base) ? wanted : image.features(), base)} == metadata_level::initial)
+    for (const auto& [feature, level] : wanted)
+      if (feature != base && level > 0)
+        return fail(errc::invalid_argument,
+                    feature + " requires metadata.version 8: " + std::string{finalize_upgrade_hint});
   std::vector<record> records;
   for (const auto& [feature, level] : wanted)
     if (level != level_of(image.features(), feature))

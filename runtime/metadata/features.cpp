@@ -1,5 +1,7 @@
 #include "runtime/metadata/features.hpp"
 
+#include "runtime/metadata/group_config.hpp"
+
 namespace troupe::metadata {
 
 namespace {
@@ -12,6 +14,7 @@ constexpr auto latest_level = static_cast<std::int16_t>(metadata_level::latest);
 // A new feature is one more row, with a range that starts at 0.
 const feature_ranges& supported_features() {
   static const feature_ranges table{
+      {std::string{group_version_feature}, {0, 1}},
       {std::string{metadata_version_feature}, {initial_level, latest_level}},
       {"transaction.version", {0, 2}}, // tells clients to use KIP-890; brokers serve both flows at any level
   };

@@ -67,6 +67,8 @@ constexpr std::array api_table{
     api_info{api_key::unregister_broker,             "UnregisterBroker",            0, 0,  0,  0},
     api_info{api_key::describe_transactions,         "DescribeTransactions",        0, 0,  0,  0},
     api_info{api_key::list_transactions,             "ListTransactions",            0, 2,  0,  0},
+    api_info{api_key::consumer_group_heartbeat,      "ConsumerGroupHeartbeat",      0, 1,  0,  0},
+    api_info{api_key::consumer_group_describe,       "ConsumerGroupDescribe",       0, 1,  0,  0},
     api_info{api_key::list_config_resources,         "ListConfigResources",         0, 1,  0,  0},
     api_info{api_key::describe_topic_partitions,     "DescribeTopicPartitions",     0, 0,  0,  0},
     api_info{api_key::add_raft_voter,                "AddRaftVoter",                0, 1,  0,  0},

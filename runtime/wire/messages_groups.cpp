@@ -1,5 +1,7 @@
 // The codecs of what consumer groups ask, and what is asked about them.
 #include "runtime/wire/codec.hpp"
+#include "runtime/wire/consumer_group_describe.hpp"
+#include "runtime/wire/consumer_group_heartbeat.hpp"
 #include "runtime/wire/delete_groups.hpp"
 #include "runtime/wire/describe_groups.hpp"
 #include "runtime/wire/heartbeat.hpp"
@@ -33,5 +35,9 @@ TROUPE_WIRE_MESSAGE(delete_groups_request)
 TROUPE_WIRE_MESSAGE(delete_groups_response)
 TROUPE_WIRE_MESSAGE(offset_delete_request)
 TROUPE_WIRE_MESSAGE(offset_delete_response)
+TROUPE_WIRE_MESSAGE(consumer_group_heartbeat_request)
+TROUPE_WIRE_MESSAGE(consumer_group_heartbeat_response)
+TROUPE_WIRE_MESSAGE(consumer_group_describe_request)
+TROUPE_WIRE_MESSAGE(consumer_group_describe_response)
 
 } // namespace troupe::wire

@@ -17,6 +17,9 @@ namespace troupe::kafka {
 /// refuse. One that died does not answer at all.
 constexpr std::int64_t coordinator_timeout_ms = 15'000;
 
+/// Of the operations in cluster_facts.hpp: read 3, delete 6, describe 8, describe configs 10, alter configs 11.
+constexpr std::int32_t all_group_operations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
+
 /// The code that members of groups expect: where a log cannot be written they look for the coordinator anew and try
 /// again, but give up on what only producers know.
 inline std::int16_t group_error_number(errc code) {

@@ -19,11 +19,8 @@ namespace troupe::kafka {
 
 namespace {
 
-/// Of the operations in cluster_facts.hpp: read 3, delete 6, describe 8, describe configs 10, alter configs 11.
-constexpr std::int32_t all_group_operations = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
 /// From this version on a group that is not there is an error.
 constexpr wire::api_version unknown_group_is_error_since = 6;
-constexpr std::string_view group_type = "classic";
 
 bool same_word(std::string_view a, std::string_view b) {
   auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
@@ -177,8 +174,7 @@ private:
 class list_groups_operation final : public group_operation<wire::list_groups_response> {
 public:
   void start(const operation_context& context, const wire::request_header&, wire::list_groups_request& request) {
-    if (!passes(request.types_filter, group_type))
-      return;
+    types_ = std::move(request.types_filter);
     states_ = std::move(request.states_filter);
     ask(context, {}, coordinator::list_groups{});
   }
@@ -188,12 +184,14 @@ private:
     response_.error_code = group_error_number(code);
     if (auto* found = std::get_if<coordinator::list_groups_reply>(&what))
       for (auto& group : found->groups)
-        if (auto state = coordinator::name(group.state); passes(states_, state))
+        if (auto state = coordinator::name(group.state), type = coordinator::name(group.type);
+            passes(states_, state) && passes(types_, type))
           response_.groups.push_back(
-              {std::move(group.id), std::move(group.protocol_type), std::string{state}, std::string{group_type}});
+              {std::move(group.id), std::move(group.protocol_type), std::string{state}, std::string{type}});
   }
 
   std::vector<std::string> states_;
+  std::vector<std::string> types_;
 };
 
 class delete_groups_operation final : public group_operation<wire::delete_groups_response> {

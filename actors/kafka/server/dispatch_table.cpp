@@ -86,6 +86,8 @@ constexpr api_row api_rows[] = {
     {api_key::describe_transactions, checked<rules::describe_transactions>, quota_class::request,
      handle_describe_transactions},
     {api_key::list_transactions, checked<rules::list_transactions>, quota_class::request, handle_list_transactions},
+    {api_key::consumer_group_heartbeat, allow_all, quota_class::request, handle_consumer_group_heartbeat},
+    {api_key::consumer_group_describe, allow_all, quota_class::request, handle_consumer_group_describe},
     {api_key::list_config_resources, checked<rules::list_config_resources>, quota_class::request,
      handle_list_config_resources},
     {api_key::describe_topic_partitions, checked_on_lookup, quota_class::request, handle_describe_topic_partitions},

@@ -74,6 +74,10 @@ result<operation_ptr> handle_init_producer_id(const operation_context&, const wi
 result<operation_ptr> handle_offset_commit(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_txn_offset_commit(const operation_context&, const wire::request_header&,
                                                const bytes& body);
+result<operation_ptr> handle_consumer_group_heartbeat(const operation_context&, const wire::request_header&,
+                                                      const bytes& body);
+result<operation_ptr> handle_consumer_group_describe(const operation_context&, const wire::request_header&,
+                                                     const bytes& body);
 result<operation_ptr> handle_offset_fetch(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_join_group(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_heartbeat(const operation_context&, const wire::request_header&, const bytes& body);

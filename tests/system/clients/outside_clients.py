@@ -114,6 +114,22 @@ def leaders_die_under_each_client(*_):
     return deaths.survived({name: {"argv": LIBRARIES[name]("write"), "is_idempotent": flag} for name, flag in idempotent.items()})
 
 
+def judged_with_quick_groups(argv):
+    settings = {"group_consumer_heartbeat_interval_ms": 200, "group_initial_rebalance_delay_ms": 0}
+    with cluster.Cluster(process.workdir("consumer-protocol"), settings=settings) as brokers:
+        return judged_at(brokers.address, argv, 300, PIDS=",".join(str(m.pid) for m in brokers.members))
+
+
+@cases.case
+def confluent_kafka_consumer_protocol(*_):
+    return judged_with_quick_groups([packages.confluent_python(), HERE / "confluent_groups.py"])
+
+
+@cases.case
+def java_consumer_protocol(*_):
+    return judged_with_quick_groups([*LIBRARIES["java"]("check")[:-1], HERE / "JavaGroups.java"])
+
+
 @cases.case
 def java_tools(*_):
     fetch_kafka()

@@ -28,6 +28,7 @@ group_record stored_and_read(const group_record& what) {
   auto read = decode({key.data(), key.size()},
                      value ? std::optional{std::string_view{value->data(), value->size()}} : std::nullopt);
   CHECK(read.has_value() && read->has_value(), "what is written can be read");
+  CHECK(**read == what, "and it is the same");
   return **read;
 }
 
@@ -35,6 +36,7 @@ group_record stored_and_read(const group_record& what) {
 
 group_story::group_story(group_settings settings, std::uint64_t seed)
     : settings_(settings), seed_(seed), shard_(std::make_unique<group_shard>(settings_, seed_)) {
+  shard_->set_catalog(cluster_);
   shard_->loaded(now_);
 }
 
@@ -92,9 +94,28 @@ void group_story::fail_over(std::size_t kept) {
       log_.push_back(stored_and_read(record));
   held_.clear();
   shard_ = std::make_unique<group_shard>(settings_, ++seed_);
+  shard_->set_catalog(cluster_);
   for (auto& record : log_)
     shard_->replay(record);
   shard_->loaded(now_);
+}
+
+void group_story::compact() {
+  std::set<std::vector<char>> keys;
+  std::vector<group_record> kept;
+  for (auto record = log_.rbegin(); record != log_.rend(); ++record)
+    if (keys.insert(encode(*record).key).second)
+      kept.push_back(*record);
+  log_.assign(kept.rbegin(), kept.rend());
+}
+
+consumer_heartbeat group_story::first_heartbeat(member_name who) {
+  consumer_heartbeat what;
+  what.who = std::move(who);
+  what.rebalance_timeout_ms = 60'000;
+  what.topics = std::vector<std::string>{"t"};
+  what.owned.emplace();
+  return what;
 }
 
 void group_story::pass(std::int64_t ms) {

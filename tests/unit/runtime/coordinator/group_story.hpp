@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/coordinator/group_shard.hpp"
+#include "tests/unit/runtime/coordinator/test_catalog.hpp"
 
 #include <cstdint>
 #include <map>
@@ -43,6 +44,8 @@ public:
     std::string type = "consumer";
   };
   static join_group to_join(const joiner& who);
+  /// The first heartbeat of a member that subscribes to "t".
+  static consumer_heartbeat first_heartbeat(member_name who);
   ticket join(const joiner& who) { return ask(to_join(who)); }
   /// Joins alone or beside others that wait already, and lets the first wait of a group pass.
   std::string join_and_wait(const joiner& who);
@@ -65,6 +68,9 @@ public:
   void settle(errc code = errc::none);
   /// Another node takes over, with what is committed and the oldest `kept` of the writes that wait.
   void fail_over(std::size_t kept = 0);
+  /// Drops the records that a later one with the same key replaces.
+  void compact();
+  test_catalog& cluster() { return *cluster_; }
   void forget(const std::function<bool(const std::string&, const topic_id&)>& is_gone) {
     take(shard_->forget(is_gone));
   }
@@ -79,6 +85,7 @@ private:
 
   group_settings settings_;
   std::uint64_t seed_;
+  std::shared_ptr<test_catalog> cluster_ = std::make_shared<test_catalog>();
   std::unique_ptr<group_shard> shard_;
   std::vector<group_record> log_;
   std::vector<write_id> held_;

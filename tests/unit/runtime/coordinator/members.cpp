@@ -192,3 +192,11 @@ CAF_TEST(members go on under another coordinator as if nothing had been) {
   s.pass(2); // and those that are silent since are gone
   CAF_CHECK_EQUAL(s.state(), "Empty");
 }
+
+CAF_TEST(placed actors do not wait for the whole initial delay) {
+  group_story s;
+  auto joined = s.join({.protocols = {"troupe-placement"}});
+  CAF_CHECK_EQUAL(s.code(joined), "waits");
+  s.pass(100);
+  CAF_CHECK_EQUAL(s.code(joined), "none");
+}

@@ -85,4 +85,21 @@ CAF_TEST(a topic with a config value of the new level waits for that level) {
   CAF_CHECK(spread("t", {1}, large).what == errc::none);
 }
 
+CAF_TEST(the consumer protocol and group configs wait for the new level) {
+  const update_features enable{{{"group.version", 1}}};
+  alter_configs configure;
+  auto& group = configure.resources.emplace_back();
+  group.kind = resource_kind::group;
+  group.name = "g";
+  group.changes.emplace_back().key = "consumer.session.timeout.ms";
+  group.changes.back().value = "50000";
+  CAF_CHECK(run<update_features_reply>(enable).what.detail.ends_with(finalize_upgrade_hint) && last.empty());
+  CAF_CHECK(run<alter_configs_reply>(configure).resources.at(0).what.detail.ends_with(finalize_upgrade_hint));
+  finalize();
+  CAF_CHECK(run<update_features_reply>(enable).what == errc::none);
+  CAF_CHECK(run<alter_configs_reply>(configure).resources.at(0).what == errc::none);
+  CAF_CHECK_EQUAL(image().group_configs().size(), 1u);
+  CAF_CHECK(*decode_snapshot(encode_snapshot(image()).view()).value() == image());
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -8,6 +8,8 @@
 #include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/client_quotas.hpp"
+#include "runtime/wire/consumer_group_describe.hpp"
+#include "runtime/wire/consumer_group_heartbeat.hpp"
 #include "runtime/wire/create_partitions.hpp"
 #include "runtime/wire/create_topics.hpp"
 #include "runtime/wire/delegation_tokens.hpp"
@@ -113,6 +115,8 @@ void for_each_api(F&& f) {
   f.template operator()<unregister_broker_request, unregister_broker_response>();
   f.template operator()<describe_transactions_request, describe_transactions_response>();
   f.template operator()<list_transactions_request, list_transactions_response>();
+  f.template operator()<consumer_group_heartbeat_request, consumer_group_heartbeat_response>();
+  f.template operator()<consumer_group_describe_request, consumer_group_describe_response>();
   f.template operator()<list_config_resources_request, list_config_resources_response>();
   f.template operator()<describe_topic_partitions_request, describe_topic_partitions_response>();
   f.template operator()<add_raft_voter_request, add_raft_voter_response>();

@@ -1,0 +1,51 @@
+// A cluster whose topics a test changes directly.
+#pragma once
+
+#include "runtime/coordinator/cluster_catalog.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace troupe::coordinator {
+
+class test_catalog : public cluster_catalog {
+public:
+  /// The first bytes of the name.
+  static topic_id id_of(std::string_view name) {
+    topic_id id;
+    std::ranges::copy(name.substr(0, id.bytes.size()), id.bytes.begin());
+    return id;
+  }
+
+  /// 0 deletes the topic.
+  void resize(const std::string& name, std::int32_t partitions) {
+    sizes_[name] = partitions;
+    if (partitions == 0)
+      sizes_.erase(name);
+    ++version_;
+  }
+
+  std::int64_t version() const override { return version_; }
+  std::optional<topic> find(std::string_view name) const override { return find(id_of(name)); }
+  std::optional<topic> find(const topic_id& id) const override {
+    for (const auto& [name, partitions] : sizes_)
+      if (id_of(name) == id)
+        return topic{name, id, partitions};
+    return std::nullopt;
+  }
+  std::vector<std::string_view> topic_names() const override {
+    std::vector<std::string_view> names;
+    for (const auto& entry : sizes_)
+      names.emplace_back(entry.first);
+    return names;
+  }
+  group_configs configs_of(const std::string&) const override { return configs; }
+
+  group_configs configs;
+
+private:
+  std::map<std::string, std::int32_t> sizes_{{"t", 4}};
+  std::int64_t version_ = 0;
+};
+
+} // namespace troupe::coordinator
