@@ -1,8 +1,8 @@
 # The command line: everything but the node itself, whose run_node() the executable brings along.
 find_package(nlohmann_json REQUIRED)
 troupe_library(cli EXCEPT main.cpp
-  DEPENDS actors/worker actors/client actors/node actors/remote config runtime/base runtime/metadata runtime/security runtime/record runtime/storage runtime/wire
-  LINK nlohmann_json::nlohmann_json)
+  DEPENDS actors/admin_client actors/worker actors/client actors/node actors/remote config runtime/base runtime/client runtime/metadata runtime/security runtime/record runtime/storage runtime/wire
+  LINK nlohmann_json::nlohmann_json re2)
 target_compile_definitions(troupe_cli PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")
 
 add_executable(troupe main.cpp)

@@ -1,6 +1,7 @@
 #include "cli/command_line.hpp"
 
 #include "cli/commands.hpp"
+#include "cli/help/completion.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -17,6 +18,13 @@ const CLI::App* named_command(const CLI::App& app) {
   return chosen.empty() ? &app : named_command(*chosen.front());
 }
 
+std::string usage_problem(const CLI::App& command, const CLI::ParseError& wrong) {
+  auto unused = command.remaining();
+  std::erase(unused, "--");
+  auto is_unknown = !unused.empty() && (unused.front().starts_with("--") || command.get_require_subcommand_min() > 0);
+  return is_unknown ? unknown_word(command, unused.front()) : wrong.what();
+}
+
 } // namespace
 
 void add_all_commands(CLI::App& app, invocation& chosen) {
@@ -28,6 +36,7 @@ void add_all_commands(CLI::App& app, invocation& chosen) {
   add_produce_command(app, chosen);
   add_consume_command(app, chosen);
   add_group_commands(app, chosen);
+  add_transaction_commands(app, chosen);
   add_config_commands(app, chosen);
   add_cert_commands(app, chosen);
   add_log_commands(app, chosen);
@@ -63,7 +72,8 @@ int run_command_line(std::vector<std::string> arguments, const streams& to) {
     return exit_done;
   } catch (const CLI::ParseError& wrong) {
     auto& command = *named_command(app);
-    to.err << full_name(command) << ": " << wrong.what() << "\nTry `" << full_name(command) << " --help`." << std::endl;
+    to.err << full_name(command) << ": " << usage_problem(command, wrong) << "\nTry `" << full_name(command)
+           << " --help`." << std::endl;
     return exit_usage;
   }
   auto code = chosen(to);

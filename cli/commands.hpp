@@ -10,6 +10,9 @@ void add_up_command(CLI::App& app, invocation& chosen);
 void add_cluster_commands(CLI::App& app, invocation& chosen);
 void add_reassign_command(CLI::App& cluster, invocation& chosen); ///< one of these
 void add_upgrade_command(CLI::App& cluster, invocation& chosen);  ///< another
+void add_elect_command(CLI::App& cluster, invocation& chosen);
+void add_broker_config_commands(CLI::App& cluster, invocation& chosen);
+void add_transaction_commands(CLI::App& app, invocation& chosen);
 void add_topic_commands(CLI::App& app, invocation& chosen);
 void add_group_commands(CLI::App& app, invocation& chosen);
 void add_produce_command(CLI::App& app, invocation& chosen);

@@ -1,5 +1,6 @@
 // The admin client's requests, deadlines and retries.
-#include "actors/remote/error_codes.hpp"
+
+#include "runtime/client/broker_errors.hpp"
 
 #include <algorithm>
 #include <troupe/admin.hpp>
@@ -12,20 +13,16 @@ namespace {
 /// Longer timeouts would overflow a clock's nanoseconds.
 constexpr std::int64_t admin_timeout_max_ms = INT32_MAX;
 
-bool is_transient(errc code) {
-  return code == errc::busy || code == errc::io_error || code == errc::timed_out || code == errc::unknown_broker;
-}
-
 } // namespace
 
 std::string kafka_error_text(std::int16_t code, const std::optional<std::string>& message) {
-  return wire::name(static_cast<wire::error_code>(code)) + (message && !message->empty() ? ": " + *message : "");
+  return client::broker_error(code, message).detail;
 }
 
 result<void> kafka_result(std::int16_t code, const std::optional<std::string>& message) {
   if (code == 0)
     return {};
-  return fail(remote::errc_of(code), kafka_error_text(code, message));
+  return tl::unexpected<error>{client::broker_error(code, message)};
 }
 
 std::int32_t admin_client_options::wire_timeout_ms() const {
@@ -67,7 +64,7 @@ result<void> admin_client::retry(const std::function<result<void>()>& attempt) {
   const auto start_ms = now_ms();
   deadline_ms_ = start_ms + options_.timeout_ms;
   auto last = attempt();
-  while (!last && is_transient(last.error().code)) {
+  while (!last && client::is_transient(last.error().code)) {
     auto is_bootstrapping = !has_connected_ && options_.bootstrap_wait_ms;
     if (is_bootstrapping ? now_ms() - start_ms >= *options_.bootstrap_wait_ms
                          : now_ms() + options_.retry_backoff_ms >= *deadline_ms_)

@@ -1,17 +1,16 @@
 // troupe bench produce|consume|latency
 #include "cli/bench/bench_load.hpp"
 #include "cli/commands.hpp"
-#include "cli/common/json_line.hpp"
-#include "cli/common/offsets.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
-#include "runtime/wire/create_topics.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <cstdio>
+#include <future>
 #include <memory>
 #include <ostream>
-#include <thread>
 
 namespace troupe::command {
 
@@ -25,19 +24,12 @@ struct bench_arguments {
 };
 
 /// Makes the topic with so many partitions unless it is there; then it stays as it is.
-result<topic_info> ready_topic(kafka_client& client, const bench_arguments& arguments) {
+result<topic_info> ready_topic(admin_client& client, const bench_arguments& arguments) {
   auto& name = arguments.load.producing.topic;
-  wire::create_topics_request request;
-  auto& wanted = request.topics.emplace_back();
-  wanted.name = name;
-  wanted.num_partitions = arguments.load.partitions;
-  wanted.replication_factor = -1;
-  auto controller = client.controller();
-  if (!controller)
-    return fail(std::move(controller));
-  if (auto made = client.call_node<wire::create_topics_response>(*controller, request); !made)
-    return fail(std::move(made));
-  return client.topic(name, true);
+  if (arguments.load.record_size_bytes > static_cast<std::int64_t>(limits::large_batch_max_bytes))
+    return fail(errc::too_large, "--size is larger than the limit of 100 MiB for a record");
+  auto created = client.create_topics({{.name = name, .partitions = arguments.load.partitions}});
+  return created ? client.await_topic(name, true) : fail(std::move(created));
 }
 
 std::string milliseconds(std::int64_t ns) {
@@ -55,23 +47,25 @@ std::string latency_text(const latency_histogram& latency) {
   return text + "max " + milliseconds(latency.max_ns()) + " ms";
 }
 
-std::string latency_json(const latency_histogram& latency) {
-  json_line line;
+json latency_json(const latency_histogram& latency) {
+  json line;
   for (auto& [name, share] : percentiles)
-    line.raw(name, milliseconds(latency.at_ns(share)));
-  return line.raw("max", milliseconds(latency.max_ns())).str();
+    line[name] = std::stod(milliseconds(latency.at_ns(share)));
+  line["max"] = std::stod(milliseconds(latency.max_ns()));
+  return line;
 }
 
 double per_second(std::uint64_t amount, std::int64_t duration_ns) {
   return static_cast<double>(amount) * 1e9 / static_cast<double>(std::max<std::int64_t>(duration_ns, 1));
 }
 
-void throughput_json(json_line& line, const bench_result& result) {
-  line.number("records", static_cast<std::int64_t>(result.records))
-      .number("failed", static_cast<std::int64_t>(result.failed));
-  line.real("seconds", static_cast<double>(result.duration_ns) / 1e9);
-  line.real("records_per_second", per_second(result.records, result.duration_ns));
-  line.real("mb_per_second", per_second(result.bytes, result.duration_ns) / 1e6);
+json with_throughput(json line, const bench_result& result) {
+  line.update({{"records", result.records},
+               {"failed", result.failed},
+               {"seconds", rounded(static_cast<double>(result.duration_ns) / 1e9)},
+               {"records_per_second", rounded(per_second(result.records, result.duration_ns))},
+               {"mb_per_second", rounded(per_second(result.bytes, result.duration_ns) / 1e6)}});
+  return line;
 }
 
 std::string throughput_text(const bench_result& result) {
@@ -84,35 +78,25 @@ std::string throughput_text(const bench_result& result) {
 }
 
 /// Each producer in a thread of its own, with connections of its own.
-bench_result run_producers(const bench_arguments& arguments, const client_options& connecting, std::int64_t start_ns,
-                           progress& shown) {
-  std::vector<std::unique_ptr<kafka_client>> clients;
-  std::vector<std::unique_ptr<bench_producer>> producers;
-  for (std::int32_t i = 0; i < arguments.load.producers; ++i) {
-    clients.push_back(std::make_unique<kafka_client>(connecting));
-    producers.push_back(std::make_unique<bench_producer>(*clients.back(), arguments.load, start_ns));
-  }
-  std::vector<bench_result> results(producers.size());
-  std::vector<std::thread> threads;
-  std::atomic<std::size_t> running = producers.size();
-  for (std::size_t i = 0; i < producers.size(); ++i)
-    threads.emplace_back([&, i] {
-      results[i] = producers[i]->run();
-      --running;
-    });
-  while (running > 0) {
-    sleep_ms(20);
-    shown.show([&] {
-      std::uint64_t acknowledged = 0;
-      for (auto& producer : producers)
-        acknowledged += producer->acknowledged();
-      return with_commas(acknowledged) + " records acknowledged";
-    });
-  }
+bench_result run_producers(const bench_arguments& arguments, const streams& to, std::int64_t start_ns,
+                           std::atomic<std::uint64_t>& acknowledged) {
+  auto produce = [&] {
+    auto own = session::open(arguments.connection);
+    if (own)
+      return measure_writing((*own)->admin(), arguments.load, start_ns, acknowledged);
+    bench_result failed;
+    failed.problem = sentence_of(own.error());
+    return failed;
+  };
+  std::vector<std::future<bench_result>> producers;
+  for (std::int32_t i = 0; i < arguments.load.producers; ++i)
+    producers.push_back(std::async(std::launch::async, produce));
+  progress shown{to.err, arguments.shows_progress};
   bench_result total;
-  for (std::size_t i = 0; i < threads.size(); ++i) {
-    threads[i].join();
-    total.add(results[i]);
+  for (auto& producer : producers) {
+    while (producer.wait_for(std::chrono::milliseconds{200}) != std::future_status::ready)
+      shown.show([&] { return with_commas(acknowledged) + " records acknowledged"; });
+    total.add(producer.get());
   }
   return total;
 }
@@ -122,85 +106,70 @@ int finish(const streams& to, const bench_result& result) {
   return result.problem.empty() && result.failed == 0 ? int{exit_done} : report(to, result.problem);
 }
 
-int bench_produce(const bench_arguments& arguments, const streams& to, kafka_client& client) {
+int bench_produce(const bench_arguments& arguments, const streams& to, admin_client& client) {
   auto topic = ready_topic(client, arguments);
   if (!topic)
     return report(to, topic.error());
-  progress shown{to.err, arguments.shows_progress};
-  auto result = run_producers(arguments, client.options(), monotonic_ns(), shown);
+  std::atomic<std::uint64_t> acknowledged = 0;
+  auto result = run_producers(arguments, to, monotonic_ns(), acknowledged);
   if (arguments.is_json) {
-    json_line line;
-    line.text("bench", "produce").number("partitions", static_cast<std::int64_t>(topic->partitions.size()));
-    line.number("producers", arguments.load.producers).number("size", arguments.load.record_size_bytes);
-    throughput_json(line.number("acks", arguments.load.producing.acks).real("rate", arguments.load.rate), result);
-    to.out << line.raw("latency_ms", latency_json(result.latency)).str() << '\n';
+    auto& load = arguments.load;
+    auto line = with_throughput({{"bench", "produce"},
+                                 {"partitions", topic->partitions.size()},
+                                 {"producers", load.producers},
+                                 {"size", load.record_size_bytes},
+                                 {"acks", load.producing.acks},
+                                 {"rate", rounded(load.rate)}},
+                                result);
+    line["latency_ms"] = latency_json(result.latency);
+    to.out << to_line(line);
   } else {
-    to.out << throughput_text(result) << '\n' << "until acknowledged: " << latency_text(result.latency) << '\n';
+    to.out << throughput_text(result) << '\n' << "produce latency:    " << latency_text(result.latency) << '\n';
   }
   return finish(to, result);
 }
 
-int bench_consume(const bench_arguments& arguments, const streams& to, kafka_client& client) {
-  auto topic = client.topic(arguments.load.producing.topic, false);
+int bench_consume(const bench_arguments& arguments, const streams& to, admin_client& client) {
+  auto topic = client.await_topic(arguments.load.producing.topic);
   if (!topic)
     return report(to, topic.error());
-  auto from = list_offsets(client, *topic, earliest_offset);
-  auto ends = list_offsets(client, *topic, latest_offset);
-  if (!from || !ends)
-    return report(to, from ? ends.error() : from.error());
   progress shown{to.err, arguments.shows_progress};
-  auto result = measure_reading(client, *topic, *from, *ends, arguments.load.duration_ms, [&](std::uint64_t records) {
+  auto result = measure_reading(client, arguments.load, [&](std::uint64_t records) {
     shown.show([&] { return with_commas(records) + " records read"; });
   });
   if (arguments.is_json) {
-    json_line line;
-    line.text("bench", "consume").number("partitions", static_cast<std::int64_t>(topic->partitions.size()));
-    throughput_json(line, result);
-    to.out << line.str() << '\n';
+    to.out << to_line(with_throughput({{"bench", "consume"}, {"partitions", topic->partitions.size()}}, result));
   } else {
     to.out << throughput_text(result) << '\n';
   }
   return finish(to, result);
 }
 
-int bench_latency(const bench_arguments& arguments, const streams& to, kafka_client& client) {
+int bench_latency(const bench_arguments& arguments, const streams& to, admin_client& client) {
   auto topic = ready_topic(client, arguments);
   if (!topic)
     return report(to, topic.error());
-  auto ends = list_offsets(client, *topic, latest_offset);
-  if (!ends)
-    return report(to, ends.error());
-  progress shown{to.err, arguments.shows_progress};
-  std::atomic<bool> is_over = false;
-  bench_result arrived;
-  auto start_ns = monotonic_ns();
-  std::thread reader{[&] {
-    kafka_client own{client.options()};
-    auto known = own.topic(topic->name, false);
-    auto count_from_ns = start_ns + arguments.load.warmup_ms * 1'000'000;
-    if (known)
-      arrived = measure_arrivals(own, *known, *ends, count_from_ns, is_over);
-    else
-      arrived.problem = sentence_of(known.error());
-  }};
-  auto sent = run_producers(arguments, client.options(), start_ns, shown);
-  is_over = true;
-  reader.join();
-  auto missing = sent.records > arrived.records ? sent.records - arrived.records : 0;
+  bench_result sent;
+  auto arrived = measure_arrivals(client, arguments.load, [&](std::int64_t start_ns) {
+    std::atomic<std::uint64_t> acknowledged = 0;
+    sent = run_producers(arguments, to, start_ns, acknowledged);
+    return acknowledged.load();
+  });
   if (arguments.is_json) {
-    json_line line;
-    line.text("bench", "latency").number("partitions", static_cast<std::int64_t>(topic->partitions.size()));
-    throughput_json(line.number("size", arguments.load.record_size_bytes).real("rate", arguments.load.rate), sent);
-    line.number("arrived", static_cast<std::int64_t>(arrived.records))
-        .raw("acknowledged_ms", latency_json(sent.latency));
-    to.out << line.raw("arrived_ms", latency_json(arrived.latency)).str() << '\n';
+    auto line = with_throughput({{"bench", "latency"},
+                                 {"partitions", topic->partitions.size()},
+                                 {"size", arguments.load.record_size_bytes},
+                                 {"rate", rounded(arguments.load.rate)}},
+                                sent);
+    line.update({{"arrived", arrived.records},
+                 {"acknowledged_ms", latency_json(sent.latency)},
+                 {"arrived_ms", latency_json(arrived.latency)}});
+    to.out << to_line(line);
   } else {
     to.out << throughput_text(sent) << '\n'
-           << "until acknowledged: " << latency_text(sent.latency) << '\n'
-           << "until consumed:     " << latency_text(arrived.latency) << '\n';
+           << "produce latency:    " << latency_text(sent.latency) << '\n'
+           << "end-to-end latency: " << latency_text(arrived.latency) << '\n';
   }
-  if (missing > 0 && sent.problem.empty())
-    sent.problem = with_commas(missing) + " acknowledged records did not arrive";
   if (sent.problem.empty())
     sent.problem = arrived.problem;
   return finish(to, sent);
@@ -220,33 +189,20 @@ CLI::Validator between(double low, double high) {
                         ""};
 }
 
-using bench_action = int (*)(const bench_arguments&, const streams&, kafka_client&);
-
-std::pair<CLI::App*, std::shared_ptr<bench_arguments>> add_bench(CLI::App& parent, invocation& chosen,
-                                                                 const std::string& name,
-                                                                 const std::string& description,
-                                                                 const std::string& example, bench_action action) {
-  auto arguments = std::make_shared<bench_arguments>();
-  arguments->load.producing.topic = "bench";
-  auto* app = add_command(parent, name, description, example);
-  arguments->connection.add_to(*app);
+client_command<bench_arguments> add_bench(CLI::App& parent, invocation& chosen, const std::string& name,
+                                          const std::string& description, const std::string& example,
+                                          client_action<bench_arguments> action) {
+  auto [app, arguments] = add_client_command(parent, chosen, name, description, example, action);
+  auto& load = arguments->load;
+  load.producing.topic = "bench";
   app->add_option("-t,--topic", arguments->load.producing.topic, "The topic [bench]")->type_name("NAME");
   app->add_option_function<double>(
-         "--seconds",
-         [arguments](double seconds) { arguments->load.duration_ms = static_cast<std::int64_t>(seconds * 1000); },
+         "--seconds", [&load](double seconds) { load.duration_ms = static_cast<std::int64_t>(seconds * 1000); },
          "How long to measure [10]")
       ->check(between(0.001, 1e6))
       ->type_name("S");
   add_json_flag(*app, arguments->is_json, "Print the result as one JSON object");
   add_progress_flag(*app, arguments->shows_progress);
-  app->callback([arguments, action, &chosen] {
-    chosen = [arguments, action](const streams& to) {
-      auto& producing = arguments->load.producing;
-      producing.is_idempotent = producing.is_idempotent && producing.acks == -1;
-      return with_client(to, arguments->connection,
-                         [&](kafka_client& client) { return action(*arguments, to, client); });
-    };
-  });
   return {app, arguments};
 }
 
@@ -262,12 +218,12 @@ void add_load_options(CLI::App& app, bench_arguments& arguments) {
   app.add_option("--producers", load.producers, "Number of producers, each with its own connections [1]")
       ->check(CLI::Range(1, 64))
       ->type_name("N");
-  add_choice(app, "--acks", load.producing.acks, acks_by_name(), "all, 1 or 0 [all]")->type_name("WHO");
-  add_choice(app, "-z,--compression", load.collecting.compression, compressions_by_name(),
+  add_choice(app, "--acks", load.producing.acks, acks_by_name(), "all, 1 or 0 [all]")->type_name("ACKS");
+  add_choice(app, "-z,--compression", load.producing.compression, compressions_by_name(),
              "none, gzip, snappy, lz4 or zstd [none]")
       ->type_name("CODEC");
-  add_size(app, "--batch-size", load.collecting.batch_max_bytes, "Maximum batch size before compression");
-  add_duration(app, "--linger", load.collecting.linger_ms, "How long a batch waits for more records");
+  add_size(app, "--batch-size", load.producing.batch_max_bytes, "Maximum batch size before compression");
+  add_duration(app, "--linger", load.producing.linger_ms, "How long a batch waits for more records");
   add_duration(app, "--warmup", load.warmup_ms, "Warm-up time, excluded from the results");
 }
 
@@ -283,7 +239,7 @@ void add_bench_commands(CLI::App& app, invocation& chosen) {
   auto [produce, of_produce] =
       add_bench(*bench, chosen, "produce", "Measure produce throughput and latency.",
                 "  troupe bench produce --size 1KiB --partitions 8 --producers 2\n", bench_produce);
-  of_produce->load.collecting.batch_max_bytes = 1000 * 1000;
+  of_produce->load.producing.batch_max_bytes = 1000 * 1000;
   add_load_options(*produce, *of_produce);
   add_bench(*bench, chosen, "consume", "Measure the throughput of consuming a topic from beginning to end.",
             "  troupe bench consume --topic bench --json\n", bench_consume);
@@ -294,7 +250,7 @@ void add_bench_commands(CLI::App& app, invocation& chosen) {
   of_latency->load.rate = 1000;
   of_latency->load.has_stamps = true;
   of_latency->load.record_size_bytes = 100;
-  of_latency->load.collecting.linger_ms = 0;
+  of_latency->load.producing.linger_ms = 0;
   add_load_options(*latency, *of_latency);
 }
 

@@ -1,5 +1,7 @@
 #include "cli/bench/bench_load.hpp"
 
+#include "cli/common/outcome.hpp"
+#include "cli/consume/record_reader.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/base/random.hpp"
 
@@ -7,6 +9,7 @@
 #include <cmath>
 #include <cstring>
 
+#include <future>
 #include <sys/prctl.h>
 
 namespace troupe::command {
@@ -16,8 +19,8 @@ namespace {
 constexpr std::int64_t ns_per_us = 1000;
 constexpr std::int64_t bench_ns_per_ms = 1'000'000;
 constexpr std::size_t pool_bytes = 1 * limits::mib;
-/// Unanswered bytes of one producer: beyond them records wait, and their latency grows.
-constexpr std::size_t window_bytes = 32 * limits::mib;
+/// Between two looks at the reports.
+constexpr std::size_t burst_bytes = 256 * limits::kib;
 /// After the producers are done, what is still on its way arrives within this time.
 constexpr std::int64_t arrival_patience_ms = 2000;
 
@@ -49,214 +52,141 @@ void bench_result::add(const bench_result& other) {
     problem = other.problem;
 }
 
-bench_producer::bench_producer(kafka_client& client, const bench_options& options, std::int64_t start_ns)
-    : options_(options), producer_(client, options.producing), due_(start_ns, options.rate / options.producers),
-      count_from_ns_(start_ns + options.warmup_ms * bench_ns_per_ms),
-      end_ns_(count_from_ns_ + options.duration_ms * bench_ns_per_ms), pool_(random_text(pool_bytes)) {
-  builder_.options().compression = options.collecting.compression;
-}
-
-bench_result bench_producer::run() {
-  // The timers of poll() are to be as exact as the latencies that they decide about.
-  ::prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);
-  if (auto opened = producer_.open(); !opened) {
-    result_.problem = opened.error().detail;
-    return result_;
-  }
-  while (true) {
-    auto now = monotonic_ns();
-    if (now < end_ns_)
-      make_due_records(now);
-    hand_over(now);
-    if (auto done = producer_.step(wait_us(now)); !done) {
-      result_.problem = done.error().detail;
-      break;
-    }
-    now = monotonic_ns();
-    take_outcomes(now);
-    if (now >= end_ns_ && builder_.empty() && producer_.idle())
-      break;
-  }
-  result_.duration_ns = std::max<std::int64_t>(last_answer_ns_ - count_from_ns_, 1);
-  return std::move(result_);
-}
-
-void bench_producer::make_due_records(std::int64_t now_ns) {
-  auto until = due_.has_rate() ? due_.count_at(now_ns) : UINT64_MAX;
-  auto batch_max = static_cast<std::size_t>(options_.collecting.batch_max_bytes);
-  auto queued = producer_.queued_bytes();
-  while (made_ < until && queued < window_bytes) {
-    if (builder_.empty()) {
-      batch_first_ = made_;
-      batch_opened_ns_ = now_ns;
-    }
-    if (!builder_.add(wall_time(), std::nullopt, payload(made_)))
-      return;
-    ++made_;
-    if (builder_.uncompressed_size_bytes() + static_cast<std::size_t>(options_.record_size_bytes) < batch_max)
-      continue;
-    hand_over(now_ns);
-    // Without a rate there is always more: let the answers come in.
-    if (!due_.has_rate() || !builder_.empty())
-      return;
-    queued = producer_.queued_bytes();
-  }
-}
-
-std::string_view bench_producer::payload(std::uint64_t number) {
-  auto size = static_cast<std::size_t>(options_.record_size_bytes);
-  auto from = static_cast<std::size_t>(number * 7919 % (pool_.size() - std::min(size, pool_.size() - 1)));
-  if (!options_.has_stamps && size <= pool_.size() - from)
-    return {pool_.data() + from, size};
-  payload_.assign(size, 'x');
-  std::memcpy(payload_.data(), pool_.data() + from, std::min(size, pool_.size() - from));
-  store_be(payload_.data(), due_.has_rate() ? due_.of(number) : monotonic_ns());
-  return payload_;
-}
-
-/// A batch goes when it is full, or old enough and not only going to wait behind others.
-void bench_producer::hand_over(std::int64_t now_ns) {
-  if (builder_.empty())
-    return;
-  auto size = builder_.uncompressed_size_bytes() + static_cast<std::size_t>(options_.record_size_bytes);
-  auto is_full = size >= static_cast<std::size_t>(options_.collecting.batch_max_bytes);
-  auto is_old = now_ns - batch_opened_ns_ >= options_.collecting.linger_ms * bench_ns_per_ms;
-  partition_id to{partition_};
-  auto has_room = producer_.queued_batches(to) < options_.producing.requests_in_flight_max;
-  if (!is_full && !(is_old && has_room))
-    return;
-  auto count = builder_.record_count();
-  if (!due_.has_rate())
-    opened_at_ns_[batch_first_] = batch_opened_ns_;
-  producer_.add(to, batch_first_, static_cast<std::uint32_t>(count), builder_.build());
-  partition_ = (partition_ + 1) % producer_.partition_count();
-}
-
-void bench_producer::take_outcomes(std::int64_t now_ns) {
-  for (auto& [partition, outcome] : producer_.take_outcomes()) {
-    auto count = static_cast<std::uint64_t>(outcome.record_count);
-    auto opened = opened_at_ns_.find(outcome.first_record);
-    auto opened_ns = opened == opened_at_ns_.end() ? now_ns : opened->second;
-    if (opened != opened_at_ns_.end())
-      opened_at_ns_.erase(opened);
-    if (outcome.what.code != errc::none) {
-      result_.failed += count;
-      result_.problem = sentence_of(outcome.what);
-      continue;
-    }
-    acknowledged_.fetch_add(count, std::memory_order_relaxed);
-    auto due_from = due_.has_rate() ? due_.of(outcome.first_record) : now_ns;
-    if (due_from < count_from_ns_)
-      continue;
-    last_answer_ns_ = now_ns;
-    result_.records += count;
-    result_.bytes += count * static_cast<std::uint64_t>(options_.record_size_bytes);
-    if (!due_.has_rate())
-      result_.latency.add(now_ns - opened_ns, count);
-    for (std::uint64_t i = 0; i < count && due_.has_rate(); ++i)
-      result_.latency.add(now_ns - due_.of(outcome.first_record + i));
-  }
-}
-
-std::int64_t bench_producer::wait_us(std::int64_t now_ns) const noexcept {
-  constexpr std::int64_t longest_us = 100'000;
-  if (now_ns >= end_ns_ && builder_.empty())
-    return longest_us;
-  auto until = now_ns + longest_us * ns_per_us;
-  auto has_room = producer_.queued_bytes() < window_bytes;
-  if (!due_.has_rate())
-    return has_room && now_ns < end_ns_ ? 0 : longest_us;
-  if (has_room && now_ns < end_ns_)
-    until = std::min(until, due_.of(made_));
-  auto may_go = producer_.queued_batches(partition_id{partition_}) < options_.producing.requests_in_flight_max;
-  if (!builder_.empty() && may_go)
-    until = std::min(until, batch_opened_ns_ + options_.collecting.linger_ms * bench_ns_per_ms);
-  return std::max<std::int64_t>(until - monotonic_ns(), 0) / ns_per_us;
-}
-
 namespace {
 
-/// Counts the records of what was fetched; `each` gets the value of every one that is wanted.
-template <class Each>
-void count_records(const fetched_batches& fetched, bench_result& to, Each each) {
-  record::batch_cursor batches{fetched.data.view()};
-  for (auto batch = batches.next(); batch; batch = batches.next()) {
-    record::decompression_budget budget;
-    auto records = batch->is_control() ? fail(errc::none) : record::batch_records::open(*batch, budget);
-    if (!records)
-      continue;
-    for (auto r = records->next(); r; r = records->next()) {
-      if (records->offset_of(*r) < fetched.first)
-        continue;
-      each(r->value.value_or(std::string_view{}), to);
+class bench_producer {
+public:
+  bench_producer(admin_client& client, const bench_options& options, std::int64_t start_ns,
+                 std::atomic<std::uint64_t>& acknowledged)
+      : options_(options), size_bytes_(static_cast<std::size_t>(options.record_size_bytes)),
+        due_(start_ns, options.rate / options.producers),
+        count_from_ns_(start_ns + options.warmup_ms * bench_ns_per_ms),
+        pool_(bytes::copy_of(random_text(pool_bytes + size_bytes_))), acknowledged_(acknowledged),
+        writer_(client.access(), options.producing, [this](auto& done, auto sent_ns) { count(done, sent_ns); }) {}
+
+  bench_result run() {
+    ::prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0); // timers must be as exact as the latencies
+    const auto end_ns = count_from_ns_ + options_.duration_ms * bench_ns_per_ms;
+    result<void> polled;
+    while (polled && monotonic_ns() < end_ns) {
+      auto until = std::min(due_.has_rate() ? due_.count_at(monotonic_ns()) : UINT64_MAX,
+                            made_ + 1 + burst_bytes / (size_bytes_ + 64));
+      for (; made_ < until && writer_.has_room(); ++made_)
+        writer_.add(made_, {.value = next_value()});
+      auto wake_ns = writer_.has_room() ? std::min(due_.of(made_), end_ns) : end_ns;
+      polled = writer_.poll(std::chrono::microseconds{std::max<std::int64_t>(wake_ns - monotonic_ns(), 0) / ns_per_us});
     }
+    writer_.flush();
+    while (polled && writer_.unreported_bytes() > 0)
+      polled = writer_.poll(std::chrono::seconds{1});
+    if (!polled)
+      result_.problem = sentence_of(polled.error());
+    return result_;
   }
-}
+
+private:
+  bytes next_value() const {
+    auto value = pool_.slice(made_ * 7919 % pool_bytes, size_bytes_);
+    if (options_.has_stamps) {
+      value = bytes::copy_of(value.view());
+      store_be(value.mutable_data(), due_.has_rate() ? due_.of(made_) : monotonic_ns());
+    }
+    return value;
+  }
+
+  void count(const client::delivery& done, std::int64_t sent_ns) {
+    if (!done.is_written()) {
+      result_.failed += done.count;
+      result_.problem = failure_text(done);
+      return;
+    }
+    acknowledged_ += done.count;
+    auto now_ns = monotonic_ns();
+    if ((due_.has_rate() ? due_.of(done.first_id) : now_ns) < count_from_ns_)
+      return;
+    result_.duration_ns = now_ns - count_from_ns_;
+    result_.records += done.count;
+    result_.bytes += done.count * size_bytes_;
+    if (!due_.has_rate())
+      result_.latency.add(now_ns - sent_ns, done.count);
+    for (std::uint64_t i = 0; i < done.count && due_.has_rate(); ++i)
+      result_.latency.add(now_ns - due_.of(done.first_id + i));
+  }
+
+  const bench_options& options_;
+  std::size_t size_bytes_;
+  due_times due_;
+  std::int64_t count_from_ns_;
+  bytes pool_;
+  std::atomic<std::uint64_t>& acknowledged_;
+  std::uint64_t made_ = 0;
+  bench_result result_;
+  record_writer writer_;
+};
 
 } // namespace
 
-bench_result measure_arrivals(kafka_client& client, const topic_info& topic, const std::map<partition_id, offset>& from,
-                              std::int64_t count_from_ns, const std::atomic<bool>& stop) {
+bench_result measure_writing(admin_client& client, const bench_options& options, std::int64_t start_ns,
+                             std::atomic<std::uint64_t>& acknowledged) {
+  return bench_producer{client, options, start_ns, acknowledged}.run();
+}
+
+bench_result measure_arrivals(admin_client& client, const bench_options& options,
+                              const std::function<std::uint64_t(std::int64_t)>& produce) {
   bench_result total;
-  consumer_options options;
-  options.topic = topic.name;
-  consumer reader{client, options};
-  reader.open(topic, from);
-  auto last_arrival_ns = monotonic_ns();
-  while (!stop || monotonic_ns() - last_arrival_ns < arrival_patience_ms * bench_ns_per_ms) {
-    auto fetched = reader.step(100);
-    if (!fetched) {
-      total.problem = fetched.error().detail;
-      return total;
+  std::uint64_t arrived = 0;
+  std::int64_t count_from_ns = 0;
+  std::int64_t active_ns = 0;
+  auto count = [&](const client::record_batch& batch, offset) {
+    active_ns = monotonic_ns();
+    arrived += batch.record_count();
+    for (const auto& record : batch) {
+      auto value = record.value.value_or("");
+      if (auto due = value.size() < stamp_bytes ? active_ns : load_be<std::int64_t>(value.data());
+          due >= count_from_ns) {
+        ++total.records;
+        total.latency.add(active_ns - due);
+      }
     }
-    auto now = monotonic_ns();
-    for (auto& part : *fetched)
-      count_records(part, total, [&](std::string_view value, bench_result& to) {
-        last_arrival_ns = now;
-        auto due = value.size() < stamp_bytes ? now : load_be<std::int64_t>(value.data());
-        if (due < count_from_ns)
-          return;
-        ++to.records;
-        to.bytes += value.size();
-        to.latency.add(now - due);
-      });
-  }
-  total.duration_ns = std::max<std::int64_t>(last_arrival_ns - count_from_ns, 1);
+    return batch.next_offset();
+  };
+  record_reader reader{client, {.topics = {options.producing.topic}}, count};
+  const auto start_ns = monotonic_ns();
+  count_from_ns = start_ns + options.warmup_ms * bench_ns_per_ms;
+  auto producing = std::async(std::launch::async, produce, start_ns);
+  while (reader.has_more() && producing.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
+    reader.poll();
+  const auto acknowledged = producing.get();
+  active_ns = monotonic_ns();
+  while (reader.has_more() && arrived < acknowledged
+         && monotonic_ns() - active_ns < arrival_patience_ms * bench_ns_per_ms)
+    reader.poll();
+  if (auto closed = reader.close(); !closed)
+    total.problem = sentence_of(closed.error());
+  else if (arrived < acknowledged)
+    total.problem = std::to_string(acknowledged - arrived) + " acknowledged records did not arrive";
   return total;
 }
 
-bench_result measure_reading(kafka_client& client, const topic_info& topic, const std::map<partition_id, offset>& from,
-                             std::map<partition_id, offset> ends, std::int64_t duration_ms,
+bench_result measure_reading(admin_client& client, const bench_options& options,
                              const std::function<void(std::uint64_t)>& watch) {
   bench_result total;
-  consumer_options options;
-  options.topic = topic.name;
-  consumer reader{client, options};
-  reader.open(topic, from);
-  auto start_ns = monotonic_ns();
-  auto end_ns = start_ns + duration_ms * bench_ns_per_ms;
-  auto last_ns = start_ns;
-  while (!ends.empty() && last_ns < end_ns) {
-    std::erase_if(ends, [&](auto& entry) {
-      auto is_done = reader.position(entry.first) >= entry.second;
-      if (is_done)
-        reader.stop(entry.first);
-      return is_done;
-    });
-    auto fetched = reader.step(100);
-    if (!fetched) {
-      total.problem = fetched.error().detail;
-      break;
-    }
-    for (auto& part : *fetched)
-      count_records(part, total, [](std::string_view value, bench_result& to) {
-        ++to.records;
-        to.bytes += value.size();
-      });
-    last_ns = monotonic_ns();
-    watch(total.records);
+  auto count = [&](const client::record_batch& batch, offset) {
+    for (const auto& record : batch)
+      total.bytes += record.value.value_or("").size();
+    watch(total.records += batch.record_count());
+    return batch.next_offset();
+  };
+  using enum start_point::kind;
+  record_reader reader{
+      client, {.topics = {options.producing.topic}, .from = {beginning}, .until = {start_point{end}}}, count};
+  for (auto start_ns = monotonic_ns();
+       reader.has_more() && total.duration_ns < options.duration_ms * bench_ns_per_ms;) {
+    reader.poll();
+    total.duration_ns = monotonic_ns() - start_ns;
   }
-  total.duration_ns = std::max<std::int64_t>(last_ns - start_ns, 1);
+  if (auto closed = reader.close(); !closed)
+    total.problem = sentence_of(closed.error());
   return total;
 }
 

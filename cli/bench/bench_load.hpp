@@ -3,9 +3,8 @@
 #pragma once
 
 #include "cli/bench/latency_histogram.hpp"
-#include "cli/consume/consumer.hpp"
-#include "cli/produce/producer.hpp"
-#include "cli/produce/record_collector.hpp"
+#include "cli/common/session.hpp"
+#include "cli/produce/record_writer.hpp"
 
 #include <atomic>
 #include <cstdint>
@@ -39,8 +38,7 @@ private:
 };
 
 struct bench_options {
-  producer_options producing;
-  collector_options collecting;
+  write_options producing;
   std::int64_t record_size_bytes = 1024;
   double rate = 0; // of all producers together; 0: as fast as they can
   std::int64_t duration_ms = 10'000;
@@ -62,47 +60,17 @@ struct bench_result {
   void add(const bench_result& other);
 };
 
-/// Runs one of `options.producers` producers until its time is over and everything is answered.
-class bench_producer {
-public:
-  bench_producer(kafka_client& client, const bench_options& options, std::int64_t start_ns);
+/// Runs one of `options.producers` producers until its time is over and every record is reported.
+bench_result measure_writing(admin_client& client, const bench_options& options, std::int64_t start_ns,
+                             std::atomic<std::uint64_t>& acknowledged);
 
-  bench_result run();
-  /// Read by another thread, for progress.
-  std::uint64_t acknowledged() const noexcept { return acknowledged_.load(std::memory_order_relaxed); }
+/// Calls `produce(start_ns)` on another thread, and reads its stamped records until the number that it returns has
+/// arrived, or none has for a while.
+bench_result measure_arrivals(admin_client& client, const bench_options& options,
+                              const std::function<std::uint64_t(std::int64_t)>& produce);
 
-private:
-  void make_due_records(std::int64_t now_ns);
-  void hand_over(std::int64_t now_ns);
-  void take_outcomes(std::int64_t now_ns);
-  std::int64_t wait_us(std::int64_t now_ns) const noexcept;
-  std::string_view payload(std::uint64_t number);
-
-  bench_options options_;
-  producer producer_;
-  due_times due_;
-  std::int64_t count_from_ns_;
-  std::int64_t end_ns_;
-  record::batch_builder builder_;
-  std::string pool_;
-  std::string payload_;
-  std::uint64_t made_ = 0;
-  std::uint64_t batch_first_ = 0;
-  std::int64_t batch_opened_ns_ = 0;
-  std::int32_t partition_ = 0;
-  std::map<std::uint64_t, std::int64_t> opened_at_ns_; // of batches under way, without a rate
-  std::int64_t last_answer_ns_ = 0;
-  bench_result result_;
-  std::atomic<std::uint64_t> acknowledged_ = 0;
-};
-
-/// Reads stamped records until `stop` and nothing has come for a while.
-bench_result measure_arrivals(kafka_client& client, const topic_info& topic, const std::map<partition_id, offset>& from,
-                              std::int64_t count_from_ns, const std::atomic<bool>& stop);
-
-/// Reads from the given offsets until the ends, or until the time is over. `watch` gets the records so far.
-bench_result measure_reading(kafka_client& client, const topic_info& topic, const std::map<partition_id, offset>& from,
-                             std::map<partition_id, offset> ends, std::int64_t duration_ms,
+/// Reads the topic from beginning to end, or until the time is over. `watch` gets the records so far.
+bench_result measure_reading(admin_client& client, const bench_options& options,
                              const std::function<void(std::uint64_t)>& watch);
 
 } // namespace troupe::command

@@ -18,7 +18,7 @@ struct cluster_arguments {
   std::int32_t node = 0;
 };
 
-int show_cluster(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
+int show_cluster(const cluster_arguments& arguments, const streams& to, admin_client& client) {
   auto view = look_at_everything(client);
   if (!view)
     return report(to, view.error());
@@ -37,25 +37,24 @@ int tell(const cluster_arguments& arguments, const streams& to, const result<Res
   if (!answer)
     return report(to, answer.error());
   if (answer->error_code != 0)
-    return report(to, describe(answer->error_code, answer->error_message));
+    return report(to, kafka_error_text(answer->error_code, answer->error_message));
   to.out << "node " << arguments.node << done << '\n';
   return exit_done;
 }
 
 // Asked a second time because the first answer was lost, the cluster says that it is so already: true, and no
 // harm done.
-int add_controller(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
+int add_controller(const cluster_arguments& arguments, const streams& to, admin_client& client) {
   wire::add_raft_voter_request request;
   request.timeout_ms = change_timeout_ms;
   request.voter_id = arguments.node;
-  return tell(arguments, to, client.call_any<wire::add_raft_voter_response>(request), " votes in the quorum now");
+  return tell(arguments, to, client.call_any<wire::add_raft_voter_response>(request), " is now a voter");
 }
 
-int remove_controller(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
+int remove_controller(const cluster_arguments& arguments, const streams& to, admin_client& client) {
   wire::remove_raft_voter_request request;
   request.voter_id = arguments.node;
-  return tell(arguments, to, client.call_any<wire::remove_raft_voter_response>(request),
-              " does not vote any more; it follows the log as an observer");
+  return tell(arguments, to, client.call_any<wire::remove_raft_voter_response>(request), " is now an observer");
 }
 
 /// What the cluster would miss of a broker that is not there; empty: nothing.
@@ -73,7 +72,7 @@ std::string still_needed(const cluster_view& view, std::int32_t node) {
                : "";
 }
 
-int unregister(const cluster_arguments& arguments, const streams& to, kafka_client& client) {
+int unregister(const cluster_arguments& arguments, const streams& to, admin_client& client) {
   auto view = look_at_everything(client);
   if (!view)
     return report(to, view.error());
@@ -81,7 +80,7 @@ int unregister(const cluster_arguments& arguments, const streams& to, kafka_clie
     return report(to, why);
   wire::unregister_broker_request request;
   request.broker_id = arguments.node;
-  return tell(arguments, to, client.call_any<wire::unregister_broker_response>(request), " is forgotten");
+  return tell(arguments, to, client.call_any<wire::unregister_broker_response>(request), " is unregistered");
 }
 
 void add_change(CLI::App& cluster, invocation& chosen, const std::string& name, const std::string& description,
@@ -113,6 +112,8 @@ void add_cluster_commands(CLI::App& app, invocation& chosen) {
   cluster->require_subcommand(1);
   add_changes(*cluster, chosen);
   add_reassign_command(*cluster, chosen);
+  add_elect_command(*cluster, chosen);
+  add_broker_config_commands(*cluster, chosen);
   add_upgrade_command(*cluster, chosen);
   auto status = add_client_command(
       *cluster, chosen, "status",

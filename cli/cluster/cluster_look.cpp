@@ -1,9 +1,7 @@
 // Asks a cluster's nodes for what cluster_status.hpp describes.
 #include "cli/cluster/cluster_view.hpp"
-#include "cli/common/http_get.hpp"
 #include "cli/common/outcome.hpp"
-#include "runtime/wire/describe_cluster.hpp"
-#include "runtime/wire/describe_log_dirs.hpp"
+#include "runtime/security/http_client.hpp"
 
 #include <algorithm>
 #include <type_traits>
@@ -17,45 +15,25 @@ namespace {
 /// An admin listener is on this machine or near it.
 constexpr std::int64_t admin_timeout_ms = 2000;
 
-result<void> ask_for_nodes(kafka_client& client, cluster_status& into) {
-  auto answer = client.call_any<wire::describe_cluster_response>(wire::describe_cluster_request{});
-  if (!answer)
-    return fail(std::move(answer));
-  if (answer->error_code != wire::number(wire::error_code::none))
-    return fail(errc::invalid_request,
-                "DescribeCluster failed: " + describe(answer->error_code, answer->error_message));
-  into.cluster_id = answer->cluster_id;
-  into.controller = controller_of(look_at_quorum(client), answer->controller_id);
-  for (auto& broker : answer->brokers)
-    into.nodes.push_back({broker.broker_id, broker.host, broker.port, broker.is_fenced, {}, {}});
-  std::sort(into.nodes.begin(), into.nodes.end(), [](auto& a, auto& b) { return a.id < b.id; });
-  return {};
-}
-
-void take_disk(const wire::describe_log_dirs_response::describe_log_dirs_result& from, node_status& node) {
-  if (from.error_code != wire::number(wire::error_code::none)) {
-    node.disk_problem = "the data directory " + from.log_dir + " has failed: " + describe(from.error_code);
-    return;
+node_status describe_node(admin_client& client, const broker_row& broker) {
+  node_status node{broker.id, broker.host, broker.port, false, {}, {}};
+  auto directories = client.describe_log_directories(node.id);
+  if (!directories) {
+    if (directories.error() != errc::unsupported_version && directories.error() != errc::permission_denied)
+      node.disk_problem = sentence_of(directories.error());
+    return node;
   }
-  disk_status disk{from.log_dir, 0, from.total_bytes, from.usable_bytes};
-  for (auto& topic : from.topics)
-    for (auto& partition : topic.partitions)
-      disk.record_bytes += partition.partition_size;
-  node.disks.push_back(std::move(disk));
-}
-
-void ask_for_disks(kafka_client& client, node_status& node) {
-  auto answer = client.call_node<wire::describe_log_dirs_response>(node.id, wire::describe_log_dirs_request{});
-  if (!answer) {
-    // A node that does not tell of its disks is no ill node.
-    if (!(answer.error() == errc::unsupported_version))
-      node.disk_problem = sentence_of(answer.error());
-    return;
+  for (const auto& directory : *directories) {
+    disk_status disk{directory.path, 0, directory.total_bytes, directory.usable_bytes};
+    for (const auto& topic : directory.replica_bytes)
+      for (const auto& partition : topic.second)
+        disk.record_bytes += partition.second;
+    if (directory.code == wire::error_code::none)
+      node.disks.push_back(std::move(disk));
+    else
+      node.disk_problem = "the data directory " + directory.path + " has failed: " + wire::name(directory.code);
   }
-  if (answer->error_code != wire::number(wire::error_code::none))
-    node.disk_problem = "DescribeLogDirs failed: " + describe(answer->error_code);
-  for (auto& directory : answer->results)
-    take_disk(directory, node);
+  return node;
 }
 
 /// What stands at a place such as "node/version", if it is of that type.
@@ -74,18 +52,24 @@ std::optional<T> part(const nlohmann::json& body, const std::string& place) {
 }
 
 /// An object, or null for whatever else came.
-nlohmann::json object_at(const config::address& where, std::string_view path, std::int64_t deadline_ms) {
-  auto answer = http_get(where, path, deadline_ms);
+nlohmann::json object_at(const std::string& url, const security::client_security& credentials) {
+  auto answer = security::http_fetch({.url = url, .security = credentials, .timeout_ms = admin_timeout_ms});
   auto body = answer ? nlohmann::json::parse(answer->body, nullptr, false) : nlohmann::json{};
   return body.is_object() ? body : nlohmann::json{};
 }
 
 /// Nothing: nobody is there, or something else than a node of this cluster.
-std::optional<admin_status> ask_admin(const config::address& where, const std::string& cluster_id) {
-  auto deadline_ms = monotonic_ms() + admin_timeout_ms;
-  auto health = object_at(where, "/health", deadline_ms);
+std::optional<admin_status> ask_admin(const config::address& where, const std::string& cluster_id,
+                                      security::client_security credentials) {
+  auto url = (uses_tls(credentials.protocol) ? "https://" : "http://") + to_string(where);
+  auto health = object_at(url + "/health", credentials);
+  if (health.is_null() && uses_tls(credentials.protocol)) { // the admin listener may be plain; it gets no credentials
+    url = "http://" + to_string(where);
+    credentials = {};
+    health = object_at(url + "/health", credentials);
+  }
   auto is_live = part<bool>(health, "live");
-  auto overview = is_live ? object_at(where, "/v1/overview", deadline_ms) : nlohmann::json{};
+  auto overview = is_live ? object_at(url + "/v1/overview", credentials) : nlohmann::json{};
   // Another node of this machine may have taken the usual port.
   if (!is_live || part<std::string>(overview, "node/cluster_id").value_or(cluster_id) != cluster_id)
     return std::nullopt;
@@ -104,19 +88,19 @@ std::optional<admin_status> ask_admin(const config::address& where, const std::s
 
 } // namespace
 
-result<cluster_status> look_at_cluster(kafka_client& client, const std::optional<config::address>& admin) {
-  cluster_status status;
-  if (auto asked = ask_for_nodes(client, status); !asked)
-    return fail(std::move(asked));
-  // This also tells the client where the nodes are.
-  auto topics = client.topics();
-  if (!topics)
-    return fail(std::move(topics));
-  count_topics(*topics, status);
-  for (auto& node : status.nodes)
-    ask_for_disks(client, node);
+result<cluster_status> look_at_cluster(session& connected, const std::optional<config::address>& admin) {
+  auto view = look_at_everything(connected.admin());
+  if (!view)
+    return fail(std::move(view));
+  cluster_status status{view->cluster_id, view->controller,       {}, view->topics,       view->partitions,
+                        view->leaderless, view->under_replicated, {}, view->under_min_isr};
+  for (const auto& broker : view->brokers)
+    if (!broker.is_fenced)
+      status.nodes.push_back(describe_node(connected.admin(), broker));
+    else if (broker.replicas > 0)
+      status.missing.push_back({broker.id, broker.host, broker.port, true, {}, {}});
   if (admin)
-    status.admin = ask_admin(*admin, status.cluster_id);
+    status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());
   return status;
 }
 

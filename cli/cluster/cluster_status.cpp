@@ -1,6 +1,6 @@
 #include "cli/cluster/cluster_status.hpp"
 
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 #include "config/quantity.hpp"
@@ -67,36 +67,29 @@ std::string admin_text(const admin_status& admin) {
   return admin.uptime_ms < 0 ? text : text + ", up " + uptime_text(admin.uptime_ms);
 }
 
-std::string to_json(const node_status& node) {
-  json_line line;
-  line.number("node", node.id).text("host", node.host).number("port", node.port).boolean("fenced", node.is_fenced);
-  std::vector<std::string> disks;
-  for (auto& disk : node.disks) {
-    json_line entry;
-    entry.text("directory", disk.directory).number("record_bytes", disk.record_bytes);
-    if (disk.total_bytes >= 0)
-      entry.number("total_bytes", disk.total_bytes).number("usable_bytes", disk.usable_bytes);
-    disks.push_back(entry.str());
-  }
-  return line.raw("disks", to_json_array(disks)).str();
+json disk_as_json(const disk_status& disk) {
+  json line{{"directory", disk.directory}, {"record_bytes", disk.record_bytes}};
+  if (disk.total_bytes >= 0)
+    line.update({{"total_bytes", disk.total_bytes}, {"usable_bytes", disk.usable_bytes}});
+  return line;
 }
 
-std::string to_json(const admin_status& admin) {
-  json_line line;
-  line.text("address", admin.address).boolean("live", admin.is_live).boolean("ready", admin.is_ready);
+json node_as_json(const node_status& node) {
+  return {{"node", node.id},
+          {"host", node.host},
+          {"port", node.port},
+          {"fenced", node.is_fenced},
+          {"disks", json_array(node.disks, disk_as_json)}};
+}
+
+json admin_as_json(const admin_status& admin) {
+  json line{{"address", admin.address}, {"live", admin.is_live}, {"ready", admin.is_ready}};
   if (!admin.version.empty())
-    line.text("version", admin.version);
+    line["version"] = admin.version;
   if (admin.uptime_ms >= 0)
-    line.number("uptime_ms", admin.uptime_ms);
-  line.number("restarting", admin.restarting);
-  return line.str();
-}
-
-std::string to_json(const std::vector<std::string>& texts) {
-  std::vector<std::string> items;
-  for (auto& text : texts)
-    items.push_back(to_json_string(text));
-  return to_json_array(items);
+    line["uptime_ms"] = admin.uptime_ms;
+  line["restarting"] = admin.restarting;
+  return line;
 }
 
 } // namespace
@@ -123,13 +116,13 @@ void count_topics(const std::vector<topic_info>& topics, cluster_status& into) {
 std::vector<std::string> problems_of(const cluster_status& status) {
   std::vector<std::string> problems;
   if (status.controller < 0)
-    problems.push_back("the cluster has no controller: topics can be neither made nor changed");
+    problems.push_back("the cluster has no active controller: topics cannot be created or altered");
   if (status.nodes.empty())
-    problems.push_back("the cluster has no node that serves clients");
+    problems.push_back("the cluster has no active broker");
   for (auto& node : status.nodes) {
     auto name = "node " + std::to_string(node.id) + " at " + address_of(node);
     if (node.is_fenced)
-      problems.push_back(name + " is fenced: it leads nothing");
+      problems.push_back(name + " is fenced and leads no partition");
     if (!node.disk_problem.empty())
       problems.push_back(name + ": " + node.disk_problem);
     for (auto& disk : node.disks)
@@ -137,17 +130,21 @@ std::vector<std::string> problems_of(const cluster_status& status) {
         problems.push_back(name + ": the disk of " + disk.directory + " is nearly full: " + size_text(disk.usable_bytes)
                            + " of " + size_text(disk.total_bytes) + " are free");
   }
+  for (auto& node : status.missing)
+    problems.push_back("node " + std::to_string(node.id) + " at " + address_of(node) + " is offline");
+  if (status.under_min_isr.count > 0)
+    problems.push_back(tally_sentence(status.under_min_isr, " is below min.insync.replicas and refuses acks=all",
+                                      " are below min.insync.replicas and refuse acks=all"));
   if (status.leaderless.count > 0)
     problems.push_back(tally_sentence(status.leaderless, " has no leader", " have no leader"));
   if (status.under_replicated.count > 0)
-    problems.push_back(tally_sentence(status.under_replicated, " lacks a replica in sync", " lack replicas in sync"));
+    problems.push_back(tally_sentence(status.under_replicated, " is under-replicated", " are under-replicated"));
   if (status.admin && !(status.admin->is_live && status.admin->is_ready))
-    problems.push_back("the admin listener at " + status.admin->address + " says that the node is not "
+    problems.push_back("the admin listener at " + status.admin->address + " reports that the node is not "
                        + (status.admin->is_live ? "ready" : "live"));
   if (status.admin && status.admin->restarting > 0)
-    problems.push_back(plural(status.admin->restarting, "part")
-                       + " of the node failed and will be started again: see /v1/supervision at "
-                       + status.admin->address);
+    problems.push_back(plural(status.admin->restarting, "actor")
+                       + " failed and will be restarted: see /v1/supervision at " + status.admin->address);
   return problems;
 }
 
@@ -161,26 +158,30 @@ std::string status_as_text(const cluster_status& status) {
     for (auto& disk : node.disks)
       table.row({"", disk_text(disk)});
   }
+  for (auto& node : status.missing)
+    table.row({"node " + std::to_string(node.id), address_of(node) + "  offline"});
   table.row({"topics", plural(status.topics, "topic") + ", " + plural(status.partitions, "partition") + ", "
                            + std::to_string(status.leaderless.count) + " without a leader, "
                            + std::to_string(status.under_replicated.count) + " under-replicated"});
-  table.row({"admin", status.admin ? admin_text(*status.admin) : "not reached"});
+  table.row({"admin", status.admin ? admin_text(*status.admin) : "unreachable"});
   table.row({"health", problems.empty() ? "good" : plural(static_cast<std::int64_t>(problems.size()), "problem")});
   return table.str();
 }
 
 std::string status_as_json(const cluster_status& status) {
   auto problems = problems_of(status);
-  json_line line;
-  line.boolean("healthy", problems.empty()).text("cluster", status.cluster_id).number("controller", status.controller);
-  std::vector<std::string> nodes;
-  for (auto& node : status.nodes)
-    nodes.push_back(to_json(node));
-  line.raw("nodes", to_json_array(nodes)).number("topics", status.topics).number("partitions", status.partitions);
-  line.number("leaderless", status.leaderless.count).number("under_replicated", status.under_replicated.count);
+  json line{{"healthy", problems.empty()},
+            {"cluster", status.cluster_id},
+            {"controller", status.controller},
+            {"nodes", json_array(status.nodes, node_as_json)},
+            {"topics", status.topics},
+            {"partitions", status.partitions},
+            {"leaderless", status.leaderless.count},
+            {"under_replicated", status.under_replicated.count}};
   if (status.admin)
-    line.raw("admin", to_json(*status.admin));
-  return line.raw("problems", to_json(problems)).str();
+    line["admin"] = admin_as_json(*status.admin);
+  line["problems"] = problems;
+  return dump(line);
 }
 
 } // namespace troupe::command

@@ -1,7 +1,8 @@
 // What `troupe status` knows of a cluster, and whether that is healthy. Only values: cluster_look.cpp asks the nodes.
 #pragma once
 
-#include "cli/common/kafka_client.hpp"
+#include "cli/common/session.hpp"
+#include "config/listener.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -57,6 +58,8 @@ struct cluster_status {
   partition_tally under_replicated;
   /// Nothing: not reached, which is no problem: it can be switched off.
   std::optional<admin_status> admin;
+  partition_tally under_min_isr{};
+  std::vector<node_status> missing{}; ///< brokers that have replicas and are offline
 };
 
 void count_topics(const std::vector<topic_info>& topics, cluster_status& into);
@@ -69,6 +72,6 @@ std::string status_as_text(const cluster_status& status);
 std::string status_as_json(const cluster_status& status);
 
 /// Asks the nodes and, where `admin` is an address, its admin listener.
-result<cluster_status> look_at_cluster(kafka_client& client, const std::optional<config::address>& admin);
+result<cluster_status> look_at_cluster(session& connected, const std::optional<config::address>& admin);
 
 } // namespace troupe::command

@@ -1,7 +1,7 @@
 // troupe cluster upgrade: finalizes a rolling upgrade by raising every feature to the newest level.
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/update_features.hpp"
@@ -27,15 +27,15 @@ struct level_change {
 using upgrade_plan = std::map<std::string, level_change>;
 
 /// Aims at the newest level of any broker, so that an unfinished roll is an error whichever broker was asked first.
-result<upgrade_plan> plan_upgrade(kafka_client& client) {
-  auto brokers = client.nodes();
+result<upgrade_plan> plan_upgrade(admin_client& client) {
+  auto brokers = client.live_brokers();
   if (!brokers)
     return fail(std::move(brokers));
   upgrade_plan changes;
   error unreachable{errc::timed_out, "no broker is available"};
   for (auto broker : *brokers) {
     auto versions =
-        client.call_node<wire::api_versions_response>(broker, wire::api_versions_request{"troupe", TROUPE_VERSION});
+        client.call_broker<wire::api_versions_response>(broker, wire::api_versions_request{"troupe", TROUPE_VERSION});
     if (!versions) {
       unreachable = versions.error(); // the controller still checks this broker
       continue;
@@ -54,10 +54,10 @@ result<upgrade_plan> plan_upgrade(kafka_client& client) {
 }
 
 std::string upgrade_as_json(const upgrade_plan& changes, bool is_dry_run) {
-  std::vector<std::string> features;
+  auto features = json::array();
   for (const auto& [feature, change] : changes)
-    features.push_back(json_line{}.text("name", feature).number("from", change.from).number("to", change.to).str());
-  return json_line{}.boolean("dry_run", is_dry_run).raw("features", to_json_array(features)).str() + '\n';
+    features.push_back({{"name", feature}, {"from", change.from}, {"to", change.to}});
+  return to_line({{"dry_run", is_dry_run}, {"features", features}});
 }
 
 std::string upgrade_as_text(const upgrade_plan& changes, bool is_dry_run) {
@@ -70,7 +70,7 @@ std::string upgrade_as_text(const upgrade_plan& changes, bool is_dry_run) {
   return table.str();
 }
 
-int upgrade_cluster(const upgrade_arguments& arguments, const streams& to, kafka_client& client) {
+int upgrade_cluster(const upgrade_arguments& arguments, const streams& to, admin_client& client) {
   auto changes = plan_upgrade(client);
   if (!changes)
     return report(to, changes.error());
@@ -81,7 +81,7 @@ int upgrade_cluster(const upgrade_arguments& arguments, const streams& to, kafka
   if (!response)
     return report(to, response.error());
   if (response->error_code != 0)
-    return report(to, describe(response->error_code, response->error_message));
+    return report(to, kafka_error_text(response->error_code, response->error_message));
   to.out << (arguments.is_json ? upgrade_as_json : upgrade_as_text)(*changes, arguments.is_dry_run);
   return exit_done;
 }

@@ -1,6 +1,6 @@
 #include "cli/cluster/cluster_view.hpp"
 
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 
@@ -19,7 +19,7 @@ std::string names_of(const std::vector<quorum_member>& members) {
 
 std::string quorum_text(const cluster_view& view) {
   if (!view.quorum)
-    return "not told: " + view.quorum_missing;
+    return "unknown: " + view.quorum_missing;
   auto& quorum = *view.quorum;
   return "leader " + (quorum.leader < 0 ? std::string{"none"} : std::to_string(quorum.leader)) + ", term "
          + std::to_string(quorum.term) + ", voters " + names_of(quorum.voters) + ", observers "
@@ -35,22 +35,21 @@ std::string tally_text(const partition_tally& tally) {
   return static_cast<std::size_t>(tally.count) > tally.examples.size() ? text + ", ..." : text;
 }
 
-std::string members_json(const std::vector<quorum_member>& members) {
-  std::vector<std::string> items;
-  for (auto& member : members)
-    items.push_back(json_line{}
-                        .number("node", member.id)
-                        .number("end_offset", member.end_offset)
-                        .number("caught_up_ms_ago", member.caught_up_ms_ago)
-                        .str());
-  return to_json_array(items);
+json voter_json(const quorum_member& member) {
+  return {{"node", member.id}, {"end_offset", member.end_offset}, {"caught_up_ms_ago", member.caught_up_ms_ago}};
 }
 
-std::string tally_json(const partition_tally& tally) {
-  std::vector<std::string> names;
-  for (auto& name : tally.examples)
-    names.push_back(to_json_string(name));
-  return json_line{}.number("count", tally.count).raw("examples", to_json_array(names)).str();
+json tally_json(const partition_tally& tally) { return {{"count", tally.count}, {"examples", tally.examples}}; }
+
+json broker_json(const broker_row& broker) {
+  json line{{"node", broker.id}, {"host", broker.host}, {"port", broker.port}};
+  if (broker.rack)
+    line["rack"] = *broker.rack;
+  line.update({{"fenced", broker.is_fenced},
+               {"leads", broker.leads},
+               {"replicas", broker.replicas},
+               {"lagging", broker.lagging}});
+  return line;
 }
 
 broker_row* find_broker(cluster_view& view, std::int32_t id) {
@@ -62,7 +61,7 @@ std::string broker_text(const broker_row& broker) {
   auto text = to_string(config::address{broker.host, static_cast<std::uint16_t>(broker.port)})
               + (broker.rack ? "  rack " + *broker.rack : "") + (broker.is_fenced ? "  fenced" : "  active")
               + "  leads " + std::to_string(broker.leads) + ", replicas " + std::to_string(broker.replicas);
-  return broker.lagging == 0 ? text : text + ", of them not in sync " + std::to_string(broker.lagging);
+  return broker.lagging == 0 ? text : text + ", out of sync " + std::to_string(broker.lagging);
 }
 
 } // namespace
@@ -106,30 +105,20 @@ std::string view_as_text(const cluster_view& view) {
 }
 
 std::string view_as_json(const cluster_view& view) {
-  json_line line;
-  line.text("cluster", view.cluster_id).boolean("led", is_led(view)).number("controller", view.controller);
+  json line{{"cluster", view.cluster_id}, {"led", is_led(view)}, {"controller", view.controller}};
   if (view.quorum)
-    line.raw("quorum", json_line{}
-                           .number("leader", view.quorum->leader)
-                           .number("term", view.quorum->term)
-                           .number("committed", view.quorum->committed)
-                           .raw("voters", members_json(view.quorum->voters))
-                           .raw("observers", members_json(view.quorum->observers))
-                           .str());
-  std::vector<std::string> brokers;
-  for (auto& broker : view.brokers) {
-    json_line entry;
-    entry.number("node", broker.id).text("host", broker.host).number("port", broker.port);
-    if (broker.rack)
-      entry.text("rack", *broker.rack);
-    entry.boolean("fenced", broker.is_fenced).number("leads", broker.leads).number("replicas", broker.replicas);
-    brokers.push_back(entry.number("lagging", broker.lagging).str());
-  }
-  line.raw("brokers", to_json_array(brokers)).number("topics", view.topics).number("partitions", view.partitions);
-  return line.raw("leaderless", tally_json(view.leaderless))
-      .raw("under_min_isr", tally_json(view.under_min_isr))
-      .raw("under_replicated", tally_json(view.under_replicated))
-      .str();
+    line["quorum"] = {{"leader", view.quorum->leader},
+                      {"term", view.quorum->term},
+                      {"committed", view.quorum->committed},
+                      {"voters", json_array(view.quorum->voters, voter_json)},
+                      {"observers", json_array(view.quorum->observers, voter_json)}};
+  line.update({{"brokers", json_array(view.brokers, broker_json)},
+               {"topics", view.topics},
+               {"partitions", view.partitions},
+               {"leaderless", tally_json(view.leaderless)},
+               {"under_min_isr", tally_json(view.under_min_isr)},
+               {"under_replicated", tally_json(view.under_replicated)}});
+  return dump(line);
 }
 
 } // namespace troupe::command

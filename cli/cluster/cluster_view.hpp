@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/cluster/cluster_status.hpp"
-#include "cli/common/kafka_client.hpp"
+#include "cli/common/session.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -23,20 +23,8 @@ struct broker_row {
   std::int64_t lagging = 0;  ///< of the replicas, those that are not in sync
 };
 
-/// A member of the metadata quorum, or one that only listens.
-struct quorum_member {
-  std::int32_t id = -1;
-  std::int64_t end_offset = -1;
-  std::int64_t caught_up_ms_ago = -1; ///< -1: not told
-};
-
-struct quorum_view {
-  std::int32_t leader = -1;
-  std::int32_t term = -1;
-  std::int64_t committed = -1; ///< the high watermark of the metadata
-  std::vector<quorum_member> voters;
-  std::vector<quorum_member> observers;
-};
+using quorum_member = admin_client::quorum_member;
+using quorum_view = admin_client::quorum_info;
 
 struct cluster_view {
   std::string cluster_id;
@@ -62,15 +50,13 @@ std::string view_as_text(const cluster_view& view);
 /// One object.
 std::string view_as_json(const cluster_view& view);
 
-/// unsupported_version: the nodes don't tell. Another error: nobody leads it that the node could ask.
-result<quorum_view> look_at_quorum(kafka_client& client);
-/// Who leads it; -1: nobody. Where any broker passes questions on, each names itself or another one as the controller:
-/// that is `named`, and counts only where the nodes don't tell of the quorum.
+/// Who leads the quorum; -1: nobody. Where any broker passes questions on, each names itself or another one as the
+/// controller: that is `named`, and counts only where the nodes don't tell of the quorum.
 std::int32_t controller_of(const result<quorum_view>& quorum, std::int32_t named);
 
 /// Brokers, controller and the partitions that Metadata tells of.
-result<cluster_view> look_at_partitions(kafka_client& client);
+result<cluster_view> look_at_partitions(admin_client& client);
 /// That, the quorum, and which partitions take no acks=all.
-result<cluster_view> look_at_everything(kafka_client& client);
+result<cluster_view> look_at_everything(admin_client& client);
 
 } // namespace troupe::command

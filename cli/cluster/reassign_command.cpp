@@ -3,8 +3,6 @@
 #include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
-#include "cli/common/interruption.hpp"
-#include "cli/common/progress.hpp"
 #include "runtime/metadata/spreading.hpp"
 
 #include <algorithm>
@@ -14,14 +12,13 @@ namespace troupe::command {
 
 namespace {
 
-constexpr std::int64_t look_again_ms = 200;
-
 struct reassign_arguments {
   connection_arguments connection;
   bool is_json = false;
   std::vector<std::string> topics;
   std::vector<std::int32_t> without;
   std::int32_t replication_factor = 0; ///< 0: as it is
+  bool cancels = false;
   bool only_shows = false;
   bool shows_progress = false;
   std::int64_t give_up_ms = 3'600'000;
@@ -70,37 +67,26 @@ result<void> place_anew(const reassign_arguments& arguments, const std::vector<m
   return {};
 }
 
-/// Until all are where they shall be, whoever has begun with it.
-result<void> wait_for_copies(const reassign_arguments& arguments, const streams& to, kafka_client& client,
-                             const placement& all) {
-  interruption interrupted;
-  progress shown{to.err, arguments.shows_progress};
-  auto fewest = all.size() + 1;
-  auto deadline_ms = monotonic_ms() + arguments.give_up_ms;
-  while (true) {
-    auto left = count_unfinished(client, all);
-    if (!left && (interrupted.has_come() || monotonic_ms() >= deadline_ms))
-      return fail(std::move(left));
-    if (!left) { // a node that has died: others answer next time
-      shown.show([&] { return sentence_of(left.error()); });
-      sleep_ms(look_again_ms);
-      continue;
+int cancel_reassignments(const reassign_arguments& arguments, const streams& to, admin_client& client) {
+  auto chosen = look_at_replicas(client, arguments.topics);
+  auto running = chosen.and_then([&](const placement&) { return client.list_reassignments(); });
+  if (!running)
+    return report(to, running.error());
+  admin_client::reassignments cancelled;
+  admin_client::outcomes expected;
+  for (const auto& one : *chosen)
+    if (running->contains({one.topic, one.partition.value()})) {
+      cancelled.try_emplace({one.topic, one.partition.value()});
+      expected.push_back({.name = one.topic, .partition = one.partition});
     }
-    if (*left == 0)
-      return {};
-    if (*left < fewest) {
-      fewest = *left;
-      deadline_ms = monotonic_ms() + arguments.give_up_ms;
-    }
-    if (interrupted.has_come() || monotonic_ms() >= deadline_ms)
-      return fail(errc::timed_out, "partitions still being reassigned: " + with_commas(*left)
-                                       + "; the reassignment continues in the background");
-    shown.show([&] { return "partitions still being reassigned: " + with_commas(*left); });
-    sleep_ms(look_again_ms);
-  }
+  if (cancelled.empty() && !arguments.is_json)
+    to.out << "no reassignment is in progress\n";
+  return arguments.only_shows
+             ? report_partitions(to, expected, arguments.is_json, "would cancel the reassignment")
+             : report_partitions(to, client.reassign(cancelled), arguments.is_json, "cancelled the reassignment");
 }
 
-result<placement> plan(const reassign_arguments& arguments, kafka_client& client) {
+result<placement> plan(const reassign_arguments& arguments, admin_client& client) {
   auto view = look_at_partitions(client);
   if (!view)
     return fail(std::move(view));
@@ -115,7 +101,9 @@ result<placement> plan(const reassign_arguments& arguments, kafka_client& client
   return all;
 }
 
-int reassign(const reassign_arguments& arguments, const streams& to, kafka_client& client) {
+int reassign(const reassign_arguments& arguments, const streams& to, admin_client& client) {
+  if (arguments.cancels)
+    return cancel_reassignments(arguments, to, client);
   auto all = plan(arguments, client);
   if (!all)
     return report(to, all.error());
@@ -129,7 +117,8 @@ int reassign(const reassign_arguments& arguments, const streams& to, kafka_clien
   auto refused = begin_copies(client, *all);
   if (!refused)
     return report(to, refused.error());
-  auto done = wait_for_copies(arguments, to, client, *all);
+  progress shown{to.err, arguments.shows_progress};
+  auto done = wait_for_copies(client, *all, arguments.give_up_ms, shown);
   for (auto& why : *refused)
     report(to, why);
   if (!done)
@@ -151,7 +140,7 @@ void add_reassign_command(CLI::App& cluster, invocation& chosen) {
   auto& arguments = *added.arguments;
   added->add_option("TOPIC", arguments.topics, "Names of topics; all if none is given");
   added->add_option("--without", arguments.without, "Move all replicas off these brokers, comma-separated")
-      ->check(CLI::NonNegativeNumber)
+      ->check(non_negative())
       ->delimiter(',')
       ->type_name("N")
       ->allow_extra_args(false);
@@ -160,6 +149,8 @@ void add_reassign_command(CLI::App& cluster, invocation& chosen) {
                    "New replication factor; unchanged by default")
       ->check(CLI::Range(1, 32767))
       ->type_name("N");
+  added->add_flag("--cancel", arguments.cancels, "Cancel reassignments in progress and keep the original replicas")
+      ->excludes("--without", "--replication-factor");
   added->add_flag("--dry-run", arguments.only_shows, "Show the reassignment plan without executing it");
   add_duration(*added.app, "--give-up", arguments.give_up_ms,
                "Fail if no partition finishes within this time; the reassignment continues in the background");

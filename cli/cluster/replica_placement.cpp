@@ -1,11 +1,13 @@
 #include "cli/cluster/replica_placement.hpp"
 
-#include "cli/common/json_line.hpp"
+#include "cli/common/interruption.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/node_list_text.hpp"
+#include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
-#include "runtime/wire/partition_reassignments.hpp"
 
 #include <algorithm>
+#include <ostream>
 
 namespace troupe::command {
 
@@ -38,30 +40,14 @@ std::string change(int from, int into) {
 
 } // namespace
 
-result<copies_under_way> look_at_copies(kafka_client& client) {
-  auto answer =
-      client.call_any<wire::list_partition_reassignments_response>(wire::list_partition_reassignments_request{});
-  if (!answer)
-    return fail(std::move(answer));
-  if (answer->error_code != 0)
-    return fail(errc::invalid_request, describe(answer->error_code, answer->error_message));
-  copies_under_way found;
-  for (auto& topic : answer->topics)
-    for (auto& partition : topic.partitions) {
-      std::erase_if(partition.replicas, [&](auto broker) { return contains(partition.removing_replicas, broker); });
-      found[{topic.name, partition.partition_index}] = std::move(partition.replicas);
-    }
-  return found;
-}
-
-result<placement> look_at_replicas(kafka_client& client, const std::vector<std::string>& topics) {
-  auto there = client.topics();
+result<placement> look_at_replicas(admin_client& client, const std::vector<std::string>& topics) {
+  auto there = client.list_topics();
   if (!there)
     return fail(std::move(there));
   for (auto& name : topics)
     if (std::none_of(there->begin(), there->end(), [&](auto& topic) { return topic.name == name; }))
       return fail(errc::unknown_topic_or_partition, "there is no topic '" + name + "'");
-  auto copies = look_at_copies(client);
+  auto copies = client.list_reassignments();
   if (!copies)
     return fail(std::move(copies));
   placement all;
@@ -76,8 +62,8 @@ result<placement> look_at_replicas(kafka_client& client, const std::vector<std::
   return all;
 }
 
-result<std::size_t> count_unfinished(kafka_client& client, const placement& all) {
-  auto copies = look_at_copies(client);
+result<std::size_t> count_unfinished(admin_client& client, const placement& all) {
+  auto copies = client.list_reassignments();
   if (!copies)
     return fail(std::move(copies));
   auto left = std::count_if(all.begin(), all.end(), [&](auto& one) {
@@ -102,34 +88,69 @@ bool has_replicas(const placement& all, std::int32_t broker) {
   return std::any_of(all.begin(), all.end(), [broker](auto& one) { return contains(one.before, broker); });
 }
 
-result<std::vector<std::string>> begin_copies(kafka_client& client, placement& all) {
-  wire::alter_partition_reassignments_request request;
-  request.timeout_ms = client.options().wire_timeout_ms();
-  for (auto& one : all) {
-    if (!one.changes())
-      continue;
-    if (request.topics.empty() || request.topics.back().name != one.topic)
-      request.topics.push_back({one.topic, {}});
-    request.topics.back().partitions.push_back({one.partition.value(), one.after});
-  }
+result<std::vector<std::string>> begin_copies(admin_client& client, placement& all) {
+  admin_client::reassignments targets;
+  for (auto& one : all)
+    if (one.changes())
+      targets[{one.topic, one.partition.value()}] = one.after;
+  auto started = client.reassign(targets);
+  if (!started)
+    return fail(std::move(started));
   std::vector<std::string> refused;
-  if (request.topics.empty())
-    return refused;
-  auto answer = client.call_any<wire::alter_partition_reassignments_response>(request);
-  if (!answer)
-    return fail(std::move(answer));
-  if (answer->error_code != 0)
-    return fail(errc::invalid_request, describe(answer->error_code, answer->error_message));
-  for (auto& topic : answer->responses)
-    for (auto& partition : topic.partitions)
-      if (partition.error_code != 0) {
-        refused.push_back(topic.name + "-" + std::to_string(partition.partition_index) + ": "
-                          + describe(partition.error_code, partition.error_message));
-        std::erase_if(all, [&](auto& one) {
-          return one.topic == topic.name && one.partition.value() == partition.partition_index;
-        });
-      }
+  for (auto& move : *started)
+    if (!move.ok()) {
+      refused.push_back(move.name + "-" + std::to_string(move.partition.value()) + ": "
+                        + move.to_result().error().detail);
+      std::erase_if(all, [&](auto& one) { return one.topic == move.name && one.partition == move.partition; });
+    }
   return refused;
+}
+
+result<void> wait_for_copies(admin_client& client, const placement& all, std::int64_t give_up_ms, progress& shown) {
+  constexpr std::int64_t look_again_ms = 200;
+  interruption interrupted;
+  auto fewest = all.size() + 1;
+  auto deadline_ms = monotonic_ms() + give_up_ms;
+  while (true) {
+    auto left = count_unfinished(client, all);
+    if (!left && (interrupted.has_come() || monotonic_ms() >= deadline_ms))
+      return fail(std::move(left));
+    if (!left) { // a node that has died: others answer next time
+      shown.show([&] { return sentence_of(left.error()); });
+      sleep_ms(look_again_ms);
+      continue;
+    }
+    if (*left == 0)
+      return {};
+    if (*left < fewest) {
+      fewest = *left;
+      deadline_ms = monotonic_ms() + give_up_ms;
+    }
+    if (interrupted.has_come() || monotonic_ms() >= deadline_ms)
+      return fail(errc::timed_out, "partitions still being reassigned: " + with_commas(*left)
+                                       + "; the reassignment continues in the background");
+    shown.show([&] { return "partitions still being reassigned: " + with_commas(*left); });
+    sleep_ms(look_again_ms);
+  }
+}
+
+int report_partitions(const streams& to, const result<admin_client::outcomes>& all, bool is_json,
+                      std::string_view done) {
+  if (!all)
+    return report(to, all.error());
+  for (const auto& one : *all) {
+    json line{{"topic", one.name}, {"partition", one.partition.value()}, {"ok", one.ok()}};
+    if (!one.ok())
+      line.update({{"error", wire::name(one.code)}, {"message", one.message}});
+    auto name = one.name + "-" + std::to_string(one.partition.value()) + ": ";
+    if (is_json)
+      to.out << to_line(line);
+    else if (one.ok())
+      to.out << name << done << '\n';
+    else
+      report(to, name + one.to_result().error().detail);
+  }
+  return std::ranges::all_of(*all, &admin_client::outcome::ok) ? exit_done : exit_failed;
 }
 
 std::string moves_as_text(const placement& all) {
@@ -143,13 +164,12 @@ std::string moves_as_text(const placement& all) {
 
 std::string moves_as_json(const placement& all) {
   std::string lines;
-  for (auto& one : all) {
-    if (!one.changes())
-      continue;
-    json_line line;
-    line.text("topic", one.topic).number("partition", one.partition.value());
-    lines += line.numbers("before", one.before).numbers("replicas", one.after).str() + '\n';
-  }
+  for (auto& one : all)
+    if (one.changes())
+      lines += to_line({{"topic", one.topic},
+                        {"partition", one.partition.value()},
+                        {"before", one.before},
+                        {"replicas", one.after}});
   return lines;
 }
 

@@ -2,7 +2,9 @@
 // orders.
 #pragma once
 
-#include "cli/common/kafka_client.hpp"
+#include "cli/common/outcome.hpp"
+#include "cli/common/progress.hpp"
+#include "cli/common/session.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -25,26 +27,30 @@ struct placed_partition {
 /// The partitions of a topic lie together.
 using placement = std::vector<placed_partition>;
 
-/// By topic and partition: where replicas are going that are being copied. Asks any node.
-using copies_under_way = std::map<std::pair<std::string, std::int32_t>, std::vector<std::int32_t>>;
-result<copies_under_way> look_at_copies(kafka_client& client);
+using copies_under_way = admin_client::reassignments;
 
 /// How many of these partitions are not where they shall be; those whose topic is gone do not count. A node that is
 /// behind with the metadata may not know of the copies yet: only where the replicas are decides.
-result<std::size_t> count_unfinished(kafka_client& client, const placement& all);
+result<std::size_t> count_unfinished(admin_client& client, const placement& all);
 
 /// `before` of all partitions, or of these topics: where they are, or are going. Errors: unknown_topic_or_partition.
-result<placement> look_at_replicas(kafka_client& client, const std::vector<std::string>& topics);
+result<placement> look_at_replicas(admin_client& client, const std::vector<std::string>& topics);
 /// Whether any of them is on this broker, `before`.
 bool has_replicas(const placement& all, std::int32_t broker);
 
 /// Has the cluster begin to copy what changes. It goes on by itself. What it refuses is taken out of `all`: why, in one
 /// sentence each.
-result<std::vector<std::string>> begin_copies(kafka_client& client, placement& all);
+result<std::vector<std::string>> begin_copies(admin_client& client, placement& all);
+
+/// Waits until all are in place. Fails on a signal, or if no partition finishes within `give_up_ms`.
+result<void> wait_for_copies(admin_client& client, const placement& all, std::int64_t give_up_ms, progress& shown);
 
 /// A line for each partition that changes: "orders-3  1,2  ->  2,4", or a JSON object.
 std::string moves_as_text(const placement& all);
 std::string moves_as_json(const placement& all);
+/// Prints "orders-3: DONE", an error or a JSON object for each partition, and returns the exit code.
+int report_partitions(const streams& to, const result<admin_client::outcomes>& all, bool is_json,
+                      std::string_view done);
 /// How many replicas and preferred leaderships each broker has, before and after.
 std::string shares_as_text(const placement& all);
 

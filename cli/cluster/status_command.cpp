@@ -18,24 +18,22 @@ struct status_arguments {
 };
 
 /// Where to ask for the node's own view: where --admin says, or beside the Kafka listener.
-result<std::optional<config::address>> admin_address(const status_arguments& arguments, const kafka_client& client) {
+result<std::optional<config::address>> admin_address(const status_arguments& arguments, const session& connected) {
   if (arguments.admin == "none")
     return std::nullopt;
   if (arguments.admin.empty())
-    return config::address{client.options().servers.front().host, admin_port};
+    return config::address{config::parse_address(connected.servers().front())->host, admin_port};
   auto address = config::parse_address(arguments.admin);
   if (!address)
     return fail(errc::invalid_argument, "'" + arguments.admin + "' is not a valid address: use HOST:PORT or none");
   return address;
 }
 
-int show_status(const status_arguments& arguments, const streams& to, kafka_client& client) {
-  auto admin = admin_address(arguments, client);
-  if (!admin) {
-    report(to, admin.error());
-    return exit_usage;
-  }
-  auto status = look_at_cluster(client, *admin);
+int show_status(const status_arguments& arguments, const streams& to, session& connected) {
+  auto admin = admin_address(arguments, connected);
+  if (!admin)
+    return report_usage(to, admin.error());
+  auto status = look_at_cluster(connected, *admin);
   if (!status)
     return report(to, status.error());
   auto problems = problems_of(*status);

@@ -2,6 +2,8 @@
 
 #include "config/quantity.hpp"
 
+#include <spdlog/spdlog.h>
+
 namespace troupe::command {
 
 namespace {
@@ -47,40 +49,45 @@ CLI::Option* add_duration(CLI::App& app, const std::string& name, std::int64_t& 
 }
 
 void connection_arguments::add_to(CLI::App& app) {
-  app.add_option("-b,--server,--bootstrap", servers, "Bootstrap servers, comma-separated")
+  app.add_option("-b,--server,--bootstrap,--bootstrap-server,--brokers", servers, "Bootstrap servers, comma-separated")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->envname("TROUPE_SERVER")
       ->type_name("HOST:PORT [127.0.0.1:9092]")
       ->group("Connection");
+  app.add_option("--command-config", command_config, "A Kafka client.properties file with TLS and SASL settings")
+      ->envname("TROUPE_COMMAND_CONFIG")
+      ->type_name("FILE")
+      ->group("Connection");
   add_duration(app, "--timeout", timeout_ms, "Timeout for each request")->group("Connection");
   add_duration(app, "--wait", wait_ms, "How long to wait for a broker to become reachable")->group("Connection");
 }
 
-result<client_options> connection_arguments::to_options() const {
-  client_options options;
-  options.servers.clear();
-  for (auto& text : servers) {
-    auto address = config::parse_address(text);
-    if (!address)
-      return fail(errc::invalid_argument,
-                  "'" + text + "' is not a valid address: use HOST:PORT, such as 127.0.0.1:9092");
-    options.servers.push_back(std::move(*address));
-  }
-  options.timeout_ms = timeout_ms;
-  options.wait_ms = wait_ms;
-  return options;
+CLI::Validator non_negative() {
+  auto problem = [](const std::string& text) {
+    std::uint64_t number = 0;
+    auto is_valid = text.find('-') == text.npos && CLI::detail::lexical_cast(text, number);
+    return is_valid ? std::string{} : "'" + text + "' is not a non-negative integer";
+  };
+  return CLI::Validator{problem, ""};
+}
+
+CLI::Option* add_partition_filter(CLI::App& app, std::vector<std::int32_t>& partitions) {
+  return app.add_option("-p,--partition", partitions, "Only this partition; may be repeated")
+      ->check(non_negative())
+      ->type_name("N")
+      ->allow_extra_args(false);
+}
+
+int with_session(const streams& to, const connection_arguments& arguments, const std::function<int(session&)>& body) {
+  spdlog::set_level(spdlog::level::off); // the library would log to the command's output
+  auto opened = session::open(arguments);
+  return opened ? body(**opened) : report_usage(to, opened.error());
 }
 
 int with_client(const streams& to, const connection_arguments& arguments,
-                const std::function<int(kafka_client&)>& body) {
-  auto options = arguments.to_options();
-  if (!options) {
-    report(to, options.error());
-    return exit_usage;
-  }
-  kafka_client client{std::move(*options)};
-  return body(client);
+                const std::function<int(admin_client&)>& body) {
+  return with_session(to, arguments, [&](session& opened) { return body(opened.admin()); });
 }
 
 const std::map<std::string, record::compression>& compressions_by_name() {

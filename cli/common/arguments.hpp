@@ -2,8 +2,8 @@
 // have.
 #pragma once
 
-#include "cli/common/kafka_client.hpp"
 #include "cli/common/outcome.hpp"
+#include "cli/common/session.hpp"
 #include "runtime/record/batch_format.hpp"
 
 #include <CLI/CLI.hpp>
@@ -58,20 +58,16 @@ CLI::Option* add_choice(CLI::App& app, const std::string& names, T& target, cons
   return app.add_option_function<std::string>(names, set, description);
 }
 
-/// The options of every command that talks to a node.
-struct connection_arguments {
-  std::vector<std::string> servers{"127.0.0.1:9092"};
-  std::int64_t timeout_ms = 10'000;
-  std::int64_t wait_ms = 0;
+/// Accepts 0, 1, 2, ...
+CLI::Validator non_negative();
+/// -p, --partition; may be repeated.
+CLI::Option* add_partition_filter(CLI::App& app, std::vector<std::int32_t>& partitions);
 
-  void add_to(CLI::App& app);
-  /// The addresses, or what is wrong with one.
-  result<client_options> to_options() const;
-};
+/// Runs `body` with a session, or reports what is wrong with the arguments and returns exit_usage.
+int with_session(const streams& to, const connection_arguments& arguments, const std::function<int(session&)>& body);
 
-/// Runs `body` with a client for the addresses that were given.
 int with_client(const streams& to, const connection_arguments& arguments,
-                const std::function<int(kafka_client&)>& body);
+                const std::function<int(admin_client&)>& body);
 
 /// For add_choice.
 const std::map<std::string, record::compression>& compressions_by_name();

@@ -6,7 +6,7 @@
 namespace troupe::command {
 
 template <class Arguments>
-using client_action = int (*)(const Arguments&, const streams&, kafka_client&);
+using client_action = int (*)(const Arguments&, const streams&, admin_client&);
 
 /// A subcommand under construction. Arguments has a `connection`.
 template <class Arguments>
@@ -17,17 +17,21 @@ struct client_command {
   CLI::App* operator->() const { return app; }
 };
 
-template <class Arguments>
+/// The action takes an admin_client or, if it needs more, the session.
+template <class Arguments, class Client>
 client_command<Arguments> add_client_command(CLI::App& parent, invocation& chosen, const std::string& name,
                                              const std::string& description, const std::string& example,
-                                             client_action<Arguments> action) {
+                                             int (*action)(const Arguments&, const streams&, Client&)) {
   auto arguments = std::make_shared<Arguments>();
   auto* app = add_command(parent, name, description, example);
   arguments->connection.add_to(*app);
   app->callback([arguments, action, &chosen] {
     chosen = [arguments, action](const streams& to) {
-      return with_client(to, arguments->connection,
-                         [&](kafka_client& client) { return action(*arguments, to, client); });
+      auto body = [&](Client& client) { return action(*arguments, to, client); };
+      if constexpr (std::is_same_v<Client, session>)
+        return with_session(to, arguments->connection, body);
+      else
+        return with_client(to, arguments->connection, body);
     };
   });
   return {app, arguments};

@@ -1,7 +1,6 @@
 #include "cli/common/offsets.hpp"
 
 #include "config/quantity.hpp"
-#include "runtime/wire/list_offsets.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -9,8 +8,6 @@
 namespace troupe::command {
 
 namespace {
-
-constexpr std::int64_t try_again_after_ms = 100;
 
 /// "2026-01-31", "2026-01-31T12:00:00" with an optional "Z"; UTC.
 std::optional<std::int64_t> parse_date(std::string_view text) {
@@ -39,60 +36,19 @@ std::optional<std::int64_t> parse_date(std::string_view text) {
   return seconds * 1000;
 }
 
-wire::list_offsets_request request_for(const topic_info& topic, const std::vector<partition_id>& partitions,
-                                       timestamp_ms time) {
-  wire::list_offsets_request request;
-  request.topics.push_back({topic.name, {}});
-  for (auto partition : partitions) {
-    auto& entry = request.topics.back().partitions.emplace_back();
-    entry.partition_index = partition.value();
-    entry.timestamp = time.value();
-  }
-  return request;
-}
-
-/// Takes what was answered; says about the rest why there is no answer.
-result<void> take_offsets(const wire::list_offsets_response& answer, offsets_by_partition& to) {
-  result<void> missing;
-  for (auto& topic : answer.topics)
-    for (auto& partition : topic.partitions) {
-      auto code = static_cast<wire::error_code>(partition.error_code);
-      auto where = topic.name + "/" + std::to_string(partition.partition_index);
-      if (code == wire::error_code::none)
-        to[partition_id{partition.partition_index}] = offset{partition.offset};
-      else
-        missing = fail(wire::is_retriable(code) ? errc::busy : errc::invalid_request,
-                       "ListOffsets failed for " + where + ": " + describe(partition.error_code));
-    }
-  return missing;
-}
-
-/// One round of questions to the leaders of the partitions that `known` lacks.
-result<void> ask_leaders(kafka_client& client, const topic_info& topic, timestamp_ms time,
-                         offsets_by_partition& known) {
-  std::map<std::int32_t, std::vector<partition_id>> by_leader;
-  for (auto& partition : topic.partitions)
-    if (!known.contains(partition.partition))
-      by_leader[partition.leader].push_back(partition.partition);
-  result<void> missing;
-  for (auto& [leader, partitions] : by_leader) {
-    auto answer = client.call_node<wire::list_offsets_response>(leader, request_for(topic, partitions, time));
-    if (!answer)
-      missing = fail(errc::busy, answer.error().message());
-    else if (auto taken = take_offsets(*answer, known); !taken)
-      missing = std::move(taken);
-  }
-  return missing;
-}
-
 } // namespace
 
 result<start_point> parse_start(std::string_view text) {
   using enum start_point::kind;
-  if (text == "beginning" || text == "end")
-    return start_point{text == "end" ? end : beginning, 0};
+  if (text == "beginning" || text == "earliest")
+    return start_point{beginning, 0};
+  if (text == "end" || text == "latest")
+    return start_point{end, 0};
   if (text.starts_with('@')) {
     auto time = config::parse_integer(text.substr(1));
+    if (!time && text.starts_with("@-"))
+      if (auto ago_ms = config::parse_duration_ms(text.substr(2)); ago_ms && *ago_ms >= 0)
+        time = std::max<std::int64_t>(wall_time().value() - *ago_ms, 0);
     if (!time)
       time = parse_date(text.substr(1));
     if (time && *time >= 0)
@@ -102,34 +58,19 @@ result<start_point> parse_start(std::string_view text) {
   }
   return fail(errc::invalid_argument, "'" + std::string{text}
                                           + "' is not a valid position: use beginning, end, an offset, -N for the last "
-                                            "N, @MILLISECONDS or @2026-01-31T12:00:00Z");
+                                            "N, @-15m, @MILLISECONDS or @2026-01-31T12:00:00Z");
 }
 
-result<offsets_by_partition> list_offsets(kafka_client& client, const topic_info& topic, timestamp_ms time) {
-  auto deadline = monotonic_ms() + client.options().timeout_ms;
-  offsets_by_partition known;
-  auto now = topic;
-  while (true) {
-    auto asked = ask_leaders(client, now, time, known);
-    if (asked && known.size() == topic.partitions.size())
-      return known;
-    if (!asked && !(asked.error() == errc::busy))
-      return fail(std::move(asked));
-    if (monotonic_ms() >= deadline)
-      return asked ? fail(errc::timed_out, "timed out listing the offsets of topic '" + topic.name + "'")
-                   : fail(std::move(asked));
-    sleep_ms(try_again_after_ms);
-    if (auto refreshed = client.topic_now(topic.name, false)) {
-      now = std::move(*refreshed);
-      std::erase_if(now.partitions, [&](auto& one) { // perhaps not all of them were asked for
-        return std::none_of(topic.partitions.begin(), topic.partitions.end(),
-                            [&](auto& wanted) { return wanted.partition == one.partition; });
-      });
-    }
-  }
+result<topic_info> select_partitions(admin_client& client, const std::string& topic,
+                                     const std::vector<std::int32_t>& partitions) {
+  if (partitions.empty())
+    return client.await_topic(topic);
+  std::vector<partition_id> wanted(partitions.begin(), partitions.end());
+  return client.describe_topic(topic).and_then([&](const topic_info& whole) { return whole.only(wanted); });
 }
 
-result<offsets_by_partition> resolve_start(kafka_client& client, const topic_info& topic, const start_point& start) {
+result<offsets_by_partition> resolve_start(admin_client& client, const topic_info& topic, const start_point& start,
+                                           bool read_committed) {
   using enum start_point::kind;
   if (start.where == at_offset) {
     offsets_by_partition same;
@@ -138,11 +79,11 @@ result<offsets_by_partition> resolve_start(kafka_client& client, const topic_inf
     return same;
   }
   if (start.where == beginning)
-    return list_offsets(client, topic, earliest_offset);
-  auto ends = list_offsets(client, topic, latest_offset);
+    return client.list_offsets(topic, admin_client::earliest);
+  auto ends = client.list_offsets(topic, admin_client::latest, read_committed);
   if (!ends || start.where == end)
     return ends;
-  auto found = list_offsets(client, topic, start.where == at_time ? timestamp_ms{start.number} : earliest_offset);
+  auto found = client.list_offsets(topic, start.where == at_time ? timestamp_ms{start.number} : admin_client::earliest);
   if (!found)
     return found;
   for (auto& [partition, first] : *found) {

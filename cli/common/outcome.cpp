@@ -2,6 +2,8 @@
 
 #include "runtime/base/text.hpp"
 
+#include <cerrno>
+#include <cstring>
 #include <ostream>
 
 namespace troupe::command {
@@ -14,6 +16,16 @@ int report(const streams& to, const std::string& sentence) {
   return exit_failed;
 }
 
-int report(const streams& to, const error& problem) { return report(to, sentence_of(problem)); }
+int report(const streams& to, const error& problem) {
+  auto is_refused = problem == errc::io_error && problem.detail.ends_with(std::strerror(ECONNREFUSED));
+  return report(to,
+                sentence_of(problem)
+                    + (is_refused ? "; specify another broker with --server, or start one with `troupe node`" : ""));
+}
+
+int report_usage(const streams& to, const error& problem) {
+  report(to, problem);
+  return exit_usage;
+}
 
 } // namespace troupe::command

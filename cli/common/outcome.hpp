@@ -22,5 +22,7 @@ std::string sentence_of(const error& problem);
 /// Prints "troupe: SENTENCE" to the error stream; gives exit_failed.
 int report(const streams& to, const std::string& sentence);
 int report(const streams& to, const error& problem);
+/// The same, but returns exit_usage.
+int report_usage(const streams& to, const error& problem);
 
 } // namespace troupe::command

@@ -1,6 +1,6 @@
 // troupe config list|check
 #include "cli/commands.hpp"
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/config/option_listing.hpp"
 #include "config/kafka_names.hpp"
@@ -32,10 +32,12 @@ int list_all_options(const config_arguments& arguments, const streams& to) {
 }
 
 std::string to_json(const config::mistake& wrong) {
-  json_line line;
-  line.boolean("ok", false).text("file", wrong.where.source);
-  line.number("line", wrong.where.line).number("column", wrong.where.column);
-  return line.text("mistake", wrong.what).text("hint", wrong.hint).str();
+  return dump({{"ok", false},
+               {"file", wrong.where.source},
+               {"line", wrong.where.line},
+               {"column", wrong.where.column},
+               {"mistake", wrong.what},
+               {"hint", wrong.hint}});
 }
 
 int check_file(const config_arguments& arguments, const streams& to) {
@@ -43,7 +45,7 @@ int check_file(const config_arguments& arguments, const streams& to) {
   if (options) {
     report_warnings(to, *options);
     if (arguments.is_json)
-      to.out << json_line{}.boolean("ok", true).text("file", arguments.file).str() << '\n';
+      to.out << to_line({{"ok", true}, {"file", arguments.file}});
     else
       to.out << arguments.file << " is good.\n";
     return exit_done;

@@ -1,6 +1,6 @@
 #include "cli/config/option_listing.hpp"
 
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/topic/topic_settings.hpp"
 #include "config/kafka_names.hpp"
@@ -161,12 +161,13 @@ std::string options_as_text(const std::vector<option_group>& groups) {
 std::string options_as_json(const std::vector<option_group>& groups) {
   std::string text;
   for (auto& group : groups)
-    for (auto& option : group.options) {
-      json_line line;
-      line.text("of", group.name).text("name", option.name).text("default", option.default_value);
-      line.text("unit", option.unit).text("allowed", option.allowed).text("meaning", option.sentence);
-      text += line.str() + '\n';
-    }
+    for (auto& option : group.options)
+      text += to_line({{"of", group.name},
+                       {"name", option.name},
+                       {"default", option.default_value},
+                       {"unit", option.unit},
+                       {"allowed", option.allowed},
+                       {"meaning", option.sentence}});
   return text;
 }
 

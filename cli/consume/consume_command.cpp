@@ -1,14 +1,14 @@
 // troupe consume: prints the records of a topic.
 #include "cli/commands.hpp"
+#include "cli/common/client_command.hpp"
 #include "cli/common/interruption.hpp"
-#include "cli/common/offsets.hpp"
 #include "cli/common/progress.hpp"
-#include "cli/consume/consumer.hpp"
 #include "cli/consume/record_format.hpp"
-#include "cli/group/group_session.hpp"
+#include "cli/consume/record_reader.hpp"
 
 #include <algorithm>
 #include <ostream>
+#include <re2/re2.h>
 
 namespace troupe::command {
 
@@ -16,297 +16,166 @@ namespace {
 
 struct consume_arguments {
   connection_arguments connection;
-  consumer_options consuming;
+  read_options consuming;
+  bool is_regex = false;
   std::string from = "end";
-  std::vector<std::int32_t> partitions;
-  std::optional<std::string> group;
-  std::optional<std::uint64_t> count;
+  std::optional<std::string> until;
   bool until_end = false;
+  std::uint64_t count = UINT64_MAX;
   std::string format = "%s\\n";
   bool is_json = false;
   bool shows_progress = false;
 };
 
-constexpr std::int64_t wait_for_partitions_ms = 100;
-/// A group hears of its member in between, however slow its output is.
-constexpr std::int64_t print_at_once_ms = 1'000;
+result<read_options> to_read_options(const consume_arguments& arguments) {
+  auto options = arguments.consuming;
+  auto from = parse_start(arguments.from);
+  auto until = from ? parse_start(arguments.until.value_or("end")) : from;
+  if (!until)
+    return fail(std::move(until));
+  options.from = *from;
+  if (arguments.until)
+    options.until.push_back(*until);
+  if (arguments.until_end)
+    options.until.push_back({start_point::kind::end});
+  if (arguments.is_regex)
+    for (const auto& pattern : std::exchange(options.topics, {})) {
+      if (RE2 compiled{pattern, RE2::Quiet}; !compiled.ok())
+        return fail(errc::invalid_argument, "'" + pattern + "' is not a valid regular expression: " + compiled.error());
+      options.pattern += (options.pattern.empty() ? "(" : "|(") + pattern + ")";
+    }
+  return options;
+}
 
-class consume_run {
-public:
-  consume_run(const consume_arguments& arguments, record_format format, const streams& to, kafka_client& client)
-      : arguments_(arguments), format_(std::move(format)), to_(to), client_(client),
-        consumer_(client, arguments.consuming), progress_(to.err, arguments.shows_progress) {}
+result<void> add_matching_topics(admin_client& client, read_options& options) {
+  auto topics = client.list_topics();
+  if (!topics)
+    return fail(std::move(topics));
+  RE2 compiled{options.pattern, RE2::Quiet};
+  for (const auto& topic : *topics)
+    if (!topic.is_internal && RE2::FullMatch(topic.name, compiled))
+      options.topics.push_back(topic.name);
+  if (options.topics.empty() && !options.group)
+    return fail(errc::not_found, "no topic's whole name matches " + options.pattern);
+  return {};
+}
 
-  int run(const start_point& start);
+struct record_printer {
+  const consume_arguments& arguments;
+  const record_format& format;
+  std::ostream& out;
+  std::uint64_t printed = 0;
+  std::uint64_t size_bytes = 0;
 
-private:
-  result<void> read(const start_point& start);
-  result<void> read_in_group(const start_point& start);
-  result<void> open(const start_point& start);
-  result<offsets_by_partition> find_start(const topic_info& topic, const start_point& start);
-  result<void> pump();
-  result<void> print_fetched();
-  result<void> print_batch(const fetched_batches& fetched, const record::batch_view& batch);
-  void stop_at_ends();
-  bool has_more() const { return consumer_.has_partitions() || !fetched_.empty(); }
-  bool is_enough() const { return arguments_.count && printed_ >= *arguments_.count; }
+  bool wants_more() const { return out && printed < arguments.count; }
 
-  const consume_arguments& arguments_;
-  record_format format_;
-  streams to_;
-  kafka_client& client_;
-  consumer consumer_;
-  progress progress_;
-  std::map<partition_id, offset> ends_;  // of the partitions that are not read to their end; only until_end
-  std::vector<fetched_batches> fetched_; // not printed yet, from the last one on
-  std::optional<group_session> group_;
-  offsets_by_partition done_;    // behind the last record whose output has been taken
-  offsets_by_partition written_; // the same, as long as it has not
-  std::uint64_t printed_ = 0;
-  std::uint64_t bytes_ = 0;
-  std::string text_;
+  offset operator()(const client::record_batch& batch, offset end) {
+    auto next = batch.next_offset();
+    std::string text;
+    for (const auto& record : batch) {
+      if (record.offset >= end || !wants_more()) {
+        next = record.offset;
+        break;
+      }
+      shown_record shown{batch.topic(), batch.partition(), record.offset,   record.timestamp,
+                         record.key,    record.value,      record.headers()};
+      text.clear();
+      if (arguments.is_json)
+        append_json(shown, text);
+      else
+        format.append(shown, text);
+      out << text;
+      ++printed;
+    }
+    size_bytes += batch.size_bytes();
+    return out.flush() ? next : batch.first_offset();
+  }
 };
 
-int consume_run::run(const start_point& start) {
-  auto done = arguments_.group ? read_in_group(start) : read(start);
-  if (!done)
-    return report(to_, done.error());
-  return to_.out ? exit_done : exit_failed;
-}
-
-result<void> consume_run::read(const start_point& start) {
-  auto done = open(start);
-  while (done && to_.out && has_more() && !is_enough())
-    done = pump();
-  return done;
-}
-
-// Other members may have all partitions: they may go away.
-result<void> consume_run::read_in_group(const start_point& start) {
-  interruption interrupted;
-  group_.emplace(client_.options(), group_membership_options{*arguments_.group, arguments_.consuming.topic},
-                 arguments_.consuming.give_up_ms);
-  result<void> done;
-  auto is_at_end = false;
-  while (done && to_.out && !is_enough() && !is_at_end && !interrupted.has_come()) {
-    auto is_dealt = group_->go_on(done_);
-    if (!is_dealt)
-      done = fail(std::move(is_dealt));
-    else if (*is_dealt) {
-      done_.clear(); // it may not be this member's any more
-      done = open(start);
-    } else if (group_->is_reading() && has_more())
-      done = pump();
-    else if (group_->is_reading())
-      sleep_ms(wait_for_partitions_ms);
-    is_at_end = arguments_.until_end && group_->is_reading() && !has_more();
-  }
-  auto left = group_->leave(done_);
-  return done ? left : done;
-}
-
-result<void> consume_run::open(const start_point& start) {
-  auto topic = client_.topic(arguments_.consuming.topic, false);
-  if (!topic)
-    return fail(std::move(topic));
-  auto count = topic->partitions.size();
-  for (auto wanted : arguments_.partitions)
-    if (static_cast<std::size_t>(wanted) >= count)
-      return fail(errc::unknown_topic_or_partition, "topic '" + topic->name + "' has no partition "
-                                                        + std::to_string(wanted) + ": its partitions are 0 to "
-                                                        + std::to_string(count - 1));
-  if (!arguments_.partitions.empty())
-    std::erase_if(topic->partitions, [&](auto& p) {
-      return std::find(arguments_.partitions.begin(), arguments_.partitions.end(), p.partition.value())
-             == arguments_.partitions.end();
-    });
-  if (group_)
-    std::erase_if(topic->partitions, [&](auto& p) {
-      auto& mine = group_->partitions();
-      return std::find(mine.begin(), mine.end(), p.partition) == mine.end();
-    });
-  auto from = find_start(*topic, start);
-  if (!from)
-    return fail(std::move(from));
-  consumer_.open(*topic, *from);
-  fetched_.clear();
-  if (!arguments_.until_end)
-    return {};
-  auto ends = list_offsets(client_, *topic, latest_offset);
-  if (!ends)
-    return fail(std::move(ends));
-  for (auto& [partition, first] : *from)
-    if (first > ends->at(partition))
-      return fail(errc::offset_out_of_range, "offset " + std::to_string(first.value()) + " of partition "
-                                                 + std::to_string(partition.value()) + " is beyond the end offset "
-                                                 + std::to_string(ends->at(partition).value()));
-  ends_ = std::move(*ends);
-  stop_at_ends();
-  return {};
-}
-
-/// A group goes on where it was. Where it begins is committed, too: what comes while its members are away is not
-/// missed.
-result<offsets_by_partition> consume_run::find_start(const topic_info& topic, const start_point& start) {
-  auto from = resolve_start(client_, topic, start);
-  if (!from || !group_)
-    return from;
-  written_.clear();
-  auto committed = group_->committed();
-  if (!committed)
-    return committed;
-  for (auto& [partition, first] : *from)
-    if (auto known = committed->find(partition); known != committed->end())
-      first = known->second;
-  auto ends = list_offsets(client_, topic, latest_offset);
-  if (!ends)
-    return ends;
-  for (auto& [partition, first] : *from)
-    if (first <= ends->at(partition)) // else it is a mistake, which the others need not repeat
-      done_[partition] = first;
-  return from;
-}
-
-result<void> consume_run::pump() {
-  if (fetched_.empty()) {
-    auto fetched = consumer_.step(1000);
-    for (auto& warning : consumer_.take_warnings())
-      report(to_, warning);
-    if (!fetched)
-      return fail(std::move(fetched));
-    fetched_ = std::move(*fetched);
-    std::reverse(fetched_.begin(), fetched_.end());
-  }
-  auto printed = print_fetched();
-  to_.out.flush();
-  if (to_.out)
-    for (auto& [partition, next] : std::exchange(written_, {}))
-      done_[partition] = next;
-  if (!printed)
-    return printed;
-  if (fetched_.empty())
-    stop_at_ends();
-  progress_.show([&] { return with_commas(printed_) + " records, " + bytes_for_people(static_cast<double>(bytes_)); });
-  return {};
-}
-
-result<void> consume_run::print_fetched() {
-  for (auto until_ms = monotonic_ms() + print_at_once_ms; !fetched_.empty() && !is_enough();) {
-    auto& part = fetched_.back();
-    record::batch_cursor batches{part.data.view()};
-    auto batch = batches.next();
-    if (!batch) {
-      fetched_.pop_back();
-      continue;
-    }
-    if (!batch->is_control() && batch->last_offset() >= part.first)
-      if (auto printed = print_batch(part, *batch); !printed)
-        return printed;
-    bytes_ += batches.position();
-    part.data = part.data.slice(batches.position(), part.data.size() - batches.position());
-    if (monotonic_ms() >= until_ms)
-      return {};
-  }
-  return {};
-}
-
-result<void> consume_run::print_batch(const fetched_batches& fetched, const record::batch_view& batch) {
-  record::decompression_budget budget;
-  auto records = record::batch_records::open(batch, budget);
-  if (!records)
-    return fail(records.error().code,
-                "cannot decompress the batch at offset " + std::to_string(batch.base_offset().value())
-                    + " of partition " + std::to_string(fetched.partition.value()) + ": " + records.error().message());
-  auto end = ends_.find(fetched.partition);
-  for (auto record = records->next(); record && !is_enough(); record = records->next()) {
-    auto offset = records->offset_of(*record);
-    if (offset < fetched.first || (end != ends_.end() && offset >= end->second))
-      continue;
-    shown_record shown{arguments_.consuming.topic,
-                       fetched.partition,
-                       offset,
-                       records->timestamp_of(*record),
-                       record->key,
-                       record->value,
-                       record->headers()};
-    text_.clear();
-    if (arguments_.is_json)
-      append_json(shown, text_);
-    else
-      format_.append(shown, text_);
-    to_.out.write(text_.data(), static_cast<std::streamsize>(text_.size()));
-    written_[fetched.partition] = offset + 1;
-    ++printed_;
-  }
-  if (!records->ok())
-    return fail(errc::corrupt, "the batch at offset " + std::to_string(batch.base_offset().value()) + " of partition "
-                                   + std::to_string(fetched.partition.value()) + " is corrupt");
-  return {};
-}
-
-void consume_run::stop_at_ends() {
-  std::erase_if(ends_, [this](auto& entry) {
-    if (consumer_.position(entry.first) < entry.second)
-      return false;
-    consumer_.stop(entry.first);
-    return true;
-  });
-}
-
-int run_consume(const consume_arguments& arguments, const streams& to) {
-  auto start = parse_start(arguments.from);
+int run_consume(const consume_arguments& arguments, const streams& to, admin_client& client) {
+  auto options = to_read_options(arguments);
   auto format = record_format::parse(arguments.format);
-  if (!start || !format) {
-    report(to, start ? format.error() : start.error());
-    return exit_usage;
+  if (!options || !format)
+    return report_usage(to, options ? format.error() : options.error());
+  if (auto matched = arguments.is_regex ? add_matching_topics(client, *options) : result<void>{}; !matched)
+    return report(to, matched.error());
+  std::optional<interruption> interrupted; // a member commits and leaves before it exits
+  if (options->group)
+    interrupted.emplace();
+  record_printer printer{arguments, *format, to.out};
+  record_reader reader{client, *options, std::ref(printer), [&](const std::string& warning) { report(to, warning); }};
+  progress shown{to.err, arguments.shows_progress};
+  while (reader.has_more() && printer.wants_more() && !(interrupted && interrupted->has_come())) {
+    reader.poll();
+    shown.show([&] {
+      return with_commas(printer.printed) + " records, " + bytes_for_people(static_cast<double>(printer.size_bytes));
+    });
   }
-  return with_client(to, arguments.connection, [&](kafka_client& client) {
-    return consume_run{arguments, std::move(*format), to, client}.run(*start);
-  });
+  if (auto closed = reader.close(); !closed)
+    return report(to, closed.error());
+  if (printer.printed == 0 && !options->until.empty() && !options->group
+      && options->from.where == start_point::kind::end)
+    report(to,
+           "nothing to print: reading began at the end of each partition; use --from beginning for existing records");
+  return to.out ? exit_done : exit_failed;
+}
+
+void add_range_options(CLI::App& consume, consume_arguments& arguments) {
+  static const std::map<std::string, bool> isolation_levels{{"read_committed", true}, {"read_uncommitted", false}};
+  auto* from = consume
+                   .add_option("-o,--from,--offset", arguments.from,
+                               "beginning, end, an offset, -N for the last N of each partition (written --from=-N), or "
+                               "a time: @-15m, @MILLISECONDS, @2026-01-31T12:00:00Z [end]")
+                   ->type_name("WHERE");
+  consume
+      .add_flag_callback(
+          "--from-beginning", [&arguments] { arguments.from = "beginning"; }, "The same as --from beginning")
+      ->excludes(from);
+  consume.add_option("--until", arguments.until, "Stop before this position in each partition; written like --from")
+      ->type_name("WHERE");
+  consume.add_flag("-e,--until-end", arguments.until_end, "Stop at the current end offset of each partition");
+  consume.add_option("-c,--count,--max-messages", arguments.count, "Stop after this many records")
+      ->check(non_negative())
+      ->type_name("N");
+  auto respell = [](std::string word) {
+    std::ranges::replace(word, '-', '_');
+    word = CLI::detail::to_lower(word);
+    return isolation_levels.contains("read_" + word) ? "read_" + word : word;
+  };
+  add_choice(consume, "--isolation,--isolation-level", arguments.consuming.is_read_committed, isolation_levels,
+             "read_committed skips aborted transactions and stops before open ones [read_uncommitted]")
+      ->transform(respell)
+      ->type_name("LEVEL");
 }
 
 } // namespace
 
 void add_consume_command(CLI::App& app, invocation& chosen) {
-  auto arguments = std::make_shared<consume_arguments>();
-  auto* consume =
-      add_command(app, "consume",
-                  "Print the records of a topic, starting at its end or at --from. Runs until it has printed\n"
-                  "--count records, reaches the end (--until-end) or is interrupted.",
-                  "  troupe consume orders --from beginning --until-end --format '%p %o %k=%s\\n'\n");
-  arguments->connection.add_to(*consume);
-  consume->add_option("TOPIC", arguments->consuming.topic, "The topic")->required();
+  auto consume = add_client_command(
+      app, chosen, "consume",
+      "Print the records of topics, starting at their end or at --from. Runs until it has printed\n"
+      "--count records, reaches the end (--until-end) or is interrupted.",
+      "  troupe consume orders --from beginning --until-end --format '%p %o %k=%s\\n'\n", run_consume);
+  const auto& arguments = consume.arguments;
+  consume->add_option("TOPIC", arguments->consuming.topics, "Names of topics")->required();
+  consume->add_flag("-r,--regex", arguments->is_regex, "Each TOPIC is a regular expression that matches whole names");
   auto* group = consume
-                    ->add_option("-g,--group", arguments->group,
+                    ->add_option("-g,--group", arguments->consuming.group,
                                  "Join this consumer group and resume from its committed offsets; --from applies only "
                                  "to partitions without one")
                     ->type_name("NAME");
-  consume
-      ->add_option("-o,--from", arguments->from,
-                   "beginning, end, an offset, -N for the last N of each partition (written --from=-N), "
-                   "@MILLISECONDS or "
-                   "@2026-01-31T12:00:00Z for a time [end]")
-      ->type_name("WHERE");
-  consume->add_option("-p,--partition", arguments->partitions, "Only this partition; may be repeated")
-      ->check(CLI::NonNegativeNumber)
-      ->allow_extra_args(false)
-      ->excludes(group)
-      ->type_name("N");
-  consume->add_option("-c,--count", arguments->count, "Stop after this many records")
-      ->check(CLI::NonNegativeNumber)
-      ->type_name("N");
-  consume->add_flag("-e,--until-end", arguments->until_end, "Stop at the current end offset of each partition");
+  add_partition_filter(*consume.app, arguments->consuming.partitions)->excludes(group);
+  add_range_options(*consume.app, *arguments);
   consume
       ->add_option("-f,--format", arguments->format,
                    "%t topic, %p partition, %o offset, %T timestamp, %k key, %K its size, %s value, %S its "
                    "size, %h headers, "
                    "%% a percent sign; \\n \\t \\r \\0 \\\\ \\xHH ['%s\\n']")
       ->type_name("TEXT");
-  add_json_flag(*consume, arguments->is_json, "Print each record as one JSON object per line");
-  add_duration(*consume, "--give-up", arguments->consuming.give_up_ms, "Fail if no broker responds within this time");
-  add_progress_flag(*consume, arguments->shows_progress);
-  consume->callback(
-      [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_consume(*arguments, to); }; });
+  add_json_flag(*consume.app, arguments->is_json, "Print each record as one JSON object per line");
+  add_duration(*consume.app, "--give-up", arguments->consuming.give_up_ms,
+               "Fail if no broker responds within this time");
+  add_progress_flag(*consume.app, arguments->shows_progress);
 }
 
 } // namespace troupe::command

@@ -1,6 +1,6 @@
 #include "cli/consume/record_format.hpp"
 
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 
 #include <utility>
 
@@ -133,17 +133,31 @@ void record_format::append(const shown_record& record, std::string& out) const {
 }
 
 void append_json(const shown_record& record, std::string& out) {
-  json_line line;
-  line.text("topic", record.topic).number("partition", record.partition.value());
-  line.number("offset", record.offset.value()).number("timestamp", record.time.value());
-  line.bytes("key", record.key).bytes("value", record.value);
-  std::vector<std::string> headers;
-  for (auto& header : record.headers) {
-    json_line entry;
-    headers.push_back(entry.text("key", header.key).bytes("value", header.value).str());
+  auto line = json::object();
+  line.get_ref<json::object_t&>().reserve(7); // growing would copy the values
+  line["topic"] = record.topic;
+  line["partition"] = record.partition.value();
+  line["offset"] = record.offset.value();
+  line["timestamp"] = record.time.value();
+  set_bytes(line, "key", record.key);
+  set_bytes(line, "value", record.value);
+  line["headers"] = json_array(record.headers, [](auto& header) {
+    json entry{{"key", header.key}};
+    set_bytes(entry, "value", header.value);
+    return entry;
+  });
+  out += to_line(std::move(line));
+}
+
+std::string unescape(std::string_view text) {
+  std::string plain;
+  while (!text.empty()) {
+    auto rest = text.substr(1);
+    auto escaped = text.front() == '\\' ? take_escape(rest) : std::nullopt;
+    plain += escaped.value_or(text.front());
+    text = escaped ? rest : text.substr(1);
   }
-  out += line.raw("headers", to_json_array(headers)).str();
-  out += '\n';
+  return plain;
 }
 
 } // namespace troupe::command

@@ -42,6 +42,9 @@ private:
   std::vector<piece> pieces_;
 };
 
+/// Replaces the escapes of a format. Any other backslash stays.
+std::string unescape(std::string_view text);
+
 /// {"topic":…,"partition":…,"offset":…,"timestamp":…,"key":…,"value":…,"headers":[…]} and the end of the
 /// line. Bytes that are not UTF-8 are in base64, under key_base64 and value_base64.
 void append_json(const shown_record& record, std::string& out);

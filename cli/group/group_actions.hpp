@@ -17,11 +17,17 @@ struct group_arguments {
   std::string where;                         // --to
   bool only_shows = false;                   // --dry-run
   bool is_json = false;
+  bool is_detailed = false;
 };
 
-int show_groups(const group_arguments& arguments, const streams& to, kafka_client& client);
-int describe_groups(const group_arguments& arguments, const streams& to, kafka_client& client);
-int delete_groups(const group_arguments& arguments, const streams& to, kafka_client& client);
-int reset_offsets(const group_arguments& arguments, const streams& to, kafka_client& client);
+/// Errors: not_found; group_not_empty.
+result<void> check_without_members(admin_client& client, const std::string& group);
+/// One row for each group, with its members and total lag.
+int summarize_groups(const std::vector<admin_client::group_listing>& groups, const streams& to, admin_client& client);
+
+int show_groups(const group_arguments& arguments, const streams& to, admin_client& client);
+int describe_groups(const group_arguments& arguments, const streams& to, admin_client& client);
+int delete_groups(const group_arguments& arguments, const streams& to, admin_client& client);
+int reset_offsets(const group_arguments& arguments, const streams& to, admin_client& client);
 
 } // namespace troupe::command

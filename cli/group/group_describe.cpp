@@ -1,10 +1,8 @@
 // troupe group describe
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/group/group_actions.hpp"
-#include "cli/group/group_assignment.hpp"
-#include "cli/group/group_client.hpp"
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
@@ -14,7 +12,7 @@ namespace troupe::command {
 
 namespace {
 
-using group_member = wire::describe_groups_response::described_group_member;
+using group_member = admin_client::group_member;
 
 /// A partition that the group has committed for or that a member reads, or a member that reads none.
 struct group_row {
@@ -32,31 +30,31 @@ struct group_row {
 
 /// Everything that is shown of one group.
 struct group_picture {
-  group_description group;
+  admin_client::group_info group;
   std::vector<group_row> rows;
 };
 
 /// The ends of the topics that the rows name.
-void add_ends(kafka_client& client, std::vector<group_row>& rows) {
-  offsets_by_topic ends;
+void add_ends(admin_client& client, std::vector<group_row>& rows) {
+  admin_client::topic_offsets ends;
   for (auto& row : rows) {
     if (row.topic.empty())
       continue;
     auto [known, is_new] = ends.try_emplace(row.topic);
     if (is_new)
-      if (auto topic = client.topic(row.topic, false))
-        if (auto found = list_offsets(client, *topic, latest_offset))
+      if (auto topic = client.await_topic(row.topic))
+        if (auto found = client.list_offsets(*topic, admin_client::latest))
           known->second = std::move(*found);
     if (auto end = known->second.find(row.partition); end != known->second.end())
       row.end = end->second;
   }
 }
 
-result<group_picture> look_at(kafka_client& client, const std::string& name) {
-  auto group = describe_group(client, name);
+result<group_picture> look_at(admin_client& client, const std::string& name) {
+  auto group = client.describe_group(name);
   if (!group)
     return fail(std::move(group));
-  auto committed = committed_offsets(client, name);
+  auto committed = client.committed_offsets(name);
   if (!committed)
     return fail(std::move(committed));
   group_picture seen{std::move(*group), {}};
@@ -65,8 +63,8 @@ result<group_picture> look_at(kafka_client& client, const std::string& name) {
     for (auto& [partition, at] : offsets)
       by_partition[{topic, partition}] = {topic, partition, at, no_offset, nullptr};
   std::vector<group_row> idle;
-  for (auto& member : seen.group.about.members) {
-    auto assigned = read_assignment(member.member_assignment.view()).value_or(partitions_by_topic{});
+  for (auto& member : seen.group.members) {
+    const auto& assigned = member.assignment;
     if (assigned.empty())
       idle.push_back({{}, partition_id{-1}, no_offset, no_offset, &member});
     for (auto& [topic, partitions] : assigned)
@@ -87,10 +85,10 @@ result<group_picture> look_at(kafka_client& client, const std::string& name) {
 std::string number_or_dash(offset value) { return value == no_offset ? "-" : std::to_string(value.value()); }
 
 std::string to_text(const group_picture& seen) {
-  auto& about = seen.group.about;
-  auto text = about.group_id + "  " + about.group_state + "  members " + std::to_string(about.members.size());
-  if (!about.protocol_data.empty())
-    text += "  assigned by " + about.protocol_data;
+  auto& about = seen.group;
+  auto text = about.name + "  " + about.state + "  members " + std::to_string(about.members.size());
+  if (!about.assignor.empty())
+    text += "  assignor " + about.assignor;
   text = printable(text) + "  coordinator " + std::to_string(seen.group.coordinator) + '\n';
   text_table table;
   table.row({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER", "HOST", "CLIENT"});
@@ -98,56 +96,73 @@ std::string to_text(const group_picture& seen) {
     auto lag = row.lag();
     table.row({row.topic.empty() ? "-" : row.topic, row.topic.empty() ? "-" : std::to_string(row.partition.value()),
                number_or_dash(row.committed), number_or_dash(row.end), lag ? std::to_string(*lag) : "-",
-               row.reader ? row.reader->member_id : "-", row.reader ? row.reader->client_host : "-",
+               row.reader ? row.reader->member_id : "-", row.reader ? row.reader->host : "-",
                row.reader ? row.reader->client_id : "-"});
   }
   return seen.rows.empty() ? text : text + table.str("  ");
 }
 
-std::string to_json(const group_row& row) {
-  json_line line;
-  line.text("topic", row.topic).number("partition", row.partition.value());
+json row_as_json(const group_row& row) {
+  json line{{"topic", row.topic}, {"partition", row.partition.value()}};
   if (row.committed != no_offset)
-    line.number("committed_offset", row.committed.value());
+    line["committed_offset"] = row.committed.value();
   if (row.end != no_offset)
-    line.number("end_offset", row.end.value());
+    line["end_offset"] = row.end.value();
   if (auto lag = row.lag())
-    line.number("lag", *lag);
+    line["lag"] = *lag;
   if (row.reader)
-    line.text("member", row.reader->member_id);
-  return line.str();
+    line["member"] = row.reader->member_id;
+  return line;
 }
 
-std::string to_json(const group_picture& seen) {
-  auto& about = seen.group.about;
-  std::vector<std::string> members;
-  for (auto& member : about.members) {
-    json_line line;
-    line.text("member", member.member_id).text("client", member.client_id).text("host", member.client_host);
-    if (member.group_instance_id)
-      line.text("instance", *member.group_instance_id);
-    members.push_back(line.str());
-  }
-  std::vector<std::string> partitions;
-  for (auto& row : seen.rows)
-    if (!row.topic.empty())
-      partitions.push_back(to_json(row));
-  json_line line;
-  line.text("group", about.group_id).text("state", about.group_state).text("protocol", about.protocol_data);
-  line.number("coordinator", seen.group.coordinator).raw("members", to_json_array(members));
-  return line.raw("partitions", to_json_array(partitions)).str();
+json member_as_json(const group_member& member) {
+  json line{{"member", member.member_id}, {"client", member.client_id}, {"host", member.host}};
+  if (member.instance_id)
+    line["instance"] = *member.instance_id;
+  return line;
+}
+
+json group_as_json(const group_picture& seen) {
+  auto rows = seen.rows;
+  std::erase_if(rows, [](auto& row) { return row.topic.empty(); });
+  return {{"group", seen.group.name},
+          {"state", seen.group.state},
+          {"protocol", seen.group.assignor},
+          {"coordinator", seen.group.coordinator},
+          {"members", json_array(seen.group.members, member_as_json)},
+          {"partitions", json_array(rows, row_as_json)}};
 }
 
 } // namespace
 
-int describe_groups(const group_arguments& arguments, const streams& to, kafka_client& client) {
+int summarize_groups(const std::vector<admin_client::group_listing>& groups, const streams& to, admin_client& client) {
+  int code = exit_done;
+  text_table table;
+  table.row({"GROUP", "STATE", "MEMBERS", "LAG", "COORDINATOR"});
+  for (const auto& group : groups) {
+    auto seen = look_at(client, group.name);
+    if (!seen) {
+      code = report(to, seen.error());
+      continue;
+    }
+    std::int64_t lag = 0;
+    for (const auto& row : seen->rows)
+      lag += row.lag().value_or(0);
+    table.row({group.name, seen->group.state, std::to_string(seen->group.members.size()), std::to_string(lag),
+               std::to_string(seen->group.coordinator)});
+  }
+  to.out << table.str();
+  return code;
+}
+
+int describe_groups(const group_arguments& arguments, const streams& to, admin_client& client) {
   auto names = arguments.groups;
   if (names.empty()) {
-    auto all = list_groups(client);
+    auto all = client.list_groups();
     if (!all)
       return report(to, all.error());
     for (auto& group : *all)
-      names.push_back(group.group_id);
+      names.push_back(group.name);
   }
   int code = exit_done;
   for (auto& name : names) {
@@ -155,7 +170,7 @@ int describe_groups(const group_arguments& arguments, const streams& to, kafka_c
     if (!seen)
       code = report(to, seen.error());
     else
-      to.out << (arguments.is_json ? to_json(*seen) + '\n' : to_text(*seen));
+      to.out << (arguments.is_json ? to_line(group_as_json(*seen)) : to_text(*seen));
   }
   return code;
 }

@@ -1,9 +1,8 @@
 // troupe group reset-offsets
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/group/group_actions.hpp"
-#include "cli/group/group_client.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -12,24 +11,14 @@ namespace troupe::command {
 
 namespace {
 
-/// invalid_request: it has members, which keep their places to themselves.
-result<void> check_without_members(kafka_client& client, const std::string& group) {
-  auto found = describe_group(client, group);
-  if (!found)
-    return found.error() == errc::not_found ? result<void>{} : fail(std::move(found));
-  if (auto count = found->about.members.size(); count > 0)
-    return fail(errc::invalid_request, "group '" + group + "' has " + std::to_string(count) + " member"
-                                           + (count == 1 ? ": stop it first" : "s: stop them first"));
-  return {};
-}
-
 /// Within what there is: a group that stands outside would begin anew wherever its members' options say.
-result<offsets_by_partition> new_offsets(kafka_client& client, const topic_info& topic, const start_point& where) {
+result<offsets_by_partition> new_offsets(admin_client& client, const topic_info& topic, const start_point& where) {
   auto wanted = resolve_start(client, topic, where);
   if (!wanted || where.where != start_point::kind::at_offset)
     return wanted;
-  auto first = list_offsets(client, topic, earliest_offset);
-  auto end = first ? list_offsets(client, topic, latest_offset) : result<offsets_by_partition>{fail(std::move(first))};
+  auto first = client.list_offsets(topic, admin_client::earliest);
+  auto end =
+      first ? client.list_offsets(topic, admin_client::latest) : result<offsets_by_partition>{fail(std::move(first))};
   if (!end)
     return end;
   for (auto& [partition, at] : *wanted)
@@ -37,17 +26,18 @@ result<offsets_by_partition> new_offsets(kafka_client& client, const topic_info&
   return wanted;
 }
 
-result<offsets_by_topic> choose_offsets(kafka_client& client, const group_arguments& arguments,
-                                        const offsets_by_topic& committed, const start_point& where) {
+result<admin_client::topic_offsets> choose_offsets(admin_client& client, const group_arguments& arguments,
+                                                   const admin_client::topic_offsets& committed,
+                                                   const start_point& where) {
   auto names = arguments.topics;
   if (names.empty())
     for (auto& [topic, offsets] : committed)
       names.push_back(topic);
   if (names.empty())
     return fail(errc::not_found, "the group has no committed offsets: specify topics with --topic");
-  offsets_by_topic chosen;
+  admin_client::topic_offsets chosen;
   for (auto& name : names) {
-    auto topic = client.topic(name, false);
+    auto topic = client.await_topic(name);
     if (!topic)
       return fail(std::move(topic));
     auto& only = arguments.only_partitions;
@@ -64,8 +54,8 @@ result<offsets_by_topic> choose_offsets(kafka_client& client, const group_argume
   return chosen;
 }
 
-void show(const group_arguments& arguments, const streams& to, const std::string& group, const offsets_by_topic& before,
-          const offsets_by_topic& after) {
+void show(const group_arguments& arguments, const streams& to, const std::string& group,
+          const admin_client::topic_offsets& before, const admin_client::topic_offsets& after) {
   text_table table;
   table.row({"GROUP", "TOPIC", "PARTITION", "BEFORE", arguments.only_shows ? "WOULD BE" : "NOW"});
   for (auto& [topic, offsets] : after)
@@ -77,28 +67,28 @@ void show(const group_arguments& arguments, const streams& to, const std::string
                    old == no_offset ? "-" : std::to_string(old.value()), std::to_string(at.value())});
         continue;
       }
-      json_line line;
-      line.text("group", group).text("topic", topic).number("partition", partition.value());
+      json line{{"group", group}, {"topic", topic}, {"partition", partition.value()}};
       if (old != no_offset)
-        line.number("before", old.value());
-      to.out << line.number("offset", at.value()).boolean("changed", !arguments.only_shows).str() << '\n';
+        line["before"] = old.value();
+      line.update({{"offset", at.value()}, {"changed", !arguments.only_shows}});
+      to.out << to_line(line);
     }
   if (!arguments.is_json)
     to.out << table.str();
 }
 
 int reset_group(const group_arguments& arguments, const std::string& group, const start_point& where, const streams& to,
-                kafka_client& client) {
-  if (auto free = check_without_members(client, group); !free)
+                admin_client& client) {
+  if (auto free = check_without_members(client, group); !free && free.error() != errc::not_found)
     return report(to, free.error());
-  auto committed = committed_offsets(client, group);
+  auto committed = client.committed_offsets(group);
   if (!committed)
     return report(to, committed.error());
   auto chosen = choose_offsets(client, arguments, *committed, where);
   if (!chosen)
     return report(to, chosen.error());
   if (!arguments.only_shows)
-    if (auto done = commit_offsets(client, group, *chosen); !done)
+    if (auto done = client.commit_offsets(group, *chosen); !done)
       return report(to, done.error());
   show(arguments, to, group, *committed, *chosen);
   return exit_done;
@@ -106,12 +96,20 @@ int reset_group(const group_arguments& arguments, const std::string& group, cons
 
 } // namespace
 
-int reset_offsets(const group_arguments& arguments, const streams& to, kafka_client& client) {
+result<void> check_without_members(admin_client& client, const std::string& group) {
+  auto found = client.describe_group(group);
+  if (!found)
+    return fail(std::move(found));
+  if (auto count = found->members.size(); count > 0)
+    return fail(errc::group_not_empty, "group '" + group + "' has " + std::to_string(count) + " member"
+                                           + (count == 1 ? ": stop it first" : "s: stop them first"));
+  return {};
+}
+
+int reset_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
   auto where = parse_start(arguments.where);
-  if (!where) {
-    report(to, where.error());
-    return exit_usage;
-  }
+  if (!where)
+    return report_usage(to, where.error());
   int code = exit_done;
   for (auto& group : arguments.groups)
     code = std::max(code, reset_group(arguments, group, *where, to, client));

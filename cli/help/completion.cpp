@@ -1,6 +1,8 @@
 #include "cli/help/completion.hpp"
 
 #include "cli/config/option_listing.hpp"
+#include "runtime/base/near_word.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -22,6 +24,8 @@ constexpr word_choice word_choices[] = {
     {"--before", {"end", "@"}},
     {"--at", {"beginning", "end", "@"}},
     {"--to", {"beginning", "end", "@"}},
+    {"--isolation", {"read_committed", "read_uncommitted"}},
+    {"--input-format", {"lines", "json", "whole"}},
     {"--admin", {"none"}},
 };
 
@@ -77,16 +81,18 @@ std::vector<std::string> values_of(const CLI::Option& option, const place_in_com
       std::erase(words, "");
       return words;
     }
+  auto* group = at.app->get_option_no_throw("--broker") ? "node" : "topic";
   if (option.check_name("--option"))
-    return names_of_group("topic", "=");
+    return names_of_group(group, "=");
   if (option.check_name("--reset"))
-    return names_of_group("topic", "");
+    return names_of_group(group, "");
   if (option.check_name("--set"))
     return names_of_group("node", "=");
   if (option.check_name("--topic"))
     return topics(at.servers);
-  return option.check_name("--data") ? std::vector<std::string>{std::string{complete_files}}
-                                     : std::vector<std::string>{};
+  return option.check_name("--data") || option.get_type_name() == "FILE"
+             ? std::vector<std::string>{std::string{complete_files}}
+             : std::vector<std::string>{};
 }
 
 /// Subcommands where there are some, else what the arguments are.
@@ -144,6 +150,34 @@ std::vector<std::string> complete(const CLI::App& program, const std::vector<std
   std::erase_if(candidates, [&](auto& candidate) { return !candidate.starts_with(last); });
   std::sort(candidates.begin(), candidates.end());
   return candidates;
+}
+
+std::string unknown_word(const CLI::App& command, const std::string& word) {
+  auto is_option = word.starts_with('-');
+  auto known = is_option ? options_of(command) : std::vector<std::string>{};
+  for (const auto* one : command.get_subcommands([&](const CLI::App*) { return !is_option; }))
+    known.push_back(one->get_name());
+  auto name = word.substr(0, word.find('='));
+  std::string nearest{near_word(name, {known.begin(), known.end()})};
+  return (is_option ? "unknown option '" : "unknown command '") + printable(name) + "'"
+         + (nearest.empty() ? "" : "; did you mean '" + nearest + "'?");
+}
+
+std::string_view zsh_completion_script() noexcept {
+  return R"zsh(#compdef troupe
+_troupe() {
+  local -a found
+  found=(${(f)"$(${~words[1]} completion candidates "${(@Q)words[2,CURRENT]}" 2> /dev/null)"})
+  if [[ $found[1] == :files ]]; then
+    compset -P '--*='
+    _files
+  else
+    compadd -S '' -- ${(M)found:#*[=@]}
+    compadd -- ${found:#*[=@]}
+  fi
+}
+if [[ $funcstack[1] == _troupe ]]; then _troupe; else compdef _troupe troupe; fi
+)zsh";
 }
 
 std::string_view bash_completion_script() noexcept {

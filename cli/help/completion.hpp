@@ -23,5 +23,9 @@ std::vector<std::string> complete(const CLI::App& program, const std::vector<std
 
 /// The function for bash, which asks `troupe completion candidates WORD...` each time.
 std::string_view bash_completion_script() noexcept;
+std::string_view zsh_completion_script() noexcept;
+
+/// The error for a subcommand or option that `command` lacks, with the nearest one that it has.
+std::string unknown_word(const CLI::App& command, const std::string& word);
 
 } // namespace troupe::command

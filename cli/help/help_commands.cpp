@@ -1,11 +1,12 @@
 // troupe completion and troupe man: what shells and manuals know of the command line.
 #include "cli/commands.hpp"
-#include "cli/common/kafka_client.hpp"
+#include "cli/common/session.hpp"
 #include "cli/help/completion.hpp"
 #include "cli/help/manual.hpp"
 #include "runtime/base/text.hpp"
 
 #include <ostream>
+#include <sstream>
 
 namespace troupe::command {
 
@@ -21,16 +22,36 @@ std::vector<std::string> topics_at(const std::vector<std::string>& servers) {
   if (!servers.empty())
     arguments.servers = servers;
   arguments.timeout_ms = completion_timeout_ms;
-  auto options = arguments.to_options();
-  if (!options)
-    return {};
-  kafka_client client{std::move(*options)};
-  auto topics = client.topics();
+  if (auto* path = std::getenv("TROUPE_COMMAND_CONFIG"))
+    arguments.command_config = path;
   std::vector<std::string> names;
-  if (topics)
-    for (auto& topic : *topics)
+  std::ostringstream ignored;
+  with_client({ignored, ignored}, arguments, [&](admin_client& client) {
+    for (const auto& topic : client.list_topics().value_or(std::vector<topic_info>{}))
       names.push_back(topic.name);
+    return exit_done;
+  });
   return names;
+}
+
+void prints(CLI::App* command, invocation& chosen, const std::function<std::string()>& text) {
+  command->callback([&chosen, text] {
+    chosen = [printed = text()](const streams& to) {
+      to.out << printed;
+      return int{exit_done};
+    };
+  });
+}
+
+std::string help_of(const CLI::App& program, const std::vector<std::string>& words) {
+  const auto* command = &program;
+  for (const auto& word : words) {
+    auto found = command->get_subcommands([&](const CLI::App* one) { return one->get_name() == word; });
+    if (found.empty())
+      throw CLI::ValidationError(unknown_word(*command, word));
+    command = found.front();
+  }
+  return command->get_formatter()->make_help(command, full_name(*command), CLI::AppFormatMode::Normal);
 }
 
 } // namespace
@@ -42,20 +63,19 @@ void add_help_commands(CLI::App& app, invocation& chosen) {
   completion->require_subcommand(1);
   auto* bash = add_command(*completion, "bash", "Print the bash completion script.",
                            "  troupe completion bash > ~/.local/share/bash-completion/completions/troupe\n");
-  bash->callback([&chosen] {
-    chosen = [](const streams& to) {
-      to.out << bash_completion_script();
-      return int{exit_done};
-    };
-  });
+  prints(bash, chosen, [] { return std::string{bash_completion_script()}; });
+  auto* zsh =
+      add_command(*completion, "zsh", "Print the zsh completion script.", "  source <(troupe completion zsh)\n");
+  prints(zsh, chosen, [] { return std::string{zsh_completion_script()}; });
   auto* man = add_command(app, "man", "Print the manual page, for man(1) to show or to be installed as troupe.1.",
                           "  troupe man | man -l -\n");
-  man->callback([&app, &chosen] {
-    chosen = [&app](const streams& to) {
-      to.out << manual_page(app, TROUPE_VERSION);
-      return int{exit_done};
-    };
-  });
+  prints(man, chosen, [&app] { return manual_page(app, TROUPE_VERSION); });
+  auto words = std::make_shared<std::vector<std::string>>();
+  auto* help = add_command(app, "help", "Print the help of a command.", "  troupe help topic create\n");
+  help->add_option("COMMAND", *words, "The command and its subcommands");
+  prints(help, chosen, [&app, words] { return help_of(app, *words); });
+  prints(add_command(app, "version", "Print the version.", "  troupe version\n"), chosen,
+         [&app] { return app.version() + '\n'; });
 }
 
 bool wants_candidates(const std::vector<std::string>& arguments) {

@@ -1,6 +1,6 @@
 // troupe log dump|verify: reads the data directory of a node that does not run.
 #include "cli/commands.hpp"
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/consume/record_format.hpp"
 #include "config/quantity.hpp"
@@ -27,9 +27,7 @@ void print_finding(const log_arguments& arguments, const streams& to, const stor
     to.out << found.file << " at " << found.position << ": " << found.sentence << '\n';
     return;
   }
-  json_line line;
-  line.text("finding", found.sentence).text("file", found.file);
-  to.out << line.number("position", static_cast<std::int64_t>(found.position)).str() << '\n';
+  to.out << to_line({{"finding", found.sentence}, {"file", found.file}, {"position", found.position}});
 }
 
 int verify_log(const log_arguments& arguments, const streams& to) {
@@ -43,20 +41,17 @@ int verify_log(const log_arguments& arguments, const streams& to) {
   if (!totals)
     return report(to, "cannot check " + arguments.directory + ": " + totals.error().message());
   if (arguments.is_json) {
-    json_line line;
-    auto add = [&](std::string_view name, std::uint64_t value) { line.number(name, static_cast<std::int64_t>(value)); };
-    line.boolean("ok", totals->findings == 0);
-    add("findings", totals->findings);
-    add("partitions", totals->partitions);
-    add("segments", totals->segments);
-    add("segment_bytes", totals->segment_bytes);
-    add("batches", totals->batches);
-    add("journal_groups", totals->journal_groups);
-    add("journal_entries", totals->journal_entries);
-    to.out << line.str() << '\n';
+    to.out << to_line({{"ok", totals->findings == 0},
+                       {"findings", totals->findings},
+                       {"partitions", totals->partitions},
+                       {"segments", totals->segments},
+                       {"segment_bytes", totals->segment_bytes},
+                       {"batches", totals->batches},
+                       {"journal_groups", totals->journal_groups},
+                       {"journal_entries", totals->journal_entries}});
   } else {
-    to.out << (totals->findings == 0 ? "Everything is as it was written"
-                                     : "Not as it was written, in " + with_commas(totals->findings) + " places")
+    to.out << (totals->findings == 0 ? "No corruption found"
+                                     : "Corruption found in " + with_commas(totals->findings) + " places")
            << "; checked: " << with_commas(totals->partitions) << " partitions, " << with_commas(totals->segments)
            << " segments (" << bytes_for_people(static_cast<double>(totals->segment_bytes)) << ", "
            << with_commas(totals->batches) << " batches), " << with_commas(totals->journal_groups)
@@ -67,16 +62,21 @@ int verify_log(const log_arguments& arguments, const streams& to) {
 
 std::string to_json(const storage::stored_batch& stored, const std::string& topic) {
   auto& batch = stored.batch;
-  json_line line;
-  line.text("topic_id", topic).number("partition", stored.partition.partition.value()).text("file", stored.file);
-  line.number("position", static_cast<std::int64_t>(stored.position))
-      .number("first_offset", batch.base_offset().value());
-  line.number("last_offset", batch.last_offset().value()).number("records", batch.record_count());
-  line.number("size", static_cast<std::int64_t>(batch.size()))
-      .number("leader_epoch", batch.partition_leader_epoch().value());
-  line.number("max_timestamp", batch.max_timestamp().value()).text("compression", record::name(batch.compression()));
-  line.number("producer_id", batch.producer_id().value()).number("producer_epoch", batch.producer_epoch().value());
-  return line.number("base_sequence", batch.base_sequence()).boolean("checksum_ok", stored.checksum_ok).str();
+  return dump({{"topic_id", topic},
+               {"partition", stored.partition.partition.value()},
+               {"file", stored.file},
+               {"position", stored.position},
+               {"first_offset", batch.base_offset().value()},
+               {"last_offset", batch.last_offset().value()},
+               {"records", batch.record_count()},
+               {"size", batch.size()},
+               {"leader_epoch", batch.partition_leader_epoch().value()},
+               {"max_timestamp", batch.max_timestamp().value()},
+               {"compression", record::name(batch.compression())},
+               {"producer_id", batch.producer_id().value()},
+               {"producer_epoch", batch.producer_epoch().value()},
+               {"base_sequence", batch.base_sequence()},
+               {"checksum_ok", stored.checksum_ok}});
 }
 
 std::string to_text(const storage::stored_batch& stored, const std::string& topic) {
@@ -88,9 +88,9 @@ std::string to_text(const storage::stored_batch& stored, const std::string& topi
               + std::to_string(batch.partition_leader_epoch().value());
   if (batch.has_producer_id())
     text += "  producer " + std::to_string(batch.producer_id().value()) + "/"
-            + std::to_string(batch.producer_epoch().value()) + " from " + std::to_string(batch.base_sequence());
+            + std::to_string(batch.producer_epoch().value()) + " sequence " + std::to_string(batch.base_sequence());
   text += "  " + stored.file + " at " + std::to_string(stored.position);
-  return stored.checksum_ok ? text : text + "  DAMAGED: the checksum does not match";
+  return stored.checksum_ok ? text : text + "  CORRUPT: checksum mismatch";
 }
 
 /// False if the records cannot be read.
@@ -131,10 +131,8 @@ result<std::optional<topic_partition>> chosen_partition(const std::string& text)
 int dump_log(const log_arguments& arguments, const streams& to) {
   auto only = chosen_partition(arguments.partition);
   auto format = record_format::parse("    %o  %T  %k = %s\\n");
-  if (!only || !format) {
-    report(to, only ? format.error() : only.error());
-    return exit_usage;
-  }
+  if (!only || !format)
+    return report_usage(to, only ? format.error() : only.error());
   std::uint64_t damaged = 0;
   auto sink = [&](const storage::stored_batch& stored) {
     auto topic = stored.partition.topic.to_string();

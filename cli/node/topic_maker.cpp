@@ -48,8 +48,8 @@ bool may_pass(wire::error_code code) {
 } // namespace
 
 /// What is there waits for nobody, and is not made again if somebody deletes it now. False: nobody says.
-bool topic_maker::forget_those_there(kafka_client& client, std::vector<topic_news>& news) {
-  auto there = client.topics();
+bool topic_maker::forget_those_there(admin_client& client, std::vector<topic_news>& news) {
+  auto there = client.list_topics();
   if (!there) {
     auto why = sentence_of(there.error());
     if (why != last_reason_)
@@ -66,8 +66,8 @@ bool topic_maker::forget_those_there(kafka_client& client, std::vector<topic_new
   return true;
 }
 
-bool topic_maker::awaits_brokers(kafka_client& client) {
-  auto there = client.nodes();
+bool topic_maker::awaits_brokers(admin_client& client) {
+  auto there = client.live_brokers();
   auto count = there ? there->size() : 0;
   auto now = std::chrono::steady_clock::now();
   if (count > most_brokers_) {
@@ -77,7 +77,7 @@ bool topic_maker::awaits_brokers(kafka_client& client) {
   return count < brokers_ && now < awaits_until_;
 }
 
-std::vector<topic_news> topic_maker::make(kafka_client& client) {
+std::vector<topic_news> topic_maker::make(admin_client& client) {
   std::vector<topic_news> news;
   if (!topics_.empty() && !has_looked_)
     has_looked_ = forget_those_there(client, news);
@@ -85,9 +85,7 @@ std::vector<topic_news> topic_maker::make(kafka_client& client) {
     return news;
   while (!topics_.empty()) {
     auto& topic = topics_.front();
-    auto controller = client.controller();
-    auto answer = controller ? client.call_node<wire::create_topics_response>(*controller, request_for(topic))
-                             : result<wire::create_topics_response>{fail(std::move(controller))};
+    auto answer = client.call_any<wire::create_topics_response>(request_for(topic));
     auto code = answer && answer->topics.size() == 1 ? static_cast<wire::error_code>(answer->topics[0].error_code)
                                                      : wire::error_code::unknown_server_error;
     auto was_there = code == wire::error_code::topic_already_exists;
@@ -95,7 +93,7 @@ std::vector<topic_news> topic_maker::make(kafka_client& client) {
       news.push_back({"topic " + topic.name + (was_there ? ": is there already" : ": made"), was_there});
     } else {
       auto why = answer && !answer->topics.empty()
-                     ? describe(answer->topics[0].error_code, answer->topics[0].error_message)
+                     ? kafka_error_text(answer->topics[0].error_code, answer->topics[0].error_message)
                  : answer ? "no response"
                           : sentence_of(answer.error());
       auto is_final = !may_pass(code);
@@ -113,12 +111,9 @@ std::vector<topic_news> topic_maker::make(kafka_client& client) {
 
 void make_topics_beside(const config::address& server, topic_maker maker) {
   std::thread{[server, maker = std::move(maker)]() mutable {
-    client_options options;
-    options.servers = {server};
-    options.client_id = "troupe-node";
-    while (true) {
-      kafka_client client{options};
-      for (auto& one : maker.make(client))
+    auto connected = session::open({{to_string(server)}});
+    while (connected) {
+      for (auto& one : maker.make((*connected)->admin()))
         if (!one.was_there)
           spdlog::info("node: {}", one.text);
       if (maker.left() == 0)

@@ -1,7 +1,7 @@
 // Makes the topics that a file describes, as a client of the cluster.
 #pragma once
 
-#include "cli/common/kafka_client.hpp"
+#include "cli/common/session.hpp"
 #include "config/cluster_options.hpp"
 
 #include <chrono>
@@ -23,15 +23,15 @@ public:
       : topics_(std::move(topics)), brokers_(brokers) {}
 
   /// Makes what can be made now. Those behind a topic that has to wait, for brokers say, wait with it.
-  std::vector<topic_news> make(kafka_client& client);
+  std::vector<topic_news> make(admin_client& client);
   /// How many are still to be made.
   std::size_t left() const noexcept { return topics_.size(); }
   /// Whether there was one that no further attempt will make.
   bool was_refused() const noexcept { return refused_; }
 
 private:
-  bool forget_those_there(kafka_client& client, std::vector<topic_news>& news);
-  bool awaits_brokers(kafka_client& client);
+  bool forget_those_there(admin_client& client, std::vector<topic_news>& news);
+  bool awaits_brokers(admin_client& client);
 
   std::vector<config::topic_entry> topics_;
   std::size_t brokers_;

@@ -1,4 +1,5 @@
 #include "cli/produce/line_input.hpp"
+#include "runtime/base/limits.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -15,14 +16,16 @@ constexpr std::size_t input_chunk_bytes = 256 * 1024;
 
 } // namespace
 
-result<void> line_input::fill() {
+result<void> line_input::fill(int wait_ms) {
   pollfd entry{fd_, POLLIN, 0};
-  if (ended_ || ::poll(&entry, 1, 0) != 1)
+  if (ended_ || ::poll(&entry, 1, wait_ms) != 1)
     return {};
   buffer_.erase(0, position_);
   searched_ -= position_;
   position_ = 0;
   auto size = buffer_.size();
+  if (size > 2 * limits::large_batch_max_bytes) // JSON is longer than the record that it holds
+    return fail(errc::too_large, "the input has a record that is larger than the limit of 100 MiB");
   buffer_.resize(size + input_chunk_bytes);
   auto got = ::read(fd_, buffer_.data() + size, input_chunk_bytes);
   auto problem = errno;
@@ -34,6 +37,13 @@ result<void> line_input::fill() {
 }
 
 std::optional<std::string_view> line_input::next() {
+  if (is_whole_) {
+    if (!ended_)
+      return std::nullopt;
+    is_whole_ = false;
+    position_ = searched_ = buffer_.size();
+    return buffer_;
+  }
   auto end = buffer_.find('\n', searched_);
   if (end == std::string::npos) {
     searched_ = buffer_.size();

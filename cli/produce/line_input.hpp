@@ -12,10 +12,11 @@ namespace troupe::command {
 
 class line_input {
 public:
-  explicit line_input(int fd) noexcept : fd_(fd) {}
+  /// With `is_whole`, all the input is one line, even if it is empty.
+  explicit line_input(int fd, bool is_whole = false) noexcept : fd_(fd), is_whole_(is_whole) {}
 
-  /// Reads once what there is, if there is something. io_error.
-  result<void> fill();
+  /// Reads once what there is, waiting up to `wait_ms` for it. io_error; too_large: a line that no record can hold.
+  result<void> fill(int wait_ms = 0);
   /// The next whole line without its end, or what is left at the end of the input. Valid until `fill`.
   std::optional<std::string_view> next();
   /// Nothing more will come; `next` may still have something.
@@ -24,6 +25,7 @@ public:
 
 private:
   int fd_;
+  bool is_whole_;
   std::string buffer_;
   std::size_t position_ = 0;
   std::size_t searched_ = 0; // no line ends before this

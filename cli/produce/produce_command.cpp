@@ -1,35 +1,34 @@
 // troupe produce: lines of standard input become records.
 #include "cli/commands.hpp"
-#include "cli/common/json_line.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
+#include "cli/consume/record_format.hpp"
+#include "cli/produce/input_format.hpp"
 #include "cli/produce/line_input.hpp"
-#include "cli/produce/producer.hpp"
-#include "cli/produce/record_collector.hpp"
-#include "runtime/record/partitioner.hpp"
+#include "cli/produce/record_writer.hpp"
 
 #include <algorithm>
 #include <ostream>
 
+#include <cstdio>
+#include <cstring>
 #include <unistd.h>
 
 namespace troupe::command {
 
 namespace {
 
-/// Input waits while so much is unanswered.
-constexpr std::size_t queued_max_bytes = 64 * limits::mib;
-/// Refused records that are named one by one.
-constexpr std::uint64_t failures_named_max = 20;
+/// Failures, and warnings, that are reported one by one.
+constexpr std::uint64_t lines_named_max = 20;
 
 struct produce_arguments {
   connection_arguments connection;
-  producer_options producing;
-  collector_options collecting;
+  write_options producing;
+  input_format format;
+  std::vector<std::string> files;
   std::optional<std::int32_t> partition;
-  std::string key_separator;
   std::vector<std::string> headers;
-  bool empty_is_null = false;
-  bool is_not_idempotent = false;
   bool shows_records = false;
   bool is_json = false;
   bool shows_progress = false;
@@ -41,242 +40,193 @@ struct partition_total {
   std::int64_t last_offset = -1;
 };
 
+/// A record's id is its line number, counted across all files.
 class produce_run {
 public:
-  produce_run(const produce_arguments& arguments, const streams& to, kafka_client& client)
-      : arguments_(arguments), to_(to), producer_(client, arguments.producing),
-        progress_(to.err, arguments.shows_progress) {}
+  produce_run(const produce_arguments& arguments, const streams& to, session& connected)
+      : arguments_(arguments), to_(to), session_(connected), progress_(to.err, arguments.shows_progress),
+        writer_(connected.admin().access(), arguments.producing, [this](auto& done, auto) { take_delivery(done); }) {
+    for (std::string_view header : arguments.headers) {
+      auto equals = header.find('=');
+      headers_.push_back({std::string{header.substr(0, equals)}, bytes::copy_of(header.substr(equals + 1))});
+    }
+  }
 
   int run();
 
 private:
-  result<void> open();
-  result<void> pump();
-  void read_lines();
+  result<void> send_file(const std::string& path);
+  result<void> poll(std::chrono::microseconds wait);
   void add_line(std::string_view line);
-  void hand_over();
-  void take_outcomes();
-  void take_success(partition_id partition, const delivery_outcome& outcome);
-  void take_failure(partition_id partition, const delivery_outcome& outcome);
-  void refuse_record(std::uint64_t line, const std::string& why);
-  std::vector<std::uint64_t> lines_of(partition_id partition, const delivery_outcome& outcome);
-  int summary(const result<void>& ended);
+  void take_delivery(const client::delivery& done);
+  void name_line(std::uint64_t& count, std::uint64_t id, const std::string& problem);
+  void print_summary(std::ostream& out) const;
 
   const produce_arguments& arguments_;
   streams to_;
-  producer producer_;
+  session& session_;
   progress progress_;
-  line_input input_{STDIN_FILENO};
-  std::optional<record_collector> collector_;
-  std::optional<record::partitioner> partitioner_;
-  std::vector<record::header_view> headers_;
+  record_writer writer_;
+  std::vector<client::new_header> headers_;
+  std::map<std::uint64_t, std::string> files_; ///< by the id of their first line
   std::uint64_t lines_ = 0;
   std::uint64_t bytes_ = 0;
+  std::uint64_t delivered_ = 0;
   std::uint64_t failed_ = 0;
+  std::uint64_t without_key_ = 0;
   std::int64_t started_ms_ = monotonic_ms();
-  /// The lines of the batches that are under way: by partition and number of the first record.
-  std::map<std::pair<partition_id, std::uint64_t>, std::vector<std::uint64_t>> under_way_;
-  std::vector<std::uint64_t> next_number_; // by partition
   std::map<partition_id, partition_total> totals_;
 };
 
 int produce_run::run() {
-  if (auto opened = open(); !opened)
-    return report(to_, opened.error());
-  result<void> ended;
-  while (ended) {
-    ended = pump();
-    take_outcomes();
-    if (input_.ended() && producer_.idle() && under_way_.empty() && !collector_->due_at_ms())
-      break;
-    progress_.show([&] {
-      return with_commas(lines_) + " records read, " + bytes_for_people(static_cast<double>(producer_.queued_bytes()))
-             + " not acknowledged yet";
-    });
-  }
-  return summary(ended);
+  auto read = arguments_.files.empty() ? send_file("-") : result<void>{};
+  for (const auto& path : arguments_.files)
+    read = read.and_then([&] { return send_file(path); });
+  writer_.flush();
+  result<void> written;
+  while (written && writer_.unreported_bytes() > 0)
+    written = poll(std::chrono::seconds{1});
+  if (!read || !written)
+    report(to_, read ? written.error() : read.error());
+  print_summary(arguments_.shows_records ? to_.err : to_.out);
+  return read && written && failed_ == 0 ? exit_done : exit_failed;
 }
 
-result<void> produce_run::open() {
-  for (auto& header : arguments_.headers) {
-    auto equals = header.find('=');
-    headers_.push_back({std::string_view{header}.substr(0, equals), std::string_view{header}.substr(equals + 1)});
+result<void> produce_run::send_file(const std::string& path) {
+  std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{path == "-" ? nullptr : std::fopen(path.c_str(), "re"),
+                                                       std::fclose};
+  if (!file && path != "-")
+    return fail(errc::io_error, "cannot read " + path + ": " + std::strerror(errno));
+  line_input input{file ? ::fileno(file.get()) : STDIN_FILENO, arguments_.format.kind == input_kind::whole};
+  const auto first = lines_ + 1;
+  files_[first] = file ? path + ", " : "";
+  result<void> good;
+  while (good && !input.ended()) {
+    if (writer_.has_room())
+      good = input.fill(writer_.unreported_bytes() > 0 ? 2 : 1000);
+    while (auto line = input.next()) {
+      auto clean = arguments_.format.clean(*line, ++lines_ == first);
+      if (!clean)
+        return fail(clean.error().code, files_[first] + clean.error().detail);
+      add_line(*clean);
+    }
+    if (good)
+      good = poll(std::chrono::seconds{writer_.has_room() ? 0 : 1});
   }
-  if (auto opened = producer_.open(); !opened)
-    return opened;
-  auto count = producer_.partition_count();
-  if (arguments_.partition && *arguments_.partition >= count)
-    return fail(errc::unknown_topic_or_partition, "topic '" + arguments_.producing.topic + "' has no partition "
-                                                      + std::to_string(*arguments_.partition)
-                                                      + ": its partitions are 0 to " + std::to_string(count - 1));
-  collector_.emplace(count, arguments_.collecting);
-  partitioner_.emplace(count);
-  next_number_.resize(static_cast<std::size_t>(count));
-  return {};
+  return good;
 }
 
-/// Reads, sends and receives once.
-result<void> produce_run::pump() {
-  auto may_read = !input_.ended() && producer_.queued_bytes() + collector_->collected_bytes() < queued_max_bytes;
-  if (may_read) {
-    if (auto filled = input_.fill(); !filled)
-      return filled;
-    read_lines();
-  }
-  hand_over();
-  std::int64_t wait_ms = 1000;
-  if (auto due = collector_->due_at_ms())
-    wait_ms = remaining_ms(*due);
-  else if (input_.ended() && producer_.idle())
-    wait_ms = 0;
-  return producer_.step(wait_ms * 1000, may_read && !input_.ended() ? input_.fd() : -1);
-}
-
-void produce_run::read_lines() {
-  while (auto line = input_.next()) {
-    ++lines_;
-    add_line(*line);
-  }
+result<void> produce_run::poll(std::chrono::microseconds wait) {
+  auto polled = writer_.poll(wait);
+  to_.out.flush();
+  progress_.show([&] {
+    return with_commas(lines_) + " records read, " + bytes_for_people(static_cast<double>(writer_.unreported_bytes()))
+           + " in flight";
+  });
+  return polled;
 }
 
 void produce_run::add_line(std::string_view line) {
-  std::optional<std::string_view> key;
-  std::optional<std::string_view> value = line;
-  if (!arguments_.key_separator.empty()) {
-    if (auto at = line.find(arguments_.key_separator); at != std::string_view::npos) {
-      key = line.substr(0, at);
-      value = line.substr(at + arguments_.key_separator.size());
-    }
-  }
-  if (arguments_.empty_is_null && value->empty())
-    value.reset();
-  auto to = arguments_.partition ? partition_id{*arguments_.partition} : partitioner_->choose(key);
-  bytes_ += line.size();
-  if (auto added = collector_->add(to, lines_, wall_time(), key, value, headers_, monotonic_ms()); !added)
-    refuse_record(lines_, added.error().message());
-}
-
-void produce_run::hand_over() {
-  for (auto& batch : collector_->take_ready(monotonic_ms(), input_.ended())) {
-    auto& number = next_number_[static_cast<std::size_t>(batch.partition.value())];
-    auto count = batch.records.size();
-    producer_.add(batch.partition, number, static_cast<std::uint32_t>(count), std::move(batch.data));
-    under_way_.emplace(std::pair{batch.partition, number}, std::move(batch.records));
-    number += count;
-    partitioner_->next_batch();
-  }
-}
-
-/// The lines of an outcome, which may be about a part of a batch.
-std::vector<std::uint64_t> produce_run::lines_of(partition_id partition, const delivery_outcome& outcome) {
-  auto batch = std::prev(under_way_.upper_bound({partition, outcome.first_record}));
-  auto skip = outcome.first_record - batch->first.second;
-  auto& lines = batch->second;
-  std::vector<std::uint64_t> these{lines.begin() + static_cast<std::ptrdiff_t>(skip),
-                                   lines.begin() + static_cast<std::ptrdiff_t>(skip) + outcome.record_count};
-  if (these.size() == lines.size()) {
-    under_way_.erase(batch);
-    return these;
-  }
-  // What is left stays under the numbers that it has.
-  if (auto rest = skip + these.size(); rest < lines.size())
-    under_way_.emplace(std::pair{partition, outcome.first_record + these.size()},
-                       std::vector<std::uint64_t>{lines.begin() + static_cast<std::ptrdiff_t>(rest), lines.end()});
-  lines.resize(skip);
-  if (lines.empty())
-    under_way_.erase(batch);
-  return these;
-}
-
-void produce_run::take_outcomes() {
-  for (auto& [partition, outcome] : producer_.take_outcomes())
-    if (outcome.what.code == errc::none)
-      take_success(partition, outcome);
-    else
-      take_failure(partition, outcome);
-}
-
-void produce_run::take_success(partition_id partition, const delivery_outcome& outcome) {
-  auto lines = lines_of(partition, outcome);
-  auto& total = totals_[partition];
-  total.records += lines.size();
-  if (outcome.base_offset >= 0) {
-    total.first_offset =
-        total.first_offset < 0 ? outcome.base_offset : std::min(total.first_offset, outcome.base_offset);
-    total.last_offset = std::max(total.last_offset, outcome.base_offset + outcome.record_count - 1);
-  }
-  if (!arguments_.shows_records)
+  if (arguments_.format.kind == input_kind::json_lines && line.find_first_not_of(" \t") == line.npos)
     return;
-  auto offset_of_next = outcome.base_offset;
-  for (auto line : lines)
-    to_.out << line << ' ' << partition.value() << ' ' << (outcome.base_offset < 0 ? -1 : offset_of_next++) << '\n';
-  to_.out.flush();
+  bytes_ += line.size();
+  auto record = arguments_.format.parse(line);
+  if (!record)
+    return name_line(failed_, lines_, record.error().detail);
+  if (!record->key && !arguments_.format.key_separator.empty())
+    name_line(without_key_, lines_, "warning: no key separator; the key is null");
+  if (arguments_.partition)
+    record->partition = partition_id{*arguments_.partition};
+  record->headers.insert(record->headers.end(), headers_.begin(), headers_.end());
+  writer_.add(lines_, std::move(*record));
 }
 
-void produce_run::take_failure(partition_id partition, const delivery_outcome& outcome) {
-  auto why = outcome.refused.empty() ? sentence_of(outcome.what) : "another record in the same batch was rejected";
-  if (outcome.what.code == errc::timed_out)
-    why = "not acknowledged within " + std::to_string(arguments_.producing.delivery_timeout_ms) + " ms; it may"
-          + (outcome.may_be_written ? " or may not" : " not") + " be stored";
-  else if (outcome.may_be_written)
-    why += "; it may be stored nevertheless";
-  std::uint32_t index = 0;
-  for (auto line : lines_of(partition, outcome)) {
-    auto blamed = std::find_if(outcome.refused.begin(), outcome.refused.end(),
-                               [&](auto& refusal) { return refusal.index == index; });
-    refuse_record(line, blamed == outcome.refused.end() ? why : blamed->why);
-    ++index;
+void produce_run::take_delivery(const client::delivery& done) {
+  if (!done.is_written()) {
+    auto why = failure_text(done);
+    for (std::uint32_t i = 0; i < done.count; ++i)
+      name_line(failed_, done.first_id + i, why);
+    return;
   }
+  auto& total = totals_[done.partition];
+  total.records += done.count;
+  delivered_ += done.count;
+  auto base = done.base_offset.value();
+  if (base >= 0) {
+    total.first_offset = total.first_offset < 0 ? base : std::min(total.first_offset, base);
+    total.last_offset = std::max(total.last_offset, base + done.count - 1);
+  }
+  for (std::uint32_t i = 0; arguments_.shows_records && i < done.count; ++i)
+    to_.out << done.first_id + i << ' ' << done.partition.value() << ' ' << (base < 0 ? -1 : base + i) << '\n';
 }
 
-void produce_run::refuse_record(std::uint64_t line, const std::string& why) {
-  ++failed_;
-  if (failed_ <= failures_named_max)
-    report(to_, "line " + std::to_string(line) + ": " + why);
-  else if (failed_ == failures_named_max + 1)
-    report(to_, "further failures are only counted");
+void produce_run::name_line(std::uint64_t& count, std::uint64_t id, const std::string& problem) {
+  const auto& [first, file] = *std::prev(files_.upper_bound(id));
+  if (++count <= lines_named_max)
+    report(to_, file + "line " + std::to_string(id - first + 1) + ": " + problem);
+  else if (count == lines_named_max + 1)
+    report(to_, "further such lines are only counted");
 }
 
-int produce_run::summary(const result<void>& ended) {
-  // What is still under way will not be delivered any more.
-  for (auto& [where, lines] : under_way_)
-    failed_ += lines.size();
-  if (!ended)
-    report(to_, ended.error());
+void produce_run::print_summary(std::ostream& out) const {
   auto seconds = static_cast<double>(monotonic_ms() - started_ms_) / 1000;
-  std::uint64_t delivered = 0;
-  std::vector<std::string> partitions;
-  for (auto& [partition, total] : totals_) {
-    delivered += total.records;
-    json_line line;
-    line.number("partition", partition.value()).number("records", static_cast<std::int64_t>(total.records));
-    partitions.push_back(
-        line.number("first_offset", total.first_offset).number("last_offset", total.last_offset).str());
-  }
-  auto code = failed_ == 0 && ended ? exit_done : exit_failed;
-  auto& out = arguments_.shows_records ? to_.err : to_.out;
   if (arguments_.is_json) {
-    json_line line;
-    line.text("topic", arguments_.producing.topic).number("records", static_cast<std::int64_t>(delivered));
-    line.number("failed", static_cast<std::int64_t>(failed_)).number("bytes", static_cast<std::int64_t>(bytes_));
-    line.real("seconds", seconds).number("reconnects", static_cast<std::int64_t>(producer_.reconnects()));
-    out << line.raw("partitions", to_json_array(partitions)).str() << std::endl;
-    return code;
+    auto partitions = json::array();
+    for (const auto& [partition, total] : totals_)
+      partitions.push_back({{"partition", partition.value()},
+                            {"records", total.records},
+                            {"first_offset", total.first_offset},
+                            {"last_offset", total.last_offset}});
+    out << to_line({{"topic", arguments_.producing.topic},
+                    {"records", delivered_},
+                    {"failed", failed_},
+                    {"bytes", bytes_},
+                    {"seconds", rounded(seconds)},
+                    {"reconnects", session_.reconnects()},
+                    {"partitions", partitions}});
+    return;
   }
-  out << with_commas(delivered) << " records (" << bytes_for_people(static_cast<double>(bytes_)) << ") to topic '"
-      << arguments_.producing.topic << "' in " << seconds << " s";
-  if (producer_.reconnects() > 0)
-    out << ", connection lost " << producer_.reconnects() << (producer_.reconnects() == 1 ? " time" : " times")
-        << " on the way";
-  out << (failed_ > 0 ? "; " + with_commas(failed_) + " failed" : "") << '\n';
-  for (auto& [partition, total] : totals_)
-    out << "  partition " << partition.value() << ": " << with_commas(total.records) << " records, "
-        << (total.first_offset < 0
-                ? "offsets not known"
-                : "offsets " + std::to_string(total.first_offset) + " to " + std::to_string(total.last_offset))
+  auto unless_zero = [](std::uint64_t count, const char* what) {
+    return count > 0 ? "; " + with_commas(count) + what : "";
+  };
+  out << with_commas(delivered_) << " records (" << bytes_for_people(static_cast<double>(bytes_)) << ") to topic '"
+      << arguments_.producing.topic << "' in " << seconds << " s" << unless_zero(session_.reconnects(), " reconnects")
+      << unless_zero(without_key_, " without a key") << unless_zero(failed_, " failed") << '\n';
+  for (const auto& [partition, total] : totals_)
+    out << "  partition " << partition.value() << ": " << with_commas(total.records) << " records, offsets "
+        << (total.first_offset < 0 ? "unknown"
+                                   : std::to_string(total.first_offset) + " to " + std::to_string(total.last_offset))
         << '\n';
-  out.flush();
-  return code;
+}
+
+int run_produce(const produce_arguments& arguments, const streams& to, session& connected) {
+  if (arguments.format.kind != input_kind::lines && !arguments.format.key_separator.empty())
+    return report_usage(to, {errc::invalid_argument, "--key-separator applies only to --input-format lines"});
+  auto topic = connected.admin().await_topic(arguments.producing.topic, true);
+  if (topic && arguments.partition)
+    topic = topic->only({partition_id{*arguments.partition}});
+  return topic ? produce_run{arguments, to, connected}.run() : report(to, topic.error());
+}
+
+void add_input_options(CLI::App& produce, produce_arguments& arguments) {
+  static const std::map<std::string, input_kind> kinds{
+      {"lines", input_kind::lines}, {"json", input_kind::json_lines}, {"whole", input_kind::whole}};
+  auto& format = arguments.format;
+  auto is_readable = [](const std::string& path) { return path == "-" ? std::string{} : CLI::ExistingFile(path); };
+  produce.add_option("FILE", arguments.files, "Files to read instead of standard input")->check(is_readable);
+  auto* kind = add_choice(produce, "--input-format", format.kind, kinds,
+                          "lines, json (as `consume --json` prints it), or whole for one record per file [lines]")
+                   ->type_name("FORMAT");
+  produce
+      .add_option("-k,--key-separator", format.key_separator,
+                  "Separator between the key and the value in each line, such as : or '\\t'")
+      ->transform([](const std::string& text) { return unescape(text); })
+      ->type_name("TEXT");
+  produce.add_flag("--raw", format.is_raw, "Keep carriage returns and a byte order mark");
+  produce
+      .add_flag("--keep-partitions", format.keeps_partitions, "Send each JSON record to the partition that it names")
+      ->needs(kind)
+      ->excludes("--partition");
 }
 
 void add_options(CLI::App& produce, produce_arguments& arguments) {
@@ -287,29 +237,27 @@ void add_options(CLI::App& produce, produce_arguments& arguments) {
   produce
       .add_option("-p,--partition", arguments.partition,
                   "Send all records to this partition; by default, partition by key or round-robin")
-      ->check(CLI::NonNegativeNumber)
+      ->check(non_negative())
       ->type_name("N");
-  produce
-      .add_option("-k,--key-separator", arguments.key_separator, "Separator between the key and the value in each line")
-      ->type_name("TEXT");
+  add_input_options(produce, arguments);
   produce.add_option("-H,--header", arguments.headers, "Add this header to every record; may be repeated")
       ->check([](const std::string& text) {
         return text.find('=') == std::string::npos ? "'" + text + "' has no value: write NAME=VALUE" : std::string{};
       })
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
-  produce.add_flag("--empty-is-null", arguments.empty_is_null,
+  produce.add_flag("--empty-is-null", arguments.format.empty_is_null,
                    "Send empty values as null (tombstones in a compacted topic)");
-  add_choice(produce, "-z,--compression", arguments.collecting.compression, compressions_by_name(),
+  add_choice(produce, "-z,--compression", arguments.producing.compression, compressions_by_name(),
              "none, gzip, snappy, lz4 or zstd [none]")
       ->type_name("CODEC");
   add_choice(produce, "--acks", arguments.producing.acks, acks_by_name(),
              "Required acknowledgements: all, 1 or 0 [all]")
-      ->type_name("WHO");
-  produce.add_flag("--no-idempotence", arguments.is_not_idempotent,
+      ->type_name("ACKS");
+  produce.add_flag("--no-idempotence", arguments.producing.is_not_idempotent,
                    "Disable idempotence; retries may write duplicates");
-  add_size(produce, "--batch-size", arguments.collecting.batch_max_bytes, "Maximum batch size before compression");
-  add_duration(produce, "--linger", arguments.collecting.linger_ms, "How long a batch waits for more records");
+  add_size(produce, "--batch-size", arguments.producing.batch_max_bytes, "Maximum batch size before compression");
+  add_duration(produce, "--linger", arguments.producing.linger_ms, "How long a batch waits for more records");
   add_duration(produce, "--delivery-timeout", arguments.producing.delivery_timeout_ms,
                "Time limit for delivering a record, including retries");
   produce.add_flag("--show-records", arguments.shows_records,
@@ -321,23 +269,12 @@ void add_options(CLI::App& produce, produce_arguments& arguments) {
 } // namespace
 
 void add_produce_command(CLI::App& app, invocation& chosen) {
-  auto arguments = std::make_shared<produce_arguments>();
-  auto* produce =
-      add_command(app, "produce",
-                  "Send each line of standard input as a record. The producer is idempotent: each record is stored\n"
-                  "once and in order, even after a reconnect. Rejected records are reported on standard error.",
-                  "  printf 'alice:1\\nbob:2\\n' | troupe produce orders --key-separator : --compression zstd\n");
-  arguments->connection.add_to(*produce);
-  add_options(*produce, *arguments);
-  produce->callback([arguments, &chosen] {
-    chosen = [arguments](const streams& to) {
-      // Only what all replicas have can be told apart from a repetition.
-      arguments->producing.is_idempotent = !arguments->is_not_idempotent && arguments->producing.acks == -1;
-      return with_client(to, arguments->connection, [&](kafka_client& client) {
-        return produce_run{*arguments, to, client}.run();
-      });
-    };
-  });
+  auto produce = add_client_command(
+      app, chosen, "produce",
+      "Send each line of standard input as a record. The producer is idempotent: each record is stored\n"
+      "once and in order, even after a reconnect. Rejected records are reported on standard error.",
+      "  printf 'alice:1\\nbob:2\\n' | troupe produce orders --key-separator : --compression zstd\n", run_produce);
+  add_options(*produce.app, *produce.arguments);
 }
 
 } // namespace troupe::command

@@ -24,6 +24,8 @@ struct topic_arguments {
   bool with_options = false;
   bool only_validates = false;
   bool is_json = false;
+  bool is_forced = false;
+  bool is_detailed = false;
 };
 
 /// How a change of one topic went.
@@ -39,12 +41,19 @@ struct topic_change {
 int report_change(const topic_arguments& arguments, const streams& to, const topic_change& change,
                   std::string_view done);
 
-/// The names that were given or else those of all topics, with internal ones only if that was asked for.
-result<std::vector<std::string>> chosen_topics(const topic_arguments& arguments, kafka_client& client);
+/// The same for each outcome. `already` is the code that --if-exists or --if-not-exists accepts.
+int report_changes(const topic_arguments& arguments, const streams& to, const result<admin_client::outcomes>& all,
+                   std::string_view done, wire::error_code already = wire::error_code::none);
 
-int describe_topics(const topic_arguments& arguments, const streams& to, kafka_client& client);
-int alter_topics(const topic_arguments& arguments, const streams& to, kafka_client& client);
-int show_offsets(const topic_arguments& arguments, const streams& to, kafka_client& client);
-int delete_records(const topic_arguments& arguments, const streams& to, kafka_client& client);
+/// The names that were given or else those of all topics, with internal ones only if that was asked for.
+result<std::vector<std::string>> chosen_topics(const topic_arguments& arguments, admin_client& client);
+
+/// Reports the first internal topic among the names, unless --force is given. True if there was one.
+bool refuses_internal(const topic_arguments& arguments, const streams& to);
+
+int describe_topics(const topic_arguments& arguments, const streams& to, admin_client& client);
+int alter_topics(const topic_arguments& arguments, const streams& to, admin_client& client);
+int show_offsets(const topic_arguments& arguments, const streams& to, admin_client& client);
+int delete_records(const topic_arguments& arguments, const streams& to, admin_client& client);
 
 } // namespace troupe::command

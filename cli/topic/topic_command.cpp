@@ -1,11 +1,12 @@
 // troupe topic: its subcommands, and create, list and delete.
+#include "cli/cluster/cluster_status.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/text_table.hpp"
 #include "cli/topic/topic_actions.hpp"
 #include "cli/topic/topic_settings.hpp"
-#include "runtime/wire/create_topics.hpp"
-#include "runtime/wire/delete_topics.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -14,83 +15,78 @@ namespace troupe::command {
 
 namespace {
 
-result<wire::create_topics_request> to_create_request(const topic_arguments& arguments) {
-  wire::create_topics_request request;
-  request.validate_only = arguments.only_validates;
-  for (auto& name : arguments.names) {
-    auto& topic = request.topics.emplace_back();
-    topic.name = name;
-    topic.num_partitions = arguments.partitions;
-    topic.replication_factor = arguments.replication_factor;
-    for (auto& text : arguments.settings) {
-      auto setting = parse_topic_setting(text);
-      if (!setting)
-        return fail(std::move(setting));
-      topic.configs.push_back({std::move(setting->name), std::move(setting->value)});
-    }
-  }
-  return request;
+void warn_of_two_replicas(const streams& to, admin_client& client, const std::string& name) {
+  auto topic = client.describe_topic(name);
+  if (!topic || topic->partitions.empty() || topic->partitions.front().replicas.size() != 2)
+    return;
+  if (auto configs = client.describe_configs({.name = name}); configs && required_in_sync(*configs, 2) == 2)
+    report(to, "warning: with 2 replicas, acks=all writes stop while either is down, because min.insync.replicas (by "
+               "default a majority) requires both; use 3 replicas or -o min.insync.replicas=1");
 }
 
-int create_topics(const topic_arguments& arguments, const streams& to, kafka_client& client) {
-  auto request = to_create_request(arguments);
-  if (!request) {
-    report(to, request.error());
-    return exit_usage;
+int create_topics(const topic_arguments& arguments, const streams& to, admin_client& client) {
+  auto settings = parse_changes(arguments.settings, {});
+  if (!settings)
+    return report_usage(to, settings.error());
+  std::vector<admin_client::new_topic> topics;
+  for (const auto& name : arguments.names) {
+    topics.push_back({name, arguments.partitions, arguments.replication_factor});
+    for (const auto& [option, value] : *settings)
+      topics.back().configs[option] = *value;
   }
-  auto controller = client.controller();
-  if (!controller)
-    return report(to, controller.error());
-  request->timeout_ms = client.options().wire_timeout_ms();
-  auto answer = client.call_node<wire::create_topics_response>(*controller, *request);
-  if (!answer)
-    return report(to, answer.error());
-  constexpr auto already = wire::number(wire::error_code::topic_already_exists);
-  int code = exit_done;
-  for (auto& topic : answer->topics)
-    code = std::max(code, report_change(arguments, to, {topic.name, topic.error_code, topic.error_message, already},
-                                        arguments.only_validates ? "would create topic" : "created topic"));
+  auto created = client.create_topics(topics, arguments.only_validates);
+  auto code = report_changes(arguments, to, created, arguments.only_validates ? "would create topic" : "created topic",
+                             wire::error_code::topic_already_exists);
+  if (created && !arguments.only_validates)
+    if (auto first = std::ranges::find_if(*created, &admin_client::outcome::ok); first != created->end())
+      warn_of_two_replicas(to, client, first->name);
   return code;
 }
 
-int delete_topics(const topic_arguments& arguments, const streams& to, kafka_client& client) {
-  wire::delete_topics_request request;
-  request.timeout_ms = client.options().wire_timeout_ms();
-  request.topic_names = arguments.names;
-  for (auto& name : arguments.names)
-    request.topics.push_back({name, {}});
-  auto controller = client.controller();
-  if (!controller)
-    return report(to, controller.error());
-  auto answer = client.call_node<wire::delete_topics_response>(*controller, request);
-  if (!answer)
-    return report(to, answer.error());
-  constexpr auto already = wire::number(wire::error_code::unknown_topic_or_partition);
-  int code = exit_done;
-  for (auto& topic : answer->responses)
-    code = std::max(code, report_change(arguments, to,
-                                        {topic.name.value_or(""), topic.error_code, topic.error_message, already},
-                                        "deleted topic"));
-  return code;
+int delete_topics(const topic_arguments& arguments, const streams& to, admin_client& client) {
+  constexpr auto missing = wire::error_code::unknown_topic_or_partition;
+  if (refuses_internal(arguments, to))
+    return exit_failed;
+  if (!arguments.only_validates)
+    return report_changes(arguments, to, client.delete_topics(arguments.names), "deleted topic", missing);
+  auto expected = client.list_topics().map([&](const std::vector<topic_info>& topics) {
+    admin_client::outcomes all;
+    for (const auto& name : arguments.names)
+      all.push_back({name, std::ranges::count(topics, name, &topic_info::name) ? wire::error_code::none : missing});
+    return all;
+  });
+  return report_changes(arguments, to, expected, "would delete topic", missing);
 }
 
-int list_topics(const topic_arguments& arguments, const streams& to, kafka_client& client) {
-  auto topics = client.topics();
+std::vector<std::string> topic_summary(const topic_info& topic) {
+  cluster_status counted;
+  count_topics({topic}, counted);
+  return {topic.name, std::to_string(counted.partitions),
+          std::to_string(topic.partitions.empty() ? 0 : topic.partitions.front().replicas.size()),
+          std::to_string(counted.under_replicated.count), std::to_string(counted.leaderless.count)};
+}
+
+int list_topics(const topic_arguments& arguments, const streams& to, admin_client& client) {
+  auto topics = client.list_topics();
   if (!topics)
     return report(to, topics.error());
+  text_table table;
+  if (arguments.is_detailed)
+    table.row({"TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "LEADERLESS"});
   for (auto& topic : *topics) {
     if (topic.is_internal && !arguments.with_internal)
       continue;
-    if (!arguments.is_json) {
+    if (arguments.is_json)
+      to.out << to_line({{"topic", topic.name},
+                         {"id", topic.id.to_string()},
+                         {"partitions", topic.partitions.size()},
+                         {"internal", topic.is_internal}});
+    else if (arguments.is_detailed)
+      table.row(topic_summary(topic));
+    else
       to.out << topic.name << '\n';
-      continue;
-    }
-    json_line line;
-    line.text("topic", topic.name).text("id", topic.id.to_string());
-    line.number("partitions", static_cast<std::int64_t>(topic.partitions.size()))
-        .boolean("internal", topic.is_internal);
-    to.out << line.str() << '\n';
   }
+  to.out << table.str();
   return exit_done;
 }
 
@@ -106,11 +102,9 @@ void add_settings(const topic_subcommand& to, const std::string& names, const st
   to->add_option(names, to.arguments->settings, description)->type_name("NAME=VALUE")->allow_extra_args(false);
 }
 
-void add_only_partitions(const topic_subcommand& to) {
-  to->add_option("-p,--partition", to.arguments->only_partitions, "Only this partition; may be repeated")
-      ->check(CLI::NonNegativeNumber)
-      ->type_name("N")
-      ->allow_extra_args(false);
+void add_deletion_flags(const topic_subcommand& to) {
+  to->add_flag("--dry-run", to.arguments->only_validates, "Show what would be deleted, but delete nothing");
+  to->add_flag("--force", to.arguments->is_forced, "Allow internal topics such as __consumer_offsets");
 }
 
 void add_internal_flag(const topic_subcommand& to) {
@@ -153,7 +147,8 @@ void add_alter(CLI::App& topic, invocation& chosen) {
       "partitions a key may map to a different partition.",
       "  troupe topic alter orders --option retention.ms=36h --reset segment.bytes --partitions 16\n", alter_topics);
   alter->add_option("TOPIC", alter.arguments->names, "Names of the topics")->required();
-  add_settings(alter, "-o,--option", "Set a topic option; durations and sizes accept a unit; may be repeated");
+  add_settings(alter, "-o,--option,-c,--config",
+               "Set a topic option; durations and sizes accept a unit; may be repeated");
   alter->add_option("--reset", alter.arguments->resets, "Reset an option to its default; may be repeated")
       ->type_name("NAME")
       ->allow_extra_args(false);
@@ -171,7 +166,7 @@ void add_offsets(CLI::App& topic, invocation& chosen) {
       ->add_option("--at", offsets.arguments->where,
                    "The first record at or after @MILLISECONDS or @2026-01-31T12:00:00Z, or the last N: --at=-N")
       ->type_name("WHERE");
-  add_only_partitions(offsets);
+  add_partition_filter(*offsets.app, offsets.arguments->only_partitions);
   add_internal_flag(offsets);
 }
 
@@ -186,7 +181,8 @@ void add_delete_records(CLI::App& topic, invocation& chosen) {
                    "time, or the last N: --before=-N")
       ->required()
       ->type_name("WHERE");
-  add_only_partitions(remove);
+  add_partition_filter(*remove.app, remove.arguments->only_partitions);
+  add_deletion_flags(remove);
 }
 
 } // namespace
@@ -196,25 +192,45 @@ int report_change(const topic_arguments& arguments, const streams& to, const top
   auto is_already = change.code != 0 && change.code == change.already && arguments.if_needed;
   auto is_done = change.code == wire::number(wire::error_code::none);
   if (arguments.is_json) {
-    json_line line;
-    line.text("topic", change.topic).boolean("ok", is_done || is_already).boolean("changed", is_done);
+    json line{{"topic", change.topic}, {"ok", is_done || is_already}, {"changed", is_done}};
     if (!is_done)
-      line.text("error", wire::name(static_cast<wire::error_code>(change.code)))
-          .text("message", change.said.value_or(""));
-    to.out << line.str() << '\n';
+      line.update(
+          {{"error", wire::name(static_cast<wire::error_code>(change.code))}, {"message", change.said.value_or("")}});
+    to.out << to_line(line);
   } else if (is_done || is_already) {
     to.out << done << " '" << change.topic << "'" << (is_done ? "\n" : ": nothing to do\n");
   }
   if (is_done || is_already)
     return exit_done;
   return arguments.is_json ? int{exit_failed}
-                           : report(to, "topic '" + change.topic + "': " + describe(change.code, change.said));
+                           : report(to, "topic '" + change.topic + "': " + kafka_error_text(change.code, change.said));
 }
 
-result<std::vector<std::string>> chosen_topics(const topic_arguments& arguments, kafka_client& client) {
+int report_changes(const topic_arguments& arguments, const streams& to, const result<admin_client::outcomes>& all,
+                   std::string_view done, wire::error_code already) {
+  if (!all)
+    return report(to, all.error());
+  int code = exit_done;
+  for (const auto& one : *all)
+    code = std::max(code, report_change(arguments, to,
+                                        {one.name, wire::number(one.code), one.message, wire::number(already)}, done));
+  return code;
+}
+
+bool refuses_internal(const topic_arguments& arguments, const streams& to) {
+  auto internal = std::ranges::find_if(arguments.names, [](auto& name) { return metadata::is_internal_topic(name); });
+  if (arguments.is_forced || internal == arguments.names.end())
+    return false;
+  report(to, "'" + *internal
+                 + "' is an internal topic that holds the state of groups or transactions: deleting it or its records "
+                   "needs --force");
+  return true;
+}
+
+result<std::vector<std::string>> chosen_topics(const topic_arguments& arguments, admin_client& client) {
   if (!arguments.names.empty())
     return arguments.names;
-  auto topics = client.topics();
+  auto topics = client.list_topics();
   if (!topics)
     return fail(std::move(topics));
   std::vector<std::string> names;
@@ -231,6 +247,8 @@ void add_topic_commands(CLI::App& app, invocation& chosen) {
   auto list = add_listing_command(*topic, chosen, "list", "List the names of all topics.",
                                   "  troupe topic list --server 127.0.0.1:9092\n", list_topics);
   add_internal_flag(list);
+  list->add_flag("-l,--detailed", list.arguments->is_detailed, "Also show partitions, replicas and health")
+      ->excludes("--json");
   add_describe(*topic, chosen);
   add_alter(*topic, chosen);
   add_offsets(*topic, chosen);
@@ -239,6 +257,7 @@ void add_topic_commands(CLI::App& app, invocation& chosen) {
                                     "  troupe topic delete orders\n", delete_topics);
   remove->add_option("TOPIC", remove.arguments->names, "Names of the topics")->required();
   remove->add_flag("--if-exists", remove.arguments->if_needed, "Succeed if the topic does not exist");
+  add_deletion_flags(remove);
 }
 
 } // namespace troupe::command

@@ -10,8 +10,6 @@ namespace troupe::command {
 
 namespace {
 
-constexpr std::int8_t topic_resource = 2;
-
 bool is_duration(std::string_view name) { return name.ends_with(".ms"); }
 
 bool is_size(std::string_view name) { return name.ends_with(".bytes"); }
@@ -68,24 +66,37 @@ std::string_view source_name(std::int8_t config_source) noexcept {
   }
 }
 
-result<std::vector<described_option>> describe_topic_options(kafka_client& client, const std::string& topic,
-                                                             bool with_documentation) {
-  wire::describe_configs_request request;
-  request.include_synonyms = true;
-  request.include_documentation = with_documentation;
-  request.resources.push_back({topic_resource, topic, std::nullopt});
-  auto answer = client.call_any<wire::describe_configs_response>(request);
-  if (!answer)
-    return fail(std::move(answer));
-  if (answer->results.size() != 1)
-    return fail(errc::malformed, "the DescribeConfigs response does not include topic '" + topic + "'");
-  auto& about = answer->results[0];
-  if (about.error_code != wire::number(wire::error_code::none))
-    return fail(errc::invalid_request, "cannot describe the options of topic '" + topic
-                                           + "': " + describe(about.error_code, about.error_message));
-  auto options = std::move(about.configs);
-  std::sort(options.begin(), options.end(), [](auto& a, auto& b) { return a.name < b.name; });
-  return options;
+result<admin_client::config_changes> parse_changes(const std::vector<std::string>& settings,
+                                                   const std::vector<std::string>& resets) {
+  admin_client::config_changes changes;
+  for (const auto& text : settings) {
+    auto setting = parse_topic_setting(text);
+    if (!setting)
+      return fail(std::move(setting));
+    changes.emplace_back(setting->name, setting->value);
+  }
+  for (const auto& name : resets)
+    changes.emplace_back(topic_option_name(name), std::nullopt);
+  return changes;
+}
+
+json config_as_json(const admin_client::config_entry& config) {
+  json line{{"name", config.name}};
+  set_bytes(line, "value", config.value);
+  line["source"] = source_name(static_cast<std::int8_t>(config.source));
+  if (config.inherited)
+    line["default"] = *config.inherited;
+  line["read_only"] = config.is_read_only;
+  if (config.documentation)
+    line["documentation"] = *config.documentation;
+  return line;
+}
+
+std::size_t required_in_sync(const std::vector<admin_client::config_entry>& topic_configs, std::size_t replicas) {
+  for (const auto& entry : topic_configs)
+    if (auto least = config::parse_integer(entry.value.value_or("")); entry.name == "min.insync.replicas" && least > 0)
+      return std::min(static_cast<std::size_t>(*least), replicas);
+  return replicas / 2 + 1;
 }
 
 } // namespace troupe::command

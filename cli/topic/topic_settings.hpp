@@ -2,8 +2,8 @@
 // of each.
 #pragma once
 
-#include "cli/common/kafka_client.hpp"
-#include "runtime/wire/describe_configs.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/session.hpp"
 
 #include <string>
 #include <string_view>
@@ -35,10 +35,13 @@ std::string unit_remark(std::string_view name, std::string_view value);
 /// Where the value of an option comes from, in the numbers of DescribeConfigs: "topic", "node" or "default".
 std::string_view source_name(std::int8_t config_source) noexcept;
 
-using described_option = wire::describe_configs_response::describe_configs_resource_result;
+/// Settings as NAME=VALUE, and names to reset. Errors as those of parse_topic_setting().
+result<admin_client::config_changes> parse_changes(const std::vector<std::string>& settings,
+                                                   const std::vector<std::string>& resets);
 
-/// All options of a topic, by name. unsupported_version: the node does not tell.
-result<std::vector<described_option>> describe_topic_options(kafka_client& client, const std::string& topic,
-                                                             bool with_documentation);
+json config_as_json(const admin_client::config_entry& config);
+
+/// How many in-sync replicas acks=all needs for a partition of the topic that has so many replicas.
+std::size_t required_in_sync(const std::vector<admin_client::config_entry>& topic_configs, std::size_t replicas);
 
 } // namespace troupe::command

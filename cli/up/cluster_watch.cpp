@@ -92,28 +92,20 @@ bool cluster_watch::pause(std::int64_t duration_ms) {
 }
 
 void cluster_watch::run() {
-  client_options options;
-  options.servers = servers_;
-  options.client_id = "troupe-up";
-  options.timeout_ms = question_timeout_ms;
-  std::optional<kafka_client> client;
+  connection_arguments connection{.timeout_ms = question_timeout_ms};
+  for (const auto& server : servers_)
+    connection.servers.push_back(to_string(server));
+  auto connected = session::open(connection);
+  if (!connected)
+    return tell(connected.error().detail);
   do {
-    if (!client) {
-      client.emplace(options);
-      client->set_patience_ms(0);
-    }
-    look(*client);
-    if (!now().view) {
-      // A node that hangs still takes connections: the next attempt begins with another one.
-      std::rotate(options.servers.begin(), options.servers.begin() + 1, options.servers.end());
-      client.reset();
-    } else if (maker_.left() > 0) {
-      make_topics(*client);
-    }
+    look((*connected)->admin());
+    if (now().view && maker_.left() > 0)
+      make_topics((*connected)->admin());
   } while (pause(maker_.left() == 0 && now().view ? look_interval_ms : make_interval_ms));
 }
 
-void cluster_watch::look(kafka_client& client) {
+void cluster_watch::look(admin_client& client) {
   auto seen = look_at_partitions(client);
   auto view = seen ? std::optional{std::move(*seen)} : std::nullopt;
   auto changes = changes_between(now().view, view);
@@ -125,7 +117,7 @@ void cluster_watch::look(kafka_client& client) {
     tell("cluster: " + change);
 }
 
-void cluster_watch::make_topics(kafka_client& client) {
+void cluster_watch::make_topics(admin_client& client) {
   for (auto& one : maker_.make(client))
     tell(std::move(one.text));
   std::lock_guard guard{mutex_};

@@ -43,8 +43,8 @@ public:
 private:
   void run();
   /// Makes what can be made now.
-  void make_topics(kafka_client& client);
-  void look(kafka_client& client);
+  void make_topics(admin_client& client);
+  void look(admin_client& client);
   void tell(std::string text);
   /// False when it is time to end.
   bool pause(std::int64_t duration_ms);

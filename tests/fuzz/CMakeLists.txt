@@ -20,6 +20,8 @@ function(troupe_fuzz name)
 endfunction()
 
 troupe_fuzz(printable_text ROOMS runtime/base)
+troupe_fuzz(produce_input ROOMS runtime/client runtime/security)
+target_sources(fuzz-produce_input PRIVATE ${PROJECT_SOURCE_DIR}/cli/produce/input_format.cpp)
 troupe_fuzz(record_batch ROOMS runtime/record)
 troupe_fuzz(record_builder ROOMS runtime/record)
 troupe_fuzz(record_codec ROOMS runtime/record)

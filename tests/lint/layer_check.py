@@ -141,9 +141,9 @@ GOOD = {
     "actors/kafka/a.hpp": '#include "caf/all.hpp"\n#include "runtime/wire/a.hpp"\n',
     "actors/partition/a.hpp": '#include <caf/all.hpp>\n',
     "actors/node/a.hpp": '#include "actors/kafka/a.hpp"\n#include "actors/partition/a.hpp"\n',
-    "actors/client/delivery_queue.hpp": "",
+    "include/troupe/producer.hpp": "",
     "actors/client/producer_actor.hpp": "",
-    "cli/a.cpp": '#include <CLI/CLI.hpp>\n#include "actors/client/delivery_queue.hpp"\n#include "runtime/wire/a.hpp"\n',
+    "cli/a.cpp": '#include <CLI/CLI.hpp>\n#include <troupe/producer.hpp>\n#include "runtime/wire/a.hpp"\n',
     "cli/CMakeLists.txt": "troupe_library(cli SOURCES a.cpp DEPENDS actors/client runtime/wire)\n",
     "tests/unit/runtime/wire/a.cpp": '#include "caf/test/unit_test.hpp"\n#include "runtime/wire/a.hpp"\n',
 }

@@ -2,7 +2,7 @@
 
 A room is a folder with a library of its own. A file belongs to the room with the longest matching path.
 `*` in a list stands for every other room. An entry `room:prefix` allows only those headers of the room whose
-file name starts with the prefix.
+file name starts with the prefix, and `room:public` only its headers in include/troupe.
 """
 
 ROOMS = {
@@ -43,6 +43,7 @@ ROOMS = {
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
     "actors/admin": ["actors/security", "runtime/net", "actors/supervision", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
+    "actors/admin_client": ["actors/interface", "actors/remote", "runtime/base", "runtime/client", "runtime/wire"],
     "actors/broker": ["actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
                       "actors/partition", "runtime/base", "runtime/storage"],
     "actors/node": ["*"],
@@ -54,7 +55,7 @@ ROOMS = {
     "actors/builtin": ["actors/worker", "config", "runtime/base", "runtime/metadata", "runtime/worker"],
     "actors/simulated": ["actors/interface", "runtime/base"],
     "actors/testing": ["*"],
-    "cli": ["actors/worker", "actors/node", "actors/client:delivery_queue", "actors/remote:error_codes", "runtime/base",
+    "cli": ["actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config"],
 }
@@ -65,6 +66,7 @@ PUBLIC = {
                        "record_batch"],
     "actors/interface": ["blocking", "cluster_access"],
     "actors/client": ["consumer", "group_consumer", "group_member", "producer", "transactional_producer"],
+    "actors/admin_client": ["admin"],
     "actors/remote": ["kafka_request", "remote_cluster"],
     "actors/node": ["embedded_node"],
     "actors/worker": ["actor_handler", "application", "boost_codec", "codec", "context", "handler", "json_codec", "message"],
@@ -112,7 +114,8 @@ def allowed(room, header):
         return True
     for rule in ROOMS[room]:
         name, _, prefix = rule.partition(":")
-        if rule == "*" or (name == other and header[len(name) + 1:].startswith(prefix)):
+        is_public = header.startswith("include/")
+        if rule == "*" or (name == other and (is_public if prefix == "public" else header[len(name) + 1:].startswith(prefix))):
             return True
     return False
 

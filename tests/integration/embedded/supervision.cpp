@@ -3,8 +3,7 @@
 
 #include "actors/node/node_supervisor.hpp"
 #include "actors/node/node_system.hpp"
-#include "cli/common/http_get.hpp"
-#include "cli/common/moment.hpp"
+#include "runtime/security/http_client.hpp"
 #include "tests/integration/remote/asker.hpp"
 #include "tests/integration/remote/relay.hpp"
 
@@ -132,7 +131,7 @@ struct fixture {
   /// What the node tells of this actor over HTTP: who ended, when and why, and who was started in its place.
   std::vector<nlohmann::json> events_of(const std::string& actor) const {
     std::vector<nlohmann::json> found;
-    auto answer = command::http_get({"127.0.0.1", admin_port}, "/v1/events?limit=1000", command::monotonic_ms() + 5000);
+    auto answer = security::http_fetch({"http://127.0.0.1:" + std::to_string(admin_port) + "/v1/events?limit=1000"});
     auto told = answer && answer->status == 200 ? nlohmann::json::parse(answer->body) : nlohmann::json{{"events", {}}};
     for (auto& event : told["events"])
       if (event["actor"] == actor)
@@ -207,7 +206,7 @@ CAF_TEST(who takes all others along is told too) {
 
 CAF_TEST(the admin listener outlives a restart of all other actors and stays supervised) {
   auto is_ready = [this] {
-    auto response = command::http_get({"127.0.0.1", admin_port}, "/health/ready", command::monotonic_ms() + 5000);
+    auto response = security::http_fetch({"http://127.0.0.1:" + std::to_string(admin_port) + "/health/ready"});
     return response && response->status == 200;
   };
   auto listener = child("admin_listener")->id();

@@ -200,10 +200,11 @@ def refused_records_are_named_by_their_line(broker):
     out, err = run("produce", "compacted", "--key-separator", ":", "--json", "--server", broker.address, code=1,
                    input=b"a:1\nno key\nb:2\nnor here\n")
     check_equal((json.loads(out)["records"], json.loads(out)["failed"]), (0, 4), "delivered and failed")
-    said = err.splitlines()
+    said = err.splitlines()[2:]  # after the warnings about the separator
     check_equal(len(said), 4, f"a line for each record: {err}")
     for number, line in enumerate(said, 1):
-        start = f"troupe: line {number}: " + ("another record in the same batch was rejected" if number % 2 else "INVALID_RECORD: ")
+        start = f"troupe: line {number}: INVALID_RECORD: "
+        check_equal(line.endswith("another record in the same batch was rejected"), number % 2 == 1, line)
         check(line.startswith(start), f"{line!r} does not start with {start!r}")
     check_equal(json.loads(troupe(broker, "produce", "compacted", "--key-separator", ":", "--json", input=b"a:1\nb:2\n"))["records"], 2,
                 "good records afterwards")
@@ -252,7 +253,7 @@ def status_says_what_there_is(broker):
     if disk:
         check(disk[0]["total_bytes"] >= disk[0]["usable_bytes"] > 0, disk)
     check("health" in troupe(broker, "status"), "text")
-    check("cannot connect to 127.0.0.1:1: specify" in run("status", "--server", "127.0.0.1:1", code=1)[1], "nobody there")
+    check("cannot connect to 127.0.0.1:1: Connection refused; specify" in run("status", "--server", "127.0.0.1:1", code=1)[1], "nobody there")
 
 
 @cases.case

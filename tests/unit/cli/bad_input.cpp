@@ -54,6 +54,21 @@ const words no_place{"", "yesterday", "@", "@-1", "@2026-13-01", "@2026-02-30", 
 const words no_codec{"", "rar", "ZSTD", "gzip "};
 const words no_acks{"", "2", "-2", "some"};
 
+const refusals client_refusals[] = {
+    {{"consume", "x"}, "--until", {"yesterday", "@-soon"}},
+    {{"consume", "x"}, "--isolation", {"", "serializable"}},
+    {{"produce", "x"}, "--input-format", {"", "xml"}},
+    {{"topic", "list"}, "--command-config", {"/nonexistent.properties"}},
+    {{"cluster", "elect-leaders"}, "--partition", {"-1", "x"}},
+    {{"cluster", "config", "describe"}, "--broker", {"-1", "x"}},
+    {{"cluster", "config", "alter", "--reset=x"}, "--broker", {"-1", "x"}},
+    {{"cluster", "config", "alter"}, "--config", no_setting},
+    {{"transaction", "list"}, "--state", {"Sleeping"}},
+    {{"transaction", "list"}, "--older-than", no_duration},
+    {{"transaction", "abort", "--topic=x", "--start-offset=0"}, "--partition", {"-1", "x"}},
+    {{"transaction", "abort", "--topic=x", "--partition=0"}, "--start-offset", {"-1", "x"}},
+};
+
 std::vector<refusals> all_refusals() {
   std::vector<refusals> all{
       {{"topic", "list"}, "--timeout", no_duration},
@@ -99,6 +114,7 @@ std::vector<refusals> all_refusals() {
   };
   for (auto kind : {"produce", "consume", "latency"})
     all.push_back({{"bench", kind}, "--seconds", {"", "0", "-1", "x", "1e300", "nan"}});
+  all.insert(all.end(), std::begin(client_refusals), std::end(client_refusals));
   all.push_back({{"bench", "latency"}, "--size", {"0", "7"}}); // the time when a record is due does not fit
   for (auto kind : {"produce", "latency"}) {
     words command{"bench", kind};
@@ -124,6 +140,8 @@ const std::vector<refusals>& free_options() {
       {{"up"}, "--data", {}},
       {{"topic", "alter"}, "--reset", {}},
       {{"group", "reset-offsets"}, "--topic", {}},
+      {{"cluster", "config"}, "--reset", {}},
+      {{"transaction"}, "--topic", {}},
       {{"consume"}, "--group", {}},
       {{"produce"}, "--key-separator", {}},
       {{"bench"}, "--topic", {}},

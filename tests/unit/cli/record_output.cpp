@@ -1,10 +1,11 @@
 #define CAF_SUITE command_output
 
-#include "cli/common/json_line.hpp"
+#include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/consume/record_format.hpp"
 
 #include "caf/test/unit_test.hpp"
+#include "runtime/security/crypto.hpp"
 
 using namespace troupe;
 using namespace troupe::command;
@@ -86,18 +87,20 @@ CAF_TEST(what is UTF 8) {
 }
 
 CAF_TEST(base 64) {
-  CAF_CHECK_EQUAL(to_base64(""), "");
-  CAF_CHECK_EQUAL(to_base64("f"), "Zg==");
-  CAF_CHECK_EQUAL(to_base64("fo"), "Zm8=");
-  CAF_CHECK_EQUAL(to_base64("foo"), "Zm9v");
-  CAF_CHECK_EQUAL(to_base64("foobar"), "Zm9vYmFy");
+  CAF_CHECK_EQUAL(security::to_base64(""), "");
+  CAF_CHECK_EQUAL(security::to_base64("f"), "Zg==");
+  CAF_CHECK_EQUAL(security::to_base64("fo"), "Zm8=");
+  CAF_CHECK_EQUAL(security::to_base64("foo"), "Zm9v");
+  CAF_CHECK_EQUAL(security::to_base64("foobar"), "Zm9vYmFy");
 }
 
 CAF_TEST(JSON of other values) {
-  json_line line;
-  line.boolean("b", true).real("r", 0.5).number("n", -1).numbers("l", {1, 2}).text("q", "a\"b\\\n").raw("x", "[]");
-  CAF_CHECK_EQUAL(line.str(), R"({"b":true,"r":0.5,"n":-1,"l":[1,2],"q":"a\"b\\\u000a","x":[]})");
-  CAF_CHECK_EQUAL(json_line{}.str(), "{}");
+  json line{{"b", true},   {"r", rounded(0.5)}, {"n", rounded(-1)},
+            {"l", {1, 2}}, {"q", "a\"b\\\n"},   {"x", json::array()}};
+  CAF_CHECK_EQUAL(dump(line), R"({"b":true,"r":0.5,"n":-1,"l":[1,2],"q":"a\"b\\\n","x":[]})");
+  CAF_CHECK_EQUAL(dump(json::object()), "{}");
+  CAF_CHECK_EQUAL(dump("\x7f \xc2\x9b \xe2\x80\xa8 \xe2\x82\xac \xe4"),
+                  "\"\\u007f \\u009b \\u2028 \xe2\x82\xac \xc3\xa4\"");
 }
 
 CAF_TEST(numbers for people) {

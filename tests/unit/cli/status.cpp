@@ -1,7 +1,6 @@
 #define CAF_SUITE status
 
 #include "cli/cluster/cluster_status.hpp"
-#include "cli/common/http_get.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -38,7 +37,7 @@ CAF_TEST(all is well) {
   CAF_MESSAGE(text);
   for (auto part :
        {"abc, controller 1", "127.0.0.1:9092", "1.5 MB of records in /var/lib/troupe", "1 topic, 2 partitions",
-        "0 without a leader, 0 under-replicated", "health   good", "admin    not reached"})
+        "0 without a leader, 0 under-replicated", "health   good", "admin    unreachable"})
     CAF_CHECK(contains(text, part));
 }
 
@@ -50,10 +49,10 @@ CAF_TEST(each problem has a sentence) {
     return problems.size() == 1 ? problems[0] : "not one problem but " + std::to_string(problems.size());
   };
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.controller = -1; }),
-                  "the cluster has no controller: topics can be neither made nor changed");
-  CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes.clear(); }), "the cluster has no node that serves clients");
+                  "the cluster has no active controller: topics cannot be created or altered");
+  CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes.clear(); }), "the cluster has no active broker");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes[0].is_fenced = true; }),
-                  "node 1 at 127.0.0.1:9092 is fenced: it leads nothing");
+                  "node 1 at 127.0.0.1:9092 is fenced and leads no partition");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes[0].disk_problem = "its disk has failed"; }),
                   "node 1 at 127.0.0.1:9092: its disk has failed");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes[0].disks[0].usable_bytes = 49'999; }),
@@ -65,13 +64,13 @@ CAF_TEST(each problem has a sentence) {
   CAF_CHECK_EQUAL(one_problem([](auto& s) {
                     count_topics({{"x", {}, false, {partition(4, 1, 2)}}}, s);
                   }),
-                  "1 partition lacks a replica in sync: x/4");
+                  "1 partition is under-replicated: x/4");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.admin = admin_status{"127.0.0.1:9644", true, false, {}, -1, 0}; }),
-                  "the admin listener at 127.0.0.1:9644 says that the node is not ready");
+                  "the admin listener at 127.0.0.1:9644 reports that the node is not ready");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.admin = admin_status{"127.0.0.1:9644", false, true, {}, -1, 0}; }),
-                  "the admin listener at 127.0.0.1:9644 says that the node is not live");
+                  "the admin listener at 127.0.0.1:9644 reports that the node is not live");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.admin = admin_status{"127.0.0.1:9644", true, true, {}, -1, 2}; }),
-                  "2 parts of the node failed and will be started again: see /v1/supervision at 127.0.0.1:9644");
+                  "2 actors failed and will be restarted: see /v1/supervision at 127.0.0.1:9644");
 }
 
 CAF_TEST(what is not told is no problem) {
@@ -108,21 +107,4 @@ CAF_TEST(the same as JSON) {
   CAF_CHECK(!bad["healthy"].get<bool>());
   CAF_CHECK_EQUAL(bad["problems"].size(), 1u);
   CAF_CHECK_EQUAL(bad["admin"]["version"].get<std::string>(), "0.1.0");
-}
-
-CAF_TEST(answers over HTTP) {
-  auto good = parse_http_answer("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
-  CAF_REQUIRE(good.has_value());
-  CAF_CHECK_EQUAL(good->status, 200);
-  CAF_CHECK_EQUAL(good->body, "ok");
-  auto unready = parse_http_answer("HTTP/1.0 503 Service Unavailable\r\n\r\n{}");
-  CAF_REQUIRE(unready.has_value());
-  CAF_CHECK_EQUAL(unready->status, 503);
-  CAF_CHECK_EQUAL(unready->body, "{}");
-  for (std::string_view bad :
-       {"", "HTTP/1.1 200 OK\r\n", "HTTP/1.1 abc\r\n\r\n", "SSH-2.0-OpenSSH\r\n\r\n", "HTTP/1.1 -20\r\n\r\n",
-        "HTTP/1.1 200 OK\r\ncontent-LENGTH:  3\r\n\r\nok", "HTTP/1.\r\n\r\n"}) {
-    CAF_MESSAGE(bad);
-    CAF_CHECK(!parse_http_answer(bad).has_value());
-  }
 }

@@ -66,7 +66,7 @@ CAF_TEST(values are shown with their unit where that helps) {
 }
 
 CAF_TEST(a node may take less time than its answer is waited for) {
-  client_options options;
+  admin_client_options options;
   for (std::int64_t timeout_ms : {10, 500, 10'000, 60'000}) {
     options.timeout_ms = timeout_ms;
     CAF_CHECK_LESS(options.wire_timeout_ms(), timeout_ms);
@@ -81,6 +81,13 @@ CAF_TEST(the words for where a value comes from) {
   CAF_CHECK_EQUAL(source_name(4), "node");
   CAF_CHECK_EQUAL(source_name(5), "default");
   CAF_CHECK_EQUAL(source_name(77), "unknown");
+}
+
+CAF_TEST(the widest column wraps to fit the terminal) {
+  text_table table;
+  table.row({"name", "several words that wrap", "1234567"}).row({"x", "abcdefghijklmnopq", "1"});
+  CAF_CHECK_EQUAL(table.str("", 29),
+                  "name  several words   1234567\n      that wrap\nx     abcdefghijklmn  1\n      opq\n");
 }
 
 CAF_TEST(columns) {

@@ -38,7 +38,7 @@ CAF_TEST(what people see of it) {
   for (int i = 0; i < 9; ++i)
     view.leaderless.add("t", partition_id{i});
   text = view_as_text(view);
-  CAF_CHECK(contains(text, "not told: an older node"));
+  CAF_CHECK(contains(text, "unknown: an older node"));
   CAF_CHECK(contains(text, "9: t/0, t/1, t/2, t/3, t/4, ..."));
 }
 
@@ -54,7 +54,7 @@ CAF_TEST(who leads what and who lags) {
   CAF_CHECK_EQUAL(view.brokers[1].replicas, 2);
   CAF_CHECK_EQUAL(view.brokers[1].lagging, 1);
   CAF_CHECK_EQUAL(view.leaderless.count, 1);
-  CAF_CHECK(contains(view_as_text(view), "leads 0, replicas 2, of them not in sync 1"));
+  CAF_CHECK(contains(view_as_text(view), "leads 0, replicas 2, out of sync 1"));
   CAF_CHECK_EQUAL(nlohmann::json::parse(view_as_json(view))["brokers"][1]["lagging"].get<int>(), 1);
 }
 

@@ -1,0 +1,82 @@
+#include "cli/common/json.hpp"
+
+#include "runtime/base/text.hpp"
+#include "runtime/security/crypto.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstdio>
+
+namespace troupe::command {
+
+namespace {
+
+bool is_below_delete(std::string_view text) {
+  return std::ranges::all_of(text, [](unsigned char c) { return c < 0x7f; });
+}
+
+/// nlohmann-json rejects malformed UTF-8.
+void repair_strings(json& value) {
+  if (value.is_structured())
+    for (auto& child : value)
+      repair_strings(child);
+  auto* text = value.get_ptr<std::string*>();
+  if (!text || is_utf8(*text))
+    return;
+  std::string repaired;
+  for (std::string_view rest = *text; !rest.empty();) {
+    auto character = first_character(rest);
+    auto byte = static_cast<unsigned char>(rest.front());
+    if (character)
+      repaired += rest.substr(0, character->size_bytes);
+    else
+      repaired += {static_cast<char>(0xc0 | byte >> 6), static_cast<char>(0x80 | (byte & 0x3f))};
+    rest.remove_prefix(character ? character->size_bytes : 1);
+  }
+  *text = std::move(repaired);
+}
+
+} // namespace
+
+std::string dump(json value) {
+  repair_strings(value);
+  auto text = value.dump(-1, ' ', false, json::error_handler_t::replace);
+  if (is_below_delete(text))
+    return text;
+  // The library leaves DEL, C1 and bidirectional controls as they are, unless it escapes all other text too.
+  std::string safe;
+  for (std::string_view rest = text; auto character = first_character(rest);
+       rest.remove_prefix(character->size_bytes)) {
+    auto encoded = rest.substr(0, character->size_bytes);
+    if (is_control(character->code_point))
+      safe += json(encoded).dump(-1, ' ', true).substr(1, 6);
+    else
+      safe += encoded;
+  }
+  return safe;
+}
+
+json rounded(double value) {
+  char digits[40];
+  std::snprintf(digits, sizeof digits, "%.6g", std::isfinite(value) ? value : 0.0);
+  return json::parse(std::string_view{digits});
+}
+
+void set_bytes(json& object, const std::string& name, std::optional<std::string_view> value) {
+  if (!value)
+    object[name] = nullptr;
+  else if (is_utf8(*value))
+    object[name] = *value;
+  else
+    object[name + "_base64"] = security::to_base64(*value);
+}
+
+bool is_utf8(std::string_view text) noexcept {
+  if (is_below_delete(text))
+    return true;
+  while (auto character = first_character(text))
+    text.remove_prefix(character->size_bytes);
+  return text.empty();
+}
+
+} // namespace troupe::command

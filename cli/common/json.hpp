@@ -1,0 +1,34 @@
+// The JSON that commands print: one object per line, with its keys in the order given.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace troupe::command {
+
+using json = nlohmann::ordered_json;
+
+/// On one line and safe for a terminal: all control characters are escaped. Bytes that are not UTF-8 count as Latin-1.
+std::string dump(json value);
+inline std::string to_line(json value) { return dump(std::move(value)) + '\n'; }
+
+/// An array of `convert(item)` for each item.
+template <class Items, class Convert>
+json json_array(const Items& items, Convert convert) {
+  auto array = json::array();
+  for (const auto& item : items)
+    array.push_back(convert(item));
+  return array;
+}
+
+/// Six significant digits, and an integer if that leaves no fraction.
+json rounded(double value);
+
+/// Sets NAME to the text or to null, or NAME_base64 if the bytes are not UTF-8.
+void set_bytes(json& object, const std::string& name, std::optional<std::string_view> value);
+
+bool is_utf8(std::string_view text) noexcept;
+
+} // namespace troupe::command

@@ -1,0 +1,79 @@
+#include "cli/common/session.hpp"
+
+#include <algorithm>
+#include <sstream>
+#include <troupe/remote_cluster.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+struct command_system_config : remote::client_system_config {
+  command_system_config() { set("scheduler.max-threads", 2); }
+};
+
+result<void> apply_properties(const std::string& path, remote::remote_options& options) {
+  auto properties = security::read_client_properties(path);
+  if (!properties)
+    return fail(std::move(properties));
+  options.security = std::move(properties->security);
+  if (!properties->client_id.empty())
+    options.client_id = properties->client_id;
+  std::ranges::replace(properties->bootstrap_servers, ',', ' ');
+  std::istringstream servers{options.servers.empty() ? properties->bootstrap_servers : ""};
+  for (std::string server; servers >> server;)
+    options.servers.push_back(server);
+  return {};
+}
+
+result<remote::remote_options> to_remote_options(const connection_arguments& arguments) {
+  remote::remote_options options;
+  options.servers = arguments.servers;
+  if (!arguments.command_config.empty())
+    if (auto applied = apply_properties(arguments.command_config, options); !applied)
+      return fail(std::move(applied));
+  if (options.servers.empty())
+    options.servers = remote::remote_options{}.servers;
+  for (auto& text : options.servers) {
+    auto scheme = text.find("://"); // Kafka's clients ignore it too
+    auto address = config::parse_address(scheme == text.npos ? text : text.substr(scheme + 3));
+    if (!address)
+      return fail(errc::invalid_argument,
+                  "'" + text + "' is not a valid address: use HOST:PORT, such as 127.0.0.1:9092");
+    text = to_string(*address);
+  }
+  options.reconnect_backoff_max_ms = 100;
+  options.buffer_memory_bytes = 2 * limits::frame_max_bytes;
+  return check(options).map([&] { return std::move(options); });
+}
+
+} // namespace
+
+struct session::parts {
+  parts(remote::remote_options connecting, const admin_client_options& waiting)
+      : options(std::move(connecting)), cluster(system, options), client(cluster.access(), waiting) {}
+
+  remote::remote_options options;
+  command_system_config settings;
+  caf::actor_system system{settings};
+  remote::remote_cluster cluster;
+  admin_client client;
+};
+
+result<std::unique_ptr<session>> session::open(const connection_arguments& arguments) {
+  auto options = to_remote_options(arguments);
+  if (!options)
+    return fail(std::move(options));
+  admin_client_options waiting{.timeout_ms = arguments.timeout_ms, .bootstrap_wait_ms = arguments.wait_ms};
+  return std::unique_ptr<session>{new session{std::make_unique<parts>(std::move(*options), waiting)}};
+}
+
+session::session(std::unique_ptr<parts> opened) : parts_(std::move(opened)) {}
+session::~session() = default;
+
+admin_client& session::admin() { return parts_->client; }
+const std::vector<std::string>& session::servers() const { return parts_->options.servers; }
+const security::client_security& session::credentials() const { return parts_->options.security; }
+std::uint64_t session::reconnects() const { return parts_->cluster.reconnects(); }
+
+} // namespace troupe::command

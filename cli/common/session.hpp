@@ -1,0 +1,51 @@
+// A command's connection to a cluster, through the client library.
+#pragma once
+
+#include "cli/common/moment.hpp"
+#include "config/listener.hpp"
+#include "runtime/security/client_security.hpp"
+
+#include <troupe/admin.hpp>
+
+namespace CLI {
+class App;
+}
+
+namespace troupe::command {
+
+using partition_info = admin_client::partition_info;
+using topic_info = admin_client::topic_info;
+
+inline std::string to_string(const config::address& address) { return address.to_string(); }
+
+/// The options of every command that talks to a cluster.
+struct connection_arguments {
+  std::vector<std::string> servers{}; ///< empty: those of `command_config`, or 127.0.0.1:9092
+  std::int64_t timeout_ms = 10'000;
+  std::int64_t wait_ms = 0;
+  std::string command_config{}; ///< the path of a client.properties file
+
+  void add_to(CLI::App& app);
+};
+
+class session {
+public:
+  /// Starts connecting and returns at once. Errors: a malformed address or client.properties file.
+  static result<std::unique_ptr<session>> open(const connection_arguments& arguments);
+  ~session();
+
+  admin_client& admin();
+  /// As HOST:PORT; never empty.
+  const std::vector<std::string>& servers() const;
+  const security::client_security& credentials() const;
+  /// How many connections were lost.
+  std::uint64_t reconnects() const;
+
+private:
+  struct parts;
+  explicit session(std::unique_ptr<parts> opened);
+
+  std::unique_ptr<parts> parts_;
+};
+
+} // namespace troupe::command

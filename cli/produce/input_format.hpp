@@ -1,0 +1,23 @@
+// How `troupe produce` turns its input into records.
+#pragma once
+
+#include <troupe/new_record.hpp>
+
+namespace troupe::command {
+
+enum class input_kind { lines, json_lines, whole };
+
+struct input_format {
+  input_kind kind = input_kind::lines;
+  std::string key_separator{}; ///< for `lines`; empty: no keys
+  bool is_raw = false;
+  bool empty_is_null = false;
+  bool keeps_partitions = false; ///< for `json_lines`
+
+  /// The line without its CR and, if it is a file's first, without a byte order mark. Error: the file is UTF-16.
+  result<std::string_view> clean(std::string_view line, bool is_first) const;
+  /// Error: a line of `json_lines` is not like those of `troupe consume --json`.
+  result<client::new_record> parse(std::string_view text) const;
+};
+
+} // namespace troupe::command

@@ -1,0 +1,235 @@
+// troupe transaction list|describe|abort
+#include "cli/commands.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/offsets.hpp"
+#include "cli/common/text_table.hpp"
+#include "runtime/base/text.hpp"
+
+#include <algorithm>
+
+namespace troupe::command {
+
+namespace {
+
+struct transaction_arguments {
+  connection_arguments connection;
+  std::vector<std::string> ids;
+  std::vector<std::string> states;
+  std::int64_t older_than_ms = 0;
+  std::string topic;
+  std::vector<std::int32_t> partitions;
+  std::int64_t start_offset = -1;
+  bool is_dry_run = false;
+  bool is_json = false;
+};
+
+/// Prints objects as JSON lines, or as a table with their keys as the heading.
+void print_transactions(const transaction_arguments& arguments, const streams& to, const json& rows) {
+  text_table table;
+  for (const auto& row : rows) {
+    if (arguments.is_json) {
+      to.out << to_line(row);
+      continue;
+    }
+    std::vector<std::string> heading, cells;
+    for (const auto& field : row.items()) {
+      for (auto& c : heading.emplace_back(field.key()))
+        c = c == '_' ? '-' : static_cast<char>(std::toupper(c));
+      std::string cell;
+      for (const auto& part : field.value()) // a scalar yields itself, null nothing
+        cell += (cell.empty() ? "" : " ") + (part.is_string() ? part.get<std::string>() : part.dump());
+      cells.push_back(cell.empty() ? "-" : cell);
+    }
+    if (table.empty())
+      table.row(heading);
+    table.row(cells);
+  }
+  to.out << table.str();
+}
+
+json listing_as_json(const admin_client::transaction_listing& one) {
+  return {{"transactional_id", one.transactional_id},
+          {"state", one.state},
+          {"producer_id", one.producer.value()},
+          {"coordinator", one.coordinator}};
+}
+
+json transaction_as_json(const admin_client::transaction_info& one) {
+  std::vector<std::string> partitions;
+  for (const auto& [topic, numbers] : one.partitions)
+    for (auto number : numbers)
+      partitions.push_back(topic + "-" + std::to_string(number.value()));
+  auto is_open = one.state == "Ongoing" || one.state.starts_with("Prepare");
+  auto line = listing_as_json(one);
+  line.update({{"epoch", one.epoch.value()},
+               {"timeout_ms", one.timeout_ms},
+               {"age_ms", is_open ? json(std::max<std::int64_t>(wall_time() - one.start_time, 0)) : json()},
+               {"partitions", partitions}});
+  return line;
+}
+
+/// A transaction as a partition's leader sees it. Without an id it hangs: no coordinator is going to end it.
+struct partition_transaction {
+  admin_client::producer_info writer;
+  std::optional<std::string> id;
+};
+
+result<std::vector<partition_transaction>> open_transactions(const transaction_arguments& arguments,
+                                                             admin_client& client) {
+  auto topic = select_partitions(client, arguments.topic, arguments.partitions);
+  auto before = topic.and_then([&](const topic_info& found) { return client.describe_producers(found); });
+  auto running = before.and_then([&](auto&) {
+    return client.list_transactions({"Ongoing", "PrepareCommit", "PrepareAbort"});
+  });
+  // One that ends between the two listings would seem to hang, so the leaders are asked twice.
+  auto after = running.and_then([&](auto&) { return client.describe_producers(*topic); });
+  if (!after)
+    return fail(std::move(after));
+  std::vector<partition_transaction> open;
+  for (const auto& writer : *before) {
+    auto is_same = [&](auto& one) {
+      return one.partition == writer.partition && one.transaction_start == writer.transaction_start;
+    };
+    if (writer.transaction_start == no_offset || std::ranges::none_of(*after, is_same))
+      continue;
+    auto owner = std::ranges::find(*running, writer.producer, &admin_client::transaction_listing::producer);
+    open.push_back({writer, owner == running->end() ? std::nullopt : std::optional{owner->transactional_id}});
+  }
+  return open;
+}
+
+int list_transactions(const transaction_arguments& arguments, const streams& to, admin_client& client) {
+  auto of_partition = [&](const partition_transaction& one) -> json {
+    return {{"topic", arguments.topic},
+            {"partition", one.writer.partition.value()},
+            {"start_offset", one.writer.transaction_start.value()},
+            {"producer_id", one.writer.producer.value()},
+            {"transactional_id", one.id ? json(*one.id) : json()},
+            {"hanging", !one.id}};
+  };
+  if (!arguments.topic.empty()) {
+    auto open = open_transactions(arguments, client);
+    if (!open)
+      return report(to, open.error());
+    print_transactions(arguments, to, json_array(*open, of_partition));
+    return exit_done;
+  }
+  auto states = arguments.states;
+  if (states.empty() && arguments.older_than_ms > 0) // a completed transaction keeps its start time
+    states = {"Ongoing", "PrepareCommit", "PrepareAbort"};
+  auto all = client.list_transactions(states, arguments.older_than_ms > 0 ? arguments.older_than_ms : -1);
+  if (!all)
+    return report(to, all.error());
+  print_transactions(arguments, to, json_array(*all, listing_as_json));
+  return exit_done;
+}
+
+int describe_transactions(const transaction_arguments& arguments, const streams& to, admin_client& client) {
+  int code = exit_done;
+  auto rows = json::array();
+  for (const auto& id : arguments.ids)
+    if (auto found = client.describe_transaction(id))
+      rows.push_back(transaction_as_json(*found));
+    else
+      code = report(to, found.error());
+  print_transactions(arguments, to, rows);
+  return code;
+}
+
+result<void> abort_by_id(const transaction_arguments& arguments, admin_client& client, const std::string& id) {
+  auto found = client.describe_transaction(id);
+  if (!found)
+    return fail(std::move(found));
+  if (found->state != "Ongoing")
+    return fail(errc::invalid_txn_state,
+                "transactional id '" + id + "' has no transaction to abort: its state is " + found->state);
+  return arguments.is_dry_run ? result<void>{} : client.fence_producer(id);
+}
+
+/// A marker on one partition would split a transaction that its coordinator can still commit.
+result<void> abort_by_offset(const transaction_arguments& arguments, admin_client& client, const std::string& where) {
+  auto open = open_transactions(arguments, client);
+  if (!open)
+    return fail(std::move(open));
+  for (const auto& one : *open) {
+    if (one.writer.transaction_start != offset{arguments.start_offset})
+      continue;
+    if (one.id)
+      return abort_by_id(arguments, client, *one.id);
+    return arguments.is_dry_run ? result<void>{} : client.abort_hanging_transaction(arguments.topic, one.writer);
+  }
+  return fail(errc::not_found, "no open transaction starts " + where + ": see `troupe transaction list --topic "
+                                   + arguments.topic + "`");
+}
+
+int abort_transactions(const transaction_arguments& arguments, const streams& to, admin_client& client) {
+  if (arguments.ids.empty() && arguments.partitions.size() != 1)
+    return report_usage(
+        to, {errc::invalid_argument, "give a transactional id, or --topic, one --partition and --start-offset"});
+  int code = exit_done;
+  auto print = [&](json line, const std::string& which, const result<void>& aborted) {
+    line.update({{"ok", aborted.has_value()}, {"changed", aborted && !arguments.is_dry_run}});
+    if (!aborted)
+      code = report(to, aborted.error());
+    if (arguments.is_json)
+      to.out << to_line(line);
+    else if (aborted)
+      to.out << (arguments.is_dry_run ? "would abort" : "aborted") << " the transaction " << printable(which) << '\n';
+  };
+  for (const auto& id : arguments.ids)
+    print({{"transactional_id", id}}, "of '" + id + "'", abort_by_id(arguments, client, id));
+  for (auto partition : arguments.partitions) {
+    auto where = "at offset " + std::to_string(arguments.start_offset) + " of " + arguments.topic + "-"
+                 + std::to_string(partition);
+    print({{"topic", arguments.topic}, {"partition", partition}}, where, abort_by_offset(arguments, client, where));
+  }
+  return code;
+}
+
+} // namespace
+
+void add_transaction_commands(CLI::App& app, invocation& chosen) {
+  auto* family =
+      add_command(app, "transaction", "List, describe and abort transactions.", "  troupe transaction list\n");
+  family->require_subcommand(1);
+
+  auto list =
+      add_listing_command(*family, chosen, "list", "List transactional ids, or the open transactions of a topic.",
+                          "  troupe transaction list --older-than 5m\n", list_transactions);
+  list->add_option("--state", list.arguments->states, "Only this state, such as Ongoing; may be repeated")
+      ->transform(CLI::IsMember({"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort",
+                                 "PrepareEpochFence"},
+                                CLI::ignore_case)
+                      .description(""))
+      ->type_name("STATE")
+      ->allow_extra_args(false);
+  add_duration(*list.app, "--older-than", list.arguments->older_than_ms,
+               "Only transactions that have been open for longer");
+  list->add_option("-t,--topic", list.arguments->topic, "List what holds back read_committed consumers of this topic")
+      ->type_name("TOPIC")
+      ->excludes("--state", "--older-than");
+
+  auto describe =
+      add_listing_command(*family, chosen, "describe", "Show the state, producer, age and partitions of transactions.",
+                          "  troupe transaction describe billing-1\n", describe_transactions);
+  describe->add_option("ID", describe.arguments->ids, "Transactional ids")->required();
+
+  auto abort = add_listing_command(*family, chosen, "abort", "Abort open transactions and fence their producers.",
+                                   "  troupe transaction abort billing-1\n"
+                                   "  troupe transaction abort --topic orders --partition 0 --start-offset 120\n",
+                                   abort_transactions);
+  auto* ids = abort->add_option("ID", abort.arguments->ids, "Transactional ids");
+  auto* topic =
+      abort->add_option("-t,--topic", abort.arguments->topic, "Select the transaction by its first record instead")
+          ->type_name("TOPIC")
+          ->excludes(ids);
+  add_partition_filter(*abort.app, abort.arguments->partitions)->description("The record's partition")->needs(topic);
+  topic->needs(abort->add_option("--start-offset", abort.arguments->start_offset, "The record's offset")
+                   ->check(non_negative())
+                   ->type_name("N")
+                   ->needs(topic));
+  abort->add_flag("--dry-run", abort.arguments->is_dry_run, "Find the transactions, but abort nothing");
+}
+
+} // namespace troupe::command

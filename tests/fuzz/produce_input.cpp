@@ -1,0 +1,16 @@
+// A line for `troupe produce` becomes a record or an error, and splitting it at the key separator loses nothing.
+#include "cli/produce/input_format.hpp"
+#include "runtime/base/check.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace troupe::command;
+  input_format keyed{.key_separator = ":"};
+  auto line = keyed.clean({reinterpret_cast<const char*>(data), size}, true);
+  if (!line)
+    return 0;
+  auto split = keyed.parse(*line);
+  CHECK(split && (split->key ? split->key->size() + 1 : 0) + split->value->size() == line->size());
+  auto parsed = input_format{.kind = input_kind::json_lines, .keeps_partitions = true}.parse(*line);
+  CHECK(parsed ? parsed->partition.value() >= -1 && parsed->timestamp.value() >= -1 : !parsed.error().detail.empty());
+  return 0;
+}

@@ -1,0 +1,118 @@
+"""Aliases, guards and diagnoses of the command line."""
+import json
+import socket
+import threading
+
+from cli import cases, options_of, refused, rows, run, troupe
+import cluster
+import node
+import process
+from report import check, check_equal, main
+
+
+@cases.case
+def help_version_and_suggestions(_):
+    check_equal(run("help", "topic", "create"), run("topic", "create", "--help"), "help of a command")
+    check_equal(run("help"), run("--help"), "help")
+    check_equal(run("version"), run("--version"), "version")
+    for line, hint in {"topics list": "did you mean 'topic'", "topic craete x": "did you mean 'create'", "help prodcue": "'produce'",
+                       "consume x --from-begining": "'--from-beginning'", "consume x -p -1": "'-1' is not a non-negative integer"}.items():
+        said = run(*line.split(), code=2)[1]
+        check(hint in said, f"{line}: {said}")
+
+
+@cases.case
+def the_server_comes_from_flags_or_properties(broker):
+    file = broker.folder / "client.properties"
+    file.write_text(f"\ufeffbootstrap.servers = PLAINTEXT://{broker.address}, {broker.address}\r\n")
+    run("topic", "create", "found", "--command-config", file)
+    file.write_text(f"bootstrap.servers=127.0.0.1:{process.free_port()}\n")
+    check("found" in run("topic", "list", "--bootstrap-server", broker.address, env={"TROUPE_COMMAND_CONFIG": str(file)})[0], "the flag wins")
+
+
+@cases.case
+def wait_outlasts_the_start_of_a_node(broker):
+    late = node.Node(broker.folder / "late", settings=broker.settings)
+    waiting = process.launch([node.BINARY, "topic", "create", "t", "--wait=30s", "-b", late.address], late.folder / "waiting.log")
+    check("Connection refused" in refused(late, "topic", "list", "--wait=300ms"), "a wait that is too short")
+    with late:
+        check_equal(waiting.wait(30), 0, "exit code")
+
+
+@cases.case
+def deletions_can_be_rehearsed(broker):
+    troupe(broker, "produce", "kept", input=b"a\nb\nc\n")
+    troupe(broker, "group", "reset-offsets", "g", "-t", "kept", "--to", 1)
+    for line, words in {"topic delete kept": "would delete", "topic delete-records kept --before=-1": "would be 2", "group delete g": "would delete",
+                        "topic delete __consumer_offsets --force": "would delete"}.items():
+        check(words in troupe(broker, *line.split(), "--dry-run"), line)
+    for line in ("topic delete nothing", "group delete nothing", "topic delete-records kept --before=9"):
+        refused(broker, *line.split(), "--dry-run")
+    for line in ("delete kept __consumer_offsets", "delete-records __consumer_offsets --before=end"):
+        check("--force" in refused(broker, "topic", *line.split()), line)
+    check_equal(troupe(broker, "consume", "kept", "-o", 0, "-e"), "a\nb\nc\n", "records")
+    check_equal(troupe(broker, "group", "list", "-l").splitlines()[1].split(), ["g", "Empty", "0", "2", "1"], "the group")
+
+
+@cases.case
+def broker_configs_are_altered(broker):
+    broker.create_topic("inheriting")
+    troupe(broker, "cluster", "config", "alter", "--config", "log_retention_ms=2h")
+    troupe(broker, "cluster", "config", "alter", "--config", "log.retention.ms=3h", "--dry-run")
+    check_equal(options_of(broker, "inheriting")["retention.ms"]["value"], "7200000", "the topic's retention")
+    sources = {c["name"]: c["source"] for c in broker.command("cluster", "config", "describe", "--broker", 1)}
+    check_equal(sources["log.retention.ms"], "cluster", "the source")
+    check("no.such" in refused(broker, "cluster", "config", "alter", "-c", "no.such=1"), "an unknown config")
+    troupe(broker, "cluster", "config", "alter", "--reset", "log.retention.ms")
+    check_equal(broker.command("cluster", "config", "describe"), [], "overrides")
+
+
+@cases.case
+def status_reads_only_whole_http_responses(broker):
+    def admin_part(response):
+        def serve():
+            with listener, listener.accept()[0] as connection:
+                connection.recv(4096)
+                connection.sendall(response)
+        listener = socket.create_server(("127.0.0.1", 0))
+        address = f"127.0.0.1:{listener.getsockname()[1]}"
+        threading.Thread(target=serve, daemon=True).start()
+        return json.loads(troupe(broker, "status", "--json", "--admin", address, code=None)).get("admin")
+
+    body = b'\r\n\r\n{"live":true}'
+    for head in (b"HTTP/1.1 200 OK\r\nContent-Length: 13", b"HTTP/1.0 503 Service Unavailable"):
+        check(admin_part(head + body)["live"], head)
+    for bad in (b"", b"HTTP/1.1 200 OK\r\n", b"HTTP/1.1 abc" + body, b"SSH-2.0-OpenSSH" + body, b"HTTP/1.1 200 OK\r\ncontent-LENGTH:  99" + body):
+        check_equal(admin_part(bad), None, bad)
+
+
+@cases.case
+def a_missing_broker_is_named_and_worked_around(broker):
+    with cluster.Cluster(broker.folder / "three", settings={"auto_leader_rebalance_enable": "false"}) as nodes:
+        check("warning: with 2 replicas" in refused(nodes, "topic", "create", "two", "-r", 2, "-p", 3, code=0), "two replicas")
+        check_equal(refused(nodes, "topic", "create", "lax", "-r", 2, "-c", "min.insync.replicas=1", code=0), "", "warnings")
+        placed = {number: replicas for number, (_, replicas, _) in nodes.ask(lambda c: c.replicas("two")).items()}
+        blocked = next(number for number in placed if placed[number][0] == 3)
+        spared = next(number for number in placed if 3 not in placed[number])
+        nodes.member(3).stop()
+        process.wait_until(lambda: nodes.brokers() == 2, 20, "two brokers")
+        said = refused(nodes, "status", "--admin=none")
+        check(f"node 3 at {nodes.member(3).address} is offline" in said and "2 partitions are below min.insync.replicas" in said, said)
+        check(["two", "3", "2", "2", "0"] in map(str.split, troupe(nodes, "topic", "list", "-l").splitlines()), "the detailed list")
+        said = run("produce", "two", "-p", blocked, "--delivery-timeout=2s", "-b", nodes.address, input=b"x\n", code=1)[1]
+        check("min.insync.replicas" in said, said)
+        check("PREFERRED_LEADER_NOT_AVAILABLE" in refused(nodes, "cluster", "elect-leaders", "two"), "an election without the broker")
+
+        check_equal(nodes.ask(lambda c: c.reassign("two", spared, [1, 3])), 0, "a move that cannot finish")
+        check("would cancel" in troupe(nodes, "cluster", "reassign", "--cancel", "--dry-run"), "a dry run")
+        check_equal(rows(troupe(nodes, "cluster", "reassign", "--cancel", "--json")), [{"topic": "two", "partition": spared, "ok": True}], "cancelled")
+        check("no reassignment" in troupe(nodes, "cluster", "reassign", "--cancel"), "nothing left")
+
+        nodes.member(3).start()
+        process.wait_until(lambda: "elected" in troupe(nodes, "cluster", "elect-leaders", "two", "-p", blocked, code=None), 30, "an election", 0.2)
+        process.wait_until(lambda: nodes.leaders("two")[blocked] == 3, 10, "the preferred leader")
+
+
+if __name__ == "__main__":
+    with node.Node(process.workdir("cli-operator"), settings={"admin_listener": "off"}) as started:
+        main(cases, started)
