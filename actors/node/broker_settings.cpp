@@ -59,6 +59,24 @@ std::string listeners_text(const config::node_options& options, bool advertised)
   return text;
 }
 
+void add_listener_settings(broker_settings_maker& maker, const config::node_options& options) {
+  using o = config::node_options;
+  maker.set("listeners", listeners_text(options, false));
+  maker.set("advertised.listeners", listeners_text(options, true));
+  maker.add("max.connections", &o::connections_max);
+  maker.add("connections.max.idle.ms", &o::connections_max_idle_ms);
+  maker.add("socket.request.max.bytes", &o::socket_request_max_bytes);
+  maker.add("connections.max.reauth.ms", &o::connections_max_reauth_ms);
+  maker.add("max.connections.per.ip", &o::max_connections_per_ip);
+  maker.add("max.connections.per.ip.overrides", &o::max_connections_per_ip_overrides);
+  maker.add("num.io.threads", &o::num_io_threads);
+  maker.add("num.network.threads", &o::num_network_threads);
+  std::string protocols;
+  for (const auto& listener : config::effective_listeners(options))
+    protocols += (protocols.empty() ? "" : ",") + listener.name + ':' + listener.protocol;
+  maker.set("listener.security.protocol.map", protocols);
+}
+
 } // namespace
 
 metadata::broker_settings broker_settings_of(const config::node_options& options) {
@@ -108,9 +126,6 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.add("transactional.id.expiration.ms", &o::transactional_id_expiration_ms);
   maker.add("transaction.state.log.num.partitions", &o::transaction_state_log_num_partitions);
   maker.add("transaction.state.log.replication.factor", &o::transaction_state_log_replication_factor);
-  maker.add("max.connections", &o::connections_max);
-  maker.add("connections.max.idle.ms", &o::connections_max_idle_ms);
-  maker.add("socket.request.max.bytes", &o::socket_request_max_bytes);
   maker.add("fetch.max.bytes", &o::fetch_max_bytes);
   maker.add("max.incremental.fetch.session.cache.slots", &o::max_incremental_fetch_session_cache_slots);
   maker.add("journal.file.bytes", &o::journal_file_bytes);
@@ -126,8 +141,7 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.set("broker.id", std::to_string(options.node_id));
   maker.set("log.dir", options.data_directory);
   maker.set("log.dirs", options.data_directory);
-  maker.set("listeners", listeners_text(options, false));
-  maker.set("advertised.listeners", listeners_text(options, true));
+  add_listener_settings(maker, options);
   maker.set("process.roles", options.is_broker() && options.is_controller() ? "broker,controller" : options.roles);
   maker.made.set.insert(options.broker_configs.begin(), options.broker_configs.end());
   return maker.made;
