@@ -20,6 +20,13 @@ result<void> check_servers(const remote_options& o) {
   return {};
 }
 
+result<void> check_security(const security::client_security& settings) {
+  auto checked = validate(settings).and_then([&] { return link_security{settings}.tls; });
+  if (!checked)
+    return fail(errc::invalid_argument, "security: " + checked.error().detail);
+  return {};
+}
+
 } // namespace
 
 result<void> check(const remote_options& o) {
@@ -32,8 +39,7 @@ result<void> check(const remote_options& o) {
   all.add(in_range("reconnect_backoff_max_ms", o.reconnect_backoff_max_ms, o.reconnect_backoff_ms, hour_ms));
   all.add(in_range("metadata_max_age_ms", o.metadata_max_age_ms, 1, day_ms));
   all.add(in_range("buffer_memory_bytes", o.buffer_memory_bytes, 1, 64 * limits::gib));
-  all.add(validate(o.security));
-  all.add(link_security{o.security}.tls.map([](const auto&) {}));
+  all.add(check_security(o.security));
   return all.outcome();
 }
 

@@ -39,6 +39,11 @@ const wrong_value wrong[] = {
     {"metadata_max_age_ms", [](r& o) { o.metadata_max_age_ms = 86'400'001; }},
     {"buffer_memory_bytes", [](r& o) { o.buffer_memory_bytes = 0; }},
     {"buffer_memory_bytes", [](r& o) { o.buffer_memory_bytes = std::size_t{64} * limits::gib + 1; }},
+    {"security", [](r& o) { o.security.protocol = security::security_protocol::sasl_ssl; }},
+    {"security",
+     [](r& o) {
+       o.security = {security::security_protocol::ssl, "-----BEGIN nothing"};
+     }},
 };
 
 } // namespace
@@ -49,7 +54,7 @@ CAF_TEST(every option is refused by its name when it is out of range) {
   remote_options good;
   CAF_CHECK(check(good).has_value());
   // Another field does not compile here, and wants its rows above.
-  [[maybe_unused]] auto& [servers, id, connect, request, backoff, backoff_max, age, buffer] = good;
+  [[maybe_unused]] auto& [servers, id, connect, request, backoff, backoff_max, age, buffer, secured] = good;
   for (auto& one : wrong) {
     remote_options options;
     one.set(options);
