@@ -66,6 +66,8 @@ bool is_loopback(std::string_view host) {
 
 std::optional<std::string> canonical_ip(const std::string& host) {
   constexpr std::size_t mapped_prefix_bytes = 12;
+  if (host.find('\0') != std::string::npos)
+    return std::nullopt;
   in6_addr raw{};
   std::array<char, INET6_ADDRSTRLEN> text{};
   if (::inet_pton(AF_INET, host.c_str(), &raw) == 1)

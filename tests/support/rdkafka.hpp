@@ -10,6 +10,7 @@
 #include <initializer_list>
 #include <map>
 #include <memory>
+#include <sstream>
 #include <string>
 #include <utility>
 
@@ -32,11 +33,17 @@ using message = std::unique_ptr<rd_kafka_message_t, handle_end>;
 }
 
 /// RDKAFKA_DEBUG=eos,msg,... in the environment makes every client talk.
+/// RDKAFKA_PROPERTIES adds properties, one KEY=VALUE per line.
 inline rd_kafka_conf_t* settings(std::initializer_list<std::pair<const char*, std::string>> values) {
   auto* conf = rd_kafka_conf_new();
   char error[512];
   for (const auto& [key, value] : values)
     if (rd_kafka_conf_set(conf, key, value.c_str(), error, sizeof error) != RD_KAFKA_CONF_OK)
+      give_up(error);
+  const char* more = std::getenv("RDKAFKA_PROPERTIES");
+  std::istringstream lines{more ? more : ""};
+  for (std::string key, value; std::getline(lines, key, '=') && std::getline(lines, value);)
+    if (rd_kafka_conf_set(conf, key.c_str(), value.c_str(), error, sizeof error) != RD_KAFKA_CONF_OK)
       give_up(error);
   if (const char* debug = std::getenv("RDKAFKA_DEBUG")) {
     rd_kafka_conf_set(conf, "debug", debug, error, sizeof error);

@@ -73,7 +73,7 @@ CAF_TEST(a later subscriber is told of now) {
   peer_node two{settings_of(2)};
   CAF_REQUIRE(dials(one, two));
   auto late = std::make_shared<inbox>();
-  auto subscriber = one.system().spawn(record, late);
+  auto subscriber = one.system().spawn(peer::record, late);
   caf::anon_send(one.gate(), peer_subscription{peer_service::controller, subscriber});
   CAF_CHECK(late->wait_for(two.id(), true));
   two.send(one.id(), peer_service::controller, "only for the controller");

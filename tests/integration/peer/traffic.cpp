@@ -167,7 +167,7 @@ CAF_TEST(a subscriber that died costs its messages and nothing else) {
   peer_node one{settings_of(1)};
   peer_node two{settings_of(2)};
   CAF_REQUIRE(dial_and_wait(one, two));
-  auto doomed = two.system().spawn(record, std::make_shared<inbox>());
+  auto doomed = two.system().spawn(peer::record, std::make_shared<inbox>());
   caf::anon_send(two.gate(), peer_subscription{peer_service::replication, doomed});
   caf::anon_send_exit(doomed, caf::exit_reason::kill);
   auto body = body_of(100'000, 'a');

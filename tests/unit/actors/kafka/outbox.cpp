@@ -61,3 +61,28 @@ CAF_TEST(a fetched answer is the same in one piece and in many) {
   }
   CAF_CHECK(spliced > 100);
 }
+
+CAF_TEST(gathered responses survive partial writes) {
+  random_source random{8};
+  kafka::outbox box;
+  for (int round = 0; round < 50; ++round) {
+    std::vector<char> whole;
+    for (auto count = 1 + random.below(3); count > 0; --count) {
+      auto response = make_response(random);
+      wire::append_response(7, 12, response, whole);
+      box.fill([&](auto& own, auto& splices) { wire::append_response(7, 12, response, own, &splices); });
+    }
+    std::string written;
+    while (!box.empty()) {
+      std::vector<std::string_view> parts(1 + random.below(5));
+      parts.resize(box.gather(parts, 1 + random.below(30'000)));
+      std::string offered;
+      for (auto part : parts)
+        offered += part;
+      offered.resize(random.below(offered.size() + 1));
+      box.consume(offered.size());
+      written += offered;
+    }
+    CAF_REQUIRE(written == std::string(whole.begin(), whole.end()));
+  }
+}

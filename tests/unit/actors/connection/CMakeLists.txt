@@ -1,0 +1,1 @@
+troupe_test(connection ROOMS actors/kafka actors/remote actors/security config)

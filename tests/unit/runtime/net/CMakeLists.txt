@@ -1,0 +1,1 @@
+troupe_test(net ROOMS runtime/net runtime/security)
