@@ -1,3 +1,4 @@
 troupe_library(actors/testing
-  DEPENDS actors/simulated actors/interface actors/node config runtime/base runtime/record runtime/simulated
+  DEPENDS actors/admin_client actors/application actors/builtin actors/remote runtime/wire
+          actors/simulated actors/interface actors/node config runtime/base runtime/record runtime/simulated
   LINK spdlog::spdlog)

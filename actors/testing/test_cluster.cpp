@@ -1,0 +1,266 @@
+#include <troupe/test_cluster.hpp>
+
+#include "actors/builtin/builtin_actors.hpp"
+#include "actors/interface/native_stream.hpp"
+#include "actors/remote/cluster_connection.hpp"
+#include "actors/testing/simulated_process.hpp"
+#include "actors/testing/virtual_runtime.hpp"
+#include "config/topology.hpp"
+#include "runtime/base/check.hpp"
+#include "runtime/wire/alter_configs.hpp"
+
+#include <list>
+
+namespace troupe::testing {
+
+namespace {
+
+constexpr std::chrono::minutes operation_limit{2};
+constexpr std::chrono::milliseconds condition_interval{10};
+/// Kafka's 50 would make every test slower and show nothing more.
+constexpr std::int32_t internal_topic_partitions = 3;
+
+template <class T>
+void or_throw(const result<T>& outcome) {
+  if (!outcome)
+    throw std::runtime_error{outcome.error().detail};
+}
+
+config::topology read_topology(const test_cluster_options& options) {
+  auto request = config::with_topic_checks({});
+  auto read = options.file.empty() ? config::parse_topology(options.topology, "topology", request)
+                                   : config::load_topology(options.file, request);
+  if (!read)
+    throw std::runtime_error{read.error().front().message()};
+  auto types = options.actors;
+  add_builtin_actors(types, read->nodes.front());
+  for (const auto& [actor, places] : read->actors)
+    if (!types.types().contains(actor.type))
+      throw std::runtime_error{config::mistake{places.of("type"), "unknown actor type '" + actor.type + "'",
+                                               "add it to test_cluster_options::actors"}
+                                   .message()};
+  return std::move(*read);
+}
+
+struct simulated_host {
+  simulated_host(const config::node_options& given, virtual_runtime& runtime, simulated::simulated_network& network,
+                 int index)
+      : options(on_small_disk(given)), number(index), disk(runtime.random.next()),
+        process(runtime.jobs, index, &network) {
+    for (auto count : {&config::node_options::offsets_topic_num_partitions,
+                       &config::node_options::transaction_state_log_num_partitions})
+      if (options.*count == config::node_options{}.*count)
+        options.*count = internal_topic_partitions;
+  }
+
+  node_id id() const { return node_id{options.node_id}; }
+
+  config::node_options options;
+  int number;
+  test::simulated_file_system disk;
+  simulated_process process;
+};
+
+} // namespace
+
+class test_cluster::parts {
+public:
+  parts(test_cluster_options options, const config::topology& topology)
+      : types(std::make_shared<application>(std::move(options.actors))), runtime(options.seed, options.log_level),
+        network(runtime.system, options.seed, {}) {
+    for (const auto& node : topology.nodes)
+      hosts.emplace_back(node, runtime, network, static_cast<int>(hosts.size()));
+    acceptor = runtime.system.spawn(
+        [this]() -> caf::behavior { return {[this](const open_stream& request) { connect(request); }}; });
+    connection = remote::connect_in_node(runtime.system, acceptor, security::principal::internal());
+    auto access = connection->access();
+    access.clock = &runtime.clock;
+    access.run_until = std::bind_front(&virtual_runtime::run_until, &runtime);
+    outside.emplace(access);
+  }
+
+  ~parts() {
+    outside.reset();
+    connection.reset();
+    caf::anon_send_exit(acceptor, caf::exit_reason::user_shutdown);
+    for (auto& one : hosts)
+      one.process.crash();
+    runtime.wind_down();
+  }
+
+  simulated_host& host(std::string_view name) {
+    auto found = std::ranges::find_if(hosts, [name](const auto& one) { return one.options.name == name; });
+    if (found == hosts.end())
+      throw std::runtime_error{"the topology has no node '" + std::string{name} + "'"};
+    return *found;
+  }
+
+  void connect(open_stream request) {
+    std::vector<const simulated_host*> candidates;
+    for (const auto& one : hosts)
+      if (one.options.is_broker() && one.process.access() && !runtime.jobs.is_paused(one.number)
+          && (request.broker < node_id{0} || request.broker == one.id()))
+        candidates.push_back(&one);
+    if (candidates.empty())
+      return caf::anon_send(request.client, stream_frame::closing("the node is not running"));
+    const auto& chosen = *candidates[runtime.random.below(candidates.size())];
+    request.broker = chosen.id();
+    caf::anon_send(chosen.process.access()->native_listener, std::move(request));
+  }
+
+  std::shared_ptr<const application> types;
+  virtual_runtime runtime;
+  simulated::simulated_network network;
+  std::list<simulated_host> hosts;
+  caf::actor acceptor; ///< stands for the network between the client and the brokers
+  std::optional<remote::cluster_connection> connection;
+  std::optional<cluster> outside;
+  std::map<std::string, actor_definition> definitions;
+};
+
+test_cluster::test_cluster(test_cluster_options options) {
+  auto topology = read_topology(options);
+  parts_ = std::make_unique<parts>(std::move(options), topology);
+  for (const auto& node : nodes())
+    start(node);
+  for (const auto& one : parts_->hosts)
+    if (!run_until([&] { return one.process.access() != nullptr; }))
+      throw std::runtime_error{"node " + one.options.name
+                               + " did not start: " + one.process.end_reason().value_or("timed out")};
+  admin_client admin{client()};
+  auto brokers = std::ranges::count_if(topology.nodes, &config::node_options::is_broker);
+  run_until([&] { return std::ssize(admin.live_brokers().value_or(admin_client::broker_ids{})) == brokers; });
+  for (const auto& topic : topology.topics)
+    or_throw(admin.create_topic({topic.name,
+                                 topic.partitions,
+                                 static_cast<std::int16_t>(topic.replication_factor),
+                                 {topic.options.begin(), topic.options.end()}}));
+  for (const auto& actor : topology.actors)
+    define(actor.definition);
+}
+
+test_cluster::~test_cluster() = default;
+
+const cluster& test_cluster::client() const { return *parts_->outside; }
+
+// --- records and actors ---
+
+void test_cluster::write(std::string_view topic, const std::vector<std::pair<std::string, std::string>>& records) {
+  producer writer{client()};
+  for (const auto& [key, value] : records)
+    writer.send(topic, key, value);
+  or_throw(writer.flush());
+}
+
+std::vector<message> test_cluster::records(const std::string& topic) {
+  std::vector<message> all;
+  subscription whole{.topics = {topic}, .until_end = true};
+  whole.fetching.isolation = client::isolation_level::read_committed;
+  or_throw(client().consume(whole, [&all](const message& one) { all.push_back(one); }).wait(operation_limit));
+  std::ranges::stable_sort(all, {}, &message::partition);
+  return all;
+}
+
+actor_definition test_cluster::definition(const std::string& actor) const {
+  if (!parts_->definitions.contains(actor))
+    throw std::runtime_error{"there is no actor '" + actor + "'"};
+  return parts_->definitions.at(actor);
+}
+
+void test_cluster::define(const actor_definition& actor) {
+  wire::alter_configs_request request;
+  auto& resource = request.resources.emplace_back();
+  resource.resource_type = static_cast<std::int8_t>(metadata::resource_kind::actor);
+  resource.resource_name = actor.name;
+  for (const auto& [key, value] : to_configs(actor))
+    resource.configs.push_back({key, value});
+  auto response = admin_client{client()}.call_any<wire::alter_configs_response>(request);
+  or_throw(response);
+  or_throw(kafka_result(response->responses.at(0).error_code, response->responses.at(0).error_message));
+  parts_->definitions[actor.name] = actor;
+}
+
+std::vector<placed_instance> test_cluster::instances(std::string_view actor) const {
+  std::vector<placed_instance> all;
+  for (const auto& one : parts_->hosts)
+    if (const auto* access = one.process.access())
+      for (const auto& report : access->sessions.workers->reports())
+        for (const auto& instance : report.instances)
+          if (report.node == one.options.node_id && instance.actor == actor)
+            all.push_back({instance, report.name});
+  std::ranges::stable_sort(all, {}, &instance_status::instance);
+  return all;
+}
+
+// --- time ---
+
+void test_cluster::advance(std::chrono::milliseconds time) { parts_->runtime.advance(time); }
+
+std::chrono::milliseconds test_cluster::now() const { return std::chrono::milliseconds{parts_->runtime.clock.ms()}; }
+
+bool test_cluster::run_until(const std::function<bool()>& done, std::chrono::milliseconds limit) {
+  for (auto end = now() + limit; !done(); advance(condition_interval))
+    if (now() >= end)
+      return false;
+  return true;
+}
+
+// --- faults ---
+
+std::vector<std::string> test_cluster::nodes() const {
+  std::vector<std::string> names;
+  for (const auto& one : parts_->hosts)
+    names.push_back(one.options.name);
+  return names;
+}
+
+bool test_cluster::is_running(std::string_view node) const {
+  const auto& process = parts_->host(node).process;
+  return process.root() && !process.end_reason();
+}
+
+void test_cluster::kill(std::string_view node) { CHECK(parts_->host(node).process.crash(), "killed actors end"); }
+
+void test_cluster::power_cut(std::string_view node) {
+  CHECK(parts_->host(node).process.crash(&parts_->runtime.random), "killed actors end");
+}
+
+void test_cluster::stop(std::string_view node) {
+  parts_->host(node).process.stop();
+  if (!run_until([&] { return !is_running(node); }))
+    throw std::runtime_error{"node " + std::string{node} + " did not stop"};
+  kill(node);
+}
+
+void test_cluster::start(std::string_view node) {
+  if (is_running(node))
+    return;
+  kill(node);
+  auto& host = parts_->host(node);
+  node_ports ports{nullptr, &parts_->runtime.clock, parts_->runtime.random.next()};
+  ports.actor_types = parts_->types;
+  or_throw(host.process.start(host.options, host.disk, std::move(ports)));
+}
+
+void test_cluster::cut(std::string_view node, std::string_view other) {
+  parts_->network.cut(parts_->host(node).id(), parts_->host(other).id());
+}
+
+void test_cluster::isolate(std::string_view node) {
+  for (const auto& other : nodes())
+    if (other != node)
+      cut(node, other);
+}
+
+void test_cluster::freeze(std::string_view node) {
+  isolate(node); // real links time out too
+  parts_->runtime.jobs.pause(parts_->host(node).number);
+}
+
+void test_cluster::heal() {
+  parts_->network.heal_all();
+  for (const auto& one : parts_->hosts)
+    parts_->runtime.jobs.go_on(one.number);
+}
+
+} // namespace troupe::testing
