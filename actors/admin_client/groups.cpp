@@ -1,6 +1,7 @@
 // The admin client's consumer group calls.
 #include "actors/admin_client/routing.hpp"
 #include "runtime/client/consumer_protocol.hpp"
+#include "runtime/wire/consumer_group_describe.hpp"
 #include "runtime/wire/delete_groups.hpp"
 #include "runtime/wire/describe_groups.hpp"
 #include "runtime/wire/list_groups.hpp"
@@ -31,6 +32,38 @@ admin_client::group_member to_group_member(const wire::describe_groups_response:
   return member;
 }
 
+admin_client::group_member to_group_member(const wire::consumer_group_describe_response::described_member& from) {
+  admin_client::group_member member{from.member_id, from.instance_id, from.client_id, from.client_host, {}};
+  for (const auto& topic : from.assignment.topic_partitions)
+    for (auto partition : topic.partitions)
+      member.assignment[topic.topic_name].emplace_back(partition);
+  return member;
+}
+
+template <class Response, class Request>
+result<admin_client::group_info> describe_group_with(admin_client& admin, const std::string& group) {
+  typename Response::described_group found;
+  auto take = [&](const Response& response) {
+    return only_entry_error(response.groups).and_then([&] {
+      found = response.groups.front();
+      auto is_unknown = found.group_state == "Dead"; // how DescribeGroups says it before version 6
+      return is_unknown ? retriable_result(wire::number(wire::error_code::group_id_not_found)) : result<void>{};
+    });
+  };
+  auto coordinator =
+      admin_routing{admin}.to_coordinator<Response>(coordinator_type::group, group, Request{{group}}, take);
+  if (!coordinator)
+    return fail(std::move(coordinator));
+  std::vector<admin_client::group_member> members;
+  for (const auto& member : found.members)
+    members.push_back(to_group_member(member));
+  if constexpr (Request::api == wire::api_key::describe_groups)
+    return admin_client::group_info{
+        {group, found.group_state, found.protocol_type}, found.protocol_data, *coordinator, members};
+  else
+    return admin_client::group_info{{group, found.group_state, "consumer"}, found.assignor_name, *coordinator, members};
+}
+
 } // namespace
 
 result<std::vector<admin_client::group_listing>> admin_client::list_groups() {
@@ -46,24 +79,12 @@ result<std::vector<admin_client::group_listing>> admin_client::list_groups() {
 }
 
 result<admin_client::group_info> admin_client::describe_group(const std::string& group) {
-  group_info info;
-  auto take = [&](const wire::describe_groups_response& response) -> result<void> {
-    if (auto good = only_entry_error(response.groups); !good)
-      return good;
-    const auto& found = response.groups.front();
-    if (found.group_state == "Dead") // how versions before 6 say it
-      return retriable_result(wire::number(wire::error_code::group_id_not_found));
-    info = {{group, found.group_state, found.protocol_type}, found.protocol_data, -1, {}};
-    for (const auto& member : found.members)
-      info.members.push_back(to_group_member(member));
-    return {};
-  };
-  auto coordinator = admin_routing{*this}.to_coordinator<wire::describe_groups_response>(
-      coordinator_type::group, group, wire::describe_groups_request{{group}, false}, take);
-  if (!coordinator)
-    return fail(std::move(coordinator));
-  info.coordinator = *coordinator;
-  return info;
+  auto classic = describe_group_with<wire::describe_groups_response, wire::describe_groups_request>(*this, group);
+  if (classic || classic.error() != errc::not_found)
+    return classic;
+  auto consumer =
+      describe_group_with<wire::consumer_group_describe_response, wire::consumer_group_describe_request>(*this, group);
+  return !consumer && consumer.error() == errc::unsupported_version ? classic : consumer;
 }
 
 result<void> admin_client::delete_group(const std::string& group) {

@@ -213,7 +213,7 @@ void record_reader::check_cluster() {
   auto served = [&] {
     if (ends_.empty())
       return probe.committed_offsets(options_.group.value_or("")).map(ignore);
-    const auto& one = ends_.begin()->first;
+    const auto& one = std::next(ends_.begin(), checks_++ % std::ssize(ends_))->first; // any live leader will do
     return select_partitions(probe, one.topic, {one.partition.value()})
         .and_then([&](const topic_info& topic) { return probe.list_offsets(topic, admin_client::latest); })
         .map(ignore);

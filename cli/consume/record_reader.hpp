@@ -66,6 +66,7 @@ private:
   std::int64_t commit_at_ms_ = 0;
   std::int64_t active_at_ms_ = monotonic_ms();
   std::int64_t checked_at_ms_ = 0;
+  std::int64_t checks_ = 0;
 };
 
 } // namespace troupe::command

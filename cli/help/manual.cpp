@@ -113,7 +113,7 @@ std::string configuration_text() {
 } // namespace
 
 std::string manual_page(const CLI::App& program, const std::string& version) {
-  std::string text = ".TH TROUPE 1 \"\" \"troupe " + version + "\" \"User Commands\"\n";
+  std::string text = ".TH TROUPE 1 \"\" \"troupe " + version + "\" \"User Commands\"\n.ad l\n";
   text += heading("NAME") + "troupe \\- event\\-streaming node for Kafka clients, and its tools\n";
   text += heading("SYNOPSIS") + ".B troupe\n.I COMMAND\n.RI [ ARGUMENTS ...]\n";
   text += heading("DESCRIPTION") + escaped(program.get_description()) + '\n';

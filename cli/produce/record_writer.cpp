@@ -102,10 +102,14 @@ void record_writer::settle(const client::delivery& done) {
 std::string failure_text(const client::delivery& failed) {
   auto text = sentence_of(failed.what);
   if (failed.what == errc::timed_out)
-    text = "not acknowledged within --delivery-timeout: " + text;
+    text = "not acknowledged: " + text;
   else if (auto name = wire::name(wire::to_error_code(failed.what.code));
            text.find(name) == text.npos && failed.what != errc::permission_denied)
     text = name + ": " + text;
+  if (text.find(sentence(errc::not_enough_replicas)) != text.npos)
+    text += " for min.insync.replicas, by default a majority of the replicas (see `troupe status`)";
+  if (failed.what == errc::too_large)
+    text += " (see the topic's max.message.bytes; the request limit is 100 MiB)";
   return text + (failed.may_be_written ? "; it may have been written" : "");
 }
 

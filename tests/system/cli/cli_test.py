@@ -253,7 +253,7 @@ def status_says_what_there_is(broker):
     if disk:
         check(disk[0]["total_bytes"] >= disk[0]["usable_bytes"] > 0, disk)
     check("health" in troupe(broker, "status"), "text")
-    check("cannot connect to 127.0.0.1:1: Connection refused; specify" in run("status", "--server", "127.0.0.1:1", code=1)[1], "nobody there")
+    check("127.0.0.1:1: cannot connect to the broker: Connection refused; specify" in run("status", "--server", "127.0.0.1:1", code=1)[1], "nobody there")
 
 
 @cases.case
@@ -305,7 +305,7 @@ _troupe; printf '%s\\n' "${{COMPREPLY[@]}}"
 
     check_equal(completed("troupe topic al"), ["alter"], "a command")
     check_equal(completed("troupe consume num"), ["numbers"], "a topic of the running node")
-    check_equal(completed("troupe consume --until"), ["--until-end"], "an option")
+    check_equal(completed("troupe consume --until-"), ["--until-end"], "an option")
     check_equal(completed("troupe produce x --acks=a"), ["all"], "behind '='")
     check_equal(completed("troupe topic alter x -o retention.m"), ["compopt -o nospace", "retention.ms="], "an option of topics")
     check_equal(completed("troupe consume --server 127.0.0.1:1 num"), [""], "nobody there")

@@ -1,13 +1,15 @@
 """Aliases, guards and diagnoses of the command line."""
 import json
+import shutil
 import socket
 import threading
 
 from cli import cases, options_of, refused, rows, run, troupe
 import cluster
+import group_wire
 import node
 import process
-from report import check, check_equal, main
+from report import Skip, check, check_equal, main
 
 
 @cases.case
@@ -52,6 +54,30 @@ def deletions_can_be_rehearsed(broker):
         check("--force" in refused(broker, "topic", *line.split()), line)
     check_equal(troupe(broker, "consume", "kept", "-o", 0, "-e"), "a\nb\nc\n", "records")
     check_equal(troupe(broker, "group", "list", "-l").splitlines()[1].split(), ["g", "Empty", "0", "2", "1"], "the group")
+
+
+@cases.case
+def a_group_of_the_consumer_protocol_is_described(broker):
+    with broker.connect() as connection:
+        group_wire.heartbeat(connection, "modern", "m", 0, **group_wire.joining(broker.create_topic("shared", 2)))
+    group, = broker.command("group", "describe", "modern")
+    check_equal([(p["partition"], p["member"]) for p in group["partitions"]], [(0, "m"), (1, "m")], "the assignment")
+    check("has 1 member" in refused(broker, "group", "reset-offsets", "modern", "--to=end"), "a reset with a member")
+
+
+@cases.case
+def zsh_completes(broker):
+    if not shutil.which("zsh"):
+        raise Skip("no zsh")
+    broker.create_topic("completed")
+    script = r"""zmodload zsh/zpty
+        zpty shell zsh -f
+        zpty -w shell "path=(${1:h} \$path); autoload compinit; compinit -uD; source <(troupe completion zsh); echo ready\$?"
+        zpty -r shell seen '*ready0*'
+        zpty -w shell $'troupe topic al\tcompl\t-o retention.m\t1h'
+        zpty -r shell seen '*altered*'"""
+    process.run(["zsh", "-fc", script, "zsh", node.BINARY], env={"TROUPE_SERVER": broker.address, "TERM": "vt100"})
+    check_equal(options_of(broker, "completed")["retention.ms"]["value"], "3600000", "the effect of the completed command")
 
 
 @cases.case

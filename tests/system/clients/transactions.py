@@ -25,7 +25,7 @@ PROGRAMS = {
     "librdkafka_2_0_2": lambda: python_program(environment("confluent-2.0.2", ["confluent-kafka==2.0.2"]), "confluent_kafka", None, "transact"),
     "sarama": lambda: [go_binary("transactor")],
 }
-FENCED = "fenced|old epoch|producer.?epoch"
+FENCED = "fenced|old epoch|producer.?epoch|code = 90"  # sarama has no name for PRODUCER_FENCED
 SETTINGS = {"group_initial_rebalance_delay_ms": 0, "offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 3}
 
 

@@ -213,8 +213,9 @@ CAF_TEST(nobody at the address) {
   // Port 1 is never ours.
   auto nobody = run({"topic", "list", "--server", "127.0.0.1:1"});
   CAF_CHECK_EQUAL(nobody.code, 1);
-  CAF_CHECK_EQUAL(nobody.err, "troupe: cannot connect to 127.0.0.1:1: Connection refused; specify another broker with "
-                              "--server, or start one with `troupe node`\n");
+  CAF_CHECK_EQUAL(nobody.err,
+                  "troupe: 127.0.0.1:1: cannot connect to the broker: Connection refused; specify another broker with "
+                  "--server, or start one with `troupe node`\n");
   // A name behind the address is no address.
   CAF_CHECK_EQUAL(run({"topic", "create", "--server", "127.0.0.1:1", "orders"}).err, nobody.err);
 }
