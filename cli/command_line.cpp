@@ -30,6 +30,8 @@ std::string usage_problem(const CLI::App& command, const CLI::ParseError& wrong)
 void add_all_commands(CLI::App& app, invocation& chosen) {
   add_node_command(app, chosen);
   add_up_command(app, chosen);
+  add_topology_commands(app, chosen);
+  add_actor_commands(app, chosen);
   add_cluster_commands(app, chosen);
   add_status_command(app, chosen);
   add_topic_commands(app, chosen);

@@ -1,6 +1,7 @@
 #include "cli/config/cluster_file.hpp"
 
-#include "cli/topic/topic_settings.hpp"
+#include "actors/builtin/builtin_actors.hpp"
+#include "cli/program.hpp"
 #include "config/listener.hpp"
 
 #include <ostream>
@@ -8,7 +9,15 @@
 namespace troupe::command {
 
 config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request) {
-  return config::load_topology(path, config::with_topic_checks(std::move(request)));
+  auto file = config::load_topology(path, config::with_topic_checks(std::move(request)));
+  config::mistakes found;
+  if (file)
+    for (auto& actor : file->actors)
+      if (!program_types().types().contains(actor.definition.type))
+        config::append(found, check_builtin_actor(actor));
+  if (!found.empty())
+    return tl::unexpected(std::move(found));
+  return file;
 }
 
 std::optional<config::address> client_address(const config::node_options& node) {

@@ -3,6 +3,7 @@
 #include "cli/common/json.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/config/option_listing.hpp"
+#include "cli/topology/file_arguments.hpp"
 #include "config/kafka_names.hpp"
 
 #include <ostream>
@@ -14,6 +15,7 @@ namespace {
 struct config_arguments {
   std::string word;
   std::string file;
+  config::topology_request request;
   bool as_markdown = false;
   bool is_json = false;
 };
@@ -41,7 +43,7 @@ std::string to_json(const config::mistake& wrong) {
 }
 
 int check_file(const config_arguments& arguments, const streams& to) {
-  auto options = load_cluster_file(arguments.file);
+  auto options = load_cluster_file(arguments.file, arguments.request);
   if (options) {
     report_warnings(to, *options);
     if (arguments.is_json)
@@ -83,6 +85,7 @@ void add_config_commands(CLI::App& app, invocation& chosen) {
                   "its line and column, and fails if there is one.",
                   "  troupe config check /etc/troupe/troupe.toml\n");
   check->add_option("FILE", arguments->file, "TOML configuration file")->required();
+  add_overlay_option(*check, arguments->request);
   add_json_flag(*check, arguments->is_json, "Print one JSON object per problem");
   check->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return check_file(*arguments, to); }; });

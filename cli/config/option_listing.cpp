@@ -5,6 +5,7 @@
 #include "cli/topic/topic_settings.hpp"
 #include "config/kafka_names.hpp"
 #include "config/quantity.hpp"
+#include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/topic_config.hpp"
 
 #include <algorithm>
@@ -74,6 +75,14 @@ std::vector<config::listed_option> list_topic_options() {
   return all;
 }
 
+std::vector<config::listed_option> list_actor_options() {
+  std::vector<config::listed_option> all;
+  for (auto& option : metadata::actor_options())
+    if (!metadata::is_actor_state(option.name))
+      all.emplace_back(in_words(option)).name = config::with_underscores(option.name);
+  return all;
+}
+
 /// The option in a node's file that a broker's option has its value from unless it is set; null if there is none.
 const config::listed_option* source_of(const metadata::broker_option& option) {
   static const auto all = config::list_node_options();
@@ -136,6 +145,8 @@ std::vector<option_group> list_options(std::string_view word) {
        "Dynamic broker configs, set per broker or cluster-wide with any Kafka admin client, such as kafka-configs "
        "--entity-type brokers --alter. They override the node's file, which also accepts every topic default.",
        list_broker_options()},
+      {"actor", "Options of an actor", "Under [[actor]], besides its name and its own options table.",
+       list_actor_options()},
       {"alias", "Kafka's names for options of a node", "Accepted wherever a node option is.",
        config::list_kafka_aliases()}};
   for (auto& group : groups)

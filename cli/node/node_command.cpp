@@ -2,10 +2,10 @@
 #include "actors/node/run_node.hpp"
 #include "cli/commands.hpp"
 #include "cli/config/cluster_file.hpp"
-#include "cli/node/topic_maker.hpp"
 #include "cli/program.hpp"
+#include "cli/topology/file_arguments.hpp"
+#include "cli/topology/startup_apply.hpp"
 
-#include <algorithm>
 #include <ostream>
 #include <utility>
 
@@ -25,11 +25,6 @@ const config::node_options* chosen_node(const config::topology& file, const std:
   return name.empty() && file.nodes.size() == 1 ? &file.nodes.front() : file.find(name);
 }
 
-std::size_t brokers_of(const config::topology& file) {
-  auto is_broker = [](const config::node_options& node) { return client_address(node).has_value(); };
-  return static_cast<std::size_t>(std::count_if(file.nodes.begin(), file.nodes.end(), is_broker));
-}
-
 int run_node_command(const node_arguments& arguments, const streams& to) {
   auto file = load_cluster_file(arguments.file, arguments.request);
   if (!file) {
@@ -47,11 +42,10 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
     return exit_done;
   }
   to.out.flush();
-  auto server = client_address(*options);
   // Not again when the node begins a new life: somebody may have deleted one of them.
   return run_node(*options, program_types(), [&, is_first = true]() mutable {
-    if (std::exchange(is_first, false) && server && !file->topics.empty() && !arguments.without_topics)
-      make_topics_beside(*server, {file->topics, brokers_of(*file)});
+    if (std::exchange(is_first, false) && file->declares_resources && !arguments.without_topics)
+      apply_in_background(*file, arguments.file, *options);
   });
 }
 
@@ -63,12 +57,13 @@ void add_node_command(CLI::App& app, invocation& chosen) {
       add_command(app, "node",
                   "Run a node until SIGTERM or SIGINT. Without FILE, it stores data in ./troupe-data and listens\n"
                   "for Kafka clients on 127.0.0.1:9092. `troupe config list` lists all options.\n"
-                  "Missing topics declared in FILE are created once the node is ready.",
+                  "Missing topics and actors declared in FILE are created once the node is ready.",
                   "  troupe node --data /var/lib/troupe --listen 127.0.0.1:9092 --set log_retention_ms=36h\n"
                   "  troupe node config/topologies/three-nodes.toml --name n2\n");
   node->add_option("FILE", arguments->file, "TOML configuration file, such as config/topologies/single.toml");
   node->add_option("--name", arguments->request.name, "The node to run, if the file defines several")
       ->type_name("NAME");
+  add_overlay_option(*node, arguments->request);
   auto& changes = arguments->request.changes;
   node->add_option("--data", changes.data_directory, "The data directory")->type_name("DIR");
   node->add_option("--listen", changes.listeners,
@@ -80,7 +75,8 @@ void add_node_command(CLI::App& app, invocation& chosen) {
       ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
   node->add_flag("--check", arguments->only_checks, "Validate the configuration and exit");
-  node->add_flag("--without-topics", arguments->without_topics, "Do not create the topics declared in the file");
+  node->add_flag("--without-topics", arguments->without_topics,
+                 "Do not create the topics, actors or other resources declared in the file");
   node->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_node_command(*arguments, to); }; });
 }

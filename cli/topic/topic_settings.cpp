@@ -22,14 +22,7 @@ std::string topic_option_name(std::string_view written) {
 }
 
 std::string plain_option_value(std::string_view name, std::string_view value) {
-  std::optional<std::int64_t> number;
-  if (!config::parse_integer(value)) {
-    if (is_duration(name))
-      number = config::parse_duration_ms(value);
-    else if (is_size(name))
-      number = config::parse_size_bytes(value);
-  }
-  return number ? std::to_string(*number) : std::string{value};
+  return config::plain_quantity(name, value);
 }
 
 result<topic_setting> parse_topic_setting(std::string_view text) {

@@ -16,6 +16,13 @@ constexpr std::int64_t look_interval_ms = 1000;
 /// While topics wait for the brokers that their replicas need.
 constexpr std::int64_t make_interval_ms = 200;
 constexpr std::int64_t question_timeout_ms = 1500;
+constexpr std::int64_t apply_timeout_ms = 5000;
+
+config::topology with_topics(config::topology file, std::vector<config::topic_entry> topics) {
+  file.declares_resources |= !topics.empty();
+  file.topics = std::move(topics);
+  return file;
+}
 
 void wake(int descriptor) {
   std::uint64_t one = 1;
@@ -46,12 +53,15 @@ std::vector<std::string> changes_between(const std::optional<cluster_view>& befo
   return changes;
 }
 
-cluster_watch::cluster_watch(std::vector<config::address> servers, std::vector<config::topic_entry> topics)
-    : servers_(std::move(servers)), maker_(std::move(topics), servers_.size()),
+cluster_watch::cluster_watch(std::vector<config::address> servers, std::vector<config::topic_entry> topics,
+                             config::topology other_resources, std::string command_config)
+    : servers_(std::move(servers)), command_config_(std::move(command_config)),
+      startup_(with_topics(std::move(other_resources), std::move(topics)), topology::plan_scope::additive,
+               servers_.size(), [this](const std::string& text) { tell(text); }),
       descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
       stop_descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   CHECK(descriptor_ >= 0 && stop_descriptor_ >= 0, "the kernel has eventfd");
-  now_.topics_to_make = maker_.left();
+  now_.topics_to_make = startup_.topics_left();
   if (!servers_.empty())
     thread_ = std::thread{[this] { run(); }};
 }
@@ -92,7 +102,7 @@ bool cluster_watch::pause(std::int64_t duration_ms) {
 }
 
 void cluster_watch::run() {
-  connection_arguments connection{.timeout_ms = question_timeout_ms};
+  connection_arguments connection{.timeout_ms = question_timeout_ms, .command_config = command_config_};
   for (const auto& server : servers_)
     connection.servers.push_back(to_string(server));
   auto connected = session::open(connection);
@@ -100,9 +110,9 @@ void cluster_watch::run() {
     return tell(connected.error().detail);
   do {
     look((*connected)->admin());
-    if (now().view && maker_.left() > 0)
-      make_topics((*connected)->admin());
-  } while (pause(maker_.left() == 0 && now().view ? look_interval_ms : make_interval_ms));
+    if (now().view && !startup_.is_done())
+      apply_file((*connected)->admin());
+  } while (pause(startup_.is_done() && now().view ? look_interval_ms : make_interval_ms));
 }
 
 void cluster_watch::look(admin_client& client) {
@@ -117,12 +127,12 @@ void cluster_watch::look(admin_client& client) {
     tell("cluster: " + change);
 }
 
-void cluster_watch::make_topics(admin_client& client) {
-  for (auto& one : maker_.make(client))
-    tell(std::move(one.text));
+void cluster_watch::apply_file(admin_client& client) {
+  admin_client patient{client.access(), {.timeout_ms = apply_timeout_ms}};
+  startup_.attempt(patient);
   std::lock_guard guard{mutex_};
-  now_.topic_refused = maker_.was_refused();
-  now_.topics_to_make = maker_.left();
+  now_.topic_refused = startup_.has_failed();
+  now_.topics_to_make = startup_.topics_left();
 }
 
 } // namespace troupe::command

@@ -1,9 +1,9 @@
-// Looks at a cluster that is running, on a thread of its own: makes its topics once it answers, then asks each second
+// Looks at a cluster that is running, on a thread of its own: applies its file once it answers, then asks each second
 // how it is.
 #pragma once
 
 #include "cli/cluster/cluster_view.hpp"
-#include "cli/node/topic_maker.hpp"
+#include "cli/topology/startup_apply.hpp"
 #include "config/cluster_options.hpp"
 
 #include <mutex>
@@ -19,14 +19,15 @@ struct watched_cluster {
   /// Nothing: no node answers at the moment.
   std::optional<cluster_view> view;
   std::size_t topics_to_make = 0;
-  /// A topic that no further attempt will make.
+  /// The cluster has refused a topic or another resource.
   bool topic_refused = false;
 };
 
 class cluster_watch {
 public:
   /// With no address nobody is asked.
-  cluster_watch(std::vector<config::address> servers, std::vector<config::topic_entry> topics);
+  cluster_watch(std::vector<config::address> servers, std::vector<config::topic_entry> topics,
+                config::topology other_resources = {}, std::string command_config = {});
   /// Waits for the question that is under way: a second or two.
   ~cluster_watch();
   cluster_watch(const cluster_watch&) = delete;
@@ -42,15 +43,15 @@ public:
 
 private:
   void run();
-  /// Makes what can be made now.
-  void make_topics(admin_client& client);
+  void apply_file(admin_client& client);
   void look(admin_client& client);
   void tell(std::string text);
   /// False when it is time to end.
   bool pause(std::int64_t duration_ms);
 
   std::vector<config::address> servers_;
-  topic_maker maker_; ///< of the thread
+  std::string command_config_;
+  startup_apply startup_; ///< of the thread
   int descriptor_ = -1;
   int stop_descriptor_ = -1;
   mutable std::mutex mutex_;

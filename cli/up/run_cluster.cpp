@@ -2,6 +2,7 @@
 
 #include "cli/common/moment.hpp"
 #include "cli/config/cluster_file.hpp"
+#include "cli/topology/file_arguments.hpp"
 #include "cli/up/child_process.hpp"
 #include "cli/up/status_board.hpp"
 #include "runtime/base/check.hpp"
@@ -12,6 +13,7 @@
 #include <ostream>
 
 #include <poll.h>
+#include <spdlog/spdlog.h>
 #include <sys/ioctl.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
@@ -99,8 +101,8 @@ std::vector<supervised_process> processes_for(const cluster_run& run) {
   for (auto& node : run.nodes) {
     auto& process = processes.emplace_back();
     process.name = node.name;
-    // Brokers go first, and hand over what they lead while there are controllers.
-    process.stop_wave = node.is_controller() ? 1 : 0;
+    // Workers commit while there are brokers, and brokers hand over what they lead while there are controllers.
+    process.stop_wave = node.is_controller() ? 2 : node.is_broker() ? 1 : 0;
   }
   return processes;
 }
@@ -135,7 +137,8 @@ class cluster_shell {
 public:
   cluster_shell(const cluster_run& run, const streams& to)
       : run_(run), to_(to), supervisor_(processes_for(run), options_for(run)), log_begins_(run.nodes.size()),
-        nodes_(board_nodes(run)), watch_(servers_of(run), run.topics),
+        nodes_(board_nodes(run)),
+        watch_(servers_of(run), run.topics, run.declared, connection_to(run.nodes, run.file).command_config),
         has_table_(!run.is_plain && ::isatty(STDOUT_FILENO) == 1) {}
 
   int run() {
@@ -166,6 +169,8 @@ private:
     auto& node = run_.nodes[process];
     child_command command;
     command.arguments = {"node", run_.file, "--name", node.name, "--without-topics"};
+    for (auto& overlay : run_.overlays)
+      command.arguments.insert(command.arguments.end(), {"--overlay", overlay.path});
     if (run_.data_is_elsewhere)
       command.arguments.insert(command.arguments.end(), {"--data", node.data_directory});
     command.log_path = log_path(node);
@@ -263,6 +268,7 @@ private:
 } // namespace
 
 int run_cluster(const cluster_run& run, const streams& to) {
+  spdlog::set_level(spdlog::level::off); // the client library would log into the table
   cluster_shell shell{run, to};
   return shell.run();
 }

@@ -18,6 +18,8 @@ struct cluster_run {
   bool only_once = false;
   /// No table, also on a terminal.
   bool is_plain = false;
+  config::topology declared = {}; ///< its actors and other resources are applied with the topics
+  std::vector<config::overlay_file> overlays = {};
 };
 
 /// Until SIGINT, SIGTERM or SIGHUP, or until nobody runs any more. Gives the exit code: 0 if the cluster came up and

@@ -1,9 +1,14 @@
 // troupe up
+#include "actors/builtin/builtin_actors.hpp"
 #include "cli/commands.hpp"
 #include "cli/config/cluster_file.hpp"
+#include "cli/program.hpp"
+#include "cli/topology/file_arguments.hpp"
+#include "cli/topology/states.hpp"
 #include "cli/up/run_cluster.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace troupe::command {
 
@@ -13,6 +18,7 @@ struct up_arguments {
   std::string file;
   std::vector<std::string> nodes;
   std::string data;
+  config::topology_request request;
   bool only_once = false;
   bool is_plain = false;
 };
@@ -23,8 +29,29 @@ std::string unknown_node(const std::string& name, const config::topology& file) 
          + file.names();
 }
 
+/// What can be known of the actors before any node runs, if this program is to run the whole cluster.
+config::mistakes check_actors_before_start(const config::topology& file) {
+  auto program = program_types();
+  add_builtin_actors(program, {});
+  topology::cluster_state expected;
+  auto has_data = false;
+  for (auto& node : file.nodes) {
+    std::error_code missing;
+    has_data |= !std::filesystem::is_empty(node.data_directory, missing) && !missing;
+    auto& host = expected.workers[node.node_id] = {node.name};
+    for (auto& [name, type] : program.types())
+      host.types.insert(name);
+  }
+  // A cluster with data may have undeclared topics, and a node that is not in the file may join later.
+  config::mistakes found;
+  for (auto& problem : make_plan(desired_state_of(file), expected, topology::plan_scope::everything).problems)
+    if (problem.kind == "actor" && (problem.key == "type" || (problem.key != "nodes" && !has_data)))
+      found.push_back(locate(problem, file));
+  return found;
+}
+
 int bring_up(const up_arguments& arguments, const streams& to) {
-  config::topology_request request;
+  auto request = arguments.request;
   request.data_base = arguments.data;
   auto file = load_cluster_file(arguments.file, request);
   if (!file) {
@@ -37,11 +64,17 @@ int bring_up(const up_arguments& arguments, const streams& to) {
       report(to, unknown_node(name, *file));
       return exit_usage;
     }
-  cluster_run run{arguments.file, {}, file->topics, !arguments.data.empty(), arguments.only_once, arguments.is_plain};
+  cluster_run run{arguments.file,     {},    file->topics,    !arguments.data.empty(), arguments.only_once,
+                  arguments.is_plain, *file, request.overlays};
   for (auto& node : file->nodes)
     if (arguments.nodes.empty()
         || std::find(arguments.nodes.begin(), arguments.nodes.end(), node.name) != arguments.nodes.end())
       run.nodes.push_back(node);
+  if (run.nodes.size() == file->nodes.size() && std::ranges::any_of(run.nodes, &config::node_options::is_controller))
+    if (auto found = check_actors_before_start(*file); !found.empty()) {
+      report(to, found);
+      return exit_usage;
+    }
   return run_cluster(run, to);
 }
 
@@ -53,7 +86,7 @@ void add_up_command(CLI::App& app, invocation& chosen) {
       app, "up",
       "Run the cluster defined in FILE on this machine, one process per node, until SIGTERM or SIGINT; a second\n"
       "signal kills the nodes. Nodes that exit are restarted. Each logs to the file `log` in its data directory.\n"
-      "Topics declared in FILE are created once the cluster is available.\n"
+      "Topics and actors in FILE are created or updated; deleting or moving data is left to `troupe apply`.\n"
       "Exits with 0 only if all nodes started and shut down cleanly.",
       "  troupe up config/topologies/three-nodes.toml --data /tmp/cluster\n");
   up->add_option("FILE", arguments->file, "TOML configuration file, such as config/topologies/three-nodes.toml")
@@ -64,6 +97,7 @@ void add_up_command(CLI::App& app, invocation& chosen) {
       ->allow_extra_args(false);
   up->add_option("--data", arguments->data, "Store each node's data in DIR/NAME, overriding the file")
       ->type_name("DIR");
+  add_overlay_option(*up, arguments->request);
   up->add_flag("--once", arguments->only_once, "Do not restart nodes that exit");
   up->add_flag("--plain", arguments->is_plain, "Print one line per event instead of a table, even on a terminal");
   up->callback([arguments, &chosen] { chosen = [arguments](const streams& to) { return bring_up(*arguments, to); }; });

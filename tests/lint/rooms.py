@@ -57,7 +57,7 @@ ROOMS = {
     "actors/testing": ["*"],
     "cli": ["actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
-                            "runtime/metrics", "config"],
+                            "runtime/metrics", "config", "actors/builtin", "runtime/topology", "runtime/worker"],
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.

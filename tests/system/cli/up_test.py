@@ -91,7 +91,7 @@ def a_cluster_comes_up_with_its_topics_and_stops_in_order(folder):
         pid = up.pid_of("n1")
         up.wait_for("n1: ready after")
         up.wait_for("all nodes are ready")
-        up.wait_for("topic orders: made")
+        up.wait_for("topic orders: created")
         server = f"127.0.0.1:{port}"
         described = json.loads(troupe("topic", "describe", "orders", "--json", "--server", server)[0])
         check_equal(len(described["partitions"]), 3, "partitions")
@@ -104,7 +104,7 @@ def a_cluster_comes_up_with_its_topics_and_stops_in_order(folder):
         check("\x1b" not in up.text(), "control characters where there is no terminal")
     # The topic is there already, and so is its data.
     with Up(folder, "again", alone(port) + topic, "--plain", data=up.data) as up:
-        up.wait_for("topic orders: is there already")
+        up.wait_for("topic orders: already exists")
         check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", "--server", server)[0], "hello\n", "read")
         up.signal(signal.SIGINT)
         check_equal(up.code(), 0, "exit code after SIGINT")
@@ -286,7 +286,7 @@ def three_nodes_lose_one_and_get_it_back(folder):
     server, text = three('[[topic]]\nname = "orders"\npartitions = 6\n')
     with Up(folder, "three", text, "--plain") as up:
         up.wait_for("all nodes are ready")
-        up.wait_for("topic orders: made")
+        up.wait_for("topic orders: created")
         process.wait_until(lambda: all(b["leads"] == 2 and b["replicas"] == 6 and not b["lagging"] for b in view_of(server)["brokers"]),
                            10, "leaders everywhere")
         view = view_of(server)
@@ -309,7 +309,7 @@ def nodes_without_up_make_the_topics(folder):
         nodes = [process.launch([node.BINARY, "node", data / "cluster.toml", "--name", log.stem, *more], log) for log in logs]
         try:
             said = lambda what: sum(log.read_text().count(what) for log in logs)
-            process.wait_until(lambda: said("node: ready") == 3 and said("topic orders: made") == made, 20, "nodes and topic")
+            process.wait_until(lambda: said("node: ready") == 3 and said("topic orders: created") == made, 20, "nodes and topic")
             check_equal(view_of(server)["partitions"], 6 * made, "partitions")
         finally:
             for one in nodes:
@@ -333,7 +333,7 @@ def the_files_that_come_along_run_as_they_are(folder):
             up.wait_for("all nodes are ready", 30)
             check_equal(len(re.findall(": ready after", up.text())), nodes, f"nodes of {name} that are ready")
             if name == "racks":
-                up.wait_for("topic orders: made")
+                up.wait_for("topic orders: created")
                 is_in_all_racks(server, "orders")
             up.signal()
             check_equal(up.code(40), 0, f"exit code of {name}")

@@ -112,6 +112,12 @@ std::vector<refusals> all_refusals() {
       {{"node", "--check"}, "--name", {"nobody"}},
       {{"up", troupe::test::source_path("config/topologies/three-nodes.toml")}, "--nodes", {"nobody", "n1,nobody"}},
   };
+  auto file = troupe::test::source_path("config/topologies/single.toml");
+  for (const auto& command : {words{"node", "--check"}, words{"up", file}, words{"plan", file}, words{"apply", file},
+                              words{"topology", "draw", file}})
+    all.push_back({command, "--overlay", {"/nonexistent.toml"}});
+  all.push_back({{"apply", file}, "--give-up", no_duration});
+  all.push_back({{"topology", "draw", file}, "--format", {"png"}});
   for (auto kind : {"produce", "consume", "latency"})
     all.push_back({{"bench", kind}, "--seconds", {"", "0", "-1", "x", "1e300", "nan"}});
   all.insert(all.end(), std::begin(client_refusals), std::end(client_refusals));
@@ -138,6 +144,7 @@ const std::vector<refusals>& free_options() {
   static const std::vector<refusals> all{
       {{"node"}, "--data", {}},
       {{"up"}, "--data", {}},
+      {{"config", "check"}, "--overlay", {}},
       {{"topic", "alter"}, "--reset", {}},
       {{"group", "reset-offsets"}, "--topic", {}},
       {{"cluster", "config"}, "--reset", {}},
@@ -205,7 +212,7 @@ CAF_TEST(a value that an option cannot have is wrong usage and one sentence) {
         arguments.push_back(option + "=" + value);
       // Nobody listens there: what gets past the check fails with 1.
       auto is_local = command[0] == "log" || command[0] == "cert" || command[0] == "node" || command[0] == "up";
-      if (!is_local && option != "--server")
+      if (!is_local && command[0] != "topology" && option != "--server")
         arguments.insert(arguments.end(), {"--server", "127.0.0.1:1"});
       auto wrong = run(arguments);
       if (wrong.code != 2)

@@ -1,0 +1,100 @@
+#include "cli/topology/actor_admin.hpp"
+
+#include "cli/common/moment.hpp"
+#include "runtime/metadata/commands.hpp"
+#include "runtime/wire/alter_configs.hpp"
+#include "runtime/wire/describe_configs.hpp"
+#include "runtime/wire/list_config_resources.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+constexpr auto actor_resource = static_cast<std::int8_t>(metadata::resource_kind::actor);
+
+/// Leaves out those that do not exist.
+result<std::map<std::string, metadata::actor_configs>> describe_actor_resources(admin_client& admin,
+                                                                                const std::vector<std::string>& names) {
+  wire::describe_configs_request request;
+  for (auto& name : names)
+    request.resources.push_back({actor_resource, name, std::nullopt});
+  auto response = admin.call_any<wire::describe_configs_response>(request);
+  if (!response)
+    return fail(std::move(response));
+  std::map<std::string, metadata::actor_configs> all;
+  for (auto& one : response->results) {
+    if (auto ok = kafka_result(one.error_code, one.error_message); !ok && ok.error() != errc::invalid_request)
+      return fail(std::move(ok));
+    for (auto& entry : one.configs)
+      all[one.resource_name][entry.name] = entry.value.value_or("");
+  }
+  return all;
+}
+
+} // namespace
+
+result<actors_by_name> list_actors(admin_client& admin) {
+  auto listed =
+      admin.call_any<wire::list_config_resources_response>(wire::list_config_resources_request{{actor_resource}});
+  if (auto ok = listed.and_then([](auto& response) { return kafka_result(response.error_code); }); !ok)
+    return ok.error() == errc::unsupported_version ? result<actors_by_name>{} : fail(std::move(ok));
+  std::vector<std::string> names;
+  for (auto& resource : listed->config_resources)
+    names.push_back(resource.resource_name);
+  auto described = describe_actor_resources(admin, names);
+  if (!described)
+    return fail(std::move(described));
+  actors_by_name actors;
+  for (auto& [name, configs] : *described) {
+    auto actor = metadata::parse_actor(name, configs);
+    if (!actor)
+      return fail(actor.error().code, "cannot read actor '" + name + "': " + actor.error().detail);
+    actors.emplace(name, std::move(*actor));
+  }
+  return actors;
+}
+
+result<std::vector<worker::node_report>> list_workers(admin_client& admin) {
+  auto described = describe_actor_resources(admin, {""});
+  if (!described)
+    return fail(std::move(described));
+  std::vector<worker::node_report> reports;
+  for (auto& [key, text] : (*described)[""]) {
+    auto part = worker::decode_report(text);
+    if (!part)
+      return fail(std::move(part));
+    if (reports.empty() || reports.back().node != part->node)
+      reports.push_back(std::move(*part));
+    else
+      std::ranges::move(part->instances, std::back_inserter(reports.back().instances));
+  }
+  return reports;
+}
+
+result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes) {
+  return admin.alter_configs({admin_client::resource_type{actor_resource}, name}, changes).and_then([](auto&& verdict) {
+    return verdict.to_result();
+  });
+}
+
+result<void> delete_actor(admin_client& admin, const std::string& name) {
+  // A paused actor leaves its group.
+  if (auto paused = alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, "true"}}); !paused)
+    return paused;
+  auto deadline_ms = monotonic_ms() + admin.options().timeout_ms;
+  auto deleted = admin.delete_group(name);
+  for (; !deleted && deleted.error() == errc::group_not_empty && monotonic_ms() < deadline_ms;
+       deleted = admin.delete_group(name))
+    sleep_ms(admin.options().retry_backoff_ms);
+  if (!deleted && deleted.error() != errc::not_found && deleted.error() != errc::group_not_found)
+    return deleted;
+  auto response =
+      admin.call_any<wire::alter_configs_response>(wire::alter_configs_request{{{actor_resource, name, {}}}, false});
+  if (!response)
+    return fail(std::move(response));
+  if (response->responses.size() != 1)
+    return fail(errc::malformed, "the AlterConfigs response does not include the actor");
+  return kafka_result(response->responses[0].error_code, response->responses[0].error_message);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,22 @@
+// Reads and changes actor definitions, which are config resources.
+#pragma once
+
+#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/report.hpp"
+
+#include <troupe/admin.hpp>
+
+namespace troupe::command {
+
+using actors_by_name = std::map<std::string, metadata::actor_definition>;
+
+/// Both are empty on a cluster without support for actors.
+result<actors_by_name> list_actors(admin_client& admin);
+result<std::vector<worker::node_report>> list_workers(admin_client& admin);
+
+/// Creates the actor if it does not exist.
+result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes);
+/// Deletes its consumer group, then its definition, so that an interrupted deletion can be repeated.
+result<void> delete_actor(admin_client& admin, const std::string& name);
+
+} // namespace troupe::command

@@ -1,0 +1,35 @@
+#include "cli/topology/file_arguments.hpp"
+
+#include "config/listener.hpp"
+
+#include <filesystem>
+
+namespace troupe::command {
+
+void add_overlay_option(CLI::App& app, config::topology_request& request) {
+  auto add = [&request](const std::vector<std::string>& paths) {
+    for (auto& path : paths)
+      request.overlays.push_back({path});
+  };
+  app.add_option_function<std::vector<std::string>>(
+         "--overlay", add, "A file whose values override or extend those of FILE; may be repeated")
+      ->type_name("FILE")
+      ->allow_extra_args(false);
+}
+
+connection_arguments connection_to(const std::vector<config::node_options>& nodes, const std::string& path) {
+  connection_arguments connection;
+  for (auto& node : nodes) {
+    auto listener = std::ranges::find_if(node.listeners, [](auto& one) { return one.port != 0; });
+    if (listener != node.listeners.end() && !config::is_unspecified(listener->host))
+      connection.servers.push_back(config::written_address(listener->host, listener->port));
+    else if (listener != node.listeners.end())
+      connection.servers.push_back(config::written_address(
+          listener->advertised_host, listener->advertised_port != 0 ? listener->advertised_port : listener->port));
+    if (connection.command_config.empty() && !node.client_properties_file.empty())
+      connection.command_config = std::filesystem::path{path}.parent_path() / node.client_properties_file;
+  }
+  return connection;
+}
+
+} // namespace troupe::command

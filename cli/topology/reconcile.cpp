@@ -1,0 +1,118 @@
+#include "cli/topology/reconcile.hpp"
+
+#include "cli/topology/actor_admin.hpp"
+#include "cli/topology/states.hpp"
+#include "runtime/wire/raft_voters.hpp"
+#include "runtime/wire/unregister_broker.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+/// Their steps come first, so that an actor's principal has its ACLs when it starts.
+const std::vector<resource_planner> further_planners{};
+
+/// A request that is repeated after a lost response finds its change already made.
+result<void> tolerate(errc already_done, result<void> outcome) {
+  return !outcome && outcome.error() == already_done ? result<void>{} : std::move(outcome);
+}
+
+struct operation_runner {
+  admin_client& admin;
+  const reconcile_options& options;
+  std::string name;
+
+  static result<void> all_succeeded(const admin_client::outcomes& all) {
+    auto failed = std::ranges::find_if_not(all, &admin_client::outcome::ok);
+    return failed == all.end() ? result<void>{} : failed->to_result();
+  }
+
+  template <class Response, class Request>
+  result<void> call(const Request& request, wire::error_code already_done) const {
+    return admin.call_any<Response>(request).and_then([&](const Response& response) {
+      return response.error_code == wire::number(already_done)
+                 ? result<void>{}
+                 : kafka_result(response.error_code, response.error_message);
+    });
+  }
+
+  result<void> operator()(topology::manual_step) const { return {}; }
+
+  result<void> operator()(const topology::create_topic& how) const {
+    auto& [partitions, factor, configs] = how.topic;
+    return admin.create_topic({name,
+                               partitions == 0 ? -1 : partitions,
+                               static_cast<std::int16_t>(factor == 0 ? -1 : factor),
+                               {configs.begin(), configs.end()}});
+  }
+
+  result<void> operator()(topology::add_partitions how) const {
+    return admin.create_partitions({{name, how.total}}).and_then(&all_succeeded);
+  }
+
+  result<void> operator()(const topology::configure_topic& how) const {
+    auto verdict = admin.alter_configs({admin_client::resource_type::topic, name}, how.configs);
+    return verdict ? verdict->to_result() : fail(std::move(verdict));
+  }
+
+  result<void> operator()(topology::delete_topic) const {
+    return tolerate(errc::unknown_topic_or_partition, admin.delete_topic(name));
+  }
+  result<void> operator()(const topology::configure_actor& how) const { return alter_actor(admin, name, how.configs); }
+  result<void> operator()(topology::delete_actor) const { return delete_actor(admin, name); }
+
+  result<void> operator()(const topology::move_partitions& how) const {
+    placement awaited;
+    admin_client::reassignments targets;
+    for (auto& one : how.moves) {
+      awaited.push_back({one.topic, partition_id{one.partition}, one.from, one.to});
+      if (one.from != one.to)
+        targets[{one.topic, one.partition}] = one.to;
+    }
+    return admin.reassign(targets).and_then(&all_succeeded).and_then([&] { return options.await_moves(awaited); });
+  }
+
+  result<void> operator()(topology::set_voter how) const {
+    wire::add_raft_voter_request add;
+    wire::remove_raft_voter_request remove;
+    add.voter_id = remove.voter_id = how.node;
+    add.timeout_ms = admin.options().wire_timeout_ms();
+    return how.votes ? call<wire::add_raft_voter_response>(add, wire::error_code::duplicate_voter)
+                     : call<wire::remove_raft_voter_response>(remove, wire::error_code::voter_not_found);
+  }
+
+  result<void> operator()(topology::unregister_broker how) const {
+    return call<wire::unregister_broker_response>(wire::unregister_broker_request{how.node},
+                                                  wire::error_code::broker_id_not_registered);
+  }
+};
+
+} // namespace
+
+result<reconciliation> reconcile(admin_client& admin, const config::topology& file, const reconcile_options& options) {
+  auto desired = desired_state_of(file);
+  auto actual = read_cluster_state(admin, desired, options.scope);
+  if (!actual)
+    return fail(std::move(actual));
+  reconciliation made;
+  if (options.scope != topology::plan_scope::placement)
+    for (auto planner : further_planners) {
+      auto steps = planner(admin, file, options.prune);
+      if (!steps)
+        return fail(std::move(steps));
+      std::ranges::move(*steps, std::back_inserter(made.steps));
+    }
+  auto planned = topology::make_plan(desired, *actual, options.scope, options.prune);
+  for (auto& one : planned.changes)
+    made.steps.push_back({one.what, [run = operation_runner{admin, options, one.what.name}, how = std::move(one.how)] {
+                            return std::visit(run, how);
+                          }});
+  for (auto& problem : planned.problems)
+    made.problems.push_back(locate(problem, file));
+  for (auto& topic : file.topics)
+    if (actual->topics.contains(topic.name))
+      made.existing_topics.push_back(topic.name);
+  return made;
+}
+
+} // namespace troupe::command

@@ -1,0 +1,26 @@
+// The steps that make a running cluster match a topology file.
+#pragma once
+
+#include "cli/cluster/replica_placement.hpp"
+#include "cli/topology/resource_planner.hpp"
+#include "runtime/topology/plan.hpp"
+
+namespace troupe::command {
+
+struct reconcile_options {
+  topology::plan_scope scope = topology::plan_scope::everything;
+  bool prune = false;
+  /// Waits for the reassignments that a step has started.
+  std::function<result<void>(const placement&)> await_moves = {};
+};
+
+struct reconciliation {
+  std::vector<step> steps;
+  config::mistakes problems;
+  std::vector<std::string> existing_topics; ///< of those that the file declares
+};
+
+/// Changes nothing. The arguments must outlive the steps.
+result<reconciliation> reconcile(admin_client& admin, const config::topology& file, const reconcile_options& options);
+
+} // namespace troupe::command

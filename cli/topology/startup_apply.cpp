@@ -1,0 +1,115 @@
+#include "cli/topology/startup_apply.hpp"
+
+#include "cli/common/moment.hpp"
+#include "cli/common/session.hpp"
+#include "cli/topology/file_arguments.hpp"
+
+#include <thread>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::int64_t next_broker_wait_ms = 10'000;
+constexpr std::int64_t startup_retry_ms = 1'000;
+constexpr std::size_t remembered_messages_max = 10'000;
+
+/// Other errors may pass once more nodes are up.
+bool is_final_refusal(errc code) {
+  using enum errc;
+  return code == invalid_topic || code == invalid_partitions || code == invalid_config || code == invalid_request
+         || code == invalid_argument || code == policy_violation || code == unsupported_version
+         || code == topic_authorization_failed || code == permission_denied;
+}
+
+} // namespace
+
+startup_apply::startup_apply(config::topology file, topology::plan_scope scope, std::size_t brokers, message_sink print)
+    : file_(std::move(file)), options_{scope}, brokers_(brokers), print_(std::move(print)),
+      is_done_(!file_.declares_resources) {
+  for (auto& topic : file_.topics)
+    topics_left_.insert(topic.name);
+}
+
+void startup_apply::print_once(const std::string& text) {
+  if (printed_.size() == remembered_messages_max)
+    printed_.clear();
+  if (printed_.insert(text).second)
+    print_(text);
+}
+
+bool startup_apply::give_up(const std::string& subject, const error& why) {
+  auto is_final = is_final_refusal(why.code);
+  print_once(subject + ": " + sentence_of(why) + (is_final ? "" : "; retrying"));
+  has_failed_ |= is_final;
+  return is_final;
+}
+
+bool startup_apply::awaits_brokers(admin_client& admin) {
+  auto count = admin.live_brokers().value_or(admin_client::broker_ids{}).size();
+  if (count > most_brokers_) {
+    most_brokers_ = count;
+    awaits_until_ms_ = monotonic_ms() + next_broker_wait_ms;
+  }
+  return count < brokers_ && monotonic_ms() < awaits_until_ms_;
+}
+
+bool startup_apply::run(const step& one) {
+  auto& what = one.change;
+  auto subject = what.kind + ' ' + what.name;
+  auto creates = what.action == topology::change_action::create;
+  auto updates = what.action == topology::change_action::update && options_.scope == topology::plan_scope::additive;
+  auto creates_topic = creates && what.kind == "topic";
+  // A topic that has been deleted since it was first seen stays deleted.
+  if ((!creates && !updates) || (creates_topic && !topics_left_.contains(what.name)))
+    return true;
+  if (what.discards_data)
+    print_once(subject + ": not updated, because the change discards data; use `troupe apply`");
+  else if (auto done = one.run())
+    print_once(subject + (creates ? ": created" : ": updated"));
+  else if (done.error() == errc::topic_already_exists || !give_up(subject, done.error()))
+    return false;
+  if (creates_topic)
+    topics_left_.erase(what.name);
+  return true;
+}
+
+void startup_apply::attempt(admin_client& admin) {
+  auto planned = reconcile(admin, file_, options_);
+  if (!planned) {
+    is_done_ = give_up("cannot apply the file", planned.error());
+    return;
+  }
+  for (auto& name : planned->existing_topics)
+    if (topics_left_.erase(name) > 0 && options_.scope == topology::plan_scope::additive)
+      print_("topic " + name + ": already exists");
+  for (auto& problem : planned->problems)
+    print_once("not applied: " + problem.message());
+  if (!topics_left_.empty() && awaits_brokers(admin))
+    return;
+  is_done_ = std::ranges::all_of(planned->steps, [this](auto& one) { return run(one); });
+  has_failed_ |= is_done_ && !topics_left_.empty();
+}
+
+void apply_in_background(const config::topology& file, const std::string& path, const config::node_options& node) {
+  auto connection = connection_to({node}, path);
+  auto brokers = connection_to(file.nodes, path).servers.size();
+  if (brokers == 0)
+    spdlog::warn("node: {} is not applied, because none of its nodes has a Kafka port: use `troupe apply --server`",
+                 path);
+  startup_apply startup{file, topology::plan_scope::missing, brokers,
+                        [](const std::string& text) { spdlog::info("node: {}", text); }};
+  if (connection.servers.empty())
+    return;
+  std::thread{[connection, startup]() mutable {
+    auto opened = session::open(connection);
+    if (!opened)
+      return spdlog::error("node: cannot apply the file: {}", sentence_of(opened.error()));
+    for (auto& admin = (*opened)->admin(); !startup.is_done(); sleep_ms(startup_retry_ms))
+      startup.attempt(admin);
+  }}.detach();
+}
+
+} // namespace troupe::command

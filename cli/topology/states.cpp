@@ -1,0 +1,175 @@
+#include "cli/topology/states.hpp"
+
+#include "actors/node/broker_settings.hpp"
+#include "cli/topology/actor_admin.hpp"
+
+#include <algorithm>
+
+namespace troupe::command {
+
+namespace {
+
+topology::config_map startup_settings(const config::node_options& node) {
+  topology::config_map settings;
+  for (auto& entry : metadata::describe_broker(broker_settings_of(node), metadata::no_broker_overrides()))
+    settings.emplace(entry.option->name, entry.value);
+  // --data overrides the directory, and a broker becomes a controller without a restart.
+  for (const auto* key : {"log.dir", "log.dirs", "process.roles"})
+    settings.erase(key);
+  if (std::ranges::any_of(node.listeners, [](auto& listener) { return listener.port == 0; }))
+    std::erase_if(settings, [](auto& entry) { return entry.first.ends_with("listeners"); });
+  return settings;
+}
+
+struct cluster_state_reader {
+  using config_source = admin_client::config_source;
+
+  admin_client& admin;
+  const topology::desired_state& desired;
+  topology::cluster_state state = {};
+
+  topology::partition_state* find(const std::string& topic, std::int32_t number) {
+    auto found = state.topics.find(topic);
+    auto index = static_cast<std::size_t>(number);
+    return found != state.topics.end() && index < found->second.partitions.size() ? &found->second.partitions[index]
+                                                                                  : nullptr;
+  }
+
+  result<void> read_topics() {
+    return admin.list_topics().map([&](const std::vector<admin_client::topic_info>& topics) {
+      for (auto& topic : topics) {
+        auto& partitions = state.topics[topic.name].partitions = {};
+        for (auto& partition : topic.partitions)
+          partitions.push_back({partition.replicas});
+      }
+    });
+  }
+
+  result<void> read_topic_configs() {
+    for (auto& [name, topic] : state.topics) {
+      if (!desired.topics.contains(name))
+        continue;
+      auto entries = admin.describe_configs({admin_client::resource_type::topic, name});
+      if (!entries)
+        return fail(std::move(entries));
+      for (auto& entry : *entries) {
+        auto is_override = entry.source == config_source::topic;
+        if (is_override)
+          topic.overrides[entry.name] = entry.value.value_or("");
+        topic.defaults[entry.name] = (is_override ? entry.inherited : entry.value).value_or("");
+      }
+    }
+    return {};
+  }
+
+  /// Reassignments come first: of one that ended in between, the topics would show old and new replicas together.
+  result<void> read_placement() {
+    auto moving = admin.list_reassignments();
+    if (!moving)
+      return fail(std::move(moving));
+    auto read = read_topics();
+    for (auto& [partition, target] : *moving)
+      if (auto* found = find(partition.first, partition.second))
+        *found = {target, 0, true};
+    return read;
+  }
+
+  result<void> read_brokers() {
+    auto described = admin.describe_cluster();
+    if (!described)
+      return fail(std::move(described));
+    for (auto& broker : described->brokers) {
+      state.brokers[broker.id] = {broker.rack.value_or(""), !broker.is_fenced};
+      if (broker.is_fenced)
+        continue;
+      if (auto read = read_sizes(broker.id).and_then([&] { return read_settings(broker.id); }); !read)
+        return read;
+    }
+    return {};
+  }
+
+  result<void> read_sizes(std::int32_t broker) {
+    return admin.describe_log_directories(broker).map([&](const std::vector<admin_client::log_directory>& directories) {
+      for (auto& directory : directories)
+        for (auto& [topic, sizes] : directory.replica_bytes)
+          for (auto& [number, size] : sizes)
+            if (auto* partition = find(topic, number.value()))
+              partition->size_bytes = std::max(partition->size_bytes, size);
+    });
+  }
+
+  result<void> read_settings(std::int32_t broker) {
+    return admin.describe_configs({admin_client::resource_type::broker, std::to_string(broker)})
+        .map([&](const std::vector<admin_client::config_entry>& entries) {
+          for (auto& entry : entries)
+            if (entry.value && entry.source >= config_source::file)
+              state.brokers[broker].settings[entry.name] = *entry.value;
+        });
+  }
+
+  result<void> read_quorum() {
+    return admin.describe_quorum().map([&](const admin_client::quorum_info& quorum) {
+      for (auto& member : quorum.voters)
+        state.voters.insert(member.id);
+      for (auto& member : quorum.observers)
+        state.observers.insert(member.id);
+    });
+  }
+
+  result<void> read_actors() {
+    return list_actors(admin).map([&](actors_by_name actors) { state.actors = std::move(actors); });
+  }
+
+  result<void> read_workers() {
+    return list_workers(admin).map([&](const std::vector<worker::node_report>& reports) {
+      for (auto& one : reports)
+        state.workers[one.node] = {one.name, {one.types.begin(), one.types.end()}};
+    });
+  }
+};
+
+} // namespace
+
+topology::desired_state desired_state_of(const config::topology& file) {
+  topology::desired_state desired;
+  for (auto& topic : file.topics)
+    desired.topics[topic.name] = {
+        topic.partitions, topic.replication_factor, {topic.options.begin(), topic.options.end()}};
+  for (auto& actor : file.actors)
+    desired.actors[actor.definition.name] = actor.definition;
+  if (file.declares_nodes)
+    for (auto& node : file.nodes)
+      desired.nodes[node.node_id] = {node.name, node.is_broker(), node.is_controller(), startup_settings(node),
+                                     node.joins()};
+  desired.has_all_nodes = file.declares_all_nodes;
+  return desired;
+}
+
+result<topology::cluster_state> read_cluster_state(admin_client& admin, const topology::desired_state& desired,
+                                                   topology::plan_scope scope) {
+  using enum topology::plan_scope;
+  using reader = cluster_state_reader;
+  reader from{admin, desired};
+  for (auto [is_needed, read] : {std::pair{scope < placement, &reader::read_topics},
+                                 {scope >= placement, &reader::read_placement},
+                                 {scope >= placement, &reader::read_brokers},
+                                 {scope == additive || scope == everything, &reader::read_topic_configs},
+                                 {scope != missing || !desired.actors.empty(), &reader::read_actors},
+                                 {scope == everything, &reader::read_workers},
+                                 {scope == everything && !desired.nodes.empty(), &reader::read_quorum}})
+    if (auto done = is_needed ? (from.*read)() : result<void>{}; !done)
+      return fail(std::move(done));
+  return std::move(from.state);
+}
+
+config::mistake locate(const topology::problem& problem, const config::topology& file) {
+  config::mistake located{{}, problem.what, problem.hint};
+  if (problem.kind == "topic" && file.topic_places.contains(problem.name))
+    located.where = file.topic_places.at(problem.name).of(problem.key);
+  for (auto& actor : file.actors)
+    if (problem.kind == "actor" && actor.definition.name == problem.name)
+      located.where = actor.places.of(problem.key);
+  return located;
+}
+
+} // namespace troupe::command

@@ -1,0 +1,255 @@
+// troupe plan, apply and topology draw
+#include "cli/commands.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/progress.hpp"
+#include "cli/config/cluster_file.hpp"
+#include "cli/topology/file_arguments.hpp"
+#include "cli/topology/reconcile.hpp"
+#include "cli/topology/states.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/topology/drawing.hpp"
+
+#include <iostream>
+
+#include <unistd.h>
+
+namespace troupe::command {
+
+namespace {
+
+using draw_function = std::string (*)(const topology::desired_state&);
+
+struct topology_arguments {
+  std::string file;
+  config::topology_request request;
+  connection_arguments connection;
+  bool is_json = false;
+  bool checks = false;
+  bool prunes = false;
+  bool is_confirmed = false;
+  bool shows_progress = false;
+  std::int64_t give_up_ms = 3'600'000;
+  draw_function draw = topology::draw_text;
+};
+
+std::string action_word(const topology::change& what) {
+  constexpr std::array words{"create", "update", "delete", "reassign", "start", "restart"};
+  return words.at(static_cast<std::size_t>(what.action));
+}
+
+std::string change_title(const topology::change& what) {
+  return printable(action_word(what) + ' ' + what.kind + (what.name.empty() ? "" : " ") + what.name);
+}
+
+class plan_run {
+public:
+  plan_run(const topology_arguments& arguments, const config::topology& file, const streams& to, admin_client& admin)
+      : arguments_(arguments), file_(file), to_(to), admin_(admin) {
+    options_.prune = arguments.prunes;
+    options_.await_moves = [this](const placement& moves) {
+      progress shown{to_.err, arguments_.shows_progress};
+      return wait_for_copies(admin_, moves, arguments_.give_up_ms, shown);
+    };
+  }
+
+  int plan() {
+    if (auto code = make_steps(); code != exit_done)
+      return code;
+    show_steps();
+    if (!arguments_.is_json)
+      to_.out << (steps_.empty() ? "No changes: the cluster matches the file.\n"
+                                 : "Changes: " + std::to_string(steps_.size()) + '\n');
+    return arguments_.checks && !steps_.empty() ? exit_failed : exit_done;
+  }
+
+  int apply() {
+    if (auto code = plan(); code != exit_done || steps_.empty())
+      return code;
+    auto skipped = std::erase_if(steps_, [&](auto& one) { return one.change.is_manual() || needs_prune(one.change); });
+    if (std::ranges::any_of(steps_, [](auto& one) { return one.change.discards_data; }) && !confirm())
+      return report(to_, "nothing was changed: the plan discards data; confirm it on a terminal or with --yes");
+    // The controller may put new partitions on a broker that is being drained, so placement is planned again.
+    options_.scope = topology::plan_scope::placement;
+    for (auto round = 0; !steps_.empty(); ++round) {
+      if (round == rounds_max)
+        return report(to_, "replicas keep changing: check that no other reassignment is running, then apply again");
+      if (auto code = run_steps(); code != exit_done)
+        return code;
+      if (make_steps() != exit_done)
+        return exit_failed;
+      show_steps();
+    }
+    if (!arguments_.is_json)
+      to_.out << (skipped == 0 ? "The cluster matches the file.\n"
+                               : "Changes that are manual or need --prune: " + std::to_string(skipped) + '\n');
+    return exit_done;
+  }
+
+private:
+  static constexpr int rounds_max = 10;
+
+  bool needs_prune(const topology::change& what) const {
+    return what.action == topology::change_action::remove && !arguments_.prunes;
+  }
+
+  int make_steps() {
+    auto planned = reconcile(admin_, file_, options_);
+    if (!planned)
+      return report(to_, planned.error());
+    report(to_, planned->problems);
+    steps_ = std::move(planned->steps);
+    return planned->problems.empty() ? exit_done : exit_usage;
+  }
+
+  int run_steps() const {
+    std::size_t count = 0;
+    for (auto& one : steps_) {
+      if (auto done = one.run(); !done)
+        return report(to_, "cannot " + change_title(one.change) + ": " + sentence_of(done.error())
+                               + "; apply again to continue");
+      if (arguments_.is_json)
+        show_json(one.change, "done");
+      else
+        to_.out << '[' << ++count << '/' << steps_.size() << "] " << change_title(one.change) << ": done" << std::endl;
+    }
+    return exit_done;
+  }
+
+  void show_json(const topology::change& what, const std::string& status) const {
+    to_.out << to_line(json{{"action", action_word(what)},
+                            {"kind", what.kind},
+                            {"name", what.name},
+                            {"status", status},
+                            {"details", what.details},
+                            {"discards_data", what.discards_data},
+                            {"bytes_to_move", what.bytes_to_move}})
+            << std::flush;
+  }
+
+  void show_steps() const {
+    for (auto& [what, run] : steps_) {
+      if (arguments_.is_json) {
+        show_json(what, what.is_manual() ? "manual" : needs_prune(what) ? "needs_prune" : "planned");
+        continue;
+      }
+      to_.out << change_title(what) << (what.discards_data ? "  [DISCARDS DATA]" : "")
+              << (what.is_manual()    ? "  [manual]"
+                  : needs_prune(what) ? "  [needs --prune]"
+                                      : "")
+              << '\n';
+      for (auto& detail : what.details)
+        to_.out << "    " << printable(detail) << '\n';
+      if (what.bytes_to_move > 0)
+        to_.out << "    bytes to move: " << bytes_for_people(static_cast<double>(what.bytes_to_move)) << '\n';
+    }
+    to_.out.flush();
+  }
+
+  bool confirm() const {
+    if (arguments_.is_confirmed || ::isatty(STDIN_FILENO) != 1)
+      return arguments_.is_confirmed;
+    to_.err << "The marked changes discard data. Type yes to apply them: " << std::flush;
+    std::string typed;
+    return std::getline(std::cin, typed) && typed == "yes";
+  }
+
+  const topology_arguments& arguments_;
+  const config::topology& file_;
+  const streams& to_;
+  admin_client& admin_;
+  reconcile_options options_;
+  std::vector<step> steps_;
+};
+
+/// --server, else the file's nodes, else TROUPE_SERVER or the default.
+template <int (plan_run::*Action)()>
+int run_against_cluster(const topology_arguments& arguments, const config::topology& file, const streams& to) {
+  auto connection = arguments.connection;
+  auto declared = connection_to(file.nodes, arguments.file);
+  if (connection.servers.empty() && file.declares_nodes) {
+    if (declared.servers.empty())
+      return report(to, "no node in " + arguments.file + " has a Kafka address: name a broker with --server");
+    connection.servers = declared.servers;
+  } else if (auto servers = config::environment_variable("TROUPE_SERVER");
+             connection.servers.empty() && servers && !servers->empty()) {
+    connection.servers = CLI::detail::split(*servers, ',');
+  }
+  if (connection.command_config.empty())
+    connection.command_config = declared.command_config;
+  return with_client(to, connection, [&](admin_client& admin) {
+    return (plan_run{arguments, file, to, admin}.*Action)();
+  });
+}
+
+int draw_topology(const topology_arguments& arguments, const config::topology& file, const streams& to) {
+  to.out << arguments.draw(desired_state_of(file));
+  return exit_done;
+}
+
+topology_arguments& add_file_action(CLI::App& app, invocation& chosen,
+                                    int (*action)(const topology_arguments&, const config::topology&, const streams&)) {
+  auto arguments = std::make_shared<topology_arguments>();
+  arguments->request.for_running_cluster = true;
+  app.add_option("FILE", arguments->file, "TOML topology file")->required()->check([](const std::string& path) {
+    return path.empty() ? "the path is empty" : "";
+  });
+  add_overlay_option(app, arguments->request);
+  app.callback([arguments, action, &chosen] {
+    chosen = [arguments, action](const streams& to) -> int {
+      auto file = load_cluster_file(arguments->file, arguments->request);
+      if (!file) {
+        report(to, file.error());
+        return exit_usage;
+      }
+      report_warnings(to, *file);
+      return action(*arguments, *file, to);
+    };
+  });
+  return *arguments;
+}
+
+void add_plan_options(CLI::App& app, topology_arguments& arguments) {
+  arguments.connection.add_to(app);
+  // A variable left over in the shell must not direct a file at another cluster than its own.
+  app.get_option("--server")
+      ->envname("")
+      ->default_str("")
+      ->description(
+          "Brokers to connect to, comma-separated; by default the file's nodes or, without any, TROUPE_SERVER");
+  app.add_flag("--prune", arguments.prunes,
+               "Delete the topics, actors and other resources that the file does not declare");
+  add_json_flag(app, arguments.is_json, "Print one JSON object per change");
+}
+
+} // namespace
+
+void add_topology_commands(CLI::App& app, invocation& chosen) {
+  auto* plan =
+      add_command(app, "plan", "Show how the running cluster differs from a topology file, without changing anything.",
+                  "  troupe plan cluster.toml --overlay production.toml --check\n");
+  auto& planning = add_file_action(*plan, chosen, run_against_cluster<&plan_run::plan>);
+  add_plan_options(*plan, planning);
+  plan->add_flag("--check", planning.checks, "Exit with 1 if there is any difference");
+
+  auto* apply = add_command(app, "apply",
+                            "Change the running cluster to match a topology file.\n"
+                            "If it is interrupted, run it again. Nodes that must be started or restarted are listed.",
+                            "  troupe apply cluster.toml\n  troupe apply cluster.toml --prune --yes\n");
+  auto& applying = add_file_action(*apply, chosen, run_against_cluster<&plan_run::apply>);
+  add_plan_options(*apply, applying);
+  apply->add_flag("-y,--yes", applying.is_confirmed, "Make changes that discard data without asking");
+  add_duration(*apply, "--give-up", applying.give_up_ms, "Fail if no reassigned partition finishes within this time");
+  add_progress_flag(*apply, applying.shows_progress);
+
+  auto* family = add_command(app, "topology", "Inspect a topology file.", "  troupe topology draw cluster.toml\n");
+  family->require_subcommand(1);
+  auto* draw = add_command(*family, "draw", "Draw the flow of records between the topics and actors of a file.",
+                           "  troupe topology draw cluster.toml --format dot | dot -Tsvg > cluster.svg\n");
+  static const std::map<std::string, draw_function> formats{
+      {"text", topology::draw_text}, {"dot", topology::draw_graphviz}, {"graphviz", topology::draw_graphviz}};
+  add_choice(*draw, "--format", add_file_action(*draw, chosen, draw_topology).draw, formats,
+             "text (the default), or dot for Graphviz")
+      ->type_name("FORMAT");
+}
+
+} // namespace troupe::command
