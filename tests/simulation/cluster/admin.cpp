@@ -77,6 +77,8 @@ void admin::create(topic_facts& topic, wire_client& by) {
     auto deletes = world_.drawn.retention || world_.drawn.deletions;
     wanted.configs.push_back({"cleanup.policy", deletes ? "compact,delete" : "compact"});
     wanted.configs.push_back({"min.cleanable.dirty.ratio", "0"});
+    if (world_.drawn.removes_markers)
+      wanted.configs.push_back({"delete.retention.ms", "500"});
   }
   request.timeout_ms = timeout_ms;
   by.send(request);

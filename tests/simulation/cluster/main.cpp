@@ -20,8 +20,14 @@ int main(int argc, char** argv) {
   line.app().add_flag("--messages", messages, "with --verbose: what the nodes say to each other, too");
   line.app().add_flag("--standalone", standalone,
                       "one node without peers, with more storage faults and stricter checks");
+  bool transactions = false;
+  line.app()
+      .add_flag("--transactions", transactions, "transactional producers and read_committed consumers")
+      ->excludes("--standalone");
   return line.run(argc, argv, [&](std::uint64_t seed, bool verbose) {
-    auto draw = standalone ? cluster::draw_standalone_plan : cluster::draw_plan;
+    auto draw = standalone     ? cluster::draw_standalone_plan
+                : transactions ? cluster::draw_transaction_plan
+                               : cluster::draw_plan;
     auto done = cluster::world{draw(seed, fault_time_s * 1'000), verbose, verbose && messages}.run();
     return seed_result{done.what, done.why, done.trace,
                        fmt::format("{} jobs, {} messages, {} records, {} lives, {} virtual seconds", done.jobs,

@@ -63,6 +63,9 @@ struct plan {
   bool topic_changes = false; ///< standalone only: topics are created and deleted throughout the run
   bool journal_rot = false;   ///< standalone only: at the end, the journal is corrupted while the node is down
 
+  bool transactions = false;    ///< the clients are those of tests/simulation/transactions
+  bool removes_markers = false; ///< compaction does so within the run
+
   bool removes_records() const { return deletions || retention; }
   std::string to_string() const;
 };

@@ -50,7 +50,7 @@ world::world(const plan& drawn, bool verbose, bool messages)
   report_.note(plan_.to_string());
   jobs_.scheduler().advance_time(up_for);
   disks_.expect_rot(plan_.rot);
-  disks_.expect_compaction(plan_.compaction);
+  disks_.expect_compaction(plan_.compaction || plan_.transactions);
   known_.is_compacted = plan_.compaction;
   disks_.on_cut([this](node_id node, const place& where, std::int64_t at) {
     cluster_checks_.on(log_cut{node, where, at});
@@ -124,6 +124,12 @@ void world::make_clients() {
     clients_.push_back(std::make_unique<producer>(parts(), i, random_.next()));
   for (int i = 0; i < plan_.consumers; ++i)
     clients_.push_back(std::make_unique<consumer>(parts(), i, random_.next()));
+  if (!plan_.transactions)
+    return;
+  for (auto* id : simulated_transactional_ids)
+    for (auto is_rival : {false, true})
+      clients_.push_back(make_transactional_producer(parts(), transactions_, id, is_rival, random_.next()));
+  clients_.push_back(make_committed_reader(parts(), transactions_, std::nullopt, random_.next()));
 }
 
 void world::turn() {
@@ -223,6 +229,8 @@ void world::recover() {
   cluster_checks_.on(cluster_healed{});
   for (auto& one : clients_)
     one->finish();
+  if (plan_.transactions)
+    return settle("a commit by every producer", settle_max_ms);
   write_everywhere();
   settle("what is under way", settle_max_ms);
   cluster_checks_.on(cluster_whole{});
@@ -239,7 +247,11 @@ void world::recover() {
 
 void world::audit() {
   clients_.clear();
-  clients_.push_back(std::make_unique<auditor>(parts(), random_.next()));
+  if (!plan_.transactions)
+    clients_.push_back(std::make_unique<auditor>(parts(), random_.next()));
+  for (auto& node : nodes_)
+    if (plan_.transactions && node->is_broker())
+      clients_.push_back(make_committed_reader(parts(), transactions_, node->number(), random_.next()));
   settle("the audit", settle_max_ms + static_cast<std::int64_t>(records_seen()) * audit_record_ms);
 }
 
@@ -306,7 +318,7 @@ run_result world::sum_up() {
 }
 
 std::uint64_t world::records_seen() const {
-  std::uint64_t sum = 0;
+  std::uint64_t sum = transactions_.record_count();
   for (auto& [where, facts] : known_.partitions())
     sum += facts.at.size();
   return sum;

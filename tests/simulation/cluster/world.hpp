@@ -5,6 +5,7 @@
 #include "tests/simulation/cluster/client.hpp"
 #include "tests/simulation/cluster/faults.hpp"
 #include "tests/simulation/cluster/synced_logs.hpp"
+#include "tests/simulation/transactions/workload.hpp"
 
 #include <memory>
 #include <vector>
@@ -77,6 +78,7 @@ private:
   synced_logs disks_{nodes_};
   judge cluster_checks_;
   faults faults_;
+  transaction_checker transactions_{report_, plan_.compaction};
   std::vector<std::unique_ptr<client>> clients_;
 };
 

@@ -179,17 +179,14 @@ def transactions_survive_restarts_and_a_lost_checkpoint(broker):
 @cases.case
 def compaction_removes_aborted_records_and_old_markers(broker):
     configs = {"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0", "delete.retention.ms": "0"}
-    with node.Node(broker.folder / "compacted", settings={**SETTINGS, "admin_listener": "off"}) as one:
-        producer = Producer(one, one.create_topic("t", configs=configs)).run(True, False, True)
+    producer = Producer(broker, broker.create_topic("compacted", configs=configs)).run(True, False, True)
 
-        def is_compacted():
-            one.stop()  # which moves the journal's batches to segments
-            one.start()
-            producer.run(False)
-            time.sleep(1.2)  # the next housekeeping
-            return read_committed(one, "t")[3][:2] == [4, 5]
-        process.wait_until(is_compacted, 60, "only the last committed record and its marker to be left")
-        check(2 not in read_committed(one, "t")[2], "an aborted transaction is listed after its marker was removed")
+    def is_compacted():
+        # A large batch rolls and flushes the log at once.
+        check_equal((producer.add(), producer.produce(b"x" * 300_000), producer.end(False)), (0, 0, 0), "an abort")
+        return read_committed(broker, "compacted")[3][:2] == [4, 5]
+    process.wait_until(is_compacted, 60, "only the last committed record and its marker to be left", step_s=0.7)
+    check(2 not in read_committed(broker, "compacted")[2], "an aborted transaction is listed after its marker was removed")
 
 
 @cases.case
