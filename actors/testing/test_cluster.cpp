@@ -130,10 +130,11 @@ test_cluster::test_cluster(test_cluster_options options) {
   admin_client admin{client()};
   auto brokers = std::ranges::count_if(topology.nodes, &config::node_options::is_broker);
   run_until([&] { return std::ssize(admin.live_brokers().value_or(admin_client::broker_ids{})) == brokers; });
+  auto or_default = [](std::int32_t number) { return number > 0 ? number : -1; };
   for (const auto& topic : topology.topics)
     or_throw(admin.create_topic({topic.name,
-                                 topic.partitions,
-                                 static_cast<std::int16_t>(topic.replication_factor),
+                                 or_default(topic.partitions),
+                                 static_cast<std::int16_t>(or_default(topic.replication_factor)),
                                  {topic.options.begin(), topic.options.end()}}));
   for (const auto& actor : topology.actors)
     define(actor.definition);

@@ -107,9 +107,11 @@ void processor::advance() {
     std::exchange(on_assigned_, {})(std::exchange(starts_, {}));
   if (writer_.is_backed_up() || (!timers_ran_last_ && run_timers()) || run_records())
     return;
+  if (settings_.keeps_batches && take_checkpoint())
+    return;
   if (phase_ == phase::draining)
     finish();
-  else if (!settings_.keeps_batches || !take_checkpoint())
+  else
     run_timers();
 }
 
@@ -245,6 +247,8 @@ void processor::on_handler_failure(const handler_failure& failure, bool lost_wor
   if (!handler_.fail(failure, can_continue))
     phase_ = phase::finishing;
   if (lost_work) {
+    if (phase_ == phase::finishing && can_continue) // there will be no retry
+      history_.status->set_state(instance_state::failed);
     handler_.discard_state();
     positions_ = checkpointed_;
     has_uncommitted_ = false;
