@@ -7,6 +7,7 @@
 #include "cli/produce/input_format.hpp"
 #include "cli/produce/line_input.hpp"
 #include "cli/produce/record_writer.hpp"
+#include "runtime/record/partitioner.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -43,9 +44,10 @@ struct partition_total {
 /// A record's id is its line number, counted across all files.
 class produce_run {
 public:
-  produce_run(const produce_arguments& arguments, const streams& to, session& connected)
+  produce_run(const produce_arguments& arguments, const streams& to, session& connected, const topic_info& topic)
       : arguments_(arguments), to_(to), session_(connected), progress_(to.err, arguments.shows_progress),
-        writer_(connected.admin().access(), arguments.producing, [this](auto& done, auto) { take_delivery(done); }) {
+        writer_(connected.admin().access(), arguments.producing, [this](auto& done, auto) { take_delivery(done); }),
+        keyless_(static_cast<std::int32_t>(topic.partitions.size())) {
     for (std::string_view header : arguments.headers) {
       auto equals = header.find('=');
       headers_.push_back({std::string{header.substr(0, equals)}, bytes::copy_of(header.substr(equals + 1))});
@@ -58,6 +60,7 @@ private:
   result<void> send_file(const std::string& path);
   result<void> poll(std::chrono::microseconds wait);
   void add_line(std::string_view line);
+  partition_id place_keyless(const client::new_record& record);
   void take_delivery(const client::delivery& done);
   void name_line(std::uint64_t& count, std::uint64_t id, const std::string& problem);
   void print_summary(std::ostream& out) const;
@@ -67,6 +70,9 @@ private:
   session& session_;
   progress progress_;
   record_writer writer_;
+  record::partitioner keyless_;
+  std::int64_t keyless_bytes_ = 0;
+  std::int64_t keyless_since_ms_ = 0;
   std::vector<client::new_header> headers_;
   std::map<std::uint64_t, std::string> files_; ///< by the id of their first line
   std::uint64_t lines_ = 0;
@@ -104,6 +110,10 @@ result<void> produce_run::send_file(const std::string& path) {
   while (good && !input.ended()) {
     if (writer_.has_room())
       good = input.fill(writer_.unreported_bytes() > 0 ? 2 : 1000);
+    if (keyless_bytes_ > 0 && monotonic_ms() - keyless_since_ms_ >= arguments_.producing.linger_ms) {
+      keyless_.next_batch();
+      keyless_bytes_ = 0;
+    }
     while (auto line = input.next()) {
       auto clean = arguments_.format.clean(*line, ++lines_ == first);
       if (!clean)
@@ -138,7 +148,22 @@ void produce_run::add_line(std::string_view line) {
   if (arguments_.partition)
     record->partition = partition_id{*arguments_.partition};
   record->headers.insert(record->headers.end(), headers_.begin(), headers_.end());
+  if (!record->key && record->partition == client::any_partition)
+    record->partition = place_keyless(*record);
   writer_.add(lines_, std::move(*record));
+}
+
+/// One batch for each partition in turn. The library would start at a random one; scripts rely on partition 0.
+partition_id produce_run::place_keyless(const client::new_record& record) {
+  auto size = static_cast<std::int64_t>(client::credit_cost_bytes(record));
+  if (keyless_bytes_ > 0 && keyless_bytes_ + size > arguments_.producing.batch_max_bytes) {
+    keyless_.next_batch();
+    keyless_bytes_ = 0;
+  }
+  if (keyless_bytes_ == 0)
+    keyless_since_ms_ = monotonic_ms();
+  keyless_bytes_ += size;
+  return keyless_.choose(std::nullopt);
 }
 
 void produce_run::take_delivery(const client::delivery& done) {
@@ -205,7 +230,7 @@ int run_produce(const produce_arguments& arguments, const streams& to, session& 
   auto topic = connected.admin().await_topic(arguments.producing.topic, true);
   if (topic && arguments.partition)
     topic = topic->only({partition_id{*arguments.partition}});
-  return topic ? produce_run{arguments, to, connected}.run() : report(to, topic.error());
+  return topic ? produce_run{arguments, to, connected, *topic}.run() : report(to, topic.error());
 }
 
 void add_input_options(CLI::App& produce, produce_arguments& arguments) {

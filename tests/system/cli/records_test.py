@@ -74,6 +74,14 @@ def batches_close_by_size_and_by_age(broker):
 
 
 @cases.case
+def records_without_a_key_start_at_partition_zero(broker):
+    broker.create_topic("keyless", 50)
+    for _ in range(2):
+        out = troupe(broker, "produce", "keyless", "--show-records", "--batch-size=260", "--linger=1h", input=(b"x" * 80 + b"\n") * 3)
+        check_equal(sorted(line[:-2] for line in out.splitlines()), ["1 0", "2 0", "3 1"], "lines and partitions")
+
+
+@cases.case
 def more_input_than_the_window_and_no_acks(broker):
     for acks in ("all", "0"):
         topic = broker.create_topic(f"bulk-{acks}")
@@ -156,6 +164,19 @@ def transactions_are_shown_aborted_and_hidden(broker):
     check_equal(committed(), ["plain", "kept"], "after the aborts")
     check("CompleteCommit" in refused(broker, "transaction", "abort", "kept"), "a finished transaction")
     check("no such transactional id" in refused(broker, "transaction", "abort", "nobody"), "an unknown id")
+
+
+@cases.case
+def a_hanging_transaction_is_found_and_aborted(broker):
+    with node.Node(broker.folder / "forgetful", settings=broker.settings) as other:
+        other.create_topic("ledger")
+        open_transaction(other, "forgotten").kill()
+        troupe(other, "topic", "delete", "__transaction_state", "--force")
+        troupe(other, "produce", "ledger", input=b"later\n")
+        check_equal(read(other, "ledger", "--isolation=committed"), [], "behind the transaction")
+        check_equal([t["hanging"] for t in other.command("transaction", "list", "-t", "ledger")], [True], "the list")
+        troupe(other, "transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 0)
+        check_equal(read(other, "ledger", "--isolation=committed"), ["later"], "after the abort")
 
 
 if __name__ == "__main__":

@@ -27,8 +27,8 @@ CAF_TEST(the manual has every command with its options and example) {
                     ".SH ENVIRONMENT\n", ".SH CONFIGURATION\n"})
     CAF_CHECK(contains(page, part));
   for (auto command : {"node [FILE]", "topic create NAME...", "topic alter TOPIC...", "topic delete\\-records TOPIC...",
-                       "produce TOPIC", "consume TOPIC", "config check FILE", "log verify DIR", "status", "man",
-                       "group describe [GROUP...]", "up FILE", "cluster status", "cluster reassign [TOPIC...]"})
+                       "produce TOPIC [FILE...]", "consume TOPIC...", "config check FILE", "log verify DIR", "status",
+                       "man", "group describe [GROUP...]", "up FILE", "cluster status", "cluster reassign [TOPIC...]"})
     CAF_CHECK(contains(page, ".SS troupe " + std::string{command} + "\n"));
   CAF_CHECK(contains(page, ".B \\-p, \\-\\-partitions "));
   CAF_CHECK(contains(page, "troupe topic describe orders \\-\\-options"));
@@ -45,7 +45,7 @@ CAF_TEST(nothing in the manual is taken for a request) {
       continue;
     auto request = line.substr(0, line.find(' '));
     auto is_known = false;
-    for (auto known : {".TH", ".SH", ".SS", ".PP", ".TP", ".B", ".I", ".BR", ".RI", ".EX", ".EE"})
+    for (auto known : {".TH", ".ad", ".SH", ".SS", ".PP", ".TP", ".B", ".I", ".BR", ".RI", ".EX", ".EE"})
       is_known = is_known || request == known;
     if (!is_known)
       CAF_FAIL("a request by accident: " << line);

@@ -76,7 +76,7 @@ CAF_TEST(the offsets of a group survive a crash until they are deleted) {
   node.crash();
   must(node.start());
   CAF_CHECK(must(admin.committed_offsets("billing")) == offsets);
-  CAF_CHECK_EQUAL(must(admin.list_groups()).at(0).name, "billing");
+  CAF_CHECK(must(admin.list_groups()).at(0).name == "billing");
   CAF_CHECK_EQUAL(must(admin.describe_group("billing")).state, "Empty");
   must(admin.delete_offsets("billing", {{"orders", {zero}}}));
   CAF_CHECK_EQUAL(must(admin.committed_offsets("billing")).at("orders").size(), 1u);
@@ -85,7 +85,7 @@ CAF_TEST(the offsets of a group survive a crash until they are deleted) {
 }
 
 CAF_TEST(the cluster is described) {
-  CAF_CHECK_EQUAL(must(admin.describe_cluster()).brokers.at(0).id, 1);
+  CAF_CHECK(must(admin.describe_cluster()).brokers.at(0).id == 1);
   CAF_CHECK_EQUAL(must(admin.describe_quorum()).leader, 1);
   CAF_CHECK_EQUAL(must(admin.describe_log_directories(1)).at(0).replica_bytes.at("orders").size(), 2u);
   CAF_CHECK(must(admin.reassign({{{"orders", 0}, {7}}})).at(0).code == wire::error_code::invalid_replica_assignment);
