@@ -9,6 +9,7 @@ import cluster
 import group_wire
 import node
 import process
+import secure_node
 from report import Skip, check, check_equal, main
 
 
@@ -30,6 +31,19 @@ def the_server_comes_from_flags_or_properties(broker):
     run("topic", "create", "found", "--command-config", file)
     file.write_text(f"bootstrap.servers=127.0.0.1:{process.free_port()}\n")
     check("found" in run("topic", "list", "--bootstrap-server", broker.address, env={"TROUPE_COMMAND_CONFIG": str(file)})[0], "the flag wins")
+
+
+@cases.case
+def properties_secure_kafka_and_http_requests(_):
+    with secure_node.SecureNode() as secured:
+        file = secured.folder / "client.properties"
+        file.write_text("".join(f"{name}={value}\n" for name, value in secure_node.client_properties("SASL_SSL", secured.authority).items()))
+        login = ("--command-config", file, "-b", f"127.0.0.1:{secured.ports['SASL_SSL']}")
+        run("produce", "t", *login, input=b"secret\n")
+        check_equal(run("consume", "t", "-o", 0, "-e", *login)[0], "secret\n", "records")
+        check("version" in json.loads(run("status", "--json", f"--admin=127.0.0.1:{secured.admin_port}", *login)[0])["admin"], "HTTPS")
+        file.write_text(file.read_text().replace(secure_node.PASSWORD, "wrong"))
+        check("uthentication failed" in run("topic", "list", *login, code=1)[1], "a wrong password")
 
 
 @cases.case
