@@ -215,6 +215,8 @@ void producer_state::on_producer_id(const producer_id_reply& reply) {
     core_->set_identity(reply.id, producer_epoch{0});
   } else {
     core_->no_identity(reply.code);
+    if (reply.code == errc::permission_denied)
+      core_->give_up_all({reply.code, "InitProducerId was denied: the principal may not write to any topic"});
     id_due_ms_ = now_ms() + options_.retry_backoff_ms;
   }
   step();

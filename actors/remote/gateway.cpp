@@ -25,9 +25,22 @@ void gateway_report::set_trouble(std::string why) {
   trouble_ = std::move(why);
 }
 
+void gateway_report::set_rejected(std::string why) {
+  std::lock_guard lock{mutex_};
+  if (rejection_.empty() && !why.empty())
+    spdlog::warn("remote: {}", why);
+  rejection_ = std::move(why);
+  changed_.notify_all();
+}
+
+std::string gateway_report::rejection() const {
+  std::lock_guard lock{mutex_};
+  return rejection_;
+}
+
 bool gateway_report::wait_until_ready(std::chrono::milliseconds timeout) {
   std::unique_lock lock{mutex_};
-  return changed_.wait_for(lock, timeout, [this] { return ready_; });
+  return changed_.wait_for(lock, timeout, [this] { return ready_ || !rejection_.empty(); }) && ready_;
 }
 
 std::string gateway_report::trouble() const {

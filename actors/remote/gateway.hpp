@@ -24,6 +24,10 @@ class gateway_report {
 public:
   void set_ready();
   void set_trouble(std::string why);
+  /// A broker has rejected the credentials, which ends every wait until one accepts them.
+  void set_rejected(std::string why);
+  /// Empty: none.
+  std::string rejection() const;
   /// True once every partition that has a leader can be reached.
   bool wait_until_ready(std::chrono::milliseconds timeout);
   /// The latest; empty: none as yet.
@@ -36,6 +40,7 @@ private:
   std::condition_variable changed_;
   bool ready_ = false;
   std::string trouble_;
+  std::string rejection_;
 };
 
 struct gateway_settings {

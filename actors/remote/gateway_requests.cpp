@@ -70,11 +70,14 @@ void gateway_state::on_link_up(const link_up& message) {
   if (message.link != control_)
     return;
   control_up_ = true;
+  settings_.report->set_rejected({});
   refresh(false);
 }
 
 void gateway_state::on_link_trouble(const link_trouble& message) {
   on_trouble(message.why);
+  if (message.code == errc::authentication_failed)
+    settings_.report->set_rejected(message.why);
   if (message.link != control_)
     return;
   self_->send_exit(control_, caf::exit_reason::user_shutdown); // nobody else uses it

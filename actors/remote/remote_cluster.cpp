@@ -34,6 +34,8 @@ public:
       return tl::unexpected<error>(wrong_);
     if (report_->wait_until_ready(timeout))
       return {};
+    if (auto why = report_->rejection(); !why.empty())
+      return fail(errc::authentication_failed, why);
     auto trouble = report_->trouble();
     return fail(errc::timed_out, trouble.empty() ? "the cluster is not responding" : trouble);
   }

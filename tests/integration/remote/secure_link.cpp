@@ -80,6 +80,13 @@ CAF_TEST(a client writes over TLS and SASL) {
     CAF_CHECK_EQUAL(asker.append("t", std::string(900'000, 'x')).base_offset.value(), i);
 }
 
+CAF_TEST(waiting for a cluster ends when it rejects the password) {
+  client.password = "wrong";
+  remote::remote_cluster cluster{node.system(), {.servers = {server.to_string()}, .security = client}};
+  auto reached = cluster.wait(1h);
+  CAF_CHECK(!reached && reached.error() == errc::authentication_failed);
+}
+
 CAF_TEST(a link says why it cannot log in) {
   constexpr auto rejected = errc::authentication_failed;
   check_failure([](auto& s) { s.password = "wrong"; }, rejected, "SASL authentication failed");
