@@ -7,9 +7,11 @@
 namespace troupe::client {
 
 enum class group_protocol : std::uint8_t {
-  automatic, ///< `consumer` where the cluster offers it and no assignor is named, otherwise `classic`
-  classic,   ///< JoinGroup and SyncGroup; a member assigns
-  consumer,  ///< KIP-848; the coordinator assigns, always incrementally, and sets the session timeout and heartbeat
+  /// `consumer` where the cluster offers it, unless you set assignors, an instance id, a session timeout or a
+  /// heartbeat.
+  automatic,
+  classic,  ///< JoinGroup and SyncGroup; a member assigns
+  consumer, ///< KIP-848; the coordinator assigns, always incrementally, and sets the session timeout and heartbeat
 };
 
 struct group_options {

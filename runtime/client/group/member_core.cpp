@@ -2,6 +2,7 @@
 
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/client/group/classic_protocol.hpp"
+#include "runtime/client/group/heartbeat_protocol.hpp"
 #include "runtime/client/group/subscription.hpp"
 
 namespace troupe::client {
@@ -11,13 +12,25 @@ namespace {
 constexpr std::int64_t heartbeat_timeout_min_ms = 500;
 constexpr std::int64_t warn_of_retries_after_ms = 10'000;
 
+/// The consumer protocol would ignore these options, or keep a crashed static member out until its session expires.
+bool needs_classic(const group_options& options) {
+  const group_options defaults;
+  return !options.assignors.empty() || !options.group_instance_id.empty()
+         || options.session_timeout_ms != defaults.session_timeout_ms
+         || options.heartbeat_interval_ms != defaults.heartbeat_interval_ms;
+}
+
 } // namespace
 
-member_core::member_core(group_options options) : member_{std::move(options)} {
+member_core::member_core(group_options options, std::uint64_t seed) : member_{std::move(options)} {
   member_.identity.group_id = member_.options.group_id;
   if (!member_.options.group_instance_id.empty())
     member_.identity.instance_id = member_.options.group_instance_id;
-  protocol_ = std::make_unique<classic_protocol>(member_);
+  may_fall_back_ = member_.options.protocol == group_protocol::automatic && !needs_classic(member_.options);
+  if (may_fall_back_ || member_.options.protocol == group_protocol::consumer)
+    protocol_ = std::make_unique<heartbeat_protocol>(member_, seed);
+  else
+    protocol_ = std::make_unique<classic_protocol>(member_);
 }
 
 // --- inputs ---
@@ -91,10 +104,16 @@ void member_core::on_protocol_response(const result<member_response>& response, 
   protocol_slot_.succeeded();
   warn_at_ms_.reset();
   heard_ms_ = now_ms;
-  if (phase_ >= phase::leaving)
+  if (phase_ >= phase::leaving) {
     leave_attempts_left_ = 0;
-  else if (what.code != errc::none)
+  } else if (may_fall_back_ && (what == errc::unsupported_version || what == errc::group_not_found)) {
+    may_fall_back_ = false; // the cluster lacks the protocol, or cannot convert this classic group
+    member_.lose();
+    member_.identity.member_id.clear();
+    protocol_ = std::make_unique<classic_protocol>(member_);
+  } else if (what.code != errc::none) {
     stop(std::move(what));
+  }
 }
 
 void member_core::stop(error why) {

@@ -45,7 +45,8 @@ public:
   };
   using effect = std::variant<request, assigned, revoked, failed, warning, closed, offset_queue::outcome>;
 
-  explicit member_core(group_options options);
+  /// `seed` must differ among the members of a group.
+  member_core(group_options options, std::uint64_t seed);
   member_core(const member_core&) = delete;
   member_core& operator=(const member_core&) = delete;
 
@@ -83,6 +84,7 @@ private:
 
   membership member_;
   std::unique_ptr<membership_protocol> protocol_;
+  bool may_fall_back_ = false; ///< to the classic protocol
   offset_queue offsets_{member_};
   request_slot protocol_slot_{member_.options.retry_backoff_ms};
   request_slot commit_slot_{member_.options.retry_backoff_ms};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/metadata/image.hpp"
+#include "runtime/wire/consumer_group_heartbeat.hpp"
 #include "runtime/wire/heartbeat.hpp"
 #include "runtime/wire/join_group.hpp"
 #include "runtime/wire/leave_group.hpp"
@@ -17,11 +18,12 @@
 namespace troupe::client {
 
 /// The alternatives of the two correspond by position.
-using member_request = std::variant<wire::join_group_request, wire::sync_group_request, wire::heartbeat_request,
-                                    wire::leave_group_request, wire::offset_commit_request, wire::offset_fetch_request>;
-using member_response =
-    std::variant<wire::join_group_response, wire::sync_group_response, wire::heartbeat_response,
-                 wire::leave_group_response, wire::offset_commit_response, wire::offset_fetch_response>;
+using member_request =
+    std::variant<wire::join_group_request, wire::sync_group_request, wire::heartbeat_request, wire::leave_group_request,
+                 wire::offset_commit_request, wire::offset_fetch_request, wire::consumer_group_heartbeat_request>;
+using member_response = std::variant<wire::join_group_response, wire::sync_group_response, wire::heartbeat_response,
+                                     wire::leave_group_response, wire::offset_commit_response,
+                                     wire::offset_fetch_response, wire::consumer_group_heartbeat_response>;
 
 inline partition_set without(const partition_set& all, const partition_set& some) {
   partition_set rest;
