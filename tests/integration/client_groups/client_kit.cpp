@@ -1,5 +1,7 @@
 #include "tests/integration/client_groups/client_kit.hpp"
 
+#include "actors/remote/request_router.hpp"
+#include "runtime/base/random.hpp"
 #include "runtime/wire/create_topics.hpp"
 #include "runtime/wire/offset_fetch.hpp"
 #include "tests/integration/native/places.hpp"
@@ -75,6 +77,23 @@ auto recorder_for(const recorded_consumer& consumer) {
 client_kit::~client_kit() {
   for (auto& actor : actors_)
     caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
+}
+
+void client_kit::intercept(const std::function<void(client::detail::encoded_request&)>& change) {
+  access.requests = access.system().spawn([change, router = access.requests]() -> caf::behavior {
+    return {[=](const remote::routed_request& message) {
+      change(*message.request);
+      caf::anon_send(router, message);
+    }};
+  });
+  actors_.push_back(access.requests);
+}
+
+void client_kit::lose_responses(std::uint64_t seed) {
+  intercept([random = random_source{seed}](auto& request) mutable {
+    if (random.below(5) == 0)
+      request.done = [done = request.done](const auto&) { done(fail(errc::timed_out)); };
+  });
 }
 
 std::string client_kit::topic(std::int32_t partitions, const std::string& prefix) {
@@ -165,6 +184,7 @@ testing::test_node_options quick_node(std::uint64_t seed) {
   options.node.offsets_topic_num_partitions = 2;
   options.node.transaction_state_log_num_partitions = 2;
   options.node.group_initial_rebalance_delay_ms = 0;
+  options.node.group_consumer_heartbeat_interval_ms = options.node.group_consumer_min_heartbeat_interval_ms = 100;
   return options;
 }
 

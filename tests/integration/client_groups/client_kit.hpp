@@ -56,6 +56,11 @@ public:
       : access(std::move(cluster)), protocol_(protocol) {}
   ~client_kit();
 
+  /// For the clients that start from now on: `change` sees each request on its way.
+  void intercept(const std::function<void(client::detail::encoded_request&)>& change);
+  /// One in five requests is executed and then reported as timed out.
+  void lose_responses(std::uint64_t seed);
+
   /// Creates a topic whose name starts with `prefix` and is unique.
   std::string topic(std::int32_t partitions, const std::string& prefix = "t");
   static client::send_records record(const std::string& topic, const std::string& value, std::int32_t partition = 0);

@@ -1,6 +1,8 @@
 #define CAF_SUITE group_consumer
 #include "tests/integration/client_groups/client_kit.hpp"
 
+#include "runtime/base/random.hpp"
+
 using namespace troupe;
 using namespace troupe::client;
 using namespace troupe::test;
@@ -8,7 +10,10 @@ using namespace std::chrono_literals;
 
 namespace {
 
-void with_each_protocol(const std::function<void(client_kit&)>& body) { on_each_cluster(body); }
+void with_each_protocol(const std::function<void(client_kit&)>& body) {
+  on_each_cluster(body, group_protocol::classic);
+  on_each_cluster(body, group_protocol::consumer);
+}
 
 named_partition first_of(const std::string& topic) { return {topic, partition_id{0}}; }
 
@@ -35,9 +40,10 @@ CAF_TEST(members divide the partitions and take over at the committed offsets) {
 }
 
 CAF_TEST(a cooperative rebalance revokes only what moves) {
-  on_each_cluster([](client_kit& kit) {
+  with_each_protocol([](client_kit& kit) {
     auto options = kit.options(kit.topic(6));
-    options.group.assignors = {cooperative_sticky_assignor()};
+    if (options.group.protocol == group_protocol::classic)
+      options.group.assignors = {cooperative_sticky_assignor()};
     auto first = kit.join(options);
     CAF_REQUIRE(kit.owns(first, 6));
     auto second = kit.join(options);
@@ -133,9 +139,53 @@ CAF_TEST(a custom assignor sees user data and sends its own) {
   });
 }
 
+CAF_TEST(with members coming and going and responses lost each record is handled once) {
+  for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+    random_source random{seed};
+    testing::test_node node{quick_node(seed)};
+    client_kit kit{node.access()};
+    auto topic = kit.topic(4);
+    auto options = kit.options(topic);
+    options.group.session_timeout_ms = 6'000;
+    if (seed % 3 == 1)
+      options.group.assignors = {cooperative_sticky_assignor()};
+    if (seed % 3 == 2)
+      options.group.protocol = group_protocol::consumer;
+    kit.lose_responses(seed);
+    std::vector<recorded_consumer> members;
+    std::size_t closed = 0;
+    values written;
+    auto has_shared_partition = [&] {
+      partition_set all;
+      for (auto& member : members)
+        for (auto& partition : member.shared->log.owned)
+          if (!all.insert(partition).second)
+            return true;
+      return false;
+    };
+    for (int step = 0; step < 12; ++step) {
+      if (members.size() - closed > 1 + random.below(3))
+        CAF_CHECK(kit.close(members[closed++]) == errc::none);
+      else
+        members.push_back(kit.join(options));
+      std::vector<std::string> round(4, std::to_string(step));
+      kit.write(topic, round);
+      written.insert(round.begin(), round.end());
+      CAF_REQUIRE(!node.run_until(has_shared_partition, std::chrono::milliseconds{random.below(400)}));
+    }
+    CAF_CHECK(kit.eventually([&] {
+      values seen;
+      for (auto& member : members)
+        seen.merge(member.log().seen);
+      return seen == written;
+    }));
+  }
+}
+
 namespace {
 
 struct virtual_group {
+  int joins = 0; ///< outlives the actors that count
   testing::test_node node{quick_node()};
   client_kit kit{node.access()};
   std::string topic = kit.topic(2);
@@ -143,6 +193,30 @@ struct virtual_group {
 };
 
 } // namespace
+
+CAF_TEST(partitions survive a short outage and are lost in a long one) {
+  for (auto protocol : {group_protocol::classic, group_protocol::consumer}) {
+    testing::test_node node{quick_node()};
+    client_kit kit{node.access(), protocol};
+    auto topic = kit.topic(2);
+    auto options = kit.options(topic);
+    options.group.session_timeout_ms = 6'000;
+    auto consumer = kit.join(options);
+    kit.write(topic, {"a"});
+    CAF_REQUIRE(kit.sees(consumer, {"a"}));
+    node.crash();
+    node.advance(1s);
+    CAF_REQUIRE(node.start());
+    CAF_CHECK(kit.eventually([&] { return kit.committed(topic) == 1; }));
+    CAF_CHECK_EQUAL(consumer.log().assignments, 1U);
+    node.power_cut();
+    node.advance(7s);
+    CAF_CHECK_EQUAL(consumer.log().lost, 2U);
+    CAF_REQUIRE(node.start());
+    kit.write(topic, {"b"});
+    CAF_CHECK(kit.sees(consumer, {"a", "b"}));
+  }
+}
 
 CAF_TEST_FIXTURE_SCOPE(group_consumer_faults, virtual_group)
 
@@ -199,22 +273,18 @@ CAF_TEST(without a commit auto_offset_reset decides and the start is committed) 
   CAF_CHECK(late.log().seen.empty());
 }
 
-CAF_TEST(partitions survive a short outage and are lost in a long one) {
-  options.group.session_timeout_ms = 6'000;
-  auto consumer = kit.join(options);
-  kit.write(topic, {"a"});
-  CAF_REQUIRE(kit.sees(consumer, {"a"}));
-  node.crash();
-  node.advance(1s);
-  CAF_REQUIRE(node.start());
-  CAF_CHECK(kit.eventually([&] { return kit.committed(topic) == 1; }));
-  CAF_CHECK_EQUAL(consumer.log().assignments, 1U);
-  node.power_cut();
-  node.advance(7s);
-  CAF_CHECK_EQUAL(consumer.log().lost, 2U);
-  CAF_REQUIRE(node.start());
-  kit.write(topic, {"b"});
-  CAF_CHECK(kit.sees(consumer, {"a", "b"}));
+CAF_TEST(by default a member tries the consumer protocol and falls back to the classic one) {
+  kit.intercept([&](auto& request) { joins += request.api == wire::api_key::join_group; });
+  options.group = {.group_id = topic, .topics = {topic}};
+  CAF_CHECK(kit.owns(kit.join(options), 2) && joins == 0);
+  kit.intercept([](auto& request) {
+    if (request.api == wire::api_key::consumer_group_heartbeat)
+      request.options.max_version = -1;
+  });
+  CAF_CHECK(kit.owns(kit.join(options), 1) && joins > 0);
+  options.group.protocol = group_protocol::consumer;
+  auto insisting = kit.join(options);
+  CAF_CHECK(kit.eventually([&] { return insisting.log().failure == errc::unsupported_version; }));
 }
 
 CAF_TEST(invalid options are named) {

@@ -1,6 +1,8 @@
 #define CAF_SUITE kafka_requests
 #include "tests/integration/client_groups/client_kit.hpp"
 
+#include "actors/remote/partition_calls.hpp"
+#include "runtime/record/builder.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/fetch.hpp"
 #include "runtime/wire/metadata.hpp"
@@ -93,4 +95,35 @@ CAF_TEST(one producer writes to many topics and reports those that fail) {
   CAF_CHECK(node.records("a").at(0).value == "to ");
   CAF_CHECK_EQUAL(node.records("b").size(), 2U);
   CAF_CHECK(node.records("c").at(0).value == "to c");
+}
+
+CAF_TEST(a producer that may not write says so without waiting for a timeout) {
+  testing::test_node node;
+  CAF_REQUIRE(node.create_topic("t"));
+  auto access = node.access();
+  access.producer_ids = node.system().spawn([]() -> producer_id_actor::behavior_type {
+    return {[](const producer_id_request& m) {
+              caf::anon_send(m.reply_to, producer_id_reply{m.tag, errc::permission_denied});
+            },
+            [](const controller_reply&) {}};
+  });
+  auto outcome = errc::none;
+  auto listener = node.system().spawn([&]() -> delivery_listener::behavior_type {
+    return {[&](const delivery_report& report) { outcome = report.deliveries.at(0).what.code; }};
+  });
+  auto producer = spawn_producer(node.system(), access, {"t"}).value();
+  caf::anon_send(producer, send_records{1, {make_record("a")}, listener});
+  CAF_CHECK(node.run_until([&] { return outcome == errc::permission_denied; }, 1s));
+  caf::anon_send_exit(producer, caf::exit_reason::user_shutdown);
+}
+
+CAF_TEST(the partial batch that ends a response of Apache Kafka is dropped) {
+  record::batch_builder builder;
+  CAF_REQUIRE(builder.add(timestamp_ms{1}, "key", "value"));
+  std::string batch{builder.build().view()};
+  for (std::size_t part : {0, 1, 20, 70}) {
+    wire::fetch_response::partition_data data;
+    data.records = wire::record_slices{{bytes::copy_of(batch + batch.substr(0, part))}};
+    CAF_CHECK_EQUAL(remote::to_fetch_reply(data).batches.at(0).size(), batch.size());
+  }
 }

@@ -75,6 +75,7 @@ const wrong_value<consumer_options> wrong_consumers[] = {
     {"assignments", [](c& o) { o.assignments[0].from = start_point::at(timestamp_ms{-1}); }},
     {"assignments", [](c& o) { o.assignments[0].from.where = static_cast<start_point::kind>(4); }},
     {"auto_offset_reset", [](c& o) { o.auto_offset_reset = static_cast<offset_reset>(3); }},
+    {"isolation", [](c& o) { o.isolation = static_cast<isolation_level>(2); }},
     {"max_partition_fetch_bytes", [](c& o) { o.max_partition_fetch_bytes = 0; }},
     {"max_partition_fetch_bytes", [](c& o) { o.max_partition_fetch_bytes = limits::fetch_max_bytes + 1; }},
     {"fetch_min_bytes", [](c& o) { o.fetch_min_bytes = 0; }},
@@ -128,14 +129,14 @@ CAF_TEST(every option of a producer is refused by its name when it is out of ran
   // Another field does not compile here, and wants its rows above.
   auto options = good_producer();
   [[maybe_unused]] auto& [topic, acks, idempotence, type, level, linger, batch, size, in_flight, delivery, request,
-                          backoff, backoff_max, block, create, partitions, buffer] = options;
+                          backoff, backoff_max, block, create, partitions, buffer, per_message] = options;
 }
 
 CAF_TEST(every option of a consumer is refused by its name when it is out of range) {
   each_is_refused_by_name(good_consumer(), wrong_consumers);
   auto options = good_consumer();
   [[maybe_unused]] auto& [assignments, reset, fetch, least, wait, crcs, rack, request, backoff, backoff_max, batches,
-                          bytes, buffer, poll, restart, restart_max] = options;
+                          bytes, buffer, poll, restart, restart_max, isolation] = options;
 }
 
 CAF_TEST(what is at the edge of its range is taken) {

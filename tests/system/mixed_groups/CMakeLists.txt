@@ -1,0 +1,5 @@
+add_executable(native-member native_member.cpp)
+troupe_precompile(native-member unoptimized)
+target_link_libraries(native-member PRIVATE troupe_actors_client)
+troupe_system_tests(mixed_groups)
+set_property(TEST mixed_groups/sharing APPEND PROPERTY ENVIRONMENT "TROUPE_NATIVE_MEMBER=$<TARGET_FILE:native-member>")

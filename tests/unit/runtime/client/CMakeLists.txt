@@ -1,0 +1,1 @@
+troupe_test(client_cores ROOMS runtime/client)
