@@ -254,7 +254,7 @@ private:
 CAF_TEST(no partition ever has two owners and in the end each has one) {
   test::seed_watch watch;
   auto migrations = 0;
-  for (std::uint64_t seed = 1, last = test::seeds_wanted(60); seed <= last; ++seed) {
+  for (std::uint64_t seed = 1, last = test::seeds_wanted(80); seed <= last; ++seed) {
     watch.begins(seed);
     migrations += ownership_run{seed}.run();
   }
