@@ -72,13 +72,13 @@ public:
       return broker_room_record{node(), epoch(), flip()};
     case 16:
       return actor_record{text(), {{text(), text()}, {text(), text()}}};
-    case 17:
+    case 18:
       return acl_record{{acl_resource::group, text(), acl_pattern::prefixed, text(), text(), acl_operation::read,
                          acl_permission::deny},
                         flip()};
-    case 18:
-      return credential_record{text(), scram_hash::sha_512, scram_credential{text(), text(), text(), number()}};
     case 19:
+      return credential_record{text(), scram_hash::sha_512, scram_credential{text(), text(), text(), number()}};
+    case 20:
       return quota_record{{rack(), rack(), rack()}, quota_type::request_percentage, number()};
     }
     CHECK(false, "a kind that there is not");
