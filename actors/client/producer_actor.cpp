@@ -216,7 +216,7 @@ void producer_state::on_producer_id(const producer_id_reply& reply) {
   } else {
     core_->no_identity(reply.code);
     if (reply.code == errc::permission_denied)
-      core_->give_up_all({reply.code, "InitProducerId was denied: the principal may not write to any topic"});
+      core_->give_up_all({reply.code, "cannot get a producer id: " + std::string{sentence(reply.code)}});
     id_due_ms_ = now_ms() + options_.retry_backoff_ms;
   }
   step();

@@ -141,7 +141,6 @@ GOOD = {
     "actors/kafka/a.hpp": '#include "caf/all.hpp"\n#include "runtime/wire/a.hpp"\n',
     "actors/partition/a.hpp": '#include <caf/all.hpp>\n',
     "actors/node/a.hpp": '#include "actors/kafka/a.hpp"\n#include "actors/partition/a.hpp"\n',
-    "include/troupe/producer.hpp": "",
     "actors/client/producer_actor.hpp": "",
     "cli/a.cpp": '#include <CLI/CLI.hpp>\n#include <troupe/producer.hpp>\n#include "runtime/wire/a.hpp"\n',
     "cli/CMakeLists.txt": "troupe_library(cli SOURCES a.cpp DEPENDS actors/client runtime/wire)\n",
