@@ -142,7 +142,8 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.set("log.dir", options.data_directory);
   maker.set("log.dirs", options.data_directory);
   add_listener_settings(maker, options);
-  maker.set("process.roles", options.is_broker() && options.is_controller() ? "broker,controller" : options.roles);
+  if (!options.is_worker_only()) // Kafka has no such role
+    maker.set("process.roles", options.is_broker() && options.is_controller() ? "broker,controller" : options.roles);
   maker.made.set.insert(options.broker_configs.begin(), options.broker_configs.end());
   return maker.made;
 }
