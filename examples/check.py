@@ -1,20 +1,24 @@
 #!/usr/bin/env python3
 """Runs an example and judges what it prints.
 
-    check.py EXAMPLE FOLDER_OF_PROGRAMS PROGRAM_TROUPE
+    PYTHONPATH=tests/support check.py EXAMPLE FOLDER_OF_PROGRAMS PROGRAM_TROUPE
 """
 
+import json
 import os
 import pathlib
+import random
 import re
-import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import time
 
-EXAMPLE, PROGRAMS, TROUPE = sys.argv[1], pathlib.Path(sys.argv[2]), sys.argv[3]
+import node
+import process
+from application import Application
+
+EXAMPLE, PROGRAMS, node.Node.binary = sys.argv[1], pathlib.Path(sys.argv[2]), sys.argv[3]
 
 
 def run(name, *arguments):
@@ -30,28 +34,75 @@ def must(what, why):
         sys.exit(f"FAILED: {why}")
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 def hello(folder):
-    address = f"127.0.0.1:{free_port()}"
-    with open(folder / "node.log", "w", encoding="utf-8") as log:
-        node = subprocess.Popen([TROUPE, "node", "--data", folder / "data", "--listen", address], stdout=log, stderr=log)
-    try:
+    with node.Node(folder, settings={"group_initial_rebalance_delay_ms": 0}) as broker:
         names = [f"name-{i}" for i in range(100)]
-        first = run("hello_producer", address, *names)  # waits until the node is there
+        first = run("hello_producer", broker.address, *names)
         places = dict(re.findall(r"^(\S+): partition 0, offset (\d+)$", first, re.M))
         must(places == {name: str(i) for i, name in enumerate(names)}, "each name has its offset")
-        run("hello_producer", address, "one-more")
-        lines = run("hello_consumer", address).splitlines()
-        wanted = [f"{i}  {name}: Hello, {name}!" for i, name in enumerate(names + ["one-more"])]
-        must(lines == wanted + ["that was all: 101 greetings"], "every greeting comes out once, in order")
-    finally:
-        node.send_signal(signal.SIGTERM)
-        must(node.wait(60) == 0, "the node ends in order")
+        lines = run("hello_consumer", broker.address).splitlines()
+        must(lines == [f"{i}  {name}: Hello, {name}!" for i, name in enumerate(names)], "every greeting comes once, in order")
+        run("hello_producer", broker.address, "one-more")
+        must(run("hello_consumer", broker.address) == "100  one-more: Hello, one-more!\n", "the group resumes at its commit")
+        must(broker.stop() == 0, "the node ends in order")
+
+
+def microservices(folder):
+    with node.Node(folder) as broker:
+        service = process.launch([PROGRAMS / "microservices", broker.address, "serve"], folder / "service.log")
+        replies = run("microservices", broker.address, "ask", "apple", "gold").splitlines()
+        must(sorted(replies) == ["apple: 0.40", "gold: not for sale"], "each request has its reply")
+        must(run("microservices", broker.address, "ask", "pear") == "pear: 0.55\n", "a client gets only its own replies")
+        service.terminate()
+        must(service.wait(60) == 0, "the service stops at SIGTERM")
+
+
+def event_sourcing(folder):
+    for command in (("receive", "apples", 10), ("ship", "apples", 3), ("receive", "pears", 4)):
+        run("event_sourcing", folder, *command)
+    refused = process.run([PROGRAMS / "event_sourcing", folder, "ship", "apples", 8])
+    must((refused.returncode, refused.stderr) == (1, b"only 7 in stock\n"), "a command is checked against the events")
+    must(run("event_sourcing", folder, "show") == "apples: 7\npears: 4\n", "the stock is the sum of the events")
+    must(run("event_sourcing", folder, "show", 1) == "apples: 10\n", "an earlier state can be rebuilt")
+
+
+def topology():
+    return pathlib.Path(__file__).with_name(f"{EXAMPLE}.toml").read_text(encoding="utf-8")
+
+
+def count_orders(folder):
+    with Application(folder, PROGRAMS / "count_orders") as app:
+        app.apply(topology())
+        app.produce("orders", [("alice", "apples"), ("bob", "pears"), ("alice", "plums")])
+        app.await_actor("counter", "all orders")
+        must(dict(app.records("order-counts")) == {"alice": "2", "bob": "1"}, "orders are counted by customer")
+
+
+def transfers(folder):
+    rng = random.Random(1)
+    expected = {f"account-{i}": 1_000_000 for i in range(10)}
+    with Application(folder, PROGRAMS / "transfers") as app:
+        app.apply(topology())
+        app.produce("credits", [(account, json.dumps({"amount": amount})) for account, amount in expected.items()])
+        app.produce("transfers", [("nobody", "not JSON"), ("nobody", '{"amount": 1, "to": "account-0"}')])
+        app.await_actor("bank", "the opening balances")
+        for victim in app.members:
+            app.await_spread("bank")
+            payments = [(*rng.sample(sorted(expected), 2), rng.randint(1, 100)) for _ in range(2_000)]
+            for source, target, amount in payments:
+                expected[source] -= amount
+                expected[target] += amount
+            app.produce("transfers", [(source, json.dumps({"amount": amount, "to": to})) for source, to, amount in payments])
+            victim.kill()  # while their transactions are open
+            victim.start()
+        updates = len(expected) + 2 * 2_000 * len(app.members)
+        process.wait_until(lambda: len(app.records("balances")) >= updates, 60, "all balances", 0.5)
+        app.await_actor("bank", "all transfers")
+        balances = app.records("balances")
+        must(len(balances) == updates, "each debit and each credit happens once")
+        must({account: int(n) for account, n in balances} == expected, "every balance is exact, so the sum holds")
+        must(app.records("invalid-payments") == [("nobody", "not JSON")], "an invalid payment is a dead letter")
+        must(len(app.records("declined")) == 1, "an overdraft is declined")
 
 
 def embedded_node(folder):
@@ -104,7 +155,7 @@ def realtime_analytics(folder):
 
 
 def test_your_actor(_):
-    must(run("test_your_actor") == "20 runs of 1000 orders: the books are right\n", "the books are right")
+    must(run("test_your_actor") == "20 runs of 1000 orders: all totals are correct\n", "the totals are correct")
 
 
 def main():

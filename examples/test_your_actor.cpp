@@ -1,88 +1,63 @@
-// How to test an actor of your own: with a whole node, but on a disk in memory, under a virtual clock, from a
-// seed. Hundreds of orders of events, power cuts included, in less time than one broker takes to start.
-//
-//     test_your_actor
-#include <troupe/consumer.hpp>
-#include <troupe/test_node.hpp>
+// Tests an actor on a simulated cluster, with power cuts, in virtual time. A seed that fails does so every time.
+#include <troupe/test_cluster.hpp>
 
 #include <iostream>
-#include <map>
+#include <random>
 
-#include <caf/all.hpp>
-
-using namespace troupe;
-
-namespace {
-
-// --- the actor under test: how much has each customer spent? ---
-
-/// What it knows, and up to where: kept together, so that a record that is handed out again counts once.
-struct ledger {
-  std::map<std::string, int, std::less<>> spent;
-  offset next{0};
+struct sum_spending {
+  void operator()(const troupe::message& order, troupe::context& context) {
+    auto& spent = context.store<std::string, int>("spent");
+    auto total = spent.get(order.key()).value_or(0) + order.value<int>();
+    spent.put(order.key(), total);
+    context.send("totals", order.key(), total);
+  }
 };
 
-client::batch_handler::behavior_type accountant(client::batch_handler::pointer self, std::shared_ptr<ledger> books) {
-  return {
-      [=](const client::handed_batch& batch) {
-        for (auto& order : batch.records)
-          if (order.offset >= books->next) {
-            books->spent[std::string{*order.key}] += std::stoi(std::string{*order.value});
-            books->next = order.offset + 1;
-          }
-        self->send(batch.from, client::batch_done{batch.id});
-      },
-      [](const client::partition_notice&) {},
-  };
-}
+constexpr auto topology = R"(
+  node = [{count = 3}]
+  topic = [{name = "orders", partitions = 3}, {name = "totals"}]
 
-// --- the test ---
+  [[actor]]
+  name = "spending"
+  type = "sum_spending"
+  inputs = ["orders"]
+  outputs = ["totals"]
+)";
 
 constexpr int orders = 1'000;
-constexpr const char* customers[] = {"alice", "bob", "carol"};
 
-bool books_are_right(std::uint64_t seed) {
-  testing::test_node node{{.seed = seed}};
-  random_source random{seed};
-  auto books = std::make_shared<ledger>();
-  std::map<std::string, int, std::less<>> expected;
-  if (!node.create_topic("orders"))
-    return false;
-  caf::actor handler;
-  auto consumer = client::spawn_consumer(node.system(), node.access(), {.assignments = {{.topic = "orders"}}},
-                                         [&](caf::actor_system& system) {
-                                           client::batch_handler made = system.spawn(accountant, books);
-                                           handler = caf::actor_cast<caf::actor>(made);
-                                           return made;
-                                         });
-  for (int i = 0; i < orders; ++i) {
-    auto* customer = customers[random.below(3)];
-    if (!node.write("orders", {{customer, std::to_string(i)}}))
-      return false;
-    expected[customer] += i;
-    if (random.one_in(50)) // the handler dies, in the middle of whatever it does
-      caf::anon_send_exit(handler, caf::exit_reason::kill);
-    if (random.one_in(200)) { // and so does the machine
-      node.power_cut();
-      if (!node.start())
-        return false;
+bool totals_are_correct(unsigned seed) {
+  auto actors = troupe::application{}.add<sum_spending>("sum_spending");
+  troupe::testing::test_cluster cluster{{.topology = topology, .actors = actors, .seed = seed}};
+  troupe::producer producer{cluster.client()};
+  std::mt19937 random{seed};
+  std::map<std::string, int> expected;
+  for (int price = 1; price <= orders; ++price) {
+    auto customer = "customer-" + std::to_string(random() % 10);
+    producer.send("orders", customer, price);
+    expected[customer] += price;
+    if (price % 50 == 0)
+      cluster.advance(std::chrono::milliseconds{random() % 500});
+    if (price % 400 == 0) {
+      auto node = cluster.nodes()[random() % 3];
+      cluster.power_cut(node);
+      cluster.start(node);
     }
   }
-  auto all_counted = node.run_until([&] { return books->next == offset{orders}; });
-  caf::anon_send_exit(*consumer, caf::exit_reason::user_shutdown);
-  node.run();
-  handler = nullptr;
-  return all_counted && books->spent == expected;
+  return producer.flush() && cluster.run_until([&] {
+    std::map<std::string, int> totals;
+    for (const auto& total : cluster.records("totals"))
+      totals[total.key<std::string>()] = total.value<int>();
+    return totals == expected;
+  });
 }
 
-} // namespace
-
 int main() {
-  constexpr std::uint64_t seeds = 20;
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed)
-    if (!books_are_right(seed)) {
-      std::cout << "seed " << seed << ": the books are wrong\n"; // and will be each time that it is run with this seed
+  constexpr unsigned seeds = 20;
+  for (unsigned seed = 1; seed <= seeds; ++seed)
+    if (!totals_are_correct(seed)) {
+      std::cout << "seed " << seed << ": the totals are wrong\n";
       return 1;
     }
-  std::cout << seeds << " runs of " << orders << " orders: the books are right\n";
+  std::cout << seeds << " runs of " << orders << " orders: all totals are correct\n";
 }
