@@ -1,0 +1,1 @@
+troupe_test(worker ROOMS actors/testing)

@@ -1,0 +1,118 @@
+"""Actors in real processes. With TROUPE_PEER=kafka, the case `jobs` runs against Apache Kafka."""
+import collections
+import itertools
+import pathlib
+import signal
+import time
+
+import node
+import process
+import report
+from application import Application
+from report import check, check_equal
+
+UNRULY = pathlib.Path(node.BINARY).parent / "tests/system/actors/unruly"
+TOPOLOGY = """
+[[topic]]
+name = "in"
+partitions = 3
+[[topic]]
+name = "out"
+[[topic]]
+name = "dead"
+[[actor]]
+name = "counter"
+type = "unruly"
+inputs = ["in"]
+outputs = ["out"]
+dead_letter_topic = "dead"
+"""
+cases = report.Cases("actors")
+
+
+def stop(program):
+    program.terminate()
+    check_equal(program.wait(60), 0, "the exit status after SIGTERM")
+
+
+@cases.case
+def worker_only_node():
+    """A worker joins a stock broker. Its handler throws, hangs and kills the process, and the broker is unharmed."""
+    with Application(process.workdir("worker"), node.BINARY, 1) as app:
+        file, log = app.folder / "worker.toml", app.folder / "worker.log"
+        file.write_text(f'[[node]]\nname = "w9"\nid = 9\nroles = "worker"\njoin = "127.0.0.1:{app.members[0].peer_port}"\n'
+                        f'peer_listener = "127.0.0.1:{app.fresh_port()}"\nadmin_listener = "off"\ndata_directory = "{app.folder}/w9"\n')
+        worker = process.launch([UNRULY, "node", file], log)
+        process.wait_until(lambda: "node: ready" in log.read_text(), 30, "the worker")
+        app.apply(TOPOLOGY + 'guarantee = "exactly-once"\nhandler_timeout_ms = 1000\nmax_attempts = 2\n')
+        app.produce("in", [("x", value) for value in ("a", "hang", "b", "throw", "c")])
+        check_equal(app.await_actor("counter", "all input")["nodes"], ["w9"], "the nodes")
+        process.wait_until(lambda: app.records("out") == [("x", "1"), ("x", "2"), ("x", "3")], 30, "three counts", 0.2)
+        process.wait_until(lambda: app.records("dead") == [("x", "hang"), ("x", "throw")], 30, "two dead letters", 0.2)
+        stop(worker)  # although two threads are stuck
+        app.produce("in", [("x", "crash")])
+        check_equal(process.launch([UNRULY, "node", file], log).wait(60), -signal.SIGKILL, "the worker's end")
+        check_equal(app.await_actor("counter", "no owner", lambda status: not status["nodes"])["lag"], 1, "the lag")
+
+
+@cases.case
+def failover():
+    """Each node is killed under load, and one is frozen. Reports the longest pause of an instance after each kill."""
+    with Application(process.workdir("failover"), UNRULY) as app:
+        app.apply(TOPOLOGY)
+        ticker = process.launch([UNRULY, "tick", app.address], app.folder / "ticker.log")
+        outages = []
+        for victim in app.members:
+            app.await_spread("counter")
+            killed_ms = time.time() * 1000
+            victim.kill()
+            app.await_spread("counter")
+            app.await_actor("counter", "progress", lambda status: all(one["handled"] > 10 for one in status["instances"]))
+            outages.append((killed_ms, time.time() * 1000))
+            victim.start()
+        app.await_spread("counter")
+        frozen = app.members.pop()
+        process.pause(frozen.pid)
+        process.wait_until(lambda: app.brokers() == 2, 60, "the frozen node to be fenced", 0.2)
+        app.await_spread("counter")
+        frozen.process.send_signal(signal.SIGCONT)
+        app.members.append(frozen)
+        app.await_spread("counter")
+        stop(ticker)
+        app.await_actor("counter", "all input")
+
+        inputs = collections.Counter(key for key, _ in app.records("in"))
+        outputs = app.records("out", "%k %s %T")
+        changes = app.records("counter-changelog")
+        check_equal(sorted(inputs), ["0", "1", "2"], "the keys")
+        pauses = [0] * len(outages)
+        for key, total in inputs.items():
+            check_equal({int(n) for k, n, _ in outputs if k == key}, set(range(1, total + 1)), f"the counts of {key}")
+            state = [int(n) for k, n in changes if k == f"counts/{key}"]
+            check(state and state == sorted(set(state)), f"the committed state of {key} went back: {state}")
+            times = sorted(int(ms) for k, _, ms in outputs if k == key)
+            for i, (begin, end) in enumerate(outages):
+                pauses[i] = max([pauses[i], *(b - a for a, b in itertools.pairwise(times) if begin < b and a < end)])
+        return f"pauses in ms: {pauses}"
+
+
+@cases.case
+def jobs():
+    """The same handler as a client: a second process takes over the state of one that is killed."""
+    with node.broker(process.workdir("jobs")) as broker:
+        for topic in ("in", "out"):
+            broker.create_topic(topic, 3)
+
+        def counts():
+            return sorted(process.run(["kcat", "-b", broker.address, "-C", "-t", "out", "-eq", "-f", r"%k=%s\n"]).stdout.decode().split())
+        for run in (1, 2):
+            job = process.launch([UNRULY, "job", broker.address], broker.folder / "job.log")
+            process.run(["kcat", "-b", broker.address, "-P", "-t", "in", "-K:"], input=b"a:.\nb:.\nc:.\n")
+            wanted = [f"{key}={n}" for key in "abc" for n in range(1, run + 1)]
+            process.wait_until(lambda wanted=wanted: counts() == wanted, 90, f"the counts {wanted}", 0.5)
+            if run == 1:
+                job.kill()
+        stop(job)
+
+
+report.main(cases)

@@ -1,0 +1,42 @@
+// An application whose counter misbehaves on request. `unruly job SERVERS` runs it as a client, exactly once.
+#include <troupe/troupe.hpp>
+
+#include <csignal>
+
+#include <unistd.h>
+
+struct unruly_counter {
+  void operator()(const troupe::message& input, troupe::context& context) {
+    auto& counts = context.store<std::string, int>("counts");
+    auto count = counts.get(input.key()).value_or(0) + 1;
+    counts.put(input.key(), count);
+    context.send("out", input.key(), count);
+    while (input.value() == "hang")
+      ::pause();
+    if (input.value() == "throw")
+      throw 42;
+    if (input.value() == "crash")
+      std::raise(SIGKILL);
+  }
+};
+
+/// Sends one record to each partition of "in" every 20 ms.
+struct ticker {
+  void start(troupe::context& context) {
+    context.every(std::chrono::milliseconds{20}, [](troupe::context& now) {
+      for (std::int32_t partition = 0; partition < 3; ++partition)
+        now.send("in", {.key = troupe::encoded(partition), .partition = partition});
+    });
+  }
+};
+
+int main(int argc, char** argv) {
+  const std::string_view command = argc == 3 ? argv[1] : "";
+  if (command == "tick")
+    return troupe::exit_status(troupe::cluster{argv[2]}.consume({.topics = {"dead"}}, ticker{}).run_until_signal());
+  if (command != "job")
+    return troupe::application{}.add<unruly_counter>("unruly").run(argc, argv);
+  const troupe::actor_definition counter{
+      .name = "counter", .inputs = {"in"}, .guarantee = troupe::actor_guarantee::exactly_once};
+  return troupe::exit_status(troupe::cluster{argv[2]}.run(counter, unruly_counter{}).run_until_signal());
+}
