@@ -97,6 +97,11 @@ constexpr std::array<entry, static_cast<std::size_t>(errc::last_code) + 1> error
     {"authentication_failed", "authentication failed"},
     {"topic_authorization_failed", "not authorized to access the topic"},
     {"security_disabled", "the cluster has no authorizer: set authorizer_enable"},
+    {"invalid_record_state", "the record is not acquired by this member"},
+    {"share_session_not_found", "the share session does not exist"},
+    {"invalid_share_session_epoch", "the share session epoch is not the expected one"},
+    {"share_session_limit_reached", "the broker has too many share sessions: raise group_share_max_share_sessions"},
+    {"fenced_state_epoch", "the state of the share-partition was reset or has another owner"},
 }};
 
 static_assert(!error_table.back().sentence.empty(), "every errc needs its name and sentence");

@@ -106,7 +106,13 @@ enum class errc : std::uint8_t {
   authentication_failed,
   topic_authorization_failed,
   security_disabled,
-  last_code = security_disabled,
+  // share groups
+  invalid_record_state,
+  share_session_not_found,
+  invalid_share_session_epoch,
+  share_session_limit_reached,
+  fenced_state_epoch,
+  last_code = fenced_state_epoch,
 };
 
 /// The sentence that explains a code to a person.

@@ -67,6 +67,11 @@ errc errc_of(std::int16_t code) noexcept {
   case error_code::transaction_abortable: return errc::transaction_abortable;
   case error_code::unstable_offset_commit: return errc::unstable_offset_commit;
   case error_code::security_disabled: return errc::security_disabled;
+  case error_code::invalid_record_state: return errc::invalid_record_state;
+  case error_code::share_session_not_found: return errc::share_session_not_found;
+  case error_code::invalid_share_session_epoch: return errc::invalid_share_session_epoch;
+  case error_code::share_session_limit_reached: return errc::share_session_limit_reached;
+  case error_code::fenced_state_epoch: return errc::fenced_state_epoch;
   case error_code::sasl_authentication_failed: return errc::authentication_failed;
   default: return errc::invalid_request;
   }

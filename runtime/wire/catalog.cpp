@@ -71,8 +71,15 @@ constexpr std::array api_table{
     api_info{api_key::consumer_group_describe,       "ConsumerGroupDescribe",       0, 1,  0,  0},
     api_info{api_key::list_config_resources,         "ListConfigResources",         0, 1,  0,  0},
     api_info{api_key::describe_topic_partitions,     "DescribeTopicPartitions",     0, 0,  0,  0},
+    api_info{api_key::share_group_heartbeat,         "ShareGroupHeartbeat",         1, 1,  0,  1},
+    api_info{api_key::share_group_describe,          "ShareGroupDescribe",          1, 1,  0,  1},
+    api_info{api_key::share_fetch,                   "ShareFetch",                  1, 2,  0,  1},
+    api_info{api_key::share_acknowledge,             "ShareAcknowledge",            1, 2,  0,  1},
     api_info{api_key::add_raft_voter,                "AddRaftVoter",                0, 1,  0,  0},
     api_info{api_key::remove_raft_voter,             "RemoveRaftVoter",             0, 0,  0,  0},
+    api_info{api_key::describe_share_group_offsets,  "DescribeShareGroupOffsets",   0, 1,  0,  0},
+    api_info{api_key::alter_share_group_offsets,     "AlterShareGroupOffsets",      0, 0,  0,  0},
+    api_info{api_key::delete_share_group_offsets,    "DeleteShareGroupOffsets",     0, 0,  0,  0},
 };
 // clang-format on
 

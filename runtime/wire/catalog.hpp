@@ -70,8 +70,15 @@ enum class api_key : std::int16_t {
   consumer_group_describe = 69,
   list_config_resources = 74,
   describe_topic_partitions = 75,
+  share_group_heartbeat = 76,
+  share_group_describe = 77,
+  share_fetch = 78,
+  share_acknowledge = 79,
   add_raft_voter = 80,
   remove_raft_voter = 81,
+  describe_share_group_offsets = 90,
+  alter_share_group_offsets = 91,
+  delete_share_group_offsets = 92,
 };
 
 struct api_info {

@@ -104,6 +104,11 @@ error_code to_error_code(errc code) noexcept {
   case errc::authentication_failed: return error_code::sasl_authentication_failed;
   case errc::topic_authorization_failed: return error_code::topic_authorization_failed;
   case errc::security_disabled: return error_code::security_disabled;
+  case errc::invalid_record_state: return error_code::invalid_record_state;
+  case errc::share_session_not_found: return error_code::share_session_not_found;
+  case errc::invalid_share_session_epoch: return error_code::invalid_share_session_epoch;
+  case errc::share_session_limit_reached: return error_code::share_session_limit_reached;
+  case errc::fenced_state_epoch: return error_code::fenced_state_epoch;
   case errc::stale_broker_epoch: return error_code::stale_broker_epoch;
   case errc::duplicate_broker: return error_code::duplicate_broker_registration;
   case errc::wrong_cluster: return error_code::inconsistent_cluster_id;

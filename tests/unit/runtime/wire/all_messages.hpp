@@ -46,6 +46,9 @@
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/sasl.hpp"
 #include "runtime/wire/scram_credentials.hpp"
+#include "runtime/wire/share_fetch.hpp"
+#include "runtime/wire/share_group.hpp"
+#include "runtime/wire/share_group_offsets.hpp"
 #include "runtime/wire/sync_group.hpp"
 #include "runtime/wire/txn_offset_commit.hpp"
 #include "runtime/wire/unregister_broker.hpp"
@@ -119,8 +122,15 @@ void for_each_api(F&& f) {
   f.template operator()<consumer_group_describe_request, consumer_group_describe_response>();
   f.template operator()<list_config_resources_request, list_config_resources_response>();
   f.template operator()<describe_topic_partitions_request, describe_topic_partitions_response>();
+  f.template operator()<share_group_heartbeat_request, share_group_heartbeat_response>();
+  f.template operator()<share_group_describe_request, share_group_describe_response>();
+  f.template operator()<share_fetch_request, share_fetch_response>();
+  f.template operator()<share_acknowledge_request, share_acknowledge_response>();
   f.template operator()<add_raft_voter_request, add_raft_voter_response>();
   f.template operator()<remove_raft_voter_request, remove_raft_voter_response>();
+  f.template operator()<describe_share_group_offsets_request, describe_share_group_offsets_response>();
+  f.template operator()<alter_share_group_offsets_request, alter_share_group_offsets_response>();
+  f.template operator()<delete_share_group_offsets_request, delete_share_group_offsets_response>();
 }
 
 /// Calls `f.operator()<message>(version)` for each message in each of its versions.
