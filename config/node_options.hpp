@@ -201,6 +201,25 @@ struct node_options {
   std::int32_t max_connections_per_ip = INT32_MAX;
   std::string max_connections_per_ip_overrides{};
 
+  // --- share groups: docs/queues.md ---
+  std::int64_t group_share_session_timeout_ms = 45'000;
+  std::int64_t group_share_min_session_timeout_ms = 45'000;
+  std::int64_t group_share_max_session_timeout_ms = 60'000;
+  std::int64_t group_share_heartbeat_interval_ms = 5'000;
+  std::int64_t group_share_min_heartbeat_interval_ms = 5'000;
+  std::int64_t group_share_max_heartbeat_interval_ms = 15'000;
+  std::int64_t group_share_record_lock_duration_ms = 30'000;
+  std::int64_t group_share_min_record_lock_duration_ms = 15'000;
+  std::int64_t group_share_max_record_lock_duration_ms = 60'000;
+  std::int32_t group_share_delivery_count_limit = 5;
+  std::int32_t group_share_min_delivery_count_limit = 2;
+  std::int32_t group_share_max_delivery_count_limit = 10;
+  std::int32_t group_share_partition_max_record_locks = 2'000;
+  std::int32_t group_share_min_partition_max_record_locks = 100;
+  std::int32_t group_share_max_partition_max_record_locks = 4'000;
+  std::int32_t group_share_max_size = 200;
+  std::int32_t group_share_max_share_sessions = 2'000;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

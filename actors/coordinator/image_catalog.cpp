@@ -1,6 +1,7 @@
 #include "actors/coordinator/image_catalog.hpp"
 
 #include "runtime/metadata/group_config.hpp"
+#include "runtime/metadata/share_config.hpp"
 
 #include <algorithm>
 
@@ -28,7 +29,8 @@ public:
       auto found = own.find(key);
       return found == own.end() ? std::nullopt : metadata::to_int64(found->second);
     };
-    return {number(metadata::consumer_session_timeout_config), number(metadata::consumer_heartbeat_interval_config)};
+    return {number(metadata::consumer_session_timeout_config), number(metadata::consumer_heartbeat_interval_config),
+            number(metadata::share_session_timeout_config), number(metadata::share_heartbeat_interval_config)};
   }
 
 private:

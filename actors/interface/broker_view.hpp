@@ -5,6 +5,7 @@
 #include "actors/interface/controller_messages.hpp"
 #include "actors/interface/group_messages.hpp"
 #include "actors/interface/session_messages.hpp"
+#include "actors/interface/share_reply.hpp"
 #include "actors/interface/transaction_messages.hpp"
 #include "runtime/metadata/image.hpp"
 
@@ -85,10 +86,12 @@ struct request_deadline {
 };
 
 /// Everything that a session is sent.
-using session_client = partition_client::extend<
-    caf::reacts_to<controller_reply>, caf::reacts_to<producer_id_reply>, caf::reacts_to<view_update>,
-    caf::reacts_to<request_deadline>, caf::reacts_to<delete_records_reply>, caf::reacts_to<partition_size_reply>,
-    caf::reacts_to<active_producers_reply>, caf::reacts_to<group_reply>, caf::reacts_to<transaction_reply>>;
+using session_client =
+    partition_client::extend<caf::reacts_to<controller_reply>, caf::reacts_to<producer_id_reply>,
+                             caf::reacts_to<view_update>, caf::reacts_to<request_deadline>,
+                             caf::reacts_to<delete_records_reply>, caf::reacts_to<partition_size_reply>,
+                             caf::reacts_to<active_producers_reply>, caf::reacts_to<group_reply>,
+                             caf::reacts_to<transaction_reply>, caf::reacts_to<share_reply>>;
 
 } // namespace troupe
 

@@ -27,6 +27,9 @@ coordinator::group_settings group_settings_of(const config::node_options& option
   const auto& policy = options.group_consumer_migration_policy;
   settings.upgrades_live_groups = policy == "bidirectional" || policy == "upgrade";
   settings.downgrades_live_groups = policy == "bidirectional" || policy == "downgrade";
+  settings.share_session_timeout_ms = options.group_share_session_timeout_ms;
+  settings.share_heartbeat_interval_ms = options.group_share_heartbeat_interval_ms;
+  settings.share_max_size = static_cast<std::size_t>(options.group_share_max_size);
   return settings;
 }
 

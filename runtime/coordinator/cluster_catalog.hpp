@@ -21,6 +21,8 @@ public:
   struct group_configs {
     std::optional<std::int64_t> session_timeout_ms;
     std::optional<std::int64_t> heartbeat_interval_ms;
+    std::optional<std::int64_t> share_session_timeout_ms = {};
+    std::optional<std::int64_t> share_heartbeat_interval_ms = {};
   };
 
   virtual ~cluster_catalog() = default;

@@ -22,6 +22,8 @@ std::string_view name(group_state state) noexcept {
   return "Unknown";
 }
 
-std::string_view name(group_type type) noexcept { return type == group_type::classic ? "classic" : "consumer"; }
+std::string_view name(group_type type) noexcept {
+  return type == group_type::classic ? "classic" : type == group_type::consumer ? "consumer" : "share";
+}
 
 } // namespace troupe::coordinator

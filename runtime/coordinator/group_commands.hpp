@@ -1,4 +1,4 @@
-// What a group's coordinator is asked, and its answers: classic and consumer groups, and committed offsets.
+// What a group's coordinator is asked, and its answers: classic, consumer and share groups, and committed offsets.
 // Every command is for one group, whose id travels beside it.
 //
 // An answer comes with an errc. Where that is not none the answer itself means nothing, if its comment does not say
@@ -169,7 +169,7 @@ enum class group_state : std::uint8_t {
 /// Kafka's name: "PreparingRebalance".
 std::string_view name(group_state state) noexcept;
 
-enum class group_type : std::uint8_t { classic, consumer };
+enum class group_type : std::uint8_t { classic, consumer, share };
 /// Kafka's name: "classic".
 std::string_view name(group_type type) noexcept;
 
@@ -268,13 +268,63 @@ struct describe_consumer_group_reply {
   std::vector<member> members;
 };
 
+/// ShareGroupHeartbeat (KIP-932). Errors: invalid_request, unknown_member, fenced_member_epoch, group_full.
+struct share_heartbeat {
+  std::string member;
+  std::int32_t epoch = consumer_heartbeat::join_epoch;
+  std::string client_id = {};
+  std::string client_host = {};
+  std::optional<std::string> rack = {};
+  std::optional<std::vector<std::string>> topics = {}; ///< nothing: unchanged
+};
+
+struct describe_share_group {};
+
+/// A share group's progress on one partition.
+struct share_state {
+  leader_epoch epoch{0};      ///< of the last leader that claimed it
+  std::uint64_t owner = 0;    ///< identifies that claim; 0: none since the last reset
+  std::uint64_t sequence = 0; ///< counts the owner's writes
+  offset start = no_offset;   ///< all records below it are finished; no_offset: share.auto.offset.reset decides
+  std::int64_t finished = 0;  ///< offsets above `start`
+  std::string runs = {};      ///< see runtime/share/delivery_window.hpp
+  friend bool operator==(const share_state&, const share_state&) = default;
+};
+
+/// From a partition's leader. With `state.owner` 0 it claims the state, which fences earlier owners, and gets it as the
+/// reply. Otherwise it replaces the state. Errors: unknown_topic_or_partition (the group does not read it),
+/// fenced_leader_epoch, fenced_state_epoch.
+struct update_share_state {
+  topic_partition partition;
+  share_state state;
+  friend bool operator==(const update_share_state&, const update_share_state&) = default;
+};
+
+struct describe_share_offsets {};
+/// Creates the group if necessary. Error: group_not_empty.
+struct alter_share_offsets {
+  std::vector<std::pair<topic_partition, offset>> starts;
+};
+/// The reply has the deleted states. Error: group_not_empty.
+struct delete_share_offsets {
+  std::vector<topic_id> topics;
+};
+struct share_states_reply {
+  std::vector<std::pair<topic_partition, share_state>> states;
+};
+
+/// The first two get the replies of a consumer group, the others share_states_reply. Error of all: group_not_found,
+/// also if it is not a share group.
+using share_command = std::variant<share_heartbeat, describe_share_group, update_share_state, describe_share_offsets,
+                                   alter_share_offsets, delete_share_offsets>;
+
 using group_command = std::variant<join_group, sync_group, heartbeat, leave_group, commit_offsets, fetch_offsets,
                                    delete_offsets, describe_group, delete_group, list_groups, find_coordinator,
-                                   consumer_heartbeat, describe_consumer_group>;
+                                   consumer_heartbeat, describe_consumer_group, share_command>;
 /// The answer to a command stands at the command's place.
 using group_answer =
     std::variant<join_group_reply, sync_group_reply, heartbeat_reply, leave_group_reply, commit_offsets_reply,
                  fetch_offsets_reply, delete_offsets_reply, describe_group_reply, delete_group_reply, list_groups_reply,
-                 find_coordinator_reply, consumer_heartbeat_reply, describe_consumer_group_reply>;
+                 find_coordinator_reply, consumer_heartbeat_reply, describe_consumer_group_reply, share_states_reply>;
 
 } // namespace troupe::coordinator

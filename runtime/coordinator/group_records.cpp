@@ -117,6 +117,8 @@ result<std::optional<group_record>> with_value(Record what, std::optional<std::s
 encoded_record encode(const group_record& what) {
   if (auto* one = std::get_if<consumer_record>(&what))
     return encode_consumer_record(*one);
+  if (auto* one = std::get_if<share_record>(&what))
+    return encode_share_record(*one);
   encoded_record made;
   if (auto* one = std::get_if<offset_record>(&what)) {
     record_writer key{offset_key};
@@ -142,6 +144,8 @@ result<std::optional<group_record>> decode(std::string_view key, std::optional<s
     return fail(errc::malformed, "record key without a version");
   if (is_consumer_key(version))
     return decode_consumer_record(key, value);
+  if (is_share_key(version))
+    return decode_share_record(key, value);
   if (version < oldest_offset_key || version > generation_key)
     return std::optional<group_record>{};
   auto group = read_text(from);

@@ -18,6 +18,7 @@
 #include "runtime/coordinator/consumer/consumer_records.hpp"
 #include "runtime/coordinator/group_commands.hpp"
 #include "runtime/coordinator/shard.hpp"
+#include "runtime/coordinator/share/share_records.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -73,7 +74,12 @@ struct generation_record {
   friend bool operator==(const generation_record&, const generation_record&) = default;
 };
 
-using group_record = std::variant<offset_record, generation_record, consumer_record>;
+using group_record = std::variant<offset_record, generation_record, consumer_record, share_record>;
+
+/// Whether it is of a kind that passes through a change_queue.
+inline bool is_queued(const group_record& what) {
+  return std::holds_alternative<consumer_record>(what) || std::holds_alternative<share_record>(what);
+}
 
 encoded_record encode(const group_record& what);
 /// Nothing: a record of another kind, which concerns nobody here. Errors: malformed, unsupported_version.

@@ -32,6 +32,9 @@ struct group_settings {
   std::span<const std::string_view> consumer_assignors = assignors_named("uniform,range"); ///< the first is the default
   bool upgrades_live_groups = true;   ///< from the classic to the consumer protocol
   bool downgrades_live_groups = true; ///< and back
+  std::int64_t share_session_timeout_ms = 45'000;
+  std::int64_t share_heartbeat_interval_ms = 5'000;
+  std::size_t share_max_size = 200;
 };
 
 /// A new member that waits for the others for so long is given up: its client is gone.

@@ -37,6 +37,8 @@ void group_shard::replay_into(group_map::iterator of, const group_record& what, 
     known.is_stored = generation->value.has_value();
     if (is_passive(id))
       known.members.replay(*generation);
+  } else if (auto* shared = std::get_if<share_record>(&what); shared && is_passive(id)) {
+    known.members.replay(*shared);
   } else if (is_passive(id)) {
     known.members.replay(std::get<consumer_record>(what));
   }
@@ -128,8 +130,7 @@ shard_output group_shard::written(write_id write, errc code, moment now) {
   group_output made;
   auto& members = of->second.members;
   members.written(records, code, context_of(id, now), made);
-  out.is_stuck = code == errc::too_large && std::holds_alternative<consumer_record>(records.back())
-                 && members.has_unwritten_changes();
+  out.is_stuck = code == errc::too_large && is_queued(records.back()) && members.has_unwritten_changes();
   auto deferred = std::exchange(of->second.deferred, {});
   take(of, std::move(made), now, out);
   for (auto& [who, what] : deferred) {
@@ -144,6 +145,8 @@ shard_output group_shard::written(write_id write, errc code, moment now) {
 // --- delegation ---
 
 bool group_shard::may_join(const std::string& id, const group_command& what) const {
+  if (auto* shared = std::get_if<share_command>(&what))
+    return creates_group(*shared) && has_room_for(id);
   auto* beat = std::get_if<consumer_heartbeat>(&what);
   return (beat ? beat->epoch == consumer_heartbeat::join_epoch : std::holds_alternative<join_group>(what))
          && has_room_for(id);

@@ -117,11 +117,15 @@ private:
   template <class Command>
   void ask_members(ticket who, const std::string& id, Command& what, moment now, shard_output& out);
   template <class Command>
+  void ask_if_valid(result<void> valid, ticket who, const std::string& id, Command& what, moment now,
+                    shard_output& out);
+  template <class Command>
   void on(ticket who, const std::string& id, Command& what, moment now, shard_output& out) {
     ask_members(who, id, what, now, out);
   }
   void on(ticket who, const std::string& id, join_group& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, consumer_heartbeat& what, moment now, shard_output& out);
+  void on(ticket who, const std::string& id, share_command& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, commit_offsets& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, fetch_offsets& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, delete_offsets& what, moment now, shard_output& out);

@@ -29,6 +29,16 @@ errc check_join(const join_group& what, const group_settings& settings) {
 /// What concerns members needs a group with a name; offsets may be under none, as they once could.
 bool needs_name(const group_command& what) { return what.index() <= group_command{leave_group{}}.index(); }
 
+/// The error of a command that is meant for another kind of group.
+errc refusal_by_share_group(const group_command& what) {
+  if (std::holds_alternative<share_command>(what) || std::holds_alternative<delete_group>(what)
+      || std::holds_alternative<fetch_offsets>(what))
+    return errc::none;
+  if (std::holds_alternative<join_group>(what))
+    return errc::inconsistent_group_protocol;
+  return needs_name(what) ? errc::unknown_member : errc::group_not_found;
+}
+
 timestamp_ms expiry_of(const commit_offsets& what, moment now) {
   return what.retention_ms == -1 ? no_timestamp : timestamp_ms{time_after(now.wall.value(), what.retention_ms)};
 }
@@ -49,6 +59,9 @@ void group_shard::dispatch(ticket who, const std::string& id, group_command& wha
   auto* join = std::get_if<join_group>(&what);
   if (auto code = join ? check_join(*join, *settings_) : errc::none; code != errc::none) {
     out.answers.push_back({who, code, join_group_reply{}});
+  } else if (code = refusal_by_share_group(what);
+             code != errc::none && of != groups_.end() && of->second.members.type() == group_type::share) {
+    out.answers.push_back({who, code, consumer_heartbeat_reply{"this group id belongs to a share group"}});
   } else if (of != groups_.end() && of->second.members.defers(what)) {
     of->second.deferred.emplace_back(who, std::move(what));
     take(of, {}, now, out);
@@ -66,6 +79,17 @@ void group_shard::ask_members(ticket who, const std::string& id, Command& what, 
   take(of, std::move(made), now, out);
 }
 
+template <class Command>
+void group_shard::ask_if_valid(result<void> valid, ticket who, const std::string& id, Command& what, moment now,
+                               shard_output& out) {
+  if (valid && !has_room_for(id))
+    valid = fail(errc::coordinator_not_available, "its partition of __consumer_offsets has too many groups");
+  if (valid)
+    ask_members(who, id, what, now, out);
+  else
+    out.answers.push_back({who, valid.error().code, consumer_heartbeat_reply{valid.error().message()}});
+}
+
 void group_shard::on(ticket who, const std::string& id, join_group& what, moment now, shard_output& out) {
   if (what.rebalance_timeout_ms <= 0)
     what.rebalance_timeout_ms = what.session_timeout_ms;
@@ -81,12 +105,21 @@ void group_shard::on(ticket who, const std::string& id, consumer_heartbeat& what
     valid = fail(errc::invalid_request, "GroupId must not be empty");
   else if (valid && what.epoch != consumer_heartbeat::join_epoch && !groups_.contains(id))
     valid = fail(errc::group_not_found);
-  else if (valid && !has_room_for(id))
-    valid = fail(errc::coordinator_not_available, "its partition of __consumer_offsets has too many groups");
-  if (valid)
-    ask_members(who, id, what, now, out);
-  else
-    out.answers.push_back({who, valid.error().code, consumer_heartbeat_reply{valid.error().message()}});
+  ask_if_valid(std::move(valid), who, id, what, now, out);
+}
+
+void group_shard::on(ticket who, const std::string& id, share_command& what, moment now, shard_output& out) {
+  auto of = groups_.find(id);
+  auto valid = validate(what);
+  if (id.empty())
+    valid = fail(std::holds_alternative<share_heartbeat>(what) ? errc::invalid_request : errc::invalid_group,
+                 "GroupId must not be empty");
+  else if (valid && of != groups_.end() && of->second.members.type() != group_type::share)
+    valid = fail(errc::group_not_found,
+                 "this id belongs to a " + std::string{name(of->second.members.type())} + " group, not a share group");
+  else if (valid && of == groups_.end() && !creates_group(what))
+    valid = fail(errc::group_not_found);
+  ask_if_valid(std::move(valid), who, id, what, now, out);
 }
 
 void group_shard::on(ticket who, const std::string& id, commit_offsets& what, moment now, shard_output& out) {

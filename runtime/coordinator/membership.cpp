@@ -9,7 +9,8 @@ namespace troupe::coordinator {
 
 membership::membership(const membership& other)
     : settings_(other.settings_), classic_(other.classic_),
-      consumer_(other.consumer_ ? std::make_unique<consumer_group>(*other.consumer_) : nullptr) {}
+      consumer_(other.consumer_ ? std::make_unique<consumer_group>(*other.consumer_) : nullptr),
+      share_(other.share_ ? std::make_unique<share_group>(*other.share_) : nullptr) {}
 
 void membership::replay(const generation_record& what) {
   classic_ = classic_group{*settings_};
@@ -25,8 +26,18 @@ void membership::replay(const consumer_record& what) {
     consumer_.reset();
 }
 
+void membership::replay(const share_record& what) {
+  if (!share_)
+    share_ = std::make_unique<share_group>();
+  share_->replay(what);
+  if (!share_->has_records())
+    share_.reset();
+}
+
 void membership::begin(const group_context& context) {
-  if (consumer_)
+  if (share_)
+    share_->begin(context);
+  else if (consumer_)
     consumer_->begin(context);
   else
     classic_.begin(context.now);
@@ -35,7 +46,7 @@ void membership::begin(const group_context& context) {
 // --- requests ---
 
 bool membership::defers(const group_command& what) {
-  if (!consumer_ || std::holds_alternative<commit_offsets>(what) || std::holds_alternative<fetch_offsets>(what))
+  if (!changes() || std::holds_alternative<commit_offsets>(what) || std::holds_alternative<fetch_offsets>(what))
     return false;
   if (is_ending_)
     return true;
@@ -52,8 +63,8 @@ void membership::reply(ticket who, result<Reply> outcome, group_output& out) {
   auto value = outcome ? std::move(*outcome) : Reply{};
   if constexpr (std::is_same_v<Reply, consumer_heartbeat_reply>)
     value.message = outcome ? "" : outcome.error().message();
-  if (consumer_)
-    consumer_->changes().reply({who, code, std::move(value)}, out.answers);
+  if (changes())
+    changes()->reply({who, code, std::move(value)}, out.answers);
   else
     out.answers.push_back({who, code, std::move(value)});
 }
@@ -117,6 +128,17 @@ void membership::ask(ticket who, describe_consumer_group&, const group_context&,
     out.answers.push_back({who, errc::group_not_found, describe_consumer_group_reply{}});
 }
 
+void membership::ask(ticket who, share_command& what, const group_context& context, group_output& out) {
+  if (!share_)
+    share_ = std::make_unique<share_group>();
+  if (auto served = share_->serve(what, context))
+    reply(who, std::move(served), out);
+  else
+    reply<consumer_heartbeat_reply>(who, fail(std::move(served)), out); // it has room for a message
+  if (!share_->has_records())
+    share_.reset();
+}
+
 errc membership::admit(const commit_offsets& what, moment now) {
   if (what.transaction && what.generation < 0 && what.who == member_name{})
     return errc::none; // before KIP-447, only the producer epoch fences
@@ -134,14 +156,16 @@ errc membership::admit(const fetch_offsets& what) const {
 // --- time ---
 
 void membership::tick(const group_context& context, group_output& out) {
-  if (!consumer_)
+  if (share_)
+    share_->tick(context);
+  else if (!consumer_)
     classic_.tick(context.now, out);
   else if (!is_ending_)
     consumer_->tick(context);
 }
 
 std::int64_t membership::due_ms() const {
-  return is_ending_ ? no_deadline_ms : consumer_ ? consumer_->due_ms() : classic_.due_ms();
+  return is_ending_ ? no_deadline_ms : share_ ? share_->due_ms() : consumer_ ? consumer_->due_ms() : classic_.due_ms();
 }
 
 std::optional<timestamp_ms> membership::empty_since() const {
@@ -149,12 +173,16 @@ std::optional<timestamp_ms> membership::empty_since() const {
 }
 
 std::optional<std::set<std::string>> membership::topics_in_use() const {
+  if (share_)
+    return std::nullopt; // it never expires
   return consumer_ ? consumer_->state().subscribed_topics() : classic_.topics_in_use();
 }
 
 // --- writes ---
 
 std::vector<group_record> membership::next_write(const group_context& context) {
+  if (share_)
+    return share_->changes().next_write(context.now.ms);
   if (!consumer_ || is_ending_)
     return {};
   if (has_unwritten_changes())
@@ -170,9 +198,11 @@ std::vector<group_record> membership::next_write(const group_context& context) {
 }
 
 std::vector<group_record> membership::end(const std::string& id) {
-  if (!consumer_)
+  if (!changes())
     return {};
   is_ending_ = true;
+  if (share_)
+    return share_->tombstones(id);
   auto tombstones = consumer_->state().tombstones(id);
   return {tombstones.begin(), tombstones.end()};
 }
@@ -180,15 +210,16 @@ std::vector<group_record> membership::end(const std::string& id) {
 void membership::written(const std::vector<group_record>& records, errc code, const group_context& context,
                          group_output& out) {
   const auto* generation = std::get_if<generation_record>(&records.back());
-  if (std::ranges::none_of(records, [](const auto& one) { return std::holds_alternative<consumer_record>(one); })) {
+  if (std::ranges::none_of(records, is_queued)) {
     if (generation)
       generation_written(*generation, code, context.now, out);
   } else if (!std::exchange(is_ending_, false)) {
-    consumer_->changes().written(code, context.now.ms, out.answers);
+    changes()->written(code, context.now.ms, out.answers);
   } else if (code != errc::none) {
     next_downgrade_ms_ = context.now.ms + group_write_retry_ms;
   } else {
     consumer_.reset();
+    share_.reset();
     if (generation) {
       replay(*generation);
       classic_.begin(context.now);

@@ -52,6 +52,7 @@ public:
   virtual void on(const operation_context&, producer_id_reply&) {}
   virtual void on(const operation_context&, group_reply&) {}
   virtual void on(const operation_context&, transaction_reply&) {}
+  virtual void on(const operation_context&, share_reply&) {}
   virtual void on(const operation_context&, request_deadline&) {}
   /// Every request before it is done. Comes once: for what has to see the effects of the others, as with a broker that
   /// takes one request after the other.

@@ -33,6 +33,7 @@ class worker_board;
 namespace troupe::kafka {
 
 class authenticator;
+class share_sessions;
 struct sasl_settings;
 
 /// Unsent answers on all connections beyond which a Fetch returns no more than fetch_tight_bytes (and one batch
@@ -74,8 +75,9 @@ struct session_environment {
   troupe::security::principal principal; ///< set by the host of the session after authentication
   transaction_actor transactions = {};
   std::shared_ptr<const worker::worker_board> workers = {}; ///< null in tests without a node
-  authenticator* sasl = nullptr;              ///< set by the session; null on a listener without SASL
+  authenticator* sasl = nullptr;                            ///< set by the session; null on a listener without SASL
   std::int64_t fetch_quota_bytes = INT32_MAX; ///< set by the session: what its quota allows a Fetch to return
+  std::shared_ptr<share_sessions> shares = {};
 };
 
 class session {

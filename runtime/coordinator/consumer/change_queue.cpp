@@ -9,6 +9,11 @@ void change_queue::add(consumer_record change) {
   slot = std::move(change);
 }
 
+void change_queue::add(share_record change) {
+  auto& slot = next_.records[{{}, change.key}];
+  slot = std::move(change);
+}
+
 void change_queue::reply(given_answer answer, std::vector<given_answer>& ready) {
   auto& queue = empty() ? ready : next_.records.empty() ? in_flight_.replies : next_.replies;
   queue.push_back(std::move(answer));

@@ -1,4 +1,4 @@
-// The changes of a consumer group that are not committed yet, and the replies that wait for them.
+// The changes of a consumer or share group that are not committed yet, and the replies that wait for them.
 //
 // One write is in flight at a time and carries every change so far. A refused write is merged into the next one. So the
 // log always holds a state that the group was in, and no member learns of a state that a failover could undo.
@@ -14,6 +14,7 @@ namespace troupe::coordinator {
 class change_queue {
 public:
   void add(consumer_record change);
+  void add(share_record change);
   /// The tombstone of the classic group that this one replaces.
   void add(generation_record change) { next_.records[{}] = std::move(change); }
   /// Moves the reply to `ready` now, or once the changes so far are written.
@@ -29,7 +30,7 @@ public:
 
 private:
   struct batch {
-    std::map<std::pair<consumer_key, std::string>, group_record> records;
+    std::map<std::pair<consumer_key, share_key>, group_record> records;
     std::vector<given_answer> replies;
   };
 

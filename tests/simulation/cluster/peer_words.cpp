@@ -85,6 +85,8 @@ std::string describe(node_id from, const peer_send& what) {
     return line + "worker";
   case peer_service::transactions:
     return line + "transactions";
+  case peer_service::share:
+    return line + "share";
   case peer_service::directory:
     return line + "directory";
   case peer_service::controller:

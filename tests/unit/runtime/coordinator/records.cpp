@@ -103,7 +103,7 @@ CAF_TEST(older versions are read and other kinds passed over) {
   CAF_REQUIRE(found && *found);
   CAF_CHECK(std::get<offset_record>(**found).value
             == (stored_offset{offset{7}, leader_epoch{2}, "m", timestamp_ms{5}, {}}));
-  auto other = decode(std::string_view{"\0\13\0\1g", 5}, std::nullopt); // a share group
+  auto other = decode(std::string_view{"\0\13\0\1g", 5}, std::nullopt); // Kafka's share group
   CAF_CHECK(other && !*other);
 }
 

@@ -1,0 +1,40 @@
+// The group configs that decide how a share group's records are delivered.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace troupe::metadata {
+
+class metadata_image;
+struct broker_settings;
+
+/// Level 1 enables share groups (KIP-932).
+constexpr std::string_view share_version_feature = "share.version";
+
+constexpr std::string_view share_session_timeout_config = "share.session.timeout.ms";
+constexpr std::string_view share_heartbeat_interval_config = "share.heartbeat.interval.ms";
+constexpr std::string_view share_offset_reset_config = "share.auto.offset.reset";
+constexpr std::string_view dead_letter_topic_config = "errors.deadletterqueue.topic.name";
+
+struct share_config {
+  std::int64_t lock_ms = 30'000;
+  std::int64_t delivery_limit = 5;
+  std::int64_t record_locks_max = 2'000;
+  bool reads_committed = false;
+  bool allows_renewal = true;
+  bool starts_at_earliest = false;
+  std::optional<std::int64_t> start_age_ms = {};
+  std::int64_t backoff_ms = 0;
+  std::int64_t backoff_max_ms = 60'000;
+  std::string dead_letter_topic = {}; ///< empty: none
+};
+
+/// `group` is a valid group id.
+share_config share_config_of(const metadata_image& image, const std::string& group, const broker_settings& node);
+
+/// The milliseconds of "by_duration:PnDTnHnMn.nS" (ISO 8601). Nothing for any other text.
+std::optional<std::int64_t> parse_start_age(std::string_view input);
+
+} // namespace troupe::metadata

@@ -1,0 +1,2 @@
+troupe_library(runtime/share
+  DEPENDS runtime/base runtime/record runtime/coordinator runtime/metadata)

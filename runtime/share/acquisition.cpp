@@ -1,0 +1,91 @@
+#include "runtime/share/acquisition.hpp"
+
+#include "runtime/record/batch_view.hpp"
+
+#include <set>
+
+namespace troupe::share {
+
+namespace {
+
+/// How far the rest of a batch may exceed the window's limit. It bounds the size of the stored state.
+constexpr std::int64_t batch_overshoot_max = 10'000;
+
+/// How many records of a run may go out together. A record that crashes its worker fails its neighbors too, so the
+/// later attempts take fewer records, and the last takes one. Nothing: no such limit.
+std::optional<std::int64_t> suspects_max(const offset_run& run, std::int64_t delivery_limit) {
+  if (delivery_limit <= 2 || run.deliveries < std::max<std::int64_t>(2, (delivery_limit + 1) / 2))
+    return std::nullopt;
+  return run.deliveries + 1 >= delivery_limit ? 1 : (run.end.value() - run.first.value() + 1) / 2;
+}
+
+void add_range(std::vector<acquired_range>& ranges, const acquired_range& next) {
+  if (!ranges.empty() && ranges.back().last + 1 == next.first && ranges.back().deliveries == next.deliveries)
+    ranges.back().last = next.last;
+  else
+    ranges.push_back(next);
+}
+
+} // namespace
+
+std::vector<data_batch> admit_batches(delivery_window& window, offset from, const log_read& read,
+                                      const metadata::share_config& config) {
+  std::vector<data_batch> batches;
+  std::set<producer_id> aborting;
+  auto aborted = read.aborted.begin();
+  for (const auto& slice : read.slices) {
+    record::batch_cursor cursor{slice.view()};
+    while (auto batch = cursor.next()) {
+      window.skip(from, batch->base_offset());
+      auto first = std::max(from, batch->base_offset());
+      if (first >= std::max(window.end(), window.limit(config)))
+        return batches;
+      from = std::max(from, batch->next_offset());
+      for (; aborted != read.aborted.end() && aborted->first_offset < from; ++aborted)
+        aborting.insert(aborted->producer);
+      if (batch->is_control())
+        aborting.erase(batch->producer_id());
+      window.extend(from);
+      if (batch->is_control() || batch->record_count() == 0
+          || (batch->is_transactional() && aborting.contains(batch->producer_id())))
+        window.skip(first, from);
+      else
+        batches.push_back({first, from, slice.slice(cursor.position() - batch->size(), batch->size())});
+    }
+  }
+  return batches;
+}
+
+void acquire_records(delivery_window& window, std::span<const data_batch> batches, const request& asked,
+                     const window_context& context, outcome& into) {
+  auto& budget = *asked.fetch;
+  auto left = budget.records.exchange(0);
+  const data_batch* sent = nullptr;
+  for (auto from = batches.front().first; left > 0;) {
+    auto run = window.next_available(from, context.config);
+    auto batch = run ? std::ranges::upper_bound(batches, run->first, {}, &data_batch::end) : batches.end();
+    if (batch == batches.end())
+      break;
+    auto suspects = suspects_max(*run, context.config.delivery_limit);
+    auto size_bytes = &*batch == sent ? 0 : std::ssize(batch->data);
+    if (sent && (suspects || size_bytes > std::max<std::int64_t>(budget.size_bytes, 0)))
+      break;
+    auto end = std::min(run->end, batch->end);
+    if (run->deliveries == 0)
+      end = std::min(end, window.limit(context.config) + (budget.is_exact ? 0 : batch_overshoot_max));
+    if (budget.is_exact || suspects)
+      end = std::min(end, run->first + std::min(left, suspects.value_or(left)));
+    window.acquire(run->first, end, asked.member, context);
+    add_range(into.acquired, {run->first, offset{end.value() - 1}, static_cast<std::int16_t>(run->deliveries + 1)});
+    if (size_bytes > 0 && (!sent || !into.batches.back().extend(batch->data)))
+      into.batches.push_back(batch->data);
+    budget.size_bytes -= size_bytes;
+    left = suspects ? 0 : left - (end.value() - run->first.value());
+    sent = &*batch;
+    from = end;
+  }
+  if (left > 0 && budget.size_bytes > 0)
+    budget.records = left;
+}
+
+} // namespace troupe::share

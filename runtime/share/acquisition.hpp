@@ -1,0 +1,37 @@
+// Matches the batches of one read with a delivery window.
+#pragma once
+
+#include "runtime/record/transaction_marker.hpp"
+#include "runtime/share/delivery_window.hpp"
+#include "runtime/share/outcome.hpp"
+
+namespace troupe::share {
+
+/// What the partition returned.
+struct log_read {
+  errc code = errc::none;
+  offset log_start;
+  offset high_watermark;
+  offset last_stable;
+  std::vector<bytes> slices = {};
+  std::vector<record::aborted_transaction> aborted = {}; ///< by first offset; empty unless read_committed
+  bool has_more = false;                                 ///< otherwise the partition reports when it grows
+};
+
+/// A batch with records to deliver in [first, end).
+struct data_batch {
+  offset first;
+  offset end;
+  bytes data;
+};
+
+/// Extends the window over a read that began at `from`, up to its limit. Finishes the offsets of markers, aborted
+/// transactions and compacted batches, and returns the other batches.
+std::vector<data_batch> admit_batches(delivery_window& window, offset from, const log_read& read,
+                                      const metadata::share_config& config);
+
+/// Locks the available records of `batches` for the member, within its budget.
+void acquire_records(delivery_window& window, std::span<const data_batch> batches, const request& asked,
+                     const window_context& context, outcome& into);
+
+} // namespace troupe::share

@@ -1,0 +1,27 @@
+// Builds the copies of failed records for a dead-letter topic.
+#pragma once
+
+#include "runtime/share/acquisition.hpp"
+
+namespace troupe::share {
+
+/// Goes into the headers of each copy.
+struct letter_origin {
+  std::string group;
+  std::string topic;
+  partition_id partition;
+};
+
+struct dead_letters {
+  bytes batch; ///< empty if compaction has removed all of them
+  std::int32_t count = 0;
+  std::vector<offset_run> covered;
+};
+
+/// Copies the dead records of `batches` until the copies have `max_bytes`, and at least one. Errors: a batch is
+/// damaged.
+result<dead_letters> copy_dead_records(const delivery_window& window, std::span<const data_batch> batches,
+                                       const letter_origin& origin, std::size_t max_bytes, timestamp_ms now,
+                                       const window_context& context);
+
+} // namespace troupe::share

@@ -1,0 +1,120 @@
+// The delivery state of the offsets that a share group is working on, as runs of offsets in the same state.
+//
+//     available -> acquired
+//     acquired  -> finished    accepted
+//               -> delayed     released, or its lock expired
+//               -> exhausted   the same, at the delivery limit
+//               -> rejected
+//     delayed   -> available   the release is stored and the back-off is over
+//     rejected, exhausted -> finished   copied to the dead-letter topic; at once without one
+//
+// Stored form, from the start offset on: { length:varlong state:int8 deliveries:int8 }. Locks are not stored.
+#pragma once
+
+#include "runtime/coordinator/group_commands.hpp"
+#include "runtime/coordinator/shard.hpp"
+#include "runtime/metadata/share_config.hpp"
+#include "runtime/share/request.hpp"
+
+#include <map>
+#include <span>
+#include <utility>
+
+namespace troupe::share {
+
+/// The first four are stored.
+enum class record_state : std::int8_t { available, finished, rejected, exhausted, acquired, delayed };
+
+/// Numbers of offsets, for metrics.
+struct delivery_counts {
+  std::uint64_t delivered = 0;
+  std::uint64_t accepted = 0;
+  std::uint64_t released = 0;
+  std::uint64_t rejected = 0;
+  std::uint64_t expired = 0;
+  std::uint64_t exhausted = 0;
+  std::uint64_t dead_lettered = 0;
+};
+
+struct window_context {
+  const metadata::share_config& config;
+  std::int64_t now_ms;
+  std::uint64_t next_write; ///< the sequence of the state write that will carry a change
+  std::uint64_t stored;     ///< that of the last committed one
+  delivery_counts& counts;
+};
+
+/// The offsets [first, end).
+struct offset_run {
+  offset first;
+  offset end;
+  std::int16_t deliveries = 0;
+  record_state state = record_state::available;
+};
+
+class delivery_window {
+public:
+  explicit delivery_window(offset start) : start_(start), end_(start) {}
+  /// Error: malformed.
+  static result<delivery_window> restore(const coordinator::share_state& state, const window_context& context);
+  void store(coordinator::share_state& into) const;
+  /// Whether something that must be stored has happened since the last call.
+  bool take_change() { return std::exchange(has_changed_, false); }
+
+  offset start() const { return start_; }
+  offset end() const { return end_; }
+  /// No first delivery begins at or above it.
+  offset limit(const metadata::share_config& config) const;
+  /// The first run at or after `from` that may be acquired; an empty one at end() if the window may grow.
+  std::optional<offset_run> next_available(offset from, const metadata::share_config& config) const;
+  /// The first stored run at or after `from` that waits for the dead-letter topic.
+  std::optional<offset_run> next_dead(offset from, const window_context& context) const;
+
+  /// The log has offsets up to `end`.
+  void extend(offset end);
+  /// The log has nothing to deliver in [first, end). Locks stay.
+  void skip(offset first, offset end);
+  /// The log has lost the offsets from `end` on.
+  void truncate(offset end);
+  /// Locks [first, end), which is available.
+  void acquire(offset first, offset end, const std::string& member, const window_context& context);
+  /// Errors: invalid_record_state, invalid_request.
+  result<void> acknowledge(const std::string& member, std::span<const acknowledgement> all,
+                           const window_context& context);
+  void release(const std::string& member, const window_context& context);
+  /// Ends locks and delays. Returns when the next one ends.
+  std::int64_t advance(const window_context& context);
+
+private:
+  struct status {
+    record_state state = record_state::available;
+    std::int16_t deliveries = 0;
+    std::string holder = {};
+    std::int64_t due_ms = 0; ///< the end of the lock or the back-off
+    std::uint64_t write = 0; ///< must be committed before the run is delivered or copied
+    bool is_dead() const { return state == record_state::rejected || state == record_state::exhausted; }
+    friend bool operator==(const status&, const status&) = default;
+  };
+  struct run {
+    offset first;
+    status is;
+  };
+  using run_map = std::map<offset, run>; ///< by end offset
+
+  void split(offset at);
+  template <class Change>
+  void change(offset first, offset end, Change apply);
+  result<void> check(const std::string& member, const acknowledgement& one, const window_context& context) const;
+  void settle(status& one, std::uint64_t size, acknowledge_type type, const window_context& context);
+  void retry(status& one, std::uint64_t size, const window_context& context);
+  void give_up(status& one, record_state why, const window_context& context);
+  void finish(status& one);
+  void drop_finished();
+
+  offset start_;
+  offset end_;
+  run_map runs_; ///< cover [start_, end_)
+  bool has_changed_ = false;
+};
+
+} // namespace troupe::share

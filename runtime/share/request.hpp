@@ -1,0 +1,41 @@
+// One member's request to one share-partition: it acknowledges, then fetches or closes.
+#pragma once
+
+#include "runtime/base/types.hpp"
+
+#include <atomic>
+#include <memory>
+#include <vector>
+
+namespace troupe::share {
+
+/// How long a request waits for the coordinator or the disk, beyond its own wait for records.
+constexpr std::int64_t stall_max_ms = 5'000;
+
+/// Kafka's numbers.
+enum class acknowledge_type : std::int8_t { gap, accept, release, reject, renew };
+
+struct acknowledgement {
+  offset first;
+  offset last;
+  acknowledge_type type = acknowledge_type::accept;
+};
+
+/// The limits of one ShareFetch. Its partitions draw on them concurrently, so nothing is acquired that cannot be sent.
+struct fetch_budget {
+  std::atomic<std::int64_t> records{0};    ///< a partition takes all, and puts back what it has not used
+  std::atomic<std::int64_t> size_bytes{0}; ///< may be exceeded by one batch
+  std::int64_t min_bytes = 0;
+  std::int64_t wait_ms = 0;
+  bool is_exact = false; ///< do not round `records` up to the end of a batch
+};
+
+struct request {
+  std::string member;
+  std::vector<acknowledgement> acknowledgements = {}; ///< ascending and disjoint; all apply or none does
+  std::shared_ptr<fetch_budget> fetch = {};           ///< null: acquire nothing
+  bool is_first = false;                              ///< the session has just added the partition
+  bool closes = false;                                ///< release what the member still holds
+};
+
+} // namespace troupe::share

@@ -1,0 +1,298 @@
+#include "runtime/share/share_partition.hpp"
+
+#include "runtime/base/list_offset.hpp"
+
+namespace troupe::share {
+
+namespace {
+
+constexpr std::int64_t retry_delay_ms = 50;
+constexpr std::int64_t letter_retry_delay_ms = 1'000;
+/// A member that finds no records causes a write this often, which reveals a reset of the offsets.
+constexpr std::int64_t ownership_check_ms = 30'000;
+constexpr std::int64_t read_min_bytes = 16 * 1024;
+constexpr std::int64_t read_max_bytes = 8 * 1024 * 1024;
+constexpr std::uint32_t letters_max_bytes = 256 * 1024;
+
+std::int64_t bytes_from(offset from, std::span<const data_batch> batches) {
+  std::int64_t size_bytes = 0;
+  for (const auto& batch : batches)
+    size_bytes += batch.end > from ? std::ssize(batch.data) : 0;
+  return size_bytes;
+}
+
+} // namespace
+
+void share_partition::configure(metadata::share_config config) {
+  if (config.dead_letter_topic == origin_.topic) // the copies would circulate forever
+    config.dead_letter_topic.clear();
+  if (config.reads_committed != config_.reads_committed)
+    is_watching_ = false;
+  config_ = std::move(config);
+}
+
+// --- requests ---
+
+void share_partition::ask(coordinator::ticket who, request what, coordinator::moment now) {
+  now_ = now;
+  if (what.closes || what.is_first) // the fetches of its old session have no reader
+    for (auto& one : waiters_)
+      if (one.what.member == what.member)
+        one.what.fetch = nullptr;
+  auto until_ms = now.ms + (what.fetch ? what.fetch->wait_ms : 0);
+  auto needs_write = what.fetch && (what.is_first || !window_ || now.ms >= stored_ms_ + ownership_check_ms);
+  auto& one = waiters_.emplace_back(waiter{who, std::move(what), issued_ + 1, now.ms, until_ms, needs_write});
+  if (!one.what.acknowledgements.empty())
+    acknowledge(one);
+  if (one.what.closes && window_)
+    window_->release(one.what.member, context());
+  if (one.needs_write)
+    require_write(one.write);
+}
+
+void share_partition::acknowledge(waiter& one) {
+  const auto& all = one.what.acknowledgements;
+  auto applied = window_ ? window_->acknowledge(one.what.member, all, context())
+                         : fail(errc::invalid_record_state, "this leader has not delivered it");
+  if (!applied)
+    one.reply.acknowledged = std::move(applied.error());
+  else if (std::ranges::any_of(all, [](const auto& each) { return each.type != acknowledge_type::renew; }))
+    one.needs_write = true;
+}
+
+void share_partition::stop_waiting(const fetch_budget* fetch, coordinator::moment now) {
+  for (auto& one : waiters_)
+    if (one.what.fetch.get() == fetch)
+      one.until_ms = std::min(one.until_ms, now.ms);
+}
+
+void share_partition::fail_waiters(errc why) {
+  for (auto& one : waiters_) {
+    one.reply.code = why;
+    one.what.fetch = nullptr;
+    one.needs_write = one.needs_write && window_;
+  }
+}
+
+// --- the stored state ---
+
+void share_partition::updated(errc code, const coordinator::share_state& claimed, coordinator::moment now) {
+  now_ = now;
+  update_ = {false, code == errc::none ? 0 : now.ms + retry_delay_ms};
+  if (code == errc::none && owner_ != 0) {
+    stored_ = issued_;
+    stored_ms_ = now.ms;
+  } else if (code == errc::none) {
+    owner_ = claimed.owner;
+    latest_ = no_offset;
+    // Unreadable runs cause repeated deliveries rather than a stuck group.
+    if (claimed.start >= offset{0})
+      window_ = delivery_window::restore(claimed, context()).value_or(delivery_window{claimed.start});
+  } else if (code == errc::fenced_state_epoch) {
+    unload(errc::invalid_record_state);
+  } else if (code == errc::fenced_leader_epoch || code == errc::group_not_found
+             || code == errc::unknown_topic_or_partition) {
+    auto why = code == errc::fenced_leader_epoch ? errc::not_leader : errc::unknown_topic_or_partition;
+    unload(why);
+    fail_waiters(why);
+  } else {
+    require_write(issued_ + 1);
+  }
+}
+
+void share_partition::unload(errc why) {
+  owner_ = 0;
+  window_.reset();
+  letters_.covered.clear();
+  require_write(issued_ + 1);
+  for (auto& one : waiters_) {
+    if (one.write > stored_ && !one.what.acknowledgements.empty())
+      one.reply.acknowledged = {why, "the state of the share-partition was reset or has moved"};
+    one.what.acknowledgements.clear();
+    one.write = issued_ + 1;
+    one.needs_write = one.what.fetch != nullptr;
+  }
+}
+
+void share_partition::looked_up(errc code, offset found, coordinator::moment now) {
+  read_ = {false, code == errc::none ? 0 : now.ms + retry_delay_ms};
+  if (code != errc::none)
+    return;
+  if (config_.start_age_ms && latest_ == no_offset)
+    latest_ = found;
+  else
+    window_.emplace(found == no_offset ? latest_ : found);
+}
+
+// --- records ---
+
+void share_partition::was_read(const log_read& read, coordinator::moment now) {
+  now_ = now;
+  read_ = {};
+  if (!window_ || read_from_ > window_->end())
+    return;
+  if (read.code != errc::none && read.code != errc::offset_out_of_range) {
+    read_.retry_ms = now.ms + retry_delay_ms;
+    fail_waiters(read.code);
+    return;
+  }
+  window_->skip(window_->start(), read.log_start);
+  if (read.code == errc::offset_out_of_range && read_from_ > read.high_watermark)
+    window_->truncate(read.high_watermark);
+  readable_end_ = config_.reads_committed ? read.last_stable : read.high_watermark;
+  is_watching_ = read.code == errc::none && !read.has_more;
+  if (read.slices.empty() && read_from_ >= read.log_start && (read_from_ < readable_end_ || !is_watching_))
+    read_.retry_ms = now.ms + retry_delay_ms;
+  auto batches = admit_batches(*window_, read_from_, read, config_);
+  if (auto dead = window_->next_dead(read_from_, context()); dead && dead->first >= readable_end_)
+    copy_.retry_ms = now.ms + letter_retry_delay_ms; // a new leader's high watermark is still behind
+  if (batches.empty())
+    return;
+  record_bytes_ = 1
+                  + bytes_from(read_from_, batches)
+                        / std::max<std::int64_t>(batches.back().end.value() - batches.front().first.value(), 1);
+  deliver(batches, read.has_more || batches.back().end >= window_->limit(config_));
+  if (!config_.dead_letter_topic.empty() && is_free(copy_))
+    copy(batches);
+}
+
+void share_partition::deliver(std::span<const data_batch> batches, bool has_more) {
+  auto end = batches.back().end;
+  for (auto& one : waiters_) {
+    auto& fetch = one.what.fetch;
+    if (!fetch || one.write > stored_)
+      continue;
+    auto next = window_->next_available(window_->start(), config_);
+    if (!next || next->first >= end || next->first < batches.front().first)
+      return;
+    if (fetch->min_bytes > 1 && !has_more && now_.ms < one.until_ms && next->first + fetch->records > end
+        && bytes_from(next->first, batches) < fetch->min_bytes) {
+      one.too_few_at = readable_end_;
+      continue;
+    }
+    acquire_records(*window_, batches, one.what, context(), one.reply);
+    fetch = nullptr;
+  }
+}
+
+void share_partition::copy(std::span<const data_batch> batches) {
+  auto made =
+      copy_dead_records(*window_, batches, origin_, copies_singly_ ? 0 : letters_max_bytes, now_.wall, context());
+  letters_ = made.value_or(dead_letters{});
+  out_.letters = std::exchange(letters_.batch, {});
+  copy_.is_in_flight = true;
+  if (out_.letters.empty())
+    copied(made ? errc::none : made.error().code, now_);
+}
+
+void share_partition::copied(errc code, coordinator::moment now) {
+  copy_ = {};
+  if (code == errc::too_large && letters_.count > 1) {
+    copies_singly_ = true;
+  } else if (code != errc::none) {
+    copy_.retry_ms = now.ms + letter_retry_delay_ms;
+    out_.letter_error = code;
+  } else {
+    out_.counts.dead_lettered += static_cast<std::uint64_t>(letters_.count);
+    for (const auto& run : letters_.covered)
+      window_->skip(run.first, std::min(run.end, window_->end()));
+  }
+}
+
+// --- output ---
+
+bool share_partition::is_free(const channel& one) {
+  if (one.retry_ms > now_.ms)
+    wake_at(one.retry_ms);
+  return !one.is_in_flight && one.retry_ms <= now_.ms;
+}
+
+partition_output share_partition::poll(coordinator::moment now) {
+  now_ = now;
+  std::optional<offset_run> next;
+  if (window_) {
+    wake_at(window_->advance(context()));
+    next = window_->next_available(window_->start(), config_);
+    if (next && next->first >= readable_end_ && is_watching_)
+      next.reset();
+  }
+  for (auto at = waiters_.begin(); at != waiters_.end();)
+    if (auto one = at++; is_done(*one, next.has_value())) {
+      one->reply.lock_ms = config_.lock_ms;
+      out_.replies.emplace_back(one->who, std::move(one->reply));
+      waiters_.erase(one);
+    }
+  if (window_) {
+    plan_read(next);
+    plan_write();
+  } else if (!waiters_.empty()) {
+    plan_start();
+  }
+  return std::exchange(out_, {});
+}
+
+bool share_partition::is_done(waiter& one, bool may_find_records) {
+  auto awaits_write = one.needs_write && one.write > stored_;
+  if (!awaits_write && (!one.what.fetch || one.what.fetch->records <= 0))
+    return true;
+  auto deadline_ms = one.until_ms;
+  if (awaits_write)
+    deadline_ms = one.arrived_ms + stall_max_ms;
+  else if (may_find_records && now_.ms >= one.until_ms)
+    deadline_ms += stall_max_ms;
+  if (now_.ms < deadline_ms)
+    wake_at(deadline_ms);
+  else if (awaits_write && !one.what.acknowledgements.empty() && one.reply.acknowledged == errc::none)
+    one.reply.acknowledged = {errc::timed_out, "the group coordinator has not stored the acknowledgements"};
+  return now_.ms >= deadline_ms;
+}
+
+void share_partition::plan_start() {
+  if (owner_ == 0 && is_free(update_)) {
+    update_.is_in_flight = true;
+    out_.update = {epoch_};
+  } else if (owner_ != 0 && is_free(read_)) {
+    read_.is_in_flight = true;
+    out_.lookup = config_.starts_at_earliest ? list_offset::earliest : list_offset::latest;
+    if (config_.start_age_ms && latest_ != no_offset)
+      out_.lookup = std::max<std::int64_t>(now_.wall.value() - *config_.start_age_ms, 0);
+  }
+}
+
+void share_partition::plan_read(const std::optional<offset_run>& next) {
+  std::int64_t demand_bytes = 0;
+  for (const auto& one : waiters_) {
+    const auto& fetch = one.what.fetch;
+    if (!next || !fetch || (is_watching_ && one.too_few_at == readable_end_ && now_.ms < one.until_ms))
+      continue;
+    if (one.write <= stored_) {
+      auto records = std::clamp<std::int64_t>(fetch->records, 1, config_.record_locks_max);
+      demand_bytes += std::max(std::min<std::int64_t>(records * record_bytes_, fetch->size_bytes), fetch->min_bytes)
+                      + read_min_bytes;
+    } else if (next->first < readable_end_) {
+      require_write(one.write);
+    } else {
+      ++demand_bytes; // only to learn where the log ends
+    }
+  }
+  auto dead = window_->next_dead(window_->start(), context());
+  auto copies = dead && is_free(copy_);
+  if ((!copies && demand_bytes == 0) || !is_free(read_))
+    return;
+  read_.is_in_flight = true;
+  read_from_ = copies ? dead->first : next->first;
+  out_.read = {read_from_,
+               copies ? letters_max_bytes : static_cast<std::uint32_t>(std::min(demand_bytes, read_max_bytes))};
+}
+
+void share_partition::plan_write() {
+  if (window_->take_change())
+    require_write(issued_ + 1);
+  if (wanted_ <= issued_ || !is_free(update_))
+    return;
+  update_.is_in_flight = true;
+  out_.update = {epoch_, owner_, ++issued_};
+  window_->store(*out_.update);
+}
+
+} // namespace troupe::share
