@@ -1,11 +1,11 @@
 #include "runtime/security/certificates.hpp"
 
+#include "runtime/net/address.hpp"
 #include "runtime/security/openssl_handles.hpp"
 
 #include <charconv>
 #include <memory>
 
-#include <arpa/inet.h>
 #include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
@@ -62,11 +62,6 @@ certificate_ptr begin_certificate(EVP_PKEY* key, const std::string& name, validi
   return fine ? std::move(made) : nullptr;
 }
 
-bool is_address(const std::string& host) {
-  char raw[sizeof(in6_addr)];
-  return ::inet_pton(AF_INET, host.c_str(), raw) == 1 || ::inet_pton(AF_INET6, host.c_str(), raw) == 1;
-}
-
 /// A host goes into OpenSSL's own little language, where commas and line ends mean something.
 bool is_harmless(const std::string& host) {
   return !host.empty() && host.size() <= 253
@@ -103,7 +98,7 @@ result<key_pair> issue_certificate(const key_pair& authority, const std::string&
   for (auto& host : hosts) {
     if (!is_harmless(host))
       return fail(errc::invalid_argument, "'" + host + "' is not a valid host name or IP address");
-    names.append(names.empty() ? "" : ",").append(is_address(host) ? "IP:" : "DNS:").append(host);
+    names.append(names.empty() ? "" : ",").append(net::canonical_ip(host) ? "IP:" : "DNS:").append(host);
   }
   key_ptr key{EVP_EC_gen(key_curve)};
   auto made = key ? begin_certificate(key.get(), common_name, valid) : nullptr;

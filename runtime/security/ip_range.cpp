@@ -33,16 +33,6 @@ std::optional<ip_prefix> parse_ip_prefix(std::string_view text) {
 
 } // namespace
 
-std::optional<std::string> canonical_ip(std::string_view address) {
-  auto parsed = parse_ip_prefix(address);
-  if (!parsed || address.find('/') != std::string_view::npos)
-    return std::nullopt;
-  char text[INET6_ADDRSTRLEN];
-  if (IN6_IS_ADDR_V4MAPPED(&parsed->address))
-    return ::inet_ntop(AF_INET, &parsed->address.s6_addr[12], text, sizeof text);
-  return ::inet_ntop(AF_INET6, &parsed->address, text, sizeof text);
-}
-
 bool is_ip_range(std::string_view range) { return parse_ip_prefix(range).has_value(); }
 
 bool is_in_range(std::string_view address, std::string_view range) {

@@ -1,7 +1,7 @@
 #include "runtime/security/quota.hpp"
 
 #include "runtime/metadata/security_image.hpp"
-#include "runtime/security/ip_range.hpp"
+#include "runtime/net/address.hpp"
 #include "runtime/security/text.hpp"
 
 #include <cmath>
@@ -41,7 +41,7 @@ result<quota_record> normalize(quota_record change) {
     return fail(errc::invalid_request,
                 key + (entity.ip ? " does not apply to" : " applies only to") + " an IP address");
   if (entity.ip && !entity.ip->empty()) {
-    auto address = canonical_ip(*entity.ip);
+    auto address = net::canonical_ip(*entity.ip);
     if (!address)
       return fail(errc::invalid_request, "'" + *entity.ip + "' is not an IP address");
     entity.ip = address;

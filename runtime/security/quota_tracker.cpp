@@ -1,6 +1,6 @@
 #include "runtime/security/quota_tracker.hpp"
 
-#include "runtime/security/ip_range.hpp"
+#include "runtime/net/address.hpp"
 
 #include <cmath>
 
@@ -27,7 +27,7 @@ std::optional<client_quota> find_quota(const metadata::security_image& image, qu
     return values && values->contains(type) ? values->at(type) * unit : 0;
   };
   if (type == quota_type::connection_creation_rate) {
-    const part address = canonical_ip(client.host).value_or(client.host);
+    const part address = net::canonical_ip(client.host).value_or(client.host);
     for (const auto& ip : {address, part{""}})
       if (auto rate = rate_of({.ip = ip}); rate > 0)
         return client_quota{type, {.ip = address}, rate};

@@ -1,4 +1,7 @@
 // DescribeUserScramCredentials and AlterUserScramCredentials (keys 50 and 51), version 0.
+//
+// Tags from 1000 are Troupe's own and are sent only on request. With them, `troupe plan` learns whether a password has
+// changed without sending the password or reading a verifier.
 #pragma once
 
 #include "runtime/wire/message.hpp"
@@ -7,6 +10,7 @@ namespace troupe::wire {
 
 struct scram_user_name {
   std::string name = {};
+  std::vector<bytes> stored_keys = {}; ///< to compare with the user's, in the order of mechanisms
 
   bool operator==(const scram_user_name&) const = default;
 };
@@ -14,6 +18,7 @@ struct scram_user_name {
 template <class F>
 void describe(F& f, scram_user_name& m) {
   f("name", m.name);
+  f("stored_keys", m.stored_keys, always.tagged(1000));
 }
 
 struct describe_user_scram_credentials_request {
@@ -21,6 +26,7 @@ struct describe_user_scram_credentials_request {
   static constexpr std::string_view label = "describe_user_scram_credentials_request";
 
   std::optional<std::vector<scram_user_name>> users = {};
+  bool include_details = false; ///< salt and is_essential
 
   bool operator==(const describe_user_scram_credentials_request&) const = default;
 };
@@ -28,11 +34,13 @@ struct describe_user_scram_credentials_request {
 template <class F>
 void describe(F& f, describe_user_scram_credentials_request& m) {
   f("users", m.users);
+  f("include_details", m.include_details, always.tagged(1000));
 }
 
 struct scram_credential_info {
   std::int8_t mechanism = 0;
   std::int32_t iterations = 0;
+  bytes salt = {}; ///< as in a SCRAM challenge
 
   bool operator==(const scram_credential_info&) const = default;
 };
@@ -41,6 +49,7 @@ template <class F>
 void describe(F& f, scram_credential_info& m) {
   f("mechanism", m.mechanism);
   f("iterations", m.iterations);
+  f("salt", m.salt, always.tagged(1000));
 }
 
 struct scram_user_description {
@@ -48,6 +57,8 @@ struct scram_user_description {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = {};
   std::vector<scram_credential_info> credential_infos = {};
+  bool is_essential = false; ///< the caller or a super user
+  bool keys_match = false;   ///< see stored_keys
 
   bool operator==(const scram_user_description&) const = default;
 };
@@ -58,6 +69,8 @@ void describe(F& f, scram_user_description& m) {
   f("error_code", m.error_code);
   f("error_message", m.error_message);
   f("credential_infos", m.credential_infos);
+  f("is_essential", m.is_essential, always.tagged(1000));
+  f("keys_match", m.keys_match, always.tagged(1001));
 }
 
 struct describe_user_scram_credentials_response {

@@ -38,8 +38,8 @@ void read_configuration(std::string_view text) {
   static_cast<void>(token_validator::parse(text, {}));
   if (auto mapper = principal_mapper::parse(text))
     CHECK(!mapper->user_of("CN=alice,O=example").value_or("none").empty());
-  if (auto address = canonical_ip(text))
-    CHECK(is_in_range(*address, text));
+  if (is_ip_range(text))
+    CHECK(is_in_range(text, text));
   CHECK(from_base64(to_base64(text)) == text);
 }
 

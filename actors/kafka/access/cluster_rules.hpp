@@ -99,6 +99,10 @@ inline void alter_client_quotas(guard<wire::alter_client_quotas_request, wire::a
 inline void describe_user_scram_credentials(
     guard<wire::describe_user_scram_credentials_request, wire::describe_user_scram_credentials_response>& call) {
   call.require(op::describe, on::cluster);
+  if (call.request.users)
+    for (const auto& user : *call.request.users)
+      if (!user.stored_keys.empty()) // only who may set a password may test one
+        call.require(op::alter, on::cluster);
 }
 
 inline void alter_user_scram_credentials(

@@ -2,6 +2,8 @@
 #pragma once
 
 #include "actors/kafka/access/partition_errors.hpp"
+#include "runtime/wire/consumer_group_describe.hpp"
+#include "runtime/wire/consumer_group_heartbeat.hpp"
 #include "runtime/wire/delete_groups.hpp"
 #include "runtime/wire/describe_groups.hpp"
 #include "runtime/wire/find_coordinator.hpp"
@@ -134,6 +136,42 @@ inline void list_groups(guard<wire::list_groups_request, wire::list_groups_respo
       std::erase_if(response.groups,
                     [&](const auto& group) { return !client.has(op::describe, on::group, group.group_id); });
     });
+}
+
+// What a regex matches is limited by describable_topics().
+inline void
+consumer_group_heartbeat(guard<wire::consumer_group_heartbeat_request, wire::consumer_group_heartbeat_response>& call) {
+  call.require(op::read, on::group, call.request.group_id);
+  if (call.request.subscribed_topic_names)
+    for (const auto& topic : *call.request.subscribed_topic_names)
+      call.require(op::describe, on::topic, topic);
+}
+
+inline bool uses_hidden_topic(const wire::consumer_group_describe_response::described_group& group,
+                              const permissions& client) {
+  std::set<std::string_view> topics;
+  for (const auto& member : group.members) {
+    topics.insert(member.subscribed_topic_names.begin(), member.subscribed_topic_names.end());
+    for (const auto* assignment : {&member.assignment, &member.target_assignment})
+      for (const auto& topic : assignment->topic_partitions)
+        topics.insert(topic.topic_name);
+  }
+  return !std::all_of(topics.begin(), topics.end(),
+                      [&](auto name) { return client.check(op::describe, on::topic, name); });
+}
+
+inline void
+consumer_group_describe(guard<wire::consumer_group_describe_request, wire::consumer_group_describe_response>& call) {
+  screen_described_groups(call, call.request.group_ids);
+  call.amend([](wire::consumer_group_describe_response& response, const permissions& client) {
+    for (auto& group : response.groups)
+      if (uses_hidden_topic(group, client)) {
+        auto id = std::move(group.group_id);
+        group = {};
+        group.group_id = std::move(id);
+        set_error(group, denial_code(on::topic), "The group uses a topic that the client may not describe.");
+      }
+  });
 }
 
 } // namespace troupe::kafka::rules

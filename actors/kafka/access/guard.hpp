@@ -82,13 +82,8 @@ public:
     auto work = refusal ? result<operation_ptr>{answer(*refusal)} : next(context, header, body);
     if (!has_response && (refusal || is_reduced_))
       return fail(errc::permission_denied, "authorization failed, and the request has no response");
-    if constexpr (requires(Response r) { r.throttle_time_ms; })
-      if (work && throttle_ms > 0) {
-        (*work)->set_throttle_ms(throttle_ms);
-        amend([ms = throttle_ms](Response& response, const permissions&) {
-          response.throttle_time_ms = std::max(response.throttle_time_ms, ms);
-        });
-      }
+    if (work)
+      (*work)->set_throttle_ms(throttle_ms);
     if (work && !refusal && !amendments_.empty())
       (*work)->set_filter(make_filter());
     return work;

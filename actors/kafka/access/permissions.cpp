@@ -53,6 +53,15 @@ std::int64_t permissions::default_partitions() const {
   return found == configured.end() ? 1 : metadata::to_int64(found->second).value_or(1);
 }
 
+std::function<bool(const std::string&)> describable_topics(const operation_context& context) {
+  if (!permissions::are_enforced(context))
+    return nullptr;
+  return [node = context.environment.security, client = context.environment.principal,
+          image = context.view.image](const std::string& topic) {
+    return node->authorize(image->security(), client, acl_operation::describe, acl_resource::topic, topic);
+  };
+}
+
 std::int16_t denial_code(acl_resource resource) {
   switch (resource) {
   case acl_resource::topic:

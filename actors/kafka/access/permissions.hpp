@@ -42,6 +42,9 @@ private:
   wire::api_key api_;
 };
 
+/// Whether the client may describe a topic, as a function that outlives the session. Null without an authorizer.
+std::function<bool(const std::string&)> describable_topics(const operation_context& context);
+
 /// TOPIC_AUTHORIZATION_FAILED and its siblings.
 std::int16_t denial_code(acl_resource resource);
 

@@ -1,4 +1,5 @@
 // ConsumerGroupHeartbeat and ConsumerGroupDescribe (KIP-848).
+#include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/group_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/features.hpp"
@@ -55,6 +56,7 @@ public:
     what.rebalance_timeout_ms = request.rebalance_timeout_ms;
     what.topics = std::move(request.subscribed_topic_names);
     what.regex = std::move(request.subscribed_topic_regex);
+    what.may_describe = describable_topics(context);
     what.assignor = std::move(request.server_assignor);
     if (request.topic_partitions) {
       what.owned.emplace();

@@ -1,6 +1,7 @@
 // DescribeUserScramCredentials and AlterUserScramCredentials (KIP-554), and the refusal of delegation tokens.
 #include "actors/kafka/handlers/security_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/security/authorizer.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/wire/delegation_tokens.hpp"
 #include "runtime/wire/scram_credentials.hpp"
@@ -76,16 +77,30 @@ private:
   }
 };
 
-wire::scram_user_description describe_scram_user(const metadata::security_image& image, const std::string& name,
-                                                 int mentions) {
-  if (mentions > 1)
+bool is_essential_user(const session_environment& environment, const std::string& name) {
+  auto user = security::principal::of_user(name);
+  auto* acls = environment.security ? environment.security->acls() : nullptr;
+  return user.name == environment.principal.name || (acls && acls->is_super_user(user));
+}
+
+wire::scram_user_description describe_scram_user(const operation_context& context,
+                                                 const std::vector<wire::scram_user_name>& mentions,
+                                                 bool with_details) {
+  const auto& [name, keys] = mentions.front();
+  if (mentions.size() > 1)
     return {name, wire::number(wire::error_code::duplicate_resource), "the user appears twice in the request"};
-  auto* credentials = image.users().find(name);
+  auto* credentials = context.view.image->security().users().find(name);
   if (!credentials)
     return {name, wire::number(wire::error_code::resource_not_found), "the user does not exist"};
   wire::scram_user_description user{name};
   for (const auto& [hash, credential] : *credentials)
-    user.credential_infos.push_back({static_cast<std::int8_t>(hash), credential.iterations});
+    user.credential_infos.push_back({static_cast<std::int8_t>(hash), credential.iterations,
+                                     with_details ? bytes::copy_of(credential.salt) : bytes{}});
+  user.is_essential = with_details && is_essential_user(context.environment, name);
+  user.keys_match = std::equal(keys.begin(), keys.end(), credentials->begin(), credentials->end(),
+                               [](const bytes& key, const auto& stored) {
+                                 return security::equal_in_constant_time(key.view(), stored.second.stored_key);
+                               });
   return user;
 }
 
@@ -97,15 +112,15 @@ result<operation_ptr> handle_describe_user_scram_credentials(const operation_con
   if (!request)
     return fail(std::move(request));
   const auto& image = context.view.image->security();
-  std::map<std::string, int> mentions;
+  std::map<std::string, std::vector<wire::scram_user_name>> mentions;
   if (request->users)
     for (const auto& user : *request->users)
-      ++mentions[user.name];
+      mentions[user.name].push_back(user);
   if (mentions.empty())
-    image.users().for_each([&](const std::string& name, const auto&) { mentions[name] = 1; });
+    image.users().for_each([&](const std::string& name, const auto&) { mentions[name].push_back({name}); });
   wire::describe_user_scram_credentials_response response;
-  for (const auto& [name, count] : mentions)
-    response.results.push_back(describe_scram_user(image, name, count));
+  for (const auto& [name, named] : mentions)
+    response.results.push_back(describe_scram_user(context, named, request->include_details));
   return answer(std::move(response));
 }
 

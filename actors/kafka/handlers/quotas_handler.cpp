@@ -1,7 +1,7 @@
 // DescribeClientQuotas and AlterClientQuotas (KIP-546).
 #include "actors/kafka/handlers/security_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
-#include "runtime/security/ip_range.hpp"
+#include "runtime/net/address.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
 #include <set>
@@ -20,7 +20,7 @@ result<void> normalize_quota_filter(wire::describe_client_quotas_request& filter
         || component.match.has_value() != (component.match_type == match_exact_name))
       return fail(errc::invalid_request, "match type 0 needs a name, and types 1 and 2 must not have one");
     if (component.entity_type == "ip" && component.match)
-      component.match = security::canonical_ip(*component.match).value_or(*component.match);
+      component.match = net::canonical_ip(*component.match).value_or(*component.match);
     types.push_back({component.entity_type});
   }
   return security::entity_from_wire(types).map([](const auto&) {});

@@ -115,10 +115,10 @@ CAF_TEST(super users may have commas in their names) {
 CAF_TEST(the first rule that matches the whole subject maps it) {
   const std::string rules = R"(RULE:^CN=(.*?),OU=apps.*$/$1/L, RULE:CN=(\w+),O=(\w+)/$2\/$1/U)";
   auto mapper = principal_mapper::parse(rules).value();
-  CAF_CHECK_EQUAL(mapper.user_of("CN=Alice,OU=apps,O=x").value(), "alice");
-  CAF_CHECK_EQUAL(mapper.user_of("CN=bob,O=x").value(), "X/BOB");
+  CAF_CHECK(mapper.user_of("CN=Alice,OU=apps,O=x").value() == "alice");
+  CAF_CHECK(mapper.user_of("CN=bob,O=x").value() == "X/BOB");
   CAF_CHECK(!mapper.user_of("CN=bob,O=x,C=y") && !mapper.user_of("CN=,OU=apps"));
-  CAF_CHECK_EQUAL(principal_mapper::parse(rules + ",DEFAULT")->user_of("CN=b,C=y").value(), "CN=b,C=y");
+  CAF_CHECK(principal_mapper::parse(rules + ",DEFAULT")->user_of("CN=b,C=y").value() == "CN=b,C=y");
   for (auto bad : {"", "RULE:a", "RULE:(/x/", "RULE:a)(b/x/", "RULE:a/$1/", "RULE:a/b/X"})
     CAF_CHECK(!principal_mapper::parse(bad));
 }

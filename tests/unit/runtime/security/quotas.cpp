@@ -72,5 +72,5 @@ CAF_TEST(invalid quotas are rejected) {
                                   {{"a", {}, "::1"}, connections, 1}};
   for (const auto& change : invalid)
     CAF_CHECK(!normalize(change));
-  CAF_CHECK_EQUAL(*normalize(quota_record{{.ip = "0:0:0:0:0:0:0:1"}, connections, 1})->entity.ip, "::1");
+  CAF_CHECK(*normalize(quota_record{{.ip = "0:0:0:0:0:0:0:1"}, connections, 1})->entity.ip == "::1");
 }
