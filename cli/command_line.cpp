@@ -40,6 +40,10 @@ void add_all_commands(CLI::App& app, invocation& chosen) {
   add_group_commands(app, chosen);
   add_transaction_commands(app, chosen);
   add_config_commands(app, chosen);
+  add_init_command(app, chosen);
+  add_user_commands(app, chosen);
+  add_acl_commands(app, chosen);
+  add_quota_commands(app, chosen);
   add_cert_commands(app, chosen);
   add_log_commands(app, chosen);
   add_bench_commands(app, chosen);

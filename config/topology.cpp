@@ -23,6 +23,9 @@ struct section {
 
 constexpr section sections[] = {
     {"actor", take_actor},
+    {"user", take_user},
+    {"acl", take_acl},
+    {"quota", take_quota},
 };
 
 const section* find_section(std::string_view name) {

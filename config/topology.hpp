@@ -11,11 +11,13 @@
 #include "config/cluster_options.hpp"
 #include "config/load.hpp"
 #include "config/option_table.hpp"
+#include "config/security_entries.hpp"
 #include "config/variables.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,6 +52,9 @@ struct topology {
   /// The file has [[node]] entries, controllers among them, so a broker that it lacks is not meant to be there.
   bool declares_all_nodes = false;
   std::vector<actor_entry> actors = {};
+  std::map<std::string, user_entry> users = {};
+  std::set<security::acl_binding> acls = {};
+  std::map<security::quota_entity, std::map<security::quota_type, double>> quotas = {};
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"

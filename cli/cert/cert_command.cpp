@@ -1,6 +1,8 @@
-// troupe cert: an authority of one's own, and certificates for nodes by it.
+// troupe cert: a certificate authority, and node, server and client certificates.
 #include "cli/cert/key_files.hpp"
 #include "cli/commands.hpp"
+#include "config/text.hpp"
+#include "runtime/base/text.hpp"
 
 #include <filesystem>
 #include <memory>
@@ -19,6 +21,7 @@ struct cert_arguments {
   std::string name = "Troupe test authority";
   std::int32_t node = -1;
   std::vector<std::string> hosts;
+  std::string user;
   std::int64_t days = 0;
   bool force = false;
 
@@ -31,27 +34,75 @@ int make_authority_files(const cert_arguments& arguments, const streams& to) {
     return report(to, made.error());
   if (auto written = write_key_pair(arguments.directory, authority_name, *made, arguments.force); !written)
     return report(to, written.error());
-  to.out << "Made the authority " << certificate_path(arguments.directory, authority_name) << ", good for "
-         << arguments.days << " days.\nWhoever has " << key_path(arguments.directory, authority_name)
-         << " can make nodes of the cluster: keep it away from the nodes.\n";
+  to.out << "Created the certificate authority " << certificate_path(arguments.directory, authority_name)
+         << ", valid for " << arguments.days << " days.\nAnyone with " << key_path(arguments.directory, authority_name)
+         << " can add nodes and clients: keep it off the nodes.\n";
+  return exit_done;
+}
+
+/// Writes the certificate that `make(authority)` returns as NAME.pem and NAME.key. Returns the absolute directory.
+template <class Make>
+result<std::string> issue_files(const cert_arguments& arguments, const std::string& name, Make make) {
+  auto authority = read_key_pair(arguments.directory, authority_name);
+  if (!authority)
+    return fail(errc::not_found, sentence_of(authority.error()) + "; run `troupe cert authority " + arguments.directory
+                                     + "` first to create a certificate authority");
+  auto made = make(*authority);
+  if (!made)
+    return fail(std::move(made));
+  if (auto written = write_key_pair(arguments.directory, name, *made, arguments.force); !written)
+    return fail(std::move(written));
+  auto directory = std::filesystem::absolute(arguments.directory).lexically_normal().string();
+  if (directory.size() > 1 && directory.back() == '/')
+    directory.pop_back();
+  return directory;
+}
+
+int make_server_files(const cert_arguments& arguments, const streams& to) {
+  auto name = "server-" + arguments.hosts.front();
+  std::replace(name.begin(), name.end(), '*', '_');
+  auto directory = issue_files(arguments, name, [&](const security::key_pair& authority) {
+    return security::make_server_certificate(authority, arguments.hosts, arguments.valid());
+  });
+  if (!directory)
+    return report(to, directory.error());
+  to.out << "# Valid for " << arguments.days << " days. Add to the node's or the listener's configuration:\n"
+         << "ssl_ca_file = " << config::quoted_value(certificate_path(*directory, authority_name)) << '\n'
+         << "ssl_certificate_file = " << config::quoted_value(certificate_path(*directory, name)) << '\n'
+         << "ssl_key_file = " << config::quoted_value(key_path(*directory, name)) << '\n';
+  return exit_done;
+}
+
+int make_client_files(const cert_arguments& arguments, const streams& to) {
+  constexpr std::size_t common_name_max = 64;
+  const auto& user = arguments.user;
+  if (user.empty() || user != printable(user) || character_count(user) > common_name_max || user.find('/') != user.npos)
+    return report_usage(to, {errc::invalid_argument, "--user must have 1 to 64 printable characters other than '/'"});
+  auto name = "client-" + user;
+  auto directory = issue_files(arguments, name, [&](const security::key_pair& authority) {
+    auto pair = security::make_client_certificate(authority, user, arguments.valid());
+    if (pair)
+      pair->key += pair->certificate; // Java's PEM key store holds both
+    return pair;
+  });
+  if (!directory)
+    return report(to, directory.error());
+  to.out << "# CN=" << user << ", valid for " << arguments.days << " days. As client.properties:\n"
+         << "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location="
+         << certificate_path(*directory, authority_name)
+         << "\nssl.keystore.type=PEM\nssl.keystore.location=" << key_path(*directory, name) << '\n';
   return exit_done;
 }
 
 int make_node_files(const cert_arguments& arguments, const streams& to) {
-  auto authority = read_key_pair(arguments.directory, authority_name);
-  if (!authority)
-    return report(to, sentence_of(authority.error()) + "; run `troupe cert authority " + arguments.directory
-                          + "` first to create a certificate authority");
-  auto made = security::make_node_certificate(*authority, node_id{arguments.node}, arguments.hosts, arguments.valid());
-  if (!made)
-    return report(to, made.error());
   auto name = "node-" + std::to_string(arguments.node);
-  if (auto written = write_key_pair(arguments.directory, name, *made, arguments.force); !written)
-    return report(to, written.error());
-  auto directory = std::filesystem::absolute(arguments.directory).lexically_normal().string();
-  if (directory.size() > 1 && directory.back() == '/')
-    directory.pop_back();
-  to.out << "# Node " << arguments.node << " is known by these, for " << arguments.days << " days:\n"
+  auto issued = issue_files(arguments, name, [&](const security::key_pair& authority) {
+    return security::make_node_certificate(authority, node_id{arguments.node}, arguments.hosts, arguments.valid());
+  });
+  if (!issued)
+    return report(to, issued.error());
+  const auto& directory = *issued;
+  to.out << "# The certificate of node " << arguments.node << ", valid for " << arguments.days << " days:\n"
          << "tls_ca_file = \"" << certificate_path(directory, authority_name) << "\"\n"
          << "tls_certificate_file = \"" << certificate_path(directory, name) << "\"\n"
          << "tls_key_file = \"" << key_path(directory, name) << "\"\n";
@@ -72,11 +123,32 @@ void finish_cert_command(CLI::App& app, invocation& chosen, const std::shared_pt
   });
 }
 
+void add_listener_cert_commands(CLI::App& cert, invocation& chosen) {
+  auto arguments = std::make_shared<cert_arguments>();
+  auto* server = add_command(cert, "server", "Create a certificate for a Kafka or admin listener.",
+                             "  troupe cert server ./certs --host kafka.example.com\n");
+  server->add_option("DIR", arguments->directory, "Directory that holds the CA and receives the certificate")
+      ->required();
+  server->add_option("--host", arguments->hosts, "Host name or IP address that clients connect to; may be repeated")
+      ->required()
+      ->type_name("HOST")
+      ->allow_extra_args(false);
+  finish_cert_command(*server, chosen, arguments, 365, make_server_files);
+
+  arguments = std::make_shared<cert_arguments>();
+  auto* client = add_command(cert, "client", "Create a client certificate and print a client.properties that uses it.",
+                             "  troupe cert client ./certs --user alice > alice.properties\n");
+  client->add_option("DIR", arguments->directory, "Directory that holds the CA and receives the certificate")
+      ->required();
+  client->add_option("--user", arguments->user, "Common name of the certificate")->required()->type_name("NAME");
+  finish_cert_command(*client, chosen, arguments, 365, make_client_files);
+}
+
 } // namespace
 
 void add_cert_commands(CLI::App& app, invocation& chosen) {
   auto* cert =
-      add_command(app, "cert", "Create a certificate authority (CA) and certificates for mutual TLS between nodes.",
+      add_command(app, "cert", "Create a certificate authority (CA) and certificates for nodes, listeners and clients.",
                   "  troupe cert authority ./certs\n  troupe cert node ./certs --node 1\n");
   cert->require_subcommand(1);
 
@@ -101,11 +173,11 @@ void add_cert_commands(CLI::App& app, invocation& chosen) {
       ->required()
       ->check(CLI::Range(0, INT32_MAX))
       ->type_name("ID");
-  node->add_option("--host", arguments->hosts,
-                   "Host name or IP address to add as a subject alternative name, for other tools; may be repeated")
+  node->add_option("--host", arguments->hosts, "Host name or IP address that clients connect to; may be repeated")
       ->type_name("HOST")
       ->allow_extra_args(false);
   finish_cert_command(*node, chosen, arguments, 365, make_node_files);
+  add_listener_cert_commands(*cert, chosen);
 }
 
 } // namespace troupe::command

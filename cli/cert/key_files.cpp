@@ -1,10 +1,10 @@
 #include "cli/cert/key_files.hpp"
 
+#include "runtime/security/text.hpp"
+
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -53,14 +53,6 @@ result<void> write_whole(const std::string& path, std::string_view text, mode_t 
   return {};
 }
 
-result<std::string> read_whole(const std::string& path) {
-  std::ifstream file{path};
-  std::ostringstream text;
-  if (!file || !(text << file.rdbuf()))
-    return cannot("read", path);
-  return text.str();
-}
-
 } // namespace
 
 std::string certificate_path(const std::string& directory, const std::string& name) {
@@ -68,6 +60,10 @@ std::string certificate_path(const std::string& directory, const std::string& na
 }
 
 std::string key_path(const std::string& directory, const std::string& name) { return directory + "/" + name + ".key"; }
+
+result<void> write_new_file(const std::string& path, std::string_view text, bool is_secret) {
+  return write_whole(path, text, is_secret ? for_owner : for_everybody, false);
+}
 
 result<void> write_key_pair(const std::string& directory, const std::string& name, const security::key_pair& pair,
                             bool force) {
@@ -84,10 +80,10 @@ result<void> write_key_pair(const std::string& directory, const std::string& nam
 }
 
 result<security::key_pair> read_key_pair(const std::string& directory, const std::string& name) {
-  auto certificate = read_whole(certificate_path(directory, name));
+  auto certificate = security::read_small_file(certificate_path(directory, name));
   if (!certificate)
     return fail(std::move(certificate));
-  auto key = read_whole(key_path(directory, name));
+  auto key = security::read_small_file(key_path(directory, name));
   if (!key)
     return fail(std::move(key));
   return security::key_pair{std::move(*certificate), std::move(*key)};

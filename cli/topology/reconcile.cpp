@@ -1,5 +1,6 @@
 #include "cli/topology/reconcile.hpp"
 
+#include "cli/security/security_plan.hpp"
 #include "cli/topology/actor_admin.hpp"
 #include "cli/topology/states.hpp"
 #include "runtime/wire/raft_voters.hpp"
@@ -10,7 +11,7 @@ namespace troupe::command {
 namespace {
 
 /// Their steps come first, so that an actor's principal has its ACLs when it starts.
-const std::vector<resource_planner> further_planners{};
+const std::vector<resource_planner> further_planners{plan_users, plan_acls, plan_quotas};
 
 /// A request that is repeated after a lost response finds its change already made.
 result<void> tolerate(errc already_done, result<void> outcome) {

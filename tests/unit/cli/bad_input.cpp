@@ -69,6 +69,24 @@ const refusals client_refusals[] = {
     {{"transaction", "abort", "--topic=x", "--partition=0"}, "--start-offset", {"-1", "x"}},
 };
 
+std::vector<refusals> with_security_refusals(std::vector<refusals> all) {
+  all.push_back({{"cert", "server", "/dev/null/x", "--host=a"}, "--days", {"0", "x"}});
+  all.push_back({{"cert", "client", "/dev/null/x", "--user=a"}, "--days", {"0", "x"}});
+  all.push_back({{"cert", "client", "/dev/null/x"}, "--user", {"", "../a"}});
+  for (auto verb : {"create", "alter"}) {
+    all.push_back({{"user", verb, "a", "--generate"}, "--mechanism", {"", "PLAIN", "MD5"}});
+    all.push_back({{"user", verb, "a", "--generate"}, "--iterations", {"4095", "16385", "x"}});
+  }
+  for (auto verb : {"add", "remove"}) {
+    all.push_back({{"acl", verb, "--user=a", "--group=g"}, "--operation", {"write", "any", "x"}});
+    all.push_back({{"acl", verb, "--user=a", "--group=g", "--consumer"}, "--host", {"example.com", "10.0.0.0/33"}});
+  }
+  for (auto port : {"--kafka-port", "--peer-port", "--admin-port"})
+    all.push_back({{"init", "/dev/null/x"}, port, {"0", "65536", "x"}});
+  all.push_back({{"init", "/dev/null/x", "--secure"}, "--hosts", {"a b", "0.0.0.0"}});
+  return all;
+}
+
 std::vector<refusals> all_refusals() {
   std::vector<refusals> all{
       {{"topic", "list"}, "--timeout", no_duration},
@@ -136,7 +154,7 @@ std::vector<refusals> all_refusals() {
     all.push_back({command, "--linger", no_duration});
     all.push_back({command, "--warmup", no_duration});
   }
-  return all;
+  return with_security_refusals(std::move(all));
 }
 
 /// Options for which every text is a value, as far as a command can know without a node.
@@ -154,6 +172,16 @@ const std::vector<refusals>& free_options() {
       {{"bench"}, "--topic", {}},
       {{"cert", "authority"}, "--name", {}},
       {{"cert", "node"}, "--host", {}},
+      {{"cert", "server"}, "--host", {}},
+      {{"user"}, "--password-file", {}},
+      {{"user"}, "--password-env", {}},
+      {{"acl"}, "--principal", {}},
+      {{"acl"}, "--topic", {}},
+      {{"acl"}, "--group", {}},
+      {{"acl"}, "--transactional-id", {}},
+      {{"quota"}, "--user", {}},
+      {{"quota"}, "--client-id", {}},
+      {{"quota"}, "--ip", {}},
   };
   return all;
 }
@@ -212,7 +240,7 @@ CAF_TEST(a value that an option cannot have is wrong usage and one sentence) {
         arguments.push_back(option + "=" + value);
       // Nobody listens there: what gets past the check fails with 1.
       auto is_local = command[0] == "log" || command[0] == "cert" || command[0] == "node" || command[0] == "up";
-      if (!is_local && command[0] != "topology" && option != "--server")
+      if (!is_local && command[0] != "topology" && command[0] != "init" && option != "--server")
         arguments.insert(arguments.end(), {"--server", "127.0.0.1:1"});
       auto wrong = run(arguments);
       if (wrong.code != 2)

@@ -1,0 +1,121 @@
+#include "cli/security/security_plan.hpp"
+
+#include <troupe/security_admin.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+using topology::change_action;
+
+result<std::vector<std::string>> user_differences(const security_admin& cluster, const config::user_entry& wanted,
+                                                  const security_admin::user_info& known,
+                                                  const security::secret& password) {
+  auto is_same = [&](auto hash, const auto& stored) {
+    return hash == stored.first && wanted.iterations == stored.second.iterations;
+  };
+  std::vector<std::string> details;
+  if (!std::equal(wanted.mechanisms.begin(), wanted.mechanisms.end(), known.credentials.begin(),
+                  known.credentials.end(), is_same))
+    details.emplace_back("mechanisms or iterations change");
+  auto differs = cluster.has_other_password(wanted.name, known, password);
+  if (!differs)
+    return fail(std::move(differs));
+  if (*differs)
+    details.emplace_back("password changes");
+  return details;
+}
+
+step quota_step(security_admin cluster, const security::quota_entity& entity,
+                const security_admin::quota_table::mapped_type& from,
+                const security_admin::quota_table::mapped_type& to) {
+  auto action = from.empty() ? change_action::create : to.empty() ? change_action::remove : change_action::update;
+  topology::change shown{action, "quota", security::to_text(entity)};
+  std::vector<security::quota_record> changes;
+  for (auto key : security::quota_names) {
+    auto type = *security::parse_quota_type(key);
+    auto value = [type](const auto& in) { return in.contains(type) ? std::optional{in.at(type)} : std::nullopt; };
+    auto text = [&](const auto& in) { return value(in) ? config::format_quota(type, *value(in)) : "unlimited"; };
+    if (value(from) == value(to))
+      continue;
+    shown.details.push_back(std::string{key} + ": " + text(from) + " -> " + text(to));
+    changes.push_back({entity, type, value(to)});
+  }
+  return {std::move(shown), [cluster, changes] { return cluster.alter_quotas(changes); }};
+}
+
+} // namespace
+
+result<std::vector<step>> plan_users(admin_client& admin, const config::topology& file, bool) {
+  std::vector<step> steps;
+  if (file.users.empty())
+    return steps;
+  security_admin cluster{admin};
+  auto existing = cluster.list_users();
+  if (!existing)
+    return fail(std::move(existing));
+  for (const auto& [name, user] : file.users) {
+    auto password = user.read_password();
+    if (!password)
+      return fail(
+          errc::invalid_config,
+          config::mistake{user.where, "no password for user '" + name + "'", password.error().detail}.message());
+    auto set = [cluster, wanted = user, given = *password] {
+      return cluster.set_password(wanted.name, given, wanted.mechanisms, wanted.iterations);
+    };
+    if (!existing->contains(name))
+      steps.push_back({{change_action::create, "user", name}, set});
+    else if (auto details = user_differences(cluster, user, existing->at(name), *password); !details)
+      return fail(std::move(details));
+    else if (!details->empty())
+      steps.push_back({{change_action::update, "user", name, std::move(*details)}, set});
+  }
+  for (const auto& [name, user] : *existing)
+    if (!file.users.contains(name) && !user.is_essential)
+      steps.push_back(
+          {{change_action::remove, "user", name}, [cluster, gone = name] { return cluster.delete_user(gone); }});
+  return steps;
+}
+
+// New DENYs come first and old ones go last, so that no intermediate state lifts a restriction.
+result<std::vector<step>> plan_acls(admin_client& admin, const config::topology& file, bool) {
+  std::vector<step> steps;
+  if (file.acls.empty())
+    return steps;
+  security_admin cluster{admin};
+  auto listed = cluster.list_acls();
+  if (!listed)
+    return fail(std::move(listed));
+  const std::set existing(listed->begin(), listed->end());
+  for (auto permission : {security::acl_permission::deny, security::acl_permission::allow})
+    for (const auto& acl : file.acls)
+      if (acl.permission == permission && !existing.contains(acl))
+        steps.push_back({{change_action::create, "acl", security::to_text(acl)},
+                         [cluster, acl] { return cluster.create_acls({acl}); }});
+  for (auto permission : {security::acl_permission::allow, security::acl_permission::deny})
+    for (const auto& acl : existing)
+      if (acl.permission == permission && !file.acls.contains(acl))
+        steps.push_back({{change_action::remove, "acl", security::to_text(acl)}, [cluster, acl] {
+                           return cluster.delete_acls({security::exact_filter(acl)}).map([](const auto&) {});
+                         }});
+  return steps;
+}
+
+result<std::vector<step>> plan_quotas(admin_client& admin, const config::topology& file, bool) {
+  std::vector<step> steps;
+  if (file.quotas.empty())
+    return steps;
+  security_admin cluster{admin};
+  auto existing = cluster.list_quotas();
+  if (!existing)
+    return fail(std::move(existing));
+  for (const auto& [entity, values] : file.quotas)
+    if (const auto& current = (*existing)[entity]; current != values)
+      steps.push_back(quota_step(cluster, entity, current, values));
+  for (const auto& [entity, values] : *existing)
+    if (!file.quotas.contains(entity))
+      steps.push_back(quota_step(cluster, entity, values, {}));
+  return steps;
+}
+
+} // namespace troupe::command

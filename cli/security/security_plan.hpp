@@ -1,0 +1,14 @@
+// The planners for a topology's [[user]], [[acl]] and [[quota]] entries. A kind that the file does not have is left
+// alone.
+#pragma once
+
+#include "cli/topology/resource_planner.hpp"
+
+namespace troupe::command {
+
+/// Never removes the caller or a super user.
+result<std::vector<step>> plan_users(admin_client& admin, const config::topology& file, bool prune);
+result<std::vector<step>> plan_acls(admin_client& admin, const config::topology& file, bool prune);
+result<std::vector<step>> plan_quotas(admin_client& admin, const config::topology& file, bool prune);
+
+} // namespace troupe::command

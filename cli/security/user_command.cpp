@@ -1,0 +1,134 @@
+// troupe user
+#include "cli/commands.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/text_table.hpp"
+#include "config/security_entries.hpp"
+#include "runtime/base/text.hpp"
+
+#include <ostream>
+#include <troupe/security_admin.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::size_t generated_password_length = 32;
+
+struct user_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  config::user_entry user;
+  bool is_new = false;
+  bool generate = false;
+};
+
+int list_scram_users(const user_arguments& arguments, const streams& to, admin_client& client) {
+  auto users = security_admin{client}.list_users();
+  if (!users)
+    return report(to, users.error());
+  text_table table;
+  table.row({"USER", "MECHANISMS (ITERATIONS)"});
+  for (const auto& [name, user] : *users) {
+    auto credentials = json::array();
+    std::string summary;
+    for (const auto& [hash, info] : user.credentials) {
+      std::string mechanism{security::name(security::mechanism_of(hash))};
+      credentials.push_back({{"mechanism", mechanism}, {"iterations", info.iterations}});
+      summary += (summary.empty() ? "" : ", ") + mechanism + " (" + std::to_string(info.iterations) + ")";
+    }
+    table.row({name, summary});
+    if (arguments.is_json)
+      to.out << to_line({{"user", name}, {"credentials", credentials}});
+  }
+  if (!arguments.is_json)
+    to.out << (users->empty() ? "no users\n" : table.str());
+  return exit_done;
+}
+
+int write_scram_user(const user_arguments& arguments, const streams& to, admin_client& client) {
+  const auto& user = arguments.user;
+  if (!arguments.generate && user.password_file.empty() && user.password_env.empty())
+    return report_usage(to, {errc::invalid_argument, "give --password-file, --password-env or --generate"});
+  auto password =
+      arguments.generate ? security::secret{security::random_text(generated_password_length)} : user.read_password();
+  if (!password)
+    return report_usage(to, password.error());
+  security_admin cluster{client};
+  auto users = cluster.list_users();
+  if (!users)
+    return report(to, users.error());
+  if (users->contains(user.name) == arguments.is_new)
+    return report(to, "user '" + user.name
+                          + (arguments.is_new ? "' already exists: use `troupe user alter`" : "' does not exist"));
+  if (auto set = cluster.set_password(user.name, *password, user.mechanisms, user.iterations); !set)
+    return report(to, set.error());
+  json line{{"user", user.name}, {"ok", true}};
+  auto text = (arguments.is_new ? "created user '" : "changed the password of user '") + printable(user.name) + "'\n";
+  if (arguments.generate) {
+    line["password"] = password->reveal();
+    text += "password: " + password->reveal() + '\n';
+  }
+  to.out << (arguments.is_json ? to_line(line) : text);
+  return exit_done;
+}
+
+int delete_scram_user(const user_arguments& arguments, const streams& to, admin_client& client) {
+  const auto& name = arguments.user.name;
+  if (auto deleted = security_admin{client}.delete_user(name); !deleted)
+    return report(to, deleted.error());
+  to.out << (arguments.is_json ? to_line({{"user", name}, {"ok", true}}) : "deleted user '" + printable(name) + "'\n");
+  return exit_done;
+}
+
+void add_credential_options(const client_command<user_arguments>& command) {
+  auto& user = command.arguments->user;
+  command->add_option("USER", user.name, "User name")->required();
+  auto* file =
+      command
+          ->add_option("--password-file", user.password_file, "Read the password from this file; - is standard input")
+          ->transform([](const std::string& path) { return path == "-" ? "/dev/stdin" : path; })
+          ->type_name("FILE");
+  auto* variable =
+      command->add_option("--password-env", user.password_env, "Read the password from this environment variable")
+          ->type_name("VARIABLE")
+          ->excludes(file);
+  command->add_flag("--generate", command.arguments->generate, "Generate a password and print it")
+      ->excludes(file, variable);
+  auto set_mechanism = [&user](const std::string& name) {
+    auto parsed = config::parse_scram_mechanisms({name});
+    if (!parsed)
+      throw CLI::ValidationError("--mechanism", parsed.error().detail);
+    user.mechanisms = *parsed;
+  };
+  command
+      ->add_option_function<std::string>("--mechanism", set_mechanism,
+                                         "Only SCRAM-SHA-256 or SCRAM-SHA-512; by default both")
+      ->type_name("NAME");
+  command->add_option("--iterations", user.iterations, "SCRAM iteration count")
+      ->check(CLI::Range(security::scram_iterations_min, security::scram_iterations_max))
+      ->type_name("[4096]");
+}
+
+} // namespace
+
+void add_user_commands(CLI::App& app, invocation& chosen) {
+  auto* user = add_command(app, "user", "Manage the users that log in with SCRAM or PLAIN.",
+                           "  troupe user create alice --generate\n");
+  user->require_subcommand(1);
+  add_listing_command(*user, chosen, "list", "List users and their mechanisms.", "  troupe user list\n",
+                      list_scram_users);
+  auto create = add_listing_command(*user, chosen, "create", "Create a user.",
+                                    "  troupe user create alice --password-file alice.password\n", write_scram_user);
+  create.arguments->is_new = true;
+  add_credential_options(create);
+  add_credential_options(
+      add_listing_command(*user, chosen, "alter", "Replace a user's password. Open connections stay open.",
+                          "  troupe user alter alice --password-env NEW_PASSWORD\n", write_scram_user));
+  auto remove = add_listing_command(*user, chosen, "delete",
+                                    "Delete a user and close its connections. Its ACLs and quotas remain.",
+                                    "  troupe user delete alice\n", delete_scram_user);
+  remove->add_option("USER", remove.arguments->user.name, "User name")->required();
+}
+
+} // namespace troupe::command
