@@ -118,6 +118,7 @@ class Broker:
 class Node(Broker):
     """Troupe."""
     binary = BINARY
+    open_authorizer = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}
 
     def argv(self):
         return [self.binary, "node", "--data", str(self.data), "--listen", self.address,
@@ -138,6 +139,8 @@ class Kafka(Broker):
     """Apache Kafka, one node with its own controller; the jars come from Maven into KAFKA_HOME (see fetch)."""
     start_deadline_s = 90
     stop_deadline_s = 60
+    open_authorizer = {"authorizer_class_name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow_everyone_if_no_acl_found": "true",
+                       "early_start_listeners": "CONTROLLER"}
     home = pathlib.Path(os.environ.get("KAFKA_HOME", ROOT / "build/kafka"))
     jvm = ["-Xms1g", "-Xmx1g", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
            "-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent", "-Dlog4j2.disable.jmx=true"]

@@ -16,6 +16,7 @@ import packages  # noqa: E402
 import process  # noqa: E402
 import reading  # noqa: E402
 import released  # noqa: E402
+import secure_clients  # noqa: E402
 import transactions  # noqa: E402
 import wire  # noqa: E402
 from libraries import HERE, LIBRARIES, fetch_kafka  # noqa: E402
@@ -75,6 +76,7 @@ def add_cases(name, library):
 
 for entry in LIBRARIES.items():
     add_cases(*entry)
+secure_clients.add_cases(cases)
 transactions.add_cases(cases)
 
 

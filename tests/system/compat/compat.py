@@ -141,13 +141,14 @@ def watched(source, out, conf, broker, group, **more):
     work.mkdir(parents=True, exist_ok=True)
     with contextlib.suppress(FileExistsError):  # where 0053 looks for the schema of the statistics
         (out / "src").symlink_to(source / "src")
+    scenario = "default" if group[0].scenario == "acls" else group[0].scenario
     env = {"TESTS": number, "RDKAFKA_TEST_CONF": str(conf), "TEST_KAFKA_VERSION": CLAIMED,
            "LD_LIBRARY_PATH": f"{source}/src:{source}/src-cpp", "BROKERS": broker.address,
-           "KAFKA_PATH": str(HERE), "TEST_SCENARIO": group[0].scenario, **({"SUBTESTS": part} if part else {}), **more}
+           "KAFKA_PATH": str(HERE), "TEST_SCENARIO": scenario, **({"SUBTESTS": part} if part else {}), **more}
     log = work / "log"
     log.unlink(missing_ok=True)
     began = time.monotonic()
-    running = process.launch([source / "tests/test-runner", "-p1", "-L", "-s", group[0].scenario], log, env=env, cwd=work)
+    running = process.launch([source / "tests/test-runner", "-p1", "-L", "-s", scenario], log, env=env, cwd=work)
     try:
         code = running.wait(deadline_s)
     except subprocess.TimeoutExpired:
@@ -165,6 +166,8 @@ def watched(source, out, conf, broker, group, **more):
 def fresh(folder, nodes, scenario):
     """One node, or a cluster in which whatever does not say it otherwise is on all nodes, and each is a rack of its own."""
     settings = {"num_partitions": 4, "auto_create_topics_enable": "false" if scenario == "noautocreate" else "true"}
+    if scenario == "acls":
+        settings |= (node.Kafka if node.PEER == "kafka" else node.Node).open_authorizer
     if nodes == 1:
         return node.broker(folder, settings=settings)
     made = cluster.Cluster(folder, nodes, settings={**settings, "default_replication_factor": nodes})

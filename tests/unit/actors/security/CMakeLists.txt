@@ -1,0 +1,2 @@
+troupe_test(access
+  ROOMS actors/kafka actors/security config)
