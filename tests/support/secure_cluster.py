@@ -40,6 +40,7 @@ class SecureCluster:
             listing = process.run(["kcat", "-F", self.folder / "kcat.conf", "-L", "-m", 1])
             return b" 3 brokers" in listing.stdout
         process.wait_until(is_ready, 60, "three brokers", step_s=0.2)
+        process.wait_until(lambda: "ready" in log.read_text(), 30, "the report of troupe up")
         return self
 
     def __exit__(self, *_):

@@ -73,13 +73,16 @@ public:
     });
   }
 
-  result<operation_ptr> proceed(const operation_context& context, bytes body, handler next) {
-    if (is_reduced_) {
-      std::vector<char> reduced;
-      wire::encode(request, header.version, reduced);
-      body = bytes::copy_of({reduced.data(), reduced.size()});
-    }
-    auto work = refusal ? result<operation_ptr>{answer(*refusal)} : next(context, header, body);
+  template <auto Start>
+  result<operation_ptr> proceed(const operation_context& context, [[maybe_unused]] const bytes& body,
+                                [[maybe_unused]] handler next) {
+    result<operation_ptr> work;
+    if (refusal)
+      work = answer(*refusal);
+    else if constexpr (std::is_null_pointer_v<decltype(Start)>)
+      work = next(context, header, is_reduced_ ? encoded_request() : body);
+    else
+      work = Start(context, header, request);
     if (!has_response && (refusal || is_reduced_))
       return fail(errc::permission_denied, "authorization failed, and the request has no response");
     if (work)
@@ -98,6 +101,12 @@ public:
   bool has_response = true; ///< false: a denial closes the connection
 
 private:
+  bytes encoded_request() const {
+    std::vector<char> out;
+    wire::encode(request, header.version, out);
+    return bytes::copy_of({out.data(), out.size()});
+  }
+
   // It works on the encoded frame, so that it does not depend on how a handler writes its response.
   operation::response_filter make_filter() {
     return [changes = std::move(amendments_), rights = client](const wire::request_header& head, const bytes& frame,
@@ -120,7 +129,7 @@ private:
   bool is_reduced_ = false;
 };
 
-template <bool IsChange, class Request, class Response>
+template <bool IsChange, auto Start, class Request, class Response>
 result<operation_ptr> run_rule(void (*rule)(guard<Request, Response>&), const operation_context& context,
                                const wire::request_header& header, const bytes& body, handler next) {
   if (!IsChange && !permissions::are_enforced(context))
@@ -133,21 +142,22 @@ result<operation_ptr> run_rule(void (*rule)(guard<Request, Response>&), const op
   if constexpr (IsChange)
     if (!call.refusal && context.environment.security && context.environment.security->audit())
       call.audit(context.environment);
-  return call.proceed(context, body, next);
+  return call.template proceed<Start>(context, body, next);
 }
 
-/// A rule as the dispatch table takes it. Without an authorizer it is skipped.
-template <auto Rule>
+/// A rule as the dispatch table takes it. Without an authorizer it is skipped. `Start` is the handler for a request
+/// that is already decoded, where decoding twice would cost too much.
+template <auto Rule, auto Start = nullptr>
 result<operation_ptr> checked(const operation_context& context, const wire::request_header& header, const bytes& body,
                               handler next) {
-  return run_rule<false>(Rule, context, header, body, next);
+  return run_rule<false, Start>(Rule, context, header, body, next);
 }
 
 /// The same for an administrative change, which is audited and may have a quota even without an authorizer.
 template <auto Rule>
 result<operation_ptr> audited(const operation_context& context, const wire::request_header& header, const bytes& body,
                               handler next) {
-  return run_rule<true>(Rule, context, header, body, next);
+  return run_rule<true, nullptr>(Rule, context, header, body, next);
 }
 
 } // namespace troupe::kafka

@@ -9,7 +9,15 @@ namespace troupe::kafka {
 bool permissions::authorize(acl_operation operation, acl_resource resource, std::string_view name,
                             std::string_view request) const {
   const auto& node = environment_->security;
-  return !node || node->authorize(image_->security(), environment_->principal, operation, resource, name, request);
+  if (!node || !node->acls())
+    return true;
+  auto decide = [&] {
+    return node->authorize(image_->security(), environment_->principal, operation, resource, name, request);
+  };
+  if (resource != acl_resource::topic || (operation != acl_operation::read && operation != acl_operation::write))
+    return decide();
+  auto& grants = operation == acl_operation::read ? environment_->readable : environment_->writable;
+  return grants.allows(image_->version(), environment_->principal, name, decide);
 }
 
 bool permissions::check(acl_operation operation, acl_resource resource, std::string_view name) const {

@@ -1,5 +1,6 @@
 // Fetch: every partition is asked at once; if that gives less than the client's minimum, the operation waits until
 // partitions wake it or the client's time is over. Batches are passed on as slices of the log's memory.
+#include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/fetch_trim.hpp"
 #include "actors/kafka/handlers/leader_hints.hpp"
 #include "actors/kafka/handlers/replica_choice.hpp"
@@ -138,11 +139,9 @@ private:
 
   topic_match topic_of(const operation_context& context, const part& p) const {
     auto match = by_id_ ? find_topic(context.view, *p.id) : find_topic(context.view, *p.topic);
-    const auto& node = context.environment.security;
-    if (node && (match.topic || !by_id_)
-        && !node->authorize(context.view.image->security(), context.environment.principal,
-                            security::acl_operation::read, security::acl_resource::topic,
-                            match.topic ? match.topic->name : *p.topic, "Fetch"))
+    if (permissions::are_enforced(context) && (match.topic || !by_id_)
+        && !permissions{context, fetch_request::api}.check(acl_operation::read, acl_resource::topic,
+                                                           match.topic ? match.topic->name : *p.topic))
       return {nullptr, errc::topic_authorization_failed};
     return match;
   }

@@ -177,8 +177,13 @@ result<operation_ptr> handle_produce(const operation_context& context, const wir
   auto request = wire::decode<produce_request>(body, header.version);
   if (!request)
     return fail(std::move(request));
-  auto work = std::make_unique<produce_operation>(request->acks);
-  work->start(context, header, *request);
+  return start_produce(context, header, *request);
+}
+
+result<operation_ptr> start_produce(const operation_context& context, const wire::request_header& header,
+                                    produce_request& request) {
+  auto work = std::make_unique<produce_operation>(request.acks);
+  work->start(context, header, request);
   return work;
 }
 

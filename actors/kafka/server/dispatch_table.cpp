@@ -20,7 +20,7 @@ using wire::api_key;
 constexpr auto& checked_on_lookup = allow_all;
 
 constexpr api_row api_rows[] = {
-    {api_key::produce, checked<rules::produce>, quota_class::produce, handle_produce},
+    {api_key::produce, checked<rules::produce, start_produce>, quota_class::produce, handle_produce},
     {api_key::fetch, checked_on_lookup, quota_class::fetch, handle_fetch},
     {api_key::list_offsets, checked<rules::list_offsets>, quota_class::request, handle_list_offsets},
     {api_key::metadata, checked_on_lookup, quota_class::request, handle_metadata},

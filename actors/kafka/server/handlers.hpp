@@ -4,9 +4,14 @@
 #include "actors/kafka/server/operation.hpp"
 #include "actors/kafka/server/session.hpp"
 
+namespace troupe::wire {
+struct produce_request;
+}
+
 namespace troupe::kafka {
 
 result<operation_ptr> handle_produce(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> start_produce(const operation_context&, const wire::request_header&, wire::produce_request&);
 result<operation_ptr> handle_fetch(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_list_offsets(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_offset_for_leader_epoch(const operation_context&, const wire::request_header&,

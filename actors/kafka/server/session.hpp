@@ -6,6 +6,7 @@
 
 #include "actors/interface/broker_lease.hpp"
 #include "actors/interface/lost_peers.hpp"
+#include "actors/kafka/access/topic_grants.hpp"
 #include "actors/kafka/handlers/fetch_sessions.hpp"
 #include "actors/kafka/server/kafka_metrics.hpp"
 #include "actors/kafka/server/once_by_client.hpp"
@@ -78,6 +79,9 @@ struct session_environment {
   authenticator* sasl = nullptr;                            ///< set by the session; null on a listener without SASL
   std::int64_t fetch_quota_bytes = INT32_MAX; ///< set by the session: what its quota allows a Fetch to return
   std::shared_ptr<share_sessions> shares = {};
+
+  mutable topic_grants readable = {};
+  mutable topic_grants writable = {};
 };
 
 class session {

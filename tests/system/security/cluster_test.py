@@ -63,12 +63,13 @@ def a_user_may_do_what_its_acls_allow(made):
     check("authoriz" in troupe("consume", "orders", "--group=other", "--count=1", *bob, code=1).lower(), "another group")
     check_equal(made.admin("acl", "remove", "--user=bob", "--topic=orders", "--operation=Write"), "removed: allow User:bob write on topic orders\n", "output")
     error = troupe("produce", "orders", *bob, input=b"two\n", code=1)
-    check("authoriz" in error.lower(), error)
+    check("may not write" in error, error)
     made.admin("acl", "remove", "--user=bob", "--all")
     made.admin("user", "alter", "bob", "--password-file=-", input=b"\xef\xbb\xbfnew password\r\n")
     check("uthentication failed" in troupe("topic", "list", *bob, code=1), "the old password")
     troupe("topic", "list", "--command-config", made.properties_of("bob", "new password"))
     made.admin("user", "delete", "bob")
+    made.admin("topic", "delete", "orders")
     check("does not exist" in made.admin("user", "delete", "bob", code=1), "a second deletion")
 
 
