@@ -72,6 +72,12 @@ public:
       return broker_room_record{node(), epoch(), flip()};
     case 16:
       return actor_record{text(), {{text(), text()}, {text(), text()}}};
+    }
+    return security_record(kind);
+  }
+
+  record security_record(std::size_t kind) {
+    switch (kind) {
     case 18:
       return acl_record{{acl_resource::group, text(), acl_pattern::prefixed, text(), text(), acl_operation::read,
                          acl_permission::deny},

@@ -60,6 +60,23 @@
 
 namespace troupe::wire {
 
+template <class F>
+void for_each_api_from_key_68(F& f) {
+  f.template operator()<consumer_group_heartbeat_request, consumer_group_heartbeat_response>();
+  f.template operator()<consumer_group_describe_request, consumer_group_describe_response>();
+  f.template operator()<list_config_resources_request, list_config_resources_response>();
+  f.template operator()<describe_topic_partitions_request, describe_topic_partitions_response>();
+  f.template operator()<share_group_heartbeat_request, share_group_heartbeat_response>();
+  f.template operator()<share_group_describe_request, share_group_describe_response>();
+  f.template operator()<share_fetch_request, share_fetch_response>();
+  f.template operator()<share_acknowledge_request, share_acknowledge_response>();
+  f.template operator()<add_raft_voter_request, add_raft_voter_response>();
+  f.template operator()<remove_raft_voter_request, remove_raft_voter_response>();
+  f.template operator()<describe_share_group_offsets_request, describe_share_group_offsets_response>();
+  f.template operator()<alter_share_group_offsets_request, alter_share_group_offsets_response>();
+  f.template operator()<delete_share_group_offsets_request, delete_share_group_offsets_response>();
+}
+
 /// Calls `f.operator()<request, response>()` for each API.
 template <class F>
 void for_each_api(F&& f) {
@@ -118,19 +135,7 @@ void for_each_api(F&& f) {
   f.template operator()<unregister_broker_request, unregister_broker_response>();
   f.template operator()<describe_transactions_request, describe_transactions_response>();
   f.template operator()<list_transactions_request, list_transactions_response>();
-  f.template operator()<consumer_group_heartbeat_request, consumer_group_heartbeat_response>();
-  f.template operator()<consumer_group_describe_request, consumer_group_describe_response>();
-  f.template operator()<list_config_resources_request, list_config_resources_response>();
-  f.template operator()<describe_topic_partitions_request, describe_topic_partitions_response>();
-  f.template operator()<share_group_heartbeat_request, share_group_heartbeat_response>();
-  f.template operator()<share_group_describe_request, share_group_describe_response>();
-  f.template operator()<share_fetch_request, share_fetch_response>();
-  f.template operator()<share_acknowledge_request, share_acknowledge_response>();
-  f.template operator()<add_raft_voter_request, add_raft_voter_response>();
-  f.template operator()<remove_raft_voter_request, remove_raft_voter_response>();
-  f.template operator()<describe_share_group_offsets_request, describe_share_group_offsets_response>();
-  f.template operator()<alter_share_group_offsets_request, alter_share_group_offsets_response>();
-  f.template operator()<delete_share_group_offsets_request, delete_share_group_offsets_response>();
+  for_each_api_from_key_68(f);
 }
 
 /// Calls `f.operator()<message>(version)` for each message in each of its versions.

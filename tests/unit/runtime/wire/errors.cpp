@@ -36,6 +36,8 @@ CAF_TEST(every error of the runtime has a code for clients) {
   for (int i = 0; i <= static_cast<int>(errc::last_code); ++i) {
     auto code = to_error_code(static_cast<errc>(i));
     CAF_CHECK_EQUAL(code == error_code::none, i == 0);
+    const std::set local{errc::not_found, errc::already_exists, errc::permission_denied, errc::in_use};
+    CAF_CHECK_EQUAL(code == error_code::unknown_server_error, local.contains(static_cast<errc>(i)));
     codes.insert(number(code));
   }
   CAF_CHECK_GREATER(codes.size(), 20u);
