@@ -4,6 +4,8 @@
 #include "tests/integration/worker/shop.hpp"
 
 #include <troupe/actor_handler.hpp>
+#include <troupe/blocking.hpp>
+#include <troupe/transactional_producer.hpp>
 
 using namespace troupe;
 using namespace troupe::test;
@@ -20,6 +22,34 @@ CAF_TEST(stores survive a power cut) {
   CAF_REQUIRE(cluster.commits(4));
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"x=1", "y=1", "x=2", "x=3"}));
   CAF_CHECK_EQUAL(cluster.contents("a-changelog"), (lines{"counts/x=2", "counts/y=1", "counts/x=3"}));
+}
+
+CAF_TEST(an instance fences its predecessor and ignores its open transaction) {
+  shop cluster;
+  CAF_REQUIRE(cluster.admin.create_topic({.name = "a-changelog"}));
+  const auto& access = cluster.client().access();
+  auto old =
+      client::spawn_transactional_producer(access.system(), access, {.topic_per_message = true}, {"a-0"}).value();
+  caf::anon_send(old, client::send_records{0, {client::make_record("counts/x", "100")}, {}, "a-changelog"});
+  caf::anon_send(old, client::send_records{1, {client::make_record("aborted", "")}, {}, "in"});
+  CAF_REQUIRE(client::ask<client::producer_flushed>(access, old, client::flush_producer{}));
+  cluster.write("in", {{"x", ""}});
+  cluster.place();
+  cluster.advance(2s);
+  CAF_CHECK(client::ask<client::transaction_result>(access, old, client::commit_transaction{}).value().is_fatal);
+  CAF_CHECK_EQUAL(cluster.contents("out"), lines{"x=1"});
+  caf::anon_send_exit(old, caf::exit_reason::user_shutdown);
+}
+
+CAF_TEST(an input is not committed until its output is written) {
+  shop cluster{{[](const message& input, context& context) { context.send("late", input.forwarded()); }}};
+  cluster.place([](auto& actor) { actor.outputs.clear(); });
+  cluster.write("in", {{"x", "1"}});
+  CAF_CHECK(cluster.reports("cannot write to topic 'late'"));
+  CAF_CHECK_EQUAL(cluster.committed(), 0);
+  CAF_REQUIRE(cluster.admin.create_topic({.name = "late"}));
+  CAF_CHECK(cluster.commits(1));
+  CAF_CHECK_EQUAL(cluster.contents("late"), lines{"x=1"});
 }
 
 CAF_TEST(a record that throws leaves no trace and blocks its partition until there is a dead letter topic) {
