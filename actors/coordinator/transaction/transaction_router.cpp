@@ -1,22 +1,16 @@
 #include "actors/coordinator/transaction/transaction_router.hpp"
 
-#include "actors/supervision/supervisor.hpp"
-#include "runtime/base/random.hpp"
+#include "actors/coordinator/leader_requests.hpp"
 #include "runtime/coordinator/group_settings.hpp"
 #include "runtime/coordinator/shard.hpp"
 #include "runtime/coordinator/transaction/transaction_peer_messages.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
-#include <map>
-#include <set>
 #include <spdlog/spdlog.h>
 
 namespace troupe {
 
 namespace {
-
-/// A request to another broker fails after one to two of these.
-constexpr std::chrono::milliseconds router_sweep_interval{4'000};
 
 class transaction_router_state {
 public:
@@ -26,8 +20,7 @@ public:
 
   caf::behavior start(transaction_router_settings settings) {
     settings_ = std::move(settings);
-    last_request_ =
-        random_source{settings_.seed + static_cast<std::uint64_t>(settings_.clock->monotonic_ns())}.next() / 2;
+    requests_.start(settings_.self, settings_.seed, *settings_.clock);
     caf::anon_send(settings_.partitions, view_subscription{caf::actor_cast<view_subscriber>(self_)});
     if (settings_.gate)
       caf::anon_send(settings_.gate,
@@ -40,20 +33,12 @@ public:
         [this](const transaction_reply& m) {
           respond(m.tag, {m.code, m.what.coordinator_epoch});
         },
-        [this](const peer_status& m) { on_status(m); },
+        [this](const peer_status& m) { requests_.on(m); },
         [this](const view_update& m) { on_view(m); },
     };
   }
 
 private:
-  using completion = std::function<void(const coordinator::peer_response&)>;
-
-  struct remote_request {
-    topic_partition led; ///< it went to the leader of this partition
-    node_id node;
-    completion done;
-  };
-
   static void reply(const partition_client& to, request_tag tag, errc code) {
     append_reply outcome;
     outcome.tag = tag;
@@ -61,15 +46,10 @@ private:
     caf::anon_send(to, std::move(outcome));
   }
 
-  node_id leader_of(const topic_partition& partition) const {
-    auto* state = view_->image->find_partition(partition);
-    return state ? state->leader : metadata::no_leader;
-  }
-
   void route(marker_request& request) {
     if (auto* state = view_->image->find_partition(request.partition))
       request.current_epoch = state->leader_epoch;
-    if (leader_of(request.partition) == settings_.self)
+    if (requests_.leader_of(request.partition) == settings_.self)
       return deliver(request);
     send_to_leader(
         request.partition,
@@ -91,7 +71,7 @@ private:
       return done({errc::coordinator_not_available});
     auto count = static_cast<std::int32_t>(log->partitions.size());
     topic_partition shard{log->id, partition_id{coordinator::partition_of(request.transactional_id, count)}};
-    if (leader_of(shard) == settings_.self)
+    if (requests_.leader_of(shard) == settings_.self)
       return deliver(std::move(request));
     send_to_leader(shard,
                    coordinator::peer_verification{request.partition, request.producer, request.adds_partition,
@@ -119,13 +99,9 @@ private:
                    peer_send{to, peer_service::transactions, coordinator::encode_peer_message(message), {}});
   }
 
-  void send_to_leader(const topic_partition& partition, auto what, completion done) {
-    auto leader = leader_of(partition);
-    if (!connected_.contains(leader))
-      return done({errc::not_leader});
-    in_flight_[++last_request_] = {partition, leader, std::move(done)};
-    send(leader, {last_request_, std::move(what)});
-    sweep_later();
+  void send_to_leader(const topic_partition& partition, auto what, auto done) {
+    if (auto number = requests_.open(partition, std::move(done)))
+      send(requests_.leader_of(partition), {*number, std::move(what)});
   }
 
   /// The tag of a peer's request holds its number and its node, so serving it needs no state.
@@ -146,50 +122,19 @@ private:
     else if (auto* check = std::get_if<coordinator::peer_verification>(&message->what))
       deliver(verification_request{tag, std::move(check->transactional_id), check->producer, check->partition,
                                    check->adds_partition, caf::actor_cast<transaction_client>(self_)});
-    else if (auto request = in_flight_.extract(message->request))
-      request.mapped().done(std::get<coordinator::peer_response>(message->what));
-  }
-
-  void on_status(const peer_status& status) {
-    if (status.connected && status.protocol >= peer_protocol::features)
-      connected_.insert(status.node);
-    else if (connected_.erase(status.node) > 0)
-      fail_lost(0);
+    else
+      requests_.complete(message->request, std::get<coordinator::peer_response>(message->what));
   }
 
   void on_view(const view_update& update) {
     view_ = update.view;
-    fail_lost(0);
-  }
-
-  /// Fails the requests up to number `overdue`, and those whose leader is gone.
-  void fail_lost(std::uint64_t overdue) {
-    std::erase_if(in_flight_, [&](auto& entry) {
-      auto& request = entry.second;
-      if (entry.first > overdue && connected_.contains(request.node) && leader_of(request.led) == request.node)
-        return false;
-      request.done({errc::timed_out});
-      return true;
-    });
-  }
-
-  void sweep_later() {
-    if (in_flight_.empty() || std::exchange(is_sweep_due_, true))
-      return;
-    supervision::run_after(self_, router_sweep_interval, [this, overdue = last_request_] {
-      is_sweep_due_ = false;
-      fail_lost(overdue);
-      sweep_later();
-    });
+    requests_.on(view_->image);
   }
 
   caf::event_based_actor* self_;
   transaction_router_settings settings_;
   view_ptr view_ = std::make_shared<broker_view>();
-  std::set<node_id> connected_;
-  std::map<std::uint64_t, remote_request> in_flight_;
-  std::uint64_t last_request_ = 0;
-  bool is_sweep_due_ = false;
+  leader_requests<coordinator::peer_response> requests_{self_};
 };
 
 caf::behavior transaction_router(caf::stateful_actor<transaction_router_state>* self,
