@@ -2,6 +2,8 @@
 
 #include "actors/coordinator/transaction/transaction_router.hpp"
 #include "actors/kafka/handlers/producer_ids.hpp"
+#include "actors/kafka/share/share_sessions.hpp"
+#include "actors/share/share_manager.hpp"
 #include "actors/supervision/stable_address.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"
@@ -102,6 +104,7 @@ private:
 
   void start_listeners() {
     start_transactions();
+    start_shares();
     opening_ = plan_.listeners.size();
     if (opening_ == 0)
       return;
@@ -125,6 +128,25 @@ private:
     auto spawn = [=, this] { return transaction_router_.point_to(spawn_transaction_router(self_->system(), routing)); };
     children_.add(tree::transaction_router, {.start = spawn});
     start_service(tree::transaction_host, run_shard_host<tree::transaction_host>, host);
+  }
+
+  void start_shares() {
+    auto& sessions = plan_.sessions;
+    share_manager_settings settings{sessions.options->self,
+                                    manager_,
+                                    sessions.groups,
+                                    gate_,
+                                    sessions.clock,
+                                    plan_.coordinators.seed,
+                                    sessions.options->defaults.node(),
+                                    plan_.shares,
+                                    plan_.supervision};
+    supervision::stable_address address{self_->system()};
+    auto spawn = [=, this]() mutable { return address.point_to(spawn_share_manager(self_->system(), settings)); };
+    children_.add(tree::share_manager, {.start = spawn});
+    sessions.shares =
+        std::make_shared<kafka::share_sessions>(address.as<share_actor>(), plan_.share_sessions_max,
+                                                std::shared_ptr<metrics::gauge>{plan_.shares, &plan_.shares->sessions});
   }
 
   /// Starts a child whose handle sessions keep across its restarts.

@@ -2,7 +2,7 @@
 //
 //   broker_registration
 //   -> registered, and the epoch is on disk -> disk, reader_keeper, flusher, partition_manager
-//   -> the first view with all partitions   -> producer_ids, coordinators, transaction_router, kafka_listener -> ready
+//   -> the first view with all partitions   -> producer_ids, coordinators, their routers, kafka_listener -> ready
 #pragma once
 
 #include "actors/controller/broker_registration.hpp"
@@ -11,6 +11,7 @@
 #include "actors/coordinator/transaction/transaction_coordinator.hpp"
 #include "actors/kafka/server/kafka_listener.hpp"
 #include "actors/partition/partition_manager.hpp"
+#include "actors/share/share_metrics.hpp"
 #include "actors/storage/reader_keeper.hpp"
 #include "actors/supervision/child_spec.hpp"
 
@@ -82,6 +83,8 @@ struct broker_plan {
   shard_host_settings transaction_host;
   transaction_coordinator_settings transactions;
   kafka::thread_counts client_threads;
+  std::shared_ptr<share_metrics> shares = std::make_shared<share_metrics>();
+  std::size_t share_sessions_max = 0;
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

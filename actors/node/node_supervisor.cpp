@@ -33,6 +33,7 @@ void node_supervisor_state::start_children() {
   phase_ = phase::starting;
   parts_->watch.connections = shared_.kafka_metrics->connections;
   watch_node(*parts_, shared_.kafka_metrics, shared_.budget, shared_.group_metrics, shared_.peer_metrics);
+  parts_->watch.registry->add([all = shared_.shares](metrics::sink& to) { all->collect(to); });
   parts_->watch.registry->add([all = shared_.transactions, clock = parts_->ports.clock](metrics::sink& to) {
     all->collect(to, clock->wall());
   });

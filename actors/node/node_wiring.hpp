@@ -19,6 +19,7 @@ struct node_shared {
   std::shared_ptr<kafka::byte_budget> budget = std::make_shared<kafka::byte_budget>();
   coordinator_metrics_ptr group_metrics = std::make_shared<coordinator_metrics>();
   std::shared_ptr<transaction_metrics> transactions = std::make_shared<transaction_metrics>();
+  std::shared_ptr<share_metrics> shares = std::make_shared<share_metrics>();
   std::shared_ptr<kafka::kafka_metrics> kafka_metrics = std::make_shared<kafka::kafka_metrics>();
   std::shared_ptr<worker::worker_board> workers = std::make_shared<worker::worker_board>();
 };

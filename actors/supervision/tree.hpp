@@ -50,6 +50,8 @@ inline constexpr child_spec
       transaction_router   {"transaction_router",  &broker,            restart,     3},
       transaction_host     {"transaction_host",    &broker,            restart,     3},
         transaction_coordinator {"transaction_coordinator", &transaction_host, restart, 0, dynamic},
+      share_manager        {"share_manager",       &broker,            restart,     3},
+        share_partition    {"share_partition",     &share_manager,     temporary,   0, dynamic},
       kafka_listener       {"kafka_listener",      &broker,            restart,     3},
         connection         {"connection",          &kafka_listener,    temporary,   0, dynamic},
     worker                 {"worker",              &node,              restart,     4},
@@ -68,7 +70,7 @@ inline constexpr std::array all{
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,
-  &group, &transaction_router, &transaction_host, &transaction_coordinator,
+  &group, &transaction_router, &transaction_host, &transaction_coordinator, &share_manager, &share_partition,
   &kafka_listener, &connection};
 // clang-format on
 

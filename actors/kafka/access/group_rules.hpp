@@ -138,32 +138,30 @@ inline void list_groups(guard<wire::list_groups_request, wire::list_groups_respo
     });
 }
 
-// What a regex matches is limited by describable_topics().
-inline void
-consumer_group_heartbeat(guard<wire::consumer_group_heartbeat_request, wire::consumer_group_heartbeat_response>& call) {
+void require_subscription(auto& call) {
   call.require(op::read, on::group, call.request.group_id);
   if (call.request.subscribed_topic_names)
     for (const auto& topic : *call.request.subscribed_topic_names)
       call.require(op::describe, on::topic, topic);
 }
 
-inline bool uses_hidden_topic(const wire::consumer_group_describe_response::described_group& group,
-                              const permissions& client) {
+bool uses_hidden_topic(const auto& group, const permissions& client) {
   std::set<std::string_view> topics;
   for (const auto& member : group.members) {
     topics.insert(member.subscribed_topic_names.begin(), member.subscribed_topic_names.end());
-    for (const auto* assignment : {&member.assignment, &member.target_assignment})
-      for (const auto& topic : assignment->topic_partitions)
+    for (const auto& topic : member.assignment.topic_partitions)
+      topics.insert(topic.topic_name);
+    if constexpr (requires { member.target_assignment; })
+      for (const auto& topic : member.target_assignment.topic_partitions)
         topics.insert(topic.topic_name);
   }
   return !std::all_of(topics.begin(), topics.end(),
                       [&](auto name) { return client.check(op::describe, on::topic, name); });
 }
 
-inline void
-consumer_group_describe(guard<wire::consumer_group_describe_request, wire::consumer_group_describe_response>& call) {
+void screen_groups_and_their_topics(auto& call) {
   screen_described_groups(call, call.request.group_ids);
-  call.amend([](wire::consumer_group_describe_response& response, const permissions& client) {
+  call.amend([](auto& response, const permissions& client) {
     for (auto& group : response.groups)
       if (uses_hidden_topic(group, client)) {
         auto id = std::move(group.group_id);
@@ -172,6 +170,17 @@ consumer_group_describe(guard<wire::consumer_group_describe_request, wire::consu
         set_error(group, denial_code(on::topic), "The group uses a topic that the client may not describe.");
       }
   });
+}
+
+// What a regex matches is limited by describable_topics().
+inline void
+consumer_group_heartbeat(guard<wire::consumer_group_heartbeat_request, wire::consumer_group_heartbeat_response>& call) {
+  require_subscription(call);
+}
+
+inline void
+consumer_group_describe(guard<wire::consumer_group_describe_request, wire::consumer_group_describe_response>& call) {
+  screen_groups_and_their_topics(call);
 }
 
 } // namespace troupe::kafka::rules

@@ -2,6 +2,8 @@
 #pragma once
 
 #include "actors/kafka/access/partition_errors.hpp"
+#include "runtime/metadata/config_option.hpp"
+#include "runtime/metadata/share_config.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/create_partitions.hpp"
@@ -139,6 +141,11 @@ void screen_configs(auto& call, auto results, op operation) {
     case metadata::resource_kind::topic:
       return call.denial(operation, on::topic, resource.resource_name);
     case metadata::resource_kind::group:
+      if constexpr (requires { resource.configs; }) // brokers write dead letters on this client's authority
+        for (const auto& config : resource.configs)
+          if (config.name == metadata::dead_letter_topic_config && !config.value.value_or("").empty()
+              && !call.client.check(op::write, on::topic, metadata::trimmed(*config.value)))
+            return denial_code(on::topic);
       return call.denial(operation, on::group, resource.resource_name);
     case metadata::resource_kind::actor:
       return call.denial(operation == op::alter_configs ? op::alter : operation, on::cluster);

@@ -1,13 +1,12 @@
 // ConsumerGroupHeartbeat and ConsumerGroupDescribe (KIP-848).
 #include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/group_operation.hpp"
+#include "actors/kafka/handlers/heartbeat_replies.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/group_config.hpp"
 #include "runtime/wire/consumer_group_describe.hpp"
 #include "runtime/wire/consumer_group_heartbeat.hpp"
-
-#include <set>
 
 namespace troupe::kafka {
 
@@ -22,18 +21,6 @@ bool require_consumer_protocol(const operation_context& context, Outcome& outcom
   outcome.error_message =
       "group.protocol=consumer requires group.version 1: " + std::string{metadata::finalize_upgrade_hint};
   return false;
-}
-
-template <class Assignment>
-Assignment wire_assignment(const coordinator::partition_set& partitions) {
-  Assignment assignment;
-  auto& topics = assignment.topic_partitions;
-  for (const auto& one : partitions) {
-    if (topics.empty() || topics.back().topic_id != one.topic)
-      topics.emplace_back().topic_id = one.topic;
-    topics.back().partitions.push_back(one.partition.value());
-  }
-  return assignment;
 }
 
 class consumer_heartbeat_operation final : public group_operation<wire::consumer_group_heartbeat_response> {
@@ -69,18 +56,7 @@ public:
 
 private:
   void fill(const operation_context&, std::size_t, errc code, coordinator::group_answer& what) override {
-    response_.error_code = group_error_number(code);
-    auto* reply = std::get_if<coordinator::consumer_heartbeat_reply>(&what);
-    if (code != errc::none || !reply) {
-      response_.error_message = reply ? reply->message : std::string{sentence(code)};
-      return;
-    }
-    response_.member_id = std::move(reply->member);
-    response_.member_epoch = reply->epoch;
-    response_.heartbeat_interval_ms = reply->interval_ms;
-    if (reply->assignment)
-      response_.assignment =
-          wire_assignment<wire::consumer_group_heartbeat_response::member_assignment>(*reply->assignment);
+    fill_heartbeat(response_, code, what);
   }
 };
 
@@ -88,32 +64,13 @@ class consumer_describe_operation final : public group_operation<wire::consumer_
 public:
   void start(const operation_context& context, const wire::request_header&,
              wire::consumer_group_describe_request& request) {
-    std::set<std::string_view> seen; // a description is much longer than a name, so repeats are ignored
-    for (const auto& id : request.group_ids) {
-      if (!seen.insert(id).second)
-        continue;
-      auto& group = response_.groups.emplace_back();
-      group.group_id = id;
-      if (request.include_authorized_operations)
-        group.authorized_operations = all_group_operations;
+    list_described_groups(request, response_);
+    for (auto& group : response_.groups)
       if (require_consumer_protocol(context, group))
-        ask(context, id, coordinator::describe_consumer_group{});
-    }
+        ask(context, group.group_id, coordinator::describe_consumer_group{});
   }
 
 private:
-  using member_assignment = wire::consumer_group_describe_response::member_assignment;
-
-  /// Leaves out deleted topics.
-  static member_assignment with_names(const operation_context& context, const coordinator::partition_set& partitions) {
-    auto assignment = wire_assignment<member_assignment>(partitions);
-    for (auto& topic : assignment.topic_partitions)
-      if (const auto* known = context.view.image->find_topic(topic.topic_id))
-        topic.topic_name = known->name;
-    std::erase_if(assignment.topic_partitions, [](const auto& topic) { return topic.topic_name.empty(); });
-    return assignment;
-  }
-
   void fill(const operation_context& context, std::size_t part, errc code, coordinator::group_answer& what) override {
     auto& group = response_.groups[part];
     group.error_code = group_error_number(code);

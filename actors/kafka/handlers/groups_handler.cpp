@@ -41,18 +41,18 @@ public:
     is_alone_ = header.version < several_since;
     if (is_alone_)
       request.coordinator_keys = {std::move(request.key)};
-    auto is_unsupported = request.key_type == share_groups && header.version >= share_groups_since;
+    auto is_share_key = request.key_type == share_groups && header.version >= share_groups_since;
     for (auto& key : request.coordinator_keys) {
       response_.coordinators.push_back({key, -1, "", -1, 0, {}});
       if (request.key_type == groups)
         ask(context, key, coordinator::find_coordinator{});
+      else if (is_share_key) // "group:topic id:partition"; the group's coordinator has the state
+        ask(context, key.substr(0, key.rfind(':', key.rfind(':') - 1)), coordinator::find_coordinator{});
       else if (request.key_type == transactions)
         find_transaction_coordinator(context, header, response_.coordinators.back());
       else
-        refuse(response_.coordinators.back(), is_unsupported ? errc::coordinator_not_available : errc::invalid_request);
+        refuse(response_.coordinators.back(), errc::invalid_request);
     }
-    if (is_unsupported)
-      warn(context, header);
     if (done())
       tell_alone();
   }
@@ -63,15 +63,6 @@ private:
   static constexpr std::int8_t groups = 0;
   static constexpr std::int8_t transactions = 1;
   static constexpr std::int8_t share_groups = 2;
-
-  // The retriable error is the honest one. Its client says nothing and tries again for ever, so that the log has to
-  // say it.
-  static void warn(const operation_context& context, const wire::request_header& header) {
-    if (auto client = context.environment.without_coordinator->first(header.client_id.value_or("")))
-      spdlog::warn("kafka: client '{}' requested a share group coordinator; share groups are not supported, and "
-                   "the client may retry indefinitely",
-                   *client);
-  }
 
   static void refuse(wire::find_coordinator_response::coordinator& answer, errc code) {
     answer.error_code = group_error_number(code);

@@ -2,10 +2,12 @@
 
 #include "actors/kafka/access/cluster_rules.hpp"
 #include "actors/kafka/access/group_rules.hpp"
+#include "actors/kafka/access/share_rules.hpp"
 #include "actors/kafka/access/topic_rules.hpp"
 #include "actors/kafka/access/transaction_rules.hpp"
 #include "actors/kafka/server/authenticator.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "actors/kafka/share/share_handlers.hpp"
 
 #include <array>
 
@@ -93,8 +95,20 @@ constexpr api_row api_rows[] = {
     {api_key::list_config_resources, checked<rules::list_config_resources>, quota_class::request,
      handle_list_config_resources},
     {api_key::describe_topic_partitions, checked_on_lookup, quota_class::request, handle_describe_topic_partitions},
+    {api_key::share_group_heartbeat, checked<rules::share_group_heartbeat>, quota_class::request,
+     handle_share_group_heartbeat},
+    {api_key::share_group_describe, checked<rules::share_group_describe>, quota_class::request,
+     handle_share_group_describe},
+    {api_key::share_fetch, checked<rules::share_fetch>, quota_class::fetch, handle_share_fetch},
+    {api_key::share_acknowledge, checked<rules::share_acknowledge>, quota_class::request, handle_share_acknowledge},
     {api_key::add_raft_voter, audited<rules::add_raft_voter>, quota_class::request, handle_add_raft_voter},
     {api_key::remove_raft_voter, audited<rules::remove_raft_voter>, quota_class::request, handle_remove_raft_voter},
+    {api_key::describe_share_group_offsets, checked<rules::describe_share_group_offsets>, quota_class::request,
+     handle_describe_share_group_offsets},
+    {api_key::alter_share_group_offsets, audited<rules::alter_share_group_offsets>, quota_class::request,
+     handle_alter_share_group_offsets},
+    {api_key::delete_share_group_offsets, audited<rules::delete_share_group_offsets>, quota_class::request,
+     handle_delete_share_group_offsets},
 };
 
 constexpr std::size_t keys_max = 128;

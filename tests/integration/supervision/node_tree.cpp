@@ -3,6 +3,7 @@
 
 #include "actors/admin/admin_listener.hpp"
 #include "actors/interface/native_stream.hpp"
+#include "actors/kafka/share/share_sessions.hpp"
 #include "actors/node/node_supervisor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "tests/integration/peer/peer_node.hpp"
@@ -166,6 +167,9 @@ struct fixture {
     if (lacks(&tree::transaction_coordinator))
       caf::anon_send(access.sessions.transactions,
                      transaction_request{{}, {}, coordinator::create_transaction_topic{}, {}});
+    // On a partition that is not killed. Every request postpones its idle timeout.
+    caf::anon_send(access.sessions.shares->manager(),
+                   share_request{{"workers", jobs}, {}, std::make_shared<share_promise>(nullptr, request_tag{})});
     if (lacks(&tree::log_cleaner)) {
       compaction_wanted of_missing_segment;
       of_missing_segment.order.segments.emplace_back();
@@ -185,6 +189,9 @@ struct fixture {
     CAF_REQUIRE(eventually([this] { return is_ready.load(); }));
     test::asker client{system, {access.partitions, access.sessions.controller, access.sessions.producer_ids}};
     CAF_REQUIRE(written > 0 || eventually([&] { return client.create("orders") == errc::none; }));
+    CAF_REQUIRE(written > 0 || eventually([&] { return client.create("jobs") == errc::none; }));
+    CAF_REQUIRE(client.partition("jobs") != nullptr);
+    jobs = {client.view()->image->find_topic("jobs")->id, partition_id{0}};
     CAF_REQUIRE(eventually([this] { return populate(); }));
     append_reply reply;
     CAF_REQUIRE(eventually([&] { return (reply = client.append("orders", "x")).code == errc::none; }));
@@ -246,6 +253,7 @@ struct fixture {
   std::atomic<int> restarts = 0;
   std::atomic<int> exits = 0;
   caf::actor_addr orders;
+  topic_partition jobs;
   std::vector<int> sockets;
   bool has_member = false;
   std::uint64_t seed = 0;

@@ -1,0 +1,274 @@
+// ShareFetch and ShareAcknowledge. Each partition gets one request and sends one reply. Once one has records or an
+// error, the others stop waiting.
+#include "actors/kafka/handlers/group_operation.hpp"
+#include "actors/kafka/handlers/leader_hints.hpp"
+#include "actors/kafka/share/share_handlers.hpp"
+#include "actors/kafka/share/share_sessions.hpp"
+#include "runtime/wire/share_fetch.hpp"
+
+namespace troupe::kafka {
+
+namespace {
+
+constexpr std::int32_t share_wait_max_ms = 60'000;
+
+/// Merges neighboring offsets of one type. Error: invalid_request.
+result<void> read_acknowledgements(const wire::share_request_partition& from, bool may_renew,
+                                   std::vector<share::acknowledgement>& into) {
+  using share::acknowledge_type;
+  for (const auto& [first, last, types] : from.acknowledgement_batches) {
+    if (first < 0 || last < first || (!into.empty() && offset{first} <= into.back().last))
+      return fail(errc::invalid_request, "acknowledgement batches must be ascending and must not overlap");
+    if (types.size() != 1 && std::ssize(types) - 1 != last - first)
+      return fail(errc::invalid_request, "AcknowledgeTypes must have one entry, or one for each offset");
+    for (std::int64_t i = 0; i < std::ssize(types); ++i) {
+      const acknowledge_type type{types[static_cast<std::size_t>(i)]};
+      if (type < acknowledge_type::gap || type > (may_renew ? acknowledge_type::renew : acknowledge_type::reject))
+        return fail(errc::invalid_request, "an acknowledge type is 0 to 3, or 4 with IsRenewAck");
+      if (i == 0 || into.back().type != type)
+        into.push_back({offset{first + i}, {}, type});
+      into.back().last = offset{types.size() == 1 ? last : first + i};
+    }
+  }
+  return {};
+}
+
+result<void> check_share_request(const wire::share_fetch_request& request) {
+  if (request.is_renew_ack && (request.max_bytes | request.min_bytes | request.max_records | request.max_wait_ms) != 0)
+    return fail(errc::invalid_request, "IsRenewAck requires MaxBytes, MinBytes, MaxRecords and MaxWaitMs to be 0");
+  if (request.share_acquire_mode != 0 && request.share_acquire_mode != 1)
+    return fail(errc::invalid_request, "ShareAcquireMode must be 0 or 1");
+  for (const auto& topic : request.topics)
+    for (const auto& partition : topic.partitions)
+      if (request.share_session_epoch == opening_share_epoch && !partition.acknowledgement_batches.empty())
+        return fail(errc::invalid_request, "a request that opens a share session must not acknowledge records");
+  return {};
+}
+
+result<void> check_share_request(const wire::share_acknowledge_request& request) {
+  if (request.share_session_epoch == opening_share_epoch)
+    return fail(errc::invalid_share_session_epoch, "only ShareFetch opens a share session");
+  return {};
+}
+
+/// Null if the request only acknowledges.
+std::shared_ptr<share::fetch_budget> budget_of(const wire::share_fetch_request& request,
+                                               const session_environment& node) {
+  if (request.max_records <= 0 || request.max_bytes <= 0 || request.share_session_epoch == closing_share_epoch)
+    return nullptr;
+  auto max_bytes = std::min<std::int64_t>({request.max_bytes, node.options->fetch_max_bytes, node.fetch_quota_bytes});
+  if (node.budget->is_tight())
+    max_bytes = std::min<std::int64_t>(max_bytes, fetch_tight_bytes);
+  auto budget = std::make_shared<share::fetch_budget>();
+  budget->records = request.max_records;
+  budget->size_bytes = max_bytes;
+  budget->min_bytes = std::clamp<std::int64_t>(request.min_bytes, 0, max_bytes);
+  budget->wait_ms = std::clamp(request.max_wait_ms, 0, share_wait_max_ms);
+  budget->is_exact = request.share_acquire_mode == 1;
+  return budget;
+}
+
+void fill_share_partition(wire::share_acknowledged_partition& into, share::outcome& from) {
+  set_failure(into, from.acknowledged);
+}
+
+void fill_share_partition(wire::share_fetched_partition& into, share::outcome& from) {
+  set_failure(into, from.acknowledged);
+  into.acknowledge_error_code = std::exchange(into.error_code, std::int16_t{0});
+  into.acknowledge_error_message = std::exchange(into.error_message, std::nullopt);
+  set_failure(into, {from.code, {}});
+  into.records.slices = std::move(from.batches);
+  for (const auto& range : from.acquired)
+    into.acquired_records.push_back({range.first.value(), range.last.value(), range.deliveries});
+}
+
+template <class Request, class Response>
+class share_operation final : public operation {
+public:
+  void start(const operation_context& context, const wire::request_header&, const Request& request) {
+    if (!require_share_groups(context, response_))
+      return;
+    group_ = request.group_id.value_or("");
+    auto used = advance_session(context, request);
+    if (!used)
+      return set_failure(response_, used.error());
+    if constexpr (is_fetch)
+      fetch_ = budget_of(request, context.environment);
+    plan(request, *used);
+    auto timeout_ms = (fetch_ ? fetch_->wait_ms : 0) + 2 * share::stall_max_ms;
+    deadline_ns_ = context.environment.clock->monotonic_ns() + timeout_ms * ns_per_ms;
+    // Partitions take turns at being first, since the first may use up the budget.
+    auto turn = static_cast<std::size_t>(std::max(request.share_session_epoch, 0));
+    for (std::size_t i = 0; i < parts_.size(); ++i)
+      ask(context, (i + turn) % parts_.size());
+    if (std::ranges::any_of(parts_, &part::has_news))
+      stop_waiting(context);
+    settle(context);
+  }
+
+  void on(const operation_context& context, share_reply& reply) override {
+    auto& one = parts_.at(reply.tag.part);
+    if (!std::exchange(one.is_due, false))
+      return;
+    --due_;
+    take(one, std::move(reply.what));
+    if (one.has_news())
+      stop_waiting(context);
+    settle(context);
+  }
+
+  void on_tick(const operation_context& context, std::int64_t now_ns) override {
+    for (std::size_t i = 0; now_ns >= deadline_ns_ && i < parts_.size(); ++i) {
+      share_reply late{context.part(i), {errc::none, {errc::timed_out, {}}}};
+      on(context, late);
+    }
+  }
+
+  bool done() const override { return due_ == 0; }
+  void write(const wire::request_header& request, std::vector<char>& out) override {
+    write_response(request, response_, out);
+  }
+  void write_spliced(const wire::request_header& request, std::vector<char>& out,
+                     std::vector<wire::splice>& splices) override {
+    response_.throttle_time_ms = request.throttle_time_ms;
+    wire::append_response(request.correlation_id, request.version, response_, out, &splices);
+  }
+
+private:
+  static constexpr bool is_fetch = Request::api == wire::api_key::share_fetch;
+
+  struct part {
+    topic_partition partition;
+    share::request asked;
+    share::outcome got;
+    bool is_named = false; ///< in the request, rather than only in the session
+    bool acknowledges = false;
+    bool is_due = false;
+
+    bool has_news() const { return got.code != errc::none || !got.acquired.empty(); }
+  };
+
+  result<share_sessions::partition_map> advance_session(const operation_context& context,
+                                                        const Request& request) const {
+    share_sessions::step step{group_, request.member_id.value_or(""), request.share_session_epoch};
+    if (group_.empty() || step.member.empty() || group_.size() > INT16_MAX || step.member.size() > UINT8_MAX)
+      return fail(errc::invalid_request, "GroupId must have 1 to 32767 bytes, and MemberId 1 to 255");
+    if (auto valid = check_share_request(request); !valid)
+      return fail(std::move(valid));
+    if constexpr (is_fetch) {
+      for (const auto& topic : request.topics)
+        for (const auto& partition : topic.partitions)
+          step.added.push_back({topic.topic_id, partition_id{partition.partition_index}});
+      for (const auto& topic : request.forgotten_topics_data)
+        for (auto partition : topic.partitions)
+          step.forgotten.push_back({topic.topic_id, partition_id{partition}});
+    }
+    step.exists = [&](const topic_partition& one) { return context.view.image->find_partition(one) != nullptr; };
+    return context.environment.shares->advance(step, context.environment.self);
+  }
+
+  void plan(const Request& request, const share_sessions::partition_map& used) {
+    std::map<topic_partition, part> parts;
+    for (const auto& [partition, use] : used) {
+      if (request.share_session_epoch == closing_share_epoch)
+        parts[partition].asked.closes = true;
+      else if (fetch_ && use != share_sessions::usage::forgotten)
+        parts[partition].asked = {{}, {}, fetch_, use == share_sessions::usage::added};
+    }
+    for (const auto& topic : request.topics)
+      for (const auto& partition : topic.partitions) {
+        auto& one = parts[{topic.topic_id, partition_id{partition.partition_index}}];
+        one.is_named = true;
+        if (auto valid = read_acknowledgements(partition, request.is_renew_ack, one.asked.acknowledgements); !valid)
+          one.got.acknowledged = std::move(valid.error());
+      }
+    for (auto& [partition, one] : parts) {
+      if (one.got.acknowledged.code != errc::none)
+        one.asked.acknowledgements.clear();
+      one.partition = partition;
+      one.asked.member = *request.member_id;
+      one.acknowledges = !one.asked.acknowledgements.empty();
+      parts_.push_back(std::move(one));
+    }
+  }
+
+  void ask(const operation_context& context, std::size_t index) {
+    auto& one = parts_[index];
+    auto topic = find_topic(context.view, one.partition.topic);
+    auto code = find_partition(context.view, topic, one.partition.partition.value()).code;
+    if (topic.topic
+        && !permissions{context, Request::api}.check(acl_operation::read, acl_resource::topic, topic.topic->name))
+      code = errc::topic_authorization_failed;
+    if (code != errc::none)
+      return take(one, {code, {code, {}}});
+    one.is_due = true;
+    ++due_;
+    auto promise = std::make_shared<share_promise>(context.environment.self, context.part(index));
+    caf::anon_send(context.environment.shares->manager(),
+                   share_request{{group_, one.partition}, std::move(one.asked), std::move(promise)});
+  }
+
+  static void take(part& one, share::outcome got) {
+    if (!one.acknowledges)
+      got.acknowledged = std::move(one.got.acknowledged);
+    one.got = std::move(got);
+  }
+
+  void stop_waiting(const operation_context& context) {
+    if (!fetch_ || std::exchange(has_stopped_waiting_, true))
+      return;
+    for (const auto& one : parts_)
+      if (one.is_due)
+        caf::anon_send(context.environment.shares->manager(), share_stop_waiting{{group_, one.partition}, fetch_});
+  }
+
+  void settle(const operation_context& context) {
+    if (due_ > 0)
+      return;
+    leader_hints leaders;
+    std::int64_t lock_ms = 0;
+    auto& topics = response_.responses;
+    for (auto& one : parts_) {
+      lock_ms = std::max(lock_ms, one.got.lock_ms);
+      if (!one.is_named && !(fetch_ && one.has_news()))
+        continue;
+      if (topics.empty() || topics.back().topic_id != one.partition.topic)
+        topics.emplace_back().topic_id = one.partition.topic;
+      auto& entry = topics.back().partitions.emplace_back();
+      entry.partition_index = one.partition.partition.value();
+      if (one.got.code == errc::not_leader || one.got.code == errc::fenced_leader_epoch)
+        entry.current_leader =
+            leaders.look_up(context, find_topic(context.view, one.partition.topic), entry.partition_index);
+      fill_share_partition(entry, one.got);
+    }
+    if (lock_ms == 0)
+      lock_ms =
+          metadata::share_config_of(*context.view.image, group_, context.environment.options->defaults.node()).lock_ms;
+    response_.acquisition_lock_timeout_ms = static_cast<std::int32_t>(lock_ms);
+    response_.node_endpoints = leaders.nodes();
+  }
+
+  std::string group_;
+  std::shared_ptr<share::fetch_budget> fetch_;
+  std::vector<part> parts_;
+  std::size_t due_ = 0;
+  std::int64_t deadline_ns_ = 0;
+  bool has_stopped_waiting_ = false;
+  Response response_;
+};
+
+} // namespace
+
+result<operation_ptr> handle_share_fetch(const operation_context& context, const wire::request_header& header,
+                                         const bytes& body) {
+  return ask_groups<share_operation<wire::share_fetch_request, wire::share_fetch_response>, wire::share_fetch_request>(
+      context, header, body);
+}
+
+result<operation_ptr> handle_share_acknowledge(const operation_context& context, const wire::request_header& header,
+                                               const bytes& body) {
+  return ask_groups<share_operation<wire::share_acknowledge_request, wire::share_acknowledge_response>,
+                    wire::share_acknowledge_request>(context, header, body);
+}
+
+} // namespace troupe::kafka

@@ -1,0 +1,56 @@
+#include "actors/kafka/share/share_sessions.hpp"
+
+namespace troupe::kafka {
+
+result<share_sessions::partition_map> share_sessions::advance(const step& asked, const share_client& connection) {
+  auto opens = asked.epoch == opening_share_epoch;
+  if (opens)
+    watch(connection);
+  const session_key key{asked.group, asked.member};
+  const std::lock_guard lock{mutex_};
+  if (!sessions_.contains(key) && (!opens || sessions_.size() >= sessions_max_))
+    return fail(opens ? errc::share_session_limit_reached : errc::share_session_not_found);
+  auto& known = sessions_[key];
+  if (!opens && asked.epoch != closing_share_epoch && asked.epoch != known.next_epoch)
+    return fail(errc::invalid_share_session_epoch,
+                "got " + std::to_string(asked.epoch) + ", expected " + std::to_string(known.next_epoch));
+  known.next_epoch = asked.epoch == INT32_MAX ? 1 : asked.epoch + 1;
+  if (opens)
+    known.connection = connection.id();
+  // A member keeps its locks on the partitions that it forgets, and when it replaces its session.
+  for (auto& [partition, use] : known.partitions)
+    use = opens || use == usage::forgotten ? usage::forgotten : usage::fetched;
+  for (const auto& partition : asked.added)
+    if (auto& use = known.partitions[partition]; use == usage::forgotten)
+      use = usage::added;
+  for (const auto& partition : asked.forgotten)
+    known.partitions[partition] = usage::forgotten;
+  auto partitions = known.partitions;
+  std::erase_if(known.partitions, [&](const auto& one) { return !asked.exists(one.first); });
+  if (asked.epoch == closing_share_epoch)
+    sessions_.erase(key);
+  count_->set(std::ssize(sessions_));
+  return partitions;
+}
+
+void share_sessions::watch(const share_client& connection) {
+  if (const std::lock_guard lock{mutex_}; !watched_.insert(connection.id()).second)
+    return;
+  connection->attach_functor([self = shared_from_this(), id = connection.id()] { self->disconnect(id); });
+}
+
+void share_sessions::disconnect(caf::actor_id connection) {
+  const std::lock_guard lock{mutex_};
+  watched_.erase(connection);
+  std::erase_if(sessions_, [&](const auto& one) {
+    const auto& [key, known] = one;
+    if (known.connection == connection)
+      for (const auto& [partition, use] : known.partitions)
+        caf::anon_send(manager_,
+                       share_request{{key.first, partition}, {.member = key.second, .closes = true}, nullptr});
+    return known.connection == connection;
+  });
+  count_->set(std::ssize(sessions_));
+}
+
+} // namespace troupe::kafka
