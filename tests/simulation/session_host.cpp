@@ -80,6 +80,7 @@ pipe_actor::behavior_type host(self_pointer self, pipe_ptr bytes, kafka::session
       pass_on<producer_id_reply>(self),
       pass_on<group_reply>(self),
       pass_on<transaction_reply>(self),
+      pass_on<share_reply>(self),
       pass_on<view_update>(self),
       pass_on<request_deadline>(self),
       [self](pipe_moved) { pump(self); },
