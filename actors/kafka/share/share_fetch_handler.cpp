@@ -85,15 +85,21 @@ void fill_share_partition(wire::share_fetched_partition& into, share::outcome& f
 template <class Request, class Response>
 class share_operation final : public operation {
 public:
+  ~share_operation() override {
+    if (held_bytes_ > 0)
+      memory_->unsent.fetch_sub(held_bytes_, std::memory_order_relaxed);
+  }
+
   void start(const operation_context& context, const wire::request_header&, const Request& request) {
     if (!require_share_groups(context, response_))
       return;
     group_ = request.group_id.value_or("");
     auto used = advance_session(context, request);
-    if (!used)
-      return set_failure(response_, used.error());
     if constexpr (is_fetch)
       fetch_ = budget_of(request, context.environment);
+    if (!used)
+      return refuse(context, used.error());
+    memory_ = context.environment.budget;
     plan(request, *used);
     auto timeout_ms = (fetch_ ? fetch_->wait_ms : 0) + 2 * share::stall_max_ms;
     deadline_ns_ = context.environment.clock->monotonic_ns() + timeout_ms * ns_per_ms;
@@ -111,11 +117,17 @@ public:
     if (!std::exchange(one.is_due, false))
       return;
     --due_;
+    for (const auto& batch : reply.what.batches) {
+      held_bytes_ += batch.size();
+      memory_->unsent.fetch_add(batch.size(), std::memory_order_relaxed);
+    }
     take(one, std::move(reply.what));
     if (one.has_news())
       stop_waiting(context);
     settle(context);
   }
+
+  void on(const operation_context&, request_deadline&) override { due_ = 0; }
 
   void on_tick(const operation_context& context, std::int64_t now_ns) override {
     for (std::size_t i = 0; now_ns >= deadline_ns_ && i < parts_.size(); ++i) {
@@ -165,6 +177,14 @@ private:
     }
     step.exists = [&](const topic_partition& one) { return context.view.image->find_partition(one) != nullptr; };
     return context.environment.shares->advance(step, context.environment.self);
+  }
+
+  void refuse(const operation_context& context, const error& why) {
+    set_failure(response_, why);
+    if (why == errc::share_session_limit_reached && fetch_) { // clients retry at once, so this paces them
+      due_ = 1;
+      context.wake_after(std::chrono::milliseconds{fetch_->wait_ms});
+    }
   }
 
   void plan(const Request& request, const share_sessions::partition_map& used) {
@@ -251,6 +271,8 @@ private:
   std::string group_;
   std::shared_ptr<share::fetch_budget> fetch_;
   std::vector<part> parts_;
+  std::shared_ptr<byte_budget> memory_;
+  std::size_t held_bytes_ = 0; ///< count as unsent until the response is written
   std::size_t due_ = 0;
   std::int64_t deadline_ns_ = 0;
   bool has_stopped_waiting_ = false;

@@ -189,6 +189,16 @@ def dead_letters_wait_for_their_topic(broker, c):
 
 
 @cases.case
+def a_disconnect_frees_its_session(broker, _):
+    needs_troupe()
+    with node.Node(broker.folder / "limited", settings={"group_share_max_share_sessions": 1, "admin_listener": "off"}) as limited:
+        a, b = queue(limited, "full"), Member(limited, "full")
+        check_equal((a.fetch()[0], b.fetch()[0]), (0, 133), "at the limit")
+        a.connection.socket.close()
+        process.wait_until(lambda: b.fetch()[0] == 0, 10, "a free session")
+
+
+@cases.case
 def state_survives_a_crash_of_an_upgraded_node(*_):
     needs_troupe()
     with released.restore("single-stopped") as old:
