@@ -24,9 +24,14 @@ int main(int argc, char** argv) {
   line.app()
       .add_flag("--transactions", transactions, "transactional producers and read_committed consumers")
       ->excludes("--standalone");
+  bool queues = false;
+  line.app()
+      .add_flag("--queues", queues, "a share group with a dead-letter topic")
+      ->excludes("--standalone", "--transactions");
   return line.run(argc, argv, [&](std::uint64_t seed, bool verbose) {
     auto draw = standalone     ? cluster::draw_standalone_plan
                 : transactions ? cluster::draw_transaction_plan
+                : queues       ? cluster::draw_queue_plan
                                : cluster::draw_plan;
     auto done = cluster::world{draw(seed, fault_time_s * 1'000), verbose, verbose && messages}.run();
     return seed_result{done.what, done.why, done.trace,

@@ -65,6 +65,7 @@ struct plan {
 
   bool transactions = false;    ///< the clients are those of tests/simulation/transactions
   bool removes_markers = false; ///< compaction does so within the run
+  bool queues = false;          ///< the clients are those of tests/simulation/queues
 
   bool removes_records() const { return deletions || retention; }
   std::string to_string() const;

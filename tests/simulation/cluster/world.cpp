@@ -50,7 +50,7 @@ world::world(const plan& drawn, bool verbose, bool messages)
   report_.note(plan_.to_string());
   jobs_.scheduler().advance_time(up_for);
   disks_.expect_rot(plan_.rot);
-  disks_.expect_compaction(plan_.compaction || plan_.transactions);
+  disks_.expect_compaction(plan_.compaction || plan_.transactions || plan_.queues);
   known_.is_compacted = plan_.compaction;
   disks_.on_cut([this](node_id node, const place& where, std::int64_t at) {
     cluster_checks_.on(log_cut{node, where, at});
@@ -124,6 +124,8 @@ void world::make_clients() {
     clients_.push_back(std::make_unique<producer>(parts(), i, random_.next()));
   for (int i = 0; i < plan_.consumers; ++i)
     clients_.push_back(std::make_unique<consumer>(parts(), i, random_.next()));
+  if (plan_.queues)
+    add_queue_clients(clients_, parts(), queue_, false, random_);
   if (!plan_.transactions)
     return;
   for (auto* id : simulated_transactional_ids)
@@ -229,6 +231,8 @@ void world::recover() {
   cluster_checks_.on(cluster_healed{});
   for (auto& one : clients_)
     one->finish();
+  if (plan_.queues)
+    return settle("the last requests of the workers", settle_max_ms);
   if (plan_.transactions)
     return settle("a commit by every producer", settle_max_ms);
   write_everywhere();
@@ -247,7 +251,9 @@ void world::recover() {
 
 void world::audit() {
   clients_.clear();
-  if (!plan_.transactions)
+  if (plan_.queues)
+    add_queue_clients(clients_, parts(), queue_, true, random_);
+  else if (!plan_.transactions)
     clients_.push_back(std::make_unique<auditor>(parts(), random_.next()));
   for (auto& node : nodes_)
     if (plan_.transactions && node->is_broker())
@@ -318,7 +324,7 @@ run_result world::sum_up() {
 }
 
 std::uint64_t world::records_seen() const {
-  std::uint64_t sum = transactions_.record_count();
+  std::uint64_t sum = transactions_.record_count() + queue_.checks.record_count();
   for (auto& [where, facts] : known_.partitions())
     sum += facts.at.size();
   return sum;

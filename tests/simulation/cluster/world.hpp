@@ -5,6 +5,7 @@
 #include "tests/simulation/cluster/client.hpp"
 #include "tests/simulation/cluster/faults.hpp"
 #include "tests/simulation/cluster/synced_logs.hpp"
+#include "tests/simulation/queues/queue_workload.hpp"
 #include "tests/simulation/transactions/workload.hpp"
 
 #include <memory>
@@ -79,6 +80,7 @@ private:
   judge cluster_checks_;
   faults faults_;
   transaction_checker transactions_{report_, plan_.compaction};
+  queue_run queue_{queue_checker{report_}};
   std::vector<std::unique_ptr<client>> clients_;
 };
 

@@ -13,8 +13,8 @@ class committed_reader final : public sequential_client {
 public:
   committed_reader(const world_parts& world, transaction_checker& checks, std::optional<int> audited_node,
                    std::uint64_t seed)
-      : sequential_client(world, checks, audited_node ? "auditor " + std::to_string(*audited_node) : "reader", seed),
-        audited_node_(audited_node), self_(checks.add_reader(name())) {
+      : sequential_client(world, audited_node ? "auditor " + std::to_string(*audited_node) : "reader", seed),
+        checks_(checks), audited_node_(audited_node), self_(checks.add_reader(name())) {
     after(0, [this] { next(); });
   }
 
@@ -110,6 +110,7 @@ private:
                    {std::string{one->key.value()}, std::optional<std::string>{one->value}});
   }
 
+  transaction_checker& checks_;
   std::optional<int> audited_node_;
   observed_reader& self_;
   std::int32_t partition_ = -1;

@@ -4,7 +4,6 @@
 
 #include "runtime/wire/error_code.hpp"
 #include "tests/simulation/cluster/client.hpp"
-#include "tests/simulation/transactions/transaction_checker.hpp"
 
 #include <functional>
 
@@ -14,8 +13,7 @@ constexpr std::int32_t transaction_log_partitions = 2; ///< of both internal top
 
 class sequential_client : public client {
 public:
-  sequential_client(const world_parts& world, transaction_checker& checks, std::string name, std::uint64_t seed)
-      : client(world, std::move(name), seed), checks_(checks) {}
+  using client::client;
 
   bool is_done() const override { return !next_ && late_.empty(); }
   std::string status() const override { return status_; }
@@ -56,8 +54,6 @@ protected:
   std::int32_t draw(std::int32_t below) {
     return static_cast<std::int32_t>(random_.below(static_cast<std::uint64_t>(below)));
   }
-
-  transaction_checker& checks_;
 
 private:
   std::optional<request_name> send(const destination& to, const auto& request) {

@@ -18,7 +18,7 @@ class transaction_writer final : public sequential_client {
 public:
   transaction_writer(const world_parts& world, transaction_checker& checks, const std::string& id, bool is_rival,
                      std::uint64_t seed)
-      : sequential_client(world, checks, id + (is_rival ? "2" : "1"), seed), id_(id) {
+      : sequential_client(world, id + (is_rival ? "2" : "1"), seed), checks_(checks), id_(id) {
     after(is_rival ? draw(10'000) : 0, [this] { init(takeover); });
   }
 
@@ -173,6 +173,7 @@ private:
                                  });
   }
 
+  transaction_checker& checks_;
   std::string id_;
   producer_session session_ = takeover;
   bool is_v2_ = false;

@@ -117,7 +117,7 @@ def leaders_die_under_each_client(*_):
 
 
 def judged_with_quick_groups(argv):
-    settings = {"group_consumer_heartbeat_interval_ms": 200, "group_initial_rebalance_delay_ms": 0}
+    settings = {"group_consumer_heartbeat_interval_ms": 200, "group_share_heartbeat_interval_ms": 200, "group_initial_rebalance_delay_ms": 0}
     with cluster.Cluster(process.workdir("consumer-protocol"), settings=settings) as brokers:
         return judged_at(brokers.address, argv, 300, PIDS=",".join(str(m.pid) for m in brokers.members))
 
@@ -130,6 +130,11 @@ def confluent_kafka_consumer_protocol(*_):
 @cases.case
 def java_consumer_protocol(*_):
     return judged_with_quick_groups([*LIBRARIES["java"]("check")[:-1], HERE / "JavaGroups.java"])
+
+
+@cases.case
+def java_share_groups(*_):
+    return judged_with_quick_groups([*LIBRARIES["java"]("check")[:-1], HERE / "JavaQueues.java"])
 
 
 @cases.case

@@ -31,11 +31,12 @@ needs needs_of(wire::api_key key, wire::api_version version) {
       {"CreatePartitions", {{op::alter, on::topic}}},
       {"DescribeConfigs", {{op::describe_configs, on::topic}}},
       {"AlterConfigs IncrementalAlterConfigs", {{op::alter_configs, on::topic}}},
-      {"JoinGroup SyncGroup Heartbeat LeaveGroup", {{op::read, on::group}}},
-      {"ConsumerGroupHeartbeat", {{op::read, on::group}, {op::describe, on::topic}}},
-      {"FindCoordinator DescribeGroups ConsumerGroupDescribe OffsetFetch", {{op::describe, on::group}}},
-      {"OffsetCommit", {{op::read, on::group}, {op::read, on::topic}}},
-      {"OffsetDelete", {{op::remove, on::group}, {op::read, on::topic}}},
+      {"JoinGroup SyncGroup Heartbeat LeaveGroup ShareFetch ShareAcknowledge", {{op::read, on::group}}},
+      {"ConsumerGroupHeartbeat ShareGroupHeartbeat", {{op::read, on::group}, {op::describe, on::topic}}},
+      {"FindCoordinator DescribeGroups ConsumerGroupDescribe OffsetFetch ShareGroupDescribe DescribeShareGroupOffsets",
+       {{op::describe, on::group}}},
+      {"OffsetCommit AlterShareGroupOffsets", {{op::read, on::group}, {op::read, on::topic}}},
+      {"OffsetDelete DeleteShareGroupOffsets", {{op::remove, on::group}, {op::read, on::topic}}},
       {"DeleteGroups", {{op::remove, on::group}}},
       {"InitProducerId EndTxn", {{op::write, on::transactional_id}}},
       {"AddOffsetsToTxn", {{op::write, on::transactional_id}, {op::read, on::group}}},
@@ -125,6 +126,10 @@ struct all_apis : secured_node {
       if (auto* deletion = std::get_if<coordinator::delete_offsets>(&request.what);
           deletion && deletion->partitions.empty()) {
         group_reply reply{request.tag, errc::none, coordinator::delete_offsets_reply{}};
+        session->on(reply);
+      } else if (api.key == wire::api_key::alter_share_group_offsets
+                 || api.key == wire::api_key::delete_share_group_offsets) {
+        group_reply reply{request.tag, errc::none, coordinator::share_states_reply{}};
         session->on(reply);
       }
     CAF_CHECK_EQUAL(api.title + session->failure(), api.title);

@@ -1,0 +1,24 @@
+// The peer messages, stored runs and durations of share groups. group_records.cpp covers their records.
+#include "runtime/base/check.hpp"
+#include "runtime/share/delivery_window.hpp"
+#include "runtime/share/peer_messages.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace troupe;
+  const std::string input{std::string_view{reinterpret_cast<const char*>(data), size}};
+  if (auto message = share::decode_peer_message(input))
+    CHECK(share::decode_peer_message(share::encode(*message).view()).value() == *message);
+  CHECK(metadata::parse_start_age("by_duration:" + input).value_or(0) >= 0);
+  const metadata::share_config config;
+  share::delivery_counts counts;
+  const share::window_context context{config, 0, 1, 0, counts};
+  if (auto window = share::delivery_window::restore({.start = offset{0}, .runs = input}, context)) {
+    coordinator::share_state first;
+    coordinator::share_state second;
+    window->advance(context);
+    window->store(first);
+    share::delivery_window::restore(first, context).value().store(second);
+    CHECK(first == second);
+  }
+  return 0;
+}

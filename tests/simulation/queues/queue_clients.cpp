@@ -1,0 +1,271 @@
+#include "runtime/metadata/share_config.hpp"
+#include "runtime/metadata/topic_name.hpp"
+#include "runtime/record/builder.hpp"
+#include "runtime/wire/alter_configs.hpp"
+#include "runtime/wire/fetch.hpp"
+#include "runtime/wire/list_offsets.hpp"
+#include "runtime/wire/produce.hpp"
+#include "runtime/wire/share_fetch.hpp"
+#include "runtime/wire/share_group.hpp"
+#include "runtime/wire/share_group_offsets.hpp"
+#include "tests/simulation/queues/queue_workload.hpp"
+#include "tests/simulation/transactions/sequential_client.hpp"
+
+namespace troupe::simulation::cluster {
+
+namespace {
+
+constexpr auto queue_group = "workers";
+
+std::map<std::int64_t, std::string> values_by_offset(const wire::record_slices& records) {
+  std::map<std::int64_t, std::string> values;
+  record::decompression_budget budget;
+  for (const auto& slice : records.slices)
+    for (record::batch_cursor batches{slice.view()}; auto batch = batches.next();)
+      for (auto opened = record::batch_records::open(*batch, budget); auto one = opened.value().next();)
+        values[opened->offset_of(*one).value()] = one->value.value();
+  return values;
+}
+
+class queue_client : public sequential_client {
+public:
+  queue_client(const world_parts& world, queue_run& run, std::string name, std::uint64_t seed)
+      : sequential_client(world, std::move(name), seed), run_(run) {
+    after(0, [this] { next(); });
+  }
+
+protected:
+  virtual void next() = 0;
+  void pause(std::int32_t below_ms) {
+    after(draw(below_ms), [this] { next(); });
+  }
+  static destination coordinator() { return {coordinator_of(metadata::offsets_topic_name, queue_group)}; }
+  const std::string& dead_letters() const { return world_.drawn.topics.back().name; }
+
+  /// As call(), but a final error fails the run.
+  template <class Response>
+  void require(destination to, auto request, auto code_of, auto then) {
+    call<Response>(std::move(to), std::move(request), code_of, [this, then](wire::error_code code, const Response& r) {
+      code == wire::error_code::none ? then(r) : wrong("unexpected " + status());
+    });
+  }
+
+  queue_run& run_;
+};
+
+/// Configures the group before __consumer_offsets exists, so that every broker that can serve it has the configs.
+class queue_producer final : public queue_client {
+public:
+  using queue_client::queue_client;
+
+private:
+  void next() override { run_.topic.is_zero() ? configure() : finishing_ ? stop() : produce(); }
+
+  void configure() {
+    constexpr std::int8_t group_resource = 32;
+    wire::incremental_alter_configs_request request;
+    request.resources.push_back({group_resource,
+                                 queue_group,
+                                 {{std::string{metadata::dead_letter_topic_config}, 0, dead_letters()},
+                                  {std::string{metadata::share_offset_reset_config}, 0, "earliest"},
+                                  {"share.delivery.backoff.ms", 0, random_.one_in(2) ? "0" : "100"}}});
+    require<wire::incremental_alter_configs_response>(
+        {{topic().name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; }, [this](auto&) { join(); });
+  }
+
+  void join() {
+    require<wire::share_group_heartbeat_response>(
+        coordinator(), wire::share_group_heartbeat_request{queue_group, name(), 0, {}, {{topic().name}}},
+        [](auto& r) { return r.error_code; },
+        [this](auto& r) {
+          run_.topic = r.assignment.value().topic_partitions.at(0).topic_id;
+          next();
+        });
+  }
+
+  void produce() {
+    record::batch_builder builder;
+    std::vector<std::string> values(1 + random_.below(6));
+    for (auto& value : values) {
+      value = "job " + std::to_string(++count_);
+      if (!builder.add(world_.clock.wall(), value, value))
+        return wrong("cannot build a batch");
+    }
+    auto partition = draw(topic().partitions);
+    require<wire::produce_response>(
+        {{topic().name, partition}, 3, 12},
+        wire::produce_request{{}, -1, 2'000, {{topic().name, {}, {{partition, builder.build()}}}}},
+        [](auto& r) { return r.responses.at(0).partition_responses.at(0).error_code; },
+        [=, this](auto& r) {
+          for (auto at = r.responses[0].partition_responses[0].base_offset; const auto& value : values)
+            run_.checks.produced({partition, at++}, value);
+          pause(100);
+        });
+  }
+
+  int count_ = 0;
+};
+
+/// Accepts, releases, rejects, stalls past its locks, crashes, and fetches outside its assignment.
+class queue_worker final : public queue_client {
+public:
+  using queue_client::queue_client;
+
+private:
+  enum verdict : std::int8_t { accept = 1, release, reject };
+
+  void next() override {
+    if (finishing_ || run_.is_drained)
+      return stop();
+    if (run_.topic.is_zero())
+      return pause(200);
+    if (member_.empty() || random_.one_in(40)) { // a new process, which knows nothing of the old one's records
+      member_ = name() + "-" + std::to_string(random_.next());
+      member_epoch_ = session_epoch_ = 0;
+      held_.clear();
+    }
+    random_.one_in(15) ? heartbeat() : fetch();
+  }
+
+  void heartbeat() {
+    call<wire::share_group_heartbeat_response>(
+        coordinator(), wire::share_group_heartbeat_request{queue_group, member_, member_epoch_, {}, {{topic().name}}},
+        [](auto&) { return std::int16_t{0}; },
+        [this](wire::error_code, auto& r) {
+          if (r.error_code == 0 && (r.member_epoch < member_epoch_ || r.assignment.value().topic_partitions.empty()))
+            wrong("its epoch went back, or it has no partition");
+          member_epoch_ = r.member_epoch;
+          next();
+        });
+  }
+
+  void fetch() {
+    if (session_epoch_ == 0)
+      home_ = draw(topic().partitions);
+    else if (random_.one_in(15))
+      session_epoch_ = -1;
+    wire::share_fetch_request request{queue_group,
+                                      member_,
+                                      session_epoch_,
+                                      draw(600),
+                                      1,
+                                      1 + draw(2'000),
+                                      draw(8),
+                                      1,
+                                      static_cast<std::int8_t>(draw(2)),
+                                      false,
+                                      {{run_.topic, {}}},
+                                      {}};
+    std::map<std::int32_t, std::vector<wire::acknowledgement_batch>> partitions{{home_, {}}};
+    if (random_.one_in(20))
+      partitions[draw(topic().partitions)];
+    std::vector<log_position> ended;
+    for (auto where : session_epoch_ == 0 ? decltype(held_){} : std::exchange(held_, {})) {
+      auto type = where.at % 23 == 0 || random_.one_in(6) ? release : random_.one_in(10) ? reject : accept;
+      partitions[where.partition].push_back({where.at, where.at, {type}});
+      if (type == accept)
+        run_.checks.processed(where);
+      if (type != release)
+        ended.push_back(where);
+    }
+    for (auto& [index, batches] : partitions)
+      request.topics[0].partitions.push_back({index, std::move(batches)});
+    call<wire::share_fetch_response>(
+        {{topic().name, home_}}, request, [](auto&) { return std::int16_t{0}; },
+        [this, ended, requested_at = run_.checks.now()](wire::error_code, auto& r) {
+          session_epoch_ = r.error_code == 0 ? session_epoch_ + 1 : 0;
+          for (const auto& found : r.responses)
+            for (const auto& partition : found.partitions)
+              take(partition, ended, requested_at);
+          pause(random_.one_in(30) ? 3'000 : 100);
+        });
+  }
+
+  void take(const wire::share_fetched_partition& found, const std::vector<log_position>& ended,
+            std::uint64_t requested_at) {
+    if (found.error_code != 0) {
+      routes_are_stale();
+      session_epoch_ = 0;
+    }
+    for (auto where : ended)
+      if (where.partition == found.partition_index && found.acknowledge_error_code == 0)
+        run_.checks.confirmed(where);
+    auto values = values_by_offset(found.records);
+    for (const auto& range : found.acquired_records)
+      for (log_position where{found.partition_index, range.first_offset}; where.at <= range.last_offset; ++where.at) {
+        note("acquires " + std::to_string(where.partition) + "@" + std::to_string(where.at));
+        if (values.contains(where.at))
+          run_.checks.delivered(where, values[where.at], range.delivery_count, requested_at);
+        else
+          wrong("it has acquired an offset without its record");
+        held_.insert(where);
+      }
+  }
+
+  std::string member_;
+  std::int32_t member_epoch_ = 0;
+  std::int32_t session_epoch_ = 0;
+  std::int32_t home_ = 0; ///< its session is with this partition's leader
+  std::set<log_position> held_;
+};
+
+class queue_auditor final : public queue_client {
+public:
+  using queue_client::queue_client;
+
+private:
+  void next() override {
+    require<wire::describe_share_group_offsets_response>(
+        coordinator(), wire::describe_share_group_offsets_request{{{queue_group, {}}}},
+        [](auto& r) { return r.groups.at(0).error_code; },
+        [this](auto& r) {
+          run_.is_drained =
+              std::ranges::all_of(r.groups[0].topics.at(0).partitions, [](auto& one) { return one.lag == 0; });
+          run_.is_drained ? find_end() : pause(500);
+        });
+  }
+
+  void find_end() {
+    wire::list_offsets_request request;
+    request.replica_id = -1;
+    request.topics.push_back({dead_letters(), {{0, -1, -1}}});
+    require<wire::list_offsets_response>(
+        {{dead_letters(), 0}}, request, [](auto& r) { return r.topics.at(0).partitions.at(0).error_code; },
+        [this](auto& r) { read(0, r.topics[0].partitions[0].offset); });
+  }
+
+  void read(std::int64_t from, std::int64_t end) {
+    if (from >= end) {
+      run_.checks.drained();
+      return stop();
+    }
+    wire::fetch_request request;
+    request.topics.push_back({dead_letters(), {}, {{}}});
+    request.topics[0].partitions[0].fetch_offset = from;
+    request.topics[0].partitions[0].partition_max_bytes = request.max_bytes = 1 << 20;
+    require<wire::fetch_response>(
+        {{dead_letters(), 0}, 11, fetch_by_name_max}, request,
+        [](auto& r) { return r.responses.at(0).partitions.at(0).error_code; },
+        [=, this](auto& r) {
+          auto values = values_by_offset(r.responses[0].partitions[0].records.value());
+          for (const auto& entry : values)
+            run_.checks.dead_lettered(entry.second);
+          read(values.empty() ? from : values.rbegin()->first + 1, end);
+        });
+  }
+};
+
+} // namespace
+
+void add_queue_clients(std::vector<std::unique_ptr<client>>& to, const world_parts& world, queue_run& run, bool audits,
+                       random_source& seeds) {
+  run.is_drained = false;
+  for (int i = 0; i < 6; ++i)
+    to.push_back(std::make_unique<queue_worker>(world, run, "worker " + std::to_string(i), seeds.next()));
+  if (audits)
+    to.push_back(std::make_unique<queue_auditor>(world, run, "auditor", seeds.next()));
+  else
+    to.push_back(std::make_unique<queue_producer>(world, run, "producer", seeds.next()));
+}
+
+} // namespace troupe::simulation::cluster

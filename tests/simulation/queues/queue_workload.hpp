@@ -1,0 +1,23 @@
+// The plan and the clients of a run with a share group. The plan's first topic is the queue, its second takes the dead
+// letters.
+#pragma once
+
+#include "tests/simulation/cluster/client.hpp"
+#include "tests/simulation/queues/queue_checker.hpp"
+
+namespace troupe::simulation::cluster {
+
+plan draw_queue_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+
+/// What the clients of a run share.
+struct queue_run {
+  queue_checker checks;
+  topic_id topic = {}; ///< zero until the group is configured
+  bool is_drained = false;
+};
+
+/// Adds workers, and with them a producer or else an auditor, which waits until they have drained the queue.
+void add_queue_clients(std::vector<std::unique_ptr<client>>& to, const world_parts& world, queue_run& run, bool audits,
+                       random_source& seeds);
+
+} // namespace troupe::simulation::cluster

@@ -1,0 +1,2 @@
+troupe_test(share
+  ROOMS runtime/share)

@@ -1,0 +1,183 @@
+#define CAF_SUITE share_deliveries
+#include "caf/test/unit_test.hpp"
+
+#include "tests/unit/runtime/share/share_rig.hpp"
+
+using namespace troupe;
+using enum share::acknowledge_type;
+constexpr auto accepted = share::acknowledge_type::accept; // not the system call
+
+CAF_TEST_FIXTURE_SCOPE(delivery_tests, share::share_rig)
+
+CAF_TEST(a renewal restarts the lock) {
+  append(2);
+  fetch();
+  run(20'000);
+  CAF_CHECK(acknowledge(0, 0, renew) == errc::none);
+  run(29'999);
+  CAF_CHECK_EQUAL(fetch("b"), "1-1#2");
+  run(1);
+  CAF_CHECK_EQUAL(fetch("b"), "0-0#2");
+  config.allows_renewal = false;
+  CAF_CHECK(acknowledge(0, 0, renew, "b") == errc::invalid_record_state);
+}
+
+CAF_TEST(the delay doubles up to its maximum and survives a failover) {
+  config.backoff_ms = 100;
+  config.backoff_max_ms = 300;
+  append(1);
+  fetch();
+  for (auto count = 2; auto delay_ms : {100, 200, 300}) {
+    acknowledge(0, 0, release);
+    if (count == 3)
+      fail_over();
+    fetch("a", 1'000);
+    run(delay_ms - 1);
+    CAF_CHECK_EQUAL(acquired(), "waits");
+    run(1);
+    CAF_CHECK_EQUAL(acquired(), "0-0#" + std::to_string(count++));
+  }
+}
+
+CAF_TEST(a record that crashes its workers fails alone) {
+  config.dead_letter_topic = "dead";
+  append(8);
+  for (const std::string expected : {"0-7#1", "0-7#2", "0-7#3", "0-3#4", "0-0#5"}) {
+    CAF_CHECK_EQUAL(fetch(), expected);
+    ask({.member = "a", .closes = true});
+  }
+  CAF_CHECK_EQUAL(letters, 1);
+  CAF_CHECK_EQUAL(fetch(), "1-1#5");
+}
+
+CAF_TEST(dead letters survive a failover and are split to fit) {
+  config.dead_letter_topic = "dead";
+  letters_per_batch = 0;
+  append(3);
+  fetch();
+  acknowledge(0, 2, reject);
+  fail_over();
+  letters_per_batch = 1;
+  CAF_CHECK_EQUAL(fetch(), "");
+  CAF_CHECK_EQUAL(letters, 3);
+}
+
+CAF_TEST(the oldest unfinished record bounds the window) {
+  config.record_locks_max = 100;
+  append(300);
+  CAF_CHECK_EQUAL(fetch(), "0-99#1");
+  acknowledge(1, 99, accepted);
+  CAF_CHECK_EQUAL(fetch(), "");
+  acknowledge(0, 0, accepted);
+  CAF_CHECK_EQUAL(fetch(), "100-199#1");
+}
+
+CAF_TEST(the byte limits apply to whole batches) {
+  append(1);
+  append(1);
+  max_bytes = 1;
+  CAF_CHECK_EQUAL(fetch(), "0-0#1");
+  max_bytes = min_bytes = 1'000;
+  CAF_CHECK_EQUAL(fetch("a", 500), "waits");
+  append(1);
+  run(500);
+  CAF_CHECK_EQUAL(acquired(), "1-2#1");
+}
+
+CAF_TEST(markers and aborted and open transactions are withheld) {
+  config.reads_committed = true;
+  const producer_id producer{7};
+  for (auto commits : {false, true}) {
+    append(2, producer);
+    append(record::build_marker({producer, producer_epoch{0}, commits, 0}, now.wall));
+  }
+  append(1, producer);
+  log.last_stable = offset{6};
+  log.aborted = {{producer, offset{0}}};
+  CAF_CHECK_EQUAL(fetch(), "3-4#1");
+  CAF_CHECK_EQUAL(replies[last].batches.size(), 1u);
+}
+
+CAF_TEST(deleted and compacted offsets are skipped) {
+  append(4);
+  fetch();
+  acknowledge(1, 3, release);
+  log.log_start = offset{3};
+  log.high_watermark = offset{1'000'000};
+  append(1);
+  CAF_CHECK_EQUAL(fetch(), "3-3#2");
+  CAF_CHECK(acknowledge(0, 0, accepted) == errc::none && acknowledge(3, 3, accepted) == errc::none);
+  CAF_CHECK_EQUAL(fetch(), "1000000-1000000#1");
+}
+
+CAF_TEST(a start beyond the log moves back to its end) {
+  CAF_REQUIRE(serve(coordinator::alter_share_offsets{{{partition, offset{INT64_MAX}}}}).has_value());
+  append(1);
+  fetch("a", 500);
+  append(1);
+  run(500);
+  CAF_CHECK_EQUAL(acquired(), "1-1#1");
+}
+
+CAF_TEST(nothing is confirmed without the coordinator) {
+  append(1);
+  fetch();
+  is_coordinator_up = false;
+  CAF_CHECK(acknowledge(0, 0, accepted) == errc::busy);
+  run(share::stall_max_ms);
+  CAF_CHECK(replies.at(last).acknowledged == errc::timed_out);
+}
+
+CAF_TEST(a former leader neither delivers nor confirms) {
+  append(2);
+  max_records = 1;
+  fetch();
+  auto former = fail_over();
+  fetch("b");
+  core = former;
+  CAF_CHECK_EQUAL(fetch(), "");
+  CAF_CHECK(replies[last].code == errc::not_leader);
+  core = former;
+  CAF_CHECK(acknowledge(0, 0, accepted) == errc::not_leader);
+}
+
+CAF_TEST(a reset fences the running owner) {
+  append(2);
+  fetch();
+  CAF_REQUIRE(serve(coordinator::alter_share_offsets{{{partition, offset{1}}}}).has_value());
+  CAF_CHECK(acknowledge(0, 1, accepted) == errc::invalid_record_state);
+  run(100);
+  CAF_CHECK_EQUAL(fetch(), "1-1#1");
+}
+
+CAF_TEST(in a random run no record has two holders) {
+  struct lock {
+    std::string holder;
+    std::int64_t until_ms = 0;
+    int deliveries = 0;
+  };
+  std::map<std::int64_t, lock> model;
+  for (int step = 0; step < 1'500; ++step) {
+    auto member = std::to_string(random.below(3));
+    if (random.one_in(10))
+      append(5);
+    run(static_cast<std::int64_t>(random.below(8'000)));
+    max_records = 1 + static_cast<std::int64_t>(random.below(4));
+    fetch(member);
+    for (const auto& range : replies.at(last).acquired)
+      for (auto at = range.first.value(); at <= range.last.value(); ++at) {
+        CAF_REQUIRE(model[at].until_ms <= now.ms && model[at].deliveries + 1 == range.deliveries);
+        model[at] = {member, now.ms + config.lock_ms, range.deliveries};
+      }
+    for (auto& [at, one] : model)
+      if (one.until_ms > now.ms && one.holder == member && random.one_in(2)) {
+        auto type = random.one_in(2) ? accepted : release;
+        CAF_REQUIRE(acknowledge(at, at, type, "other") == errc::invalid_record_state);
+        CAF_REQUIRE(acknowledge(at, at, type, member) == errc::none);
+        one = {{}, type == accepted ? INT64_MAX : 0, one.deliveries};
+      }
+  }
+  CAF_CHECK_GREATER(model.size(), 500u);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
