@@ -168,8 +168,9 @@ struct fixture {
       caf::anon_send(access.sessions.transactions,
                      transaction_request{{}, {}, coordinator::create_transaction_topic{}, {}});
     // On a partition that is not killed. Every request postpones its idle timeout.
-    caf::anon_send(access.sessions.shares->manager(),
-                   share_request{{"workers", jobs}, {}, std::make_shared<share_promise>(nullptr, request_tag{})});
+    caf::anon_send(
+        access.sessions.shares->manager(),
+        share_request{{"workers", jobs}, {}, std::make_shared<share_promise>(share_client{}, request_tag{})});
     if (lacks(&tree::log_cleaner)) {
       compaction_wanted of_missing_segment;
       of_missing_segment.order.segments.emplace_back();
