@@ -24,6 +24,23 @@ result<void> call_group(admin_client& admin, const std::string& group, const Req
       .map([](std::int32_t) {});
 }
 
+/// The coordinator would change the other partitions, and its error is retriable, so it would only come at the timeout.
+template <class Topics>
+result<void> check_partitions_exist(admin_client& admin, const Topics& topics) {
+  for (const auto& topic : topics) {
+    std::vector<partition_id> numbers;
+    numbers.reserve(topic.partitions.size());
+    for (const auto& partition : topic.partitions)
+      numbers.emplace_back(partition.partition_index);
+    auto known = admin.describe_topic(topic.name).and_then([&](const admin_client::topic_info& all) {
+      return all.only(numbers);
+    });
+    if (!known)
+      return fail(std::move(known));
+  }
+  return {};
+}
+
 admin_client::group_member to_group_member(const wire::describe_groups_response::described_group_member& from) {
   admin_client::group_member member{from.member_id, from.group_instance_id, from.client_id, from.client_host, {}};
   if (auto assigned = client::read_assignment(from.member_assignment.view()))
@@ -114,14 +131,13 @@ result<void> admin_client::commit_offsets(const std::string& group, const topic_
   wire::offset_commit_request request;
   request.group_id = group;
   for (const auto& [topic, partitions] : offsets) {
-    // The coordinator's error for a missing topic is retriable, so it would only come at the timeout.
-    if (auto known = describe_topic(topic); !known)
-      return fail(std::move(known));
     request.topics.push_back({topic, {}, {}});
     for (auto [partition, next] : partitions)
       request.topics.back().partitions.push_back({partition.value(), next.value(), -1, ""});
   }
   auto take = [](const wire::offset_commit_response& response) { return first_partition_error(response.topics); };
+  if (auto known = check_partitions_exist(*this, request.topics); !known)
+    return known;
   return call_group<wire::offset_commit_response>(*this, group, request, take, offsets_by_name_version);
 }
 
@@ -132,6 +148,8 @@ result<void> admin_client::delete_offsets(const std::string& group, const partit
     for (auto number : numbers)
       request.topics.back().partitions.push_back({number.value()});
   }
+  if (auto known = check_partitions_exist(*this, request.topics); !known)
+    return known;
   return call_group<wire::offset_delete_response>(
       *this, group, request, [](const wire::offset_delete_response& response) {
         return response.error_code != 0 ? retriable_result(response.error_code)

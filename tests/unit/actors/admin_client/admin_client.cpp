@@ -84,6 +84,18 @@ CAF_TEST(the offsets of a group survive a crash until they are deleted) {
   CAF_CHECK(code_of(admin.describe_group("billing")) == errc::not_found);
 }
 
+CAF_TEST(offsets of a missing partition are refused before anything changes) {
+  const partition_id missing{9};
+  admin_client::topic_offsets offsets{{"orders", {{zero, offset{4}}}}};
+  must(admin.commit_offsets("billing", offsets));
+  CAF_CHECK(code_of(admin.commit_offsets("billing", {{"orders", {{zero, offset{7}}, {missing, offset{7}}}}}))
+            == errc::not_found);
+  CAF_CHECK(must(admin.committed_offsets("billing")) == offsets);
+  CAF_CHECK(code_of(admin.delete_offsets("billing", {{"orders", {zero, missing}}})) == errc::not_found);
+  CAF_CHECK(code_of(admin.delete_offsets("billing", {{"other", {zero}}})) == errc::not_found);
+  CAF_CHECK(must(admin.committed_offsets("billing")) == offsets);
+}
+
 CAF_TEST(the cluster is described) {
   CAF_CHECK(must(admin.describe_cluster()).brokers.at(0).id == 1);
   CAF_CHECK_EQUAL(must(admin.describe_quorum()).leader, 1);
