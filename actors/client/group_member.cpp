@@ -4,6 +4,7 @@
 #include "runtime/base/option_check.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/client/group/member_core.hpp"
+#include "runtime/wire/metadata.hpp"
 #include <troupe/group_member.hpp>
 
 #include <caf/scheduler/test_coordinator.hpp>
@@ -17,15 +18,22 @@ struct member_reply {
   result<member_response> response;
 };
 
+/// INTERNAL: the outcome of check_login_later().
+struct login_checked {
+  error what;
+};
+
 } // namespace troupe::client
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::member_reply)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::login_checked)
 
 namespace troupe::client {
 
 namespace {
 
-using member_internal = group_member_actor::extend<caf::reacts_to<view_update>, caf::reacts_to<member_reply>>;
+using member_internal = group_member_actor::extend<caf::reacts_to<view_update>, caf::reacts_to<member_reply>,
+                                                   caf::reacts_to<login_checked>>;
 
 class member_state {
 public:
@@ -49,10 +57,17 @@ public:
     self_->set_down_handler([this](caf::down_msg& down) {
       if (down.source == listener_.address())
         return close({.timeout_ms = orphan_close_ms});
-      core_->disconnect();
+      core_->disconnect({errc::shutting_down, "the connection to the cluster was closed"});
       step();
     });
+    check_login_later();
     return {
+        [this](login_checked& m) {
+          if (m.what != errc::authentication_failed)
+            return check_login_later();
+          core_->disconnect(std::move(m.what));
+          step();
+        },
         [this](member_reply& m) {
           core_->on_response(m.id, m.response, timer_.now_ms());
           step();
@@ -81,6 +96,7 @@ public:
 
 private:
   static constexpr std::int64_t orphan_close_ms = 2'000;
+  static constexpr std::chrono::seconds login_check_interval{1};
 
   template <class T>
   using promises = std::map<std::uint64_t, caf::typed_response_promise<T>>;
@@ -90,6 +106,21 @@ private:
     auto promise = waiting[ticket] = self_->make_response_promise<T>();
     step();
     return promise;
+  }
+
+  /// The core sends nothing until it has metadata, so it would never learn that the cluster rejects the credentials.
+  void check_login_later() {
+    supervision::run_after(self_, login_check_interval, [this] {
+      if (core_->state().image)
+        return;
+      wire::metadata_request no_topics;
+      no_topics.topics.emplace();
+      auto done = [me = member_internal{self_}](const result<wire::metadata_response>& response) {
+        caf::anon_send(me, login_checked{response ? error{} : response.error()});
+      };
+      send_request<wire::metadata_response>(cluster_, destination::any_broker(), std::move(no_topics),
+                                            {core_->state().options.request_timeout_ms}, done);
+    });
   }
 
   void close(close_member request) {

@@ -43,9 +43,9 @@ void member_core::on_image(metadata::image_ptr image) {
   protocol_->on_change();
 }
 
-void member_core::disconnect() {
+void member_core::disconnect(error why) {
   leave_attempts_left_ = 0;
-  stop({errc::shutting_down, "the connection to the cluster was closed"});
+  stop(std::move(why));
 }
 
 void member_core::set_user_data(std::string data) {

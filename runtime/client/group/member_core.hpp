@@ -58,7 +58,7 @@ public:
   std::uint64_t commit(offset_map offsets, std::int64_t now_ms);
   std::uint64_t fetch(partition_set partitions, std::int64_t now_ms);
   /// No request can be sent any more.
-  void disconnect();
+  void disconnect(error why);
   void set_user_data(std::string data);
   void close(offset_map offsets, bool remove_static_member, std::int64_t deadline_ms);
 

@@ -1,2 +1,2 @@
 troupe_test(remote
-  ROOMS actors/node actors/remote actors/interface runtime/wire runtime/record runtime/base)
+  ROOMS actors/client actors/node actors/remote actors/interface runtime/wire runtime/record runtime/base)

@@ -7,6 +7,7 @@
 
 #include "actors/remote/link.hpp"
 #include <troupe/embedded_node.hpp>
+#include <troupe/group_member.hpp>
 #include <troupe/remote_cluster.hpp>
 
 using namespace troupe;
@@ -85,6 +86,17 @@ CAF_TEST(waiting for a cluster ends when it rejects the password) {
   remote::remote_cluster cluster{node.system(), {.servers = {server.to_string()}, .security = client}};
   auto reached = cluster.wait(1h);
   CAF_CHECK(!reached && reached.error() == errc::authentication_failed);
+}
+
+CAF_TEST(a group member fails when the cluster rejects the password) {
+  client.password = "wrong";
+  remote::remote_cluster cluster{node.system(), {.servers = {server.to_string()}, .security = client}};
+  caf::scoped_actor self{node.system()};
+  auto member = client::spawn_group_member(node.system(), cluster.access(), {.group_id = "g", .topics = {"t"}},
+                                           caf::actor_cast<client::group_listener>(self));
+  CAF_REQUIRE(member.has_value());
+  self->receive([](const client::group_failed& notice) { CAF_CHECK(notice.why == errc::authentication_failed); },
+                caf::after(20s) >> [] { CAF_FAIL("the member has not failed"); });
 }
 
 CAF_TEST(a link says why it cannot log in) {
