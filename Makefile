@@ -85,6 +85,7 @@ simulate: ## simulate one cluster per seed in SEEDS, injecting faults for VIRTUA
 	@cmake --build --preset release -j $(JOBS) --target simulation-cluster
 	@build/release/tests/simulation/cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
 	@build/release/tests/simulation/cluster/simulation-cluster --transactions --seeds $(SEEDS) -j $(JOBS)
+	@build/release/tests/simulation/cluster/simulation-cluster --queues --seeds $(SEEDS) -j $(JOBS)
 
 FUZZ_SECONDS ?= 30
 fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each
