@@ -200,6 +200,8 @@ private:
       if (auto found = instances_.find(number); found != instances_.end() && found->second.id == id) {
         spdlog::warn("actor {}: instance {} did not commit within {} ms: stopping it", actor_->definition.name, number,
                      actor_->stop_timeout_ms);
+        fail_stopping_job(
+            {errc::timed_out, "instance " + std::to_string(number) + " did not commit before it was stopped"});
         remove_instance(number);
         reconcile();
       }
@@ -224,6 +226,8 @@ private:
     auto reason = std::exchange(one.history->exit_reason, {});
     auto has_failed = status.state == instance_state::failed;
     if (one.is_leaving) {
+      if (status.state != instance_state::stopped)
+        fail_stopping_job({errc::io_error, reason.empty() ? why : reason});
       remove_instance(number);
       reconcile();
     } else if (has_failed || status.state == instance_state::stopped) {
@@ -239,11 +243,20 @@ private:
     }
   }
 
+  void report_error(const error& why) {
+    exit_reason_ = caf::make_error(caf::sec::runtime_error, why.detail);
+    on_error_(why);
+  }
+
+  /// A client's job must not report success without its last commit.
+  void fail_stopping_job(const error& why) {
+    if (is_finishing_ && !actor_->node && !exit_reason_)
+      report_error(why);
+  }
+
   void finish(const error& why) {
-    if (!std::exchange(is_finishing_, true) && why != errc::none) {
-      exit_reason_ = caf::make_error(caf::sec::runtime_error, why.detail);
-      on_error_(why);
-    }
+    if (!std::exchange(is_finishing_, true) && why != errc::none)
+      report_error(why);
     reconcile();
   }
 

@@ -133,6 +133,33 @@ CAF_TEST(a last flush that fails is retried or reported) {
   }
 }
 
+CAF_TEST(stopping an actor reports whether its last commit succeeded) {
+  struct buffering {
+    bool* has_handled;
+    bool fails;
+    void operator()(const message&, context&) const { *has_handled = true; }
+    void flush(context&) const {
+      if (fails && *has_handled)
+        throw std::runtime_error{"disk full"};
+    }
+  };
+  auto stopped = [](bool flush_fails, bool broker_dies) {
+    auto has_handled = false;
+    shop cluster;
+    cluster.write("in", {{"x", ""}});
+    cluster.actor.commit_interval_ms = 5'000;
+    auto running = cluster.client().run(cluster.actor, buffering{&has_handled, flush_fails});
+    CAF_REQUIRE(cluster.run_until([&] { return has_handled; }));
+    if (broker_dies)
+      cluster.kill("n1");
+    auto outcome = running.stop();
+    return outcome ? std::string{"done"} : outcome.error().detail;
+  };
+  CAF_CHECK_EQUAL(stopped(false, false), "done");
+  CAF_CHECK_EQUAL(stopped(true, false), "disk full");
+  CAF_CHECK_EQUAL(stopped(false, true), "instance 0 did not commit before it was stopped");
+}
+
 CAF_TEST(one producer writes to many topics and reports each failure once) {
   shop cluster;
   producer writer{cluster.client(), {.buffer_memory_bytes = 4 << 20}};
