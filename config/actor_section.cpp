@@ -3,6 +3,8 @@
 #include "config/quantity.hpp"
 #include "config/topology_section.hpp"
 
+#include <cctype>
+
 namespace troupe::config {
 
 namespace {
@@ -18,6 +20,9 @@ std::vector<std::string> actor_keys() {
 tl::expected<std::string, refusal> read_actor_value(const metadata::config_option& option, std::string_view key,
                                                     const std::string& text) {
   auto value = plain_quantity(option.name, text);
+  if (!option.choices.empty())
+    for (auto& c : value)
+      c = c == '_' ? '-' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   if (metadata::validate_value(option, value))
     return value;
   return tl::unexpected(

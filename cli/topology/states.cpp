@@ -109,10 +109,18 @@ struct cluster_state_reader {
 
   result<void> read_quorum() {
     return admin.describe_quorum().map([&](const admin_client::quorum_info& quorum) {
-      for (auto& member : quorum.voters)
+      constexpr std::int64_t lag_max_ms = 3'000;
+      std::int64_t clock_offset_ms = 0; // the leader is always caught up
+      for (auto& member : quorum.voters) {
         state.voters.insert(member.id);
-      for (auto& member : quorum.observers)
-        state.observers.insert(member.id);
+        if (member.id == quorum.leader)
+          clock_offset_ms = member.caught_up_ms_ago;
+      }
+      state.caught_up.insert(quorum.leader);
+      for (auto* members : {&quorum.voters, &quorum.observers})
+        for (auto& member : *members)
+          if (member.caught_up_ms_ago >= 0 && member.caught_up_ms_ago - clock_offset_ms < lag_max_ms)
+            state.caught_up.insert(member.id);
     });
   }
 

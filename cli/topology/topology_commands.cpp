@@ -164,6 +164,10 @@ private:
 /// --server, else the file's nodes, else TROUPE_SERVER or the default.
 template <int (plan_run::*Action)()>
 int run_against_cluster(const topology_arguments& arguments, const config::topology& file, const streams& to) {
+  if (arguments.prunes && !file.declares_nodes && !file.declares_resources) {
+    report(to, arguments.file + " declares nothing, so --prune would delete everything");
+    return exit_usage;
+  }
   auto connection = arguments.connection;
   auto declared = connection_to(file.nodes, arguments.file);
   if (connection.servers.empty() && file.declares_nodes) {
@@ -213,7 +217,7 @@ void add_plan_options(CLI::App& app, topology_arguments& arguments) {
   // A variable left over in the shell must not direct a file at another cluster than its own.
   app.get_option("--server")
       ->envname("")
-      ->default_str("")
+      ->type_name("HOST:PORT")
       ->description(
           "Brokers to connect to, comma-separated; by default the file's nodes or, without any, TROUPE_SERVER");
   app.add_flag("--prune", arguments.prunes,

@@ -1,5 +1,6 @@
 #include "runtime/topology/node_plan.hpp"
 
+#include "runtime/metadata/broker_config.hpp"
 #include "runtime/metadata/spreading.hpp"
 
 #include <algorithm>
@@ -137,8 +138,7 @@ private:
 
 bool is_running(const desired_node& node, std::int32_t id, const cluster_state& actual) {
   if (!node.is_broker)
-    return actual.workers.contains(id)
-           || (node.is_controller && (actual.voters.contains(id) || actual.observers.contains(id)));
+    return node.is_controller ? actual.caught_up.contains(id) : actual.workers.contains(id);
   auto broker = actual.brokers.find(id);
   return broker != actual.brokers.end() && broker->second.is_live;
 }
@@ -188,8 +188,11 @@ void plan_membership(const desired_state& desired, const cluster_state& actual, 
     } else if (node.is_broker) {
       change restart{change_action::restart, "node", node.name};
       for (auto& [key, value] : actual.brokers.at(id).settings)
-        if (auto wanted = node.settings.find(key); wanted != node.settings.end() && wanted->second != value)
+        if (auto wanted = node.settings.find(key); wanted != node.settings.end() && wanted->second != value) {
           restart.details.push_back(transition(key, value, wanted->second));
+          if (auto* option = metadata::find_broker_option(key); option && option->topic)
+            restart.discards_data |= discards_records(option->topic->name, value, wanted->second);
+        }
       if (!restart.details.empty())
         into.changes.push_back({std::move(restart), manual_step{}});
     }

@@ -26,18 +26,6 @@ config_changes difference(const config_map& from, const config_map& to) {
   return changes;
 }
 
-bool discards_records(const std::string& key, const std::string& from, const std::string& to) {
-  // As unsigned, -1 (no limit) is the largest.
-  auto limit = [](const std::string& text) {
-    return static_cast<std::uint64_t>(metadata::to_int64(text).value_or(-1));
-  };
-  if (key == "retention.ms" || key == "retention.bytes" || key == "min.compaction.lag.ms"
-      || key == "delete.retention.ms")
-    return limit(to) < limit(from);
-  auto gains = [&](const char* policy) { return to.find(policy) != to.npos && from.find(policy) == from.npos; };
-  return key == "cleanup.policy" && (gains("delete") || gains("compact"));
-}
-
 class resource_planner {
 public:
   resource_planner(const desired_state& desired, const cluster_state& actual, plan_scope scope, plan& into)
@@ -106,8 +94,7 @@ private:
                 name,
                 {transition("partitions", std::to_string(existing), std::to_string(wanted))}};
     for (auto& [reader, actor] : actual_.actors)
-      if (std::count(actor.inputs.begin(), actor.inputs.end(), name) > 0 && has_state(reader)
-          && actor.placement != metadata::actor_placement::singleton) {
+      if (std::count(actor.inputs.begin(), actor.inputs.end(), name) > 0 && has_state(reader) && !is_singleton(actor)) {
         what.details.push_back("keys move to other instances of actor " + reader + ", but their state does not");
         what.discards_data = true;
       }
@@ -160,6 +147,27 @@ private:
                               "start a node from a program that registers it" + known});
   }
 
+  static bool is_singleton(const metadata::actor_definition& actor) {
+    return actor.placement == metadata::actor_placement::singleton;
+  }
+
+  /// Nothing if a new input gets the cluster's default number of partitions.
+  std::optional<std::int64_t> instances_of(const metadata::actor_definition& actor) const {
+    std::int64_t count = 1;
+    if (is_singleton(actor))
+      return count;
+    for (auto& input : actor.inputs) {
+      if (auto declared = desired_.topics.find(input);
+          declared != desired_.topics.end() && declared->second.partitions > 0)
+        count = std::max<std::int64_t>(count, declared->second.partitions);
+      else if (actual_.topics.contains(input))
+        count = std::max<std::int64_t>(count, std::ssize(actual_.topics.at(input).partitions));
+      else
+        return std::nullopt;
+    }
+    return count;
+  }
+
   void define(metadata::actor_definition wanted, const metadata::actor_definition* existing) {
     change what{existing ? change_action::update : change_action::create, "actor", wanted.name};
     config_map before;
@@ -167,9 +175,6 @@ private:
       before = to_configs(*existing);
       wanted.paused = existing->paused;
       wanted.restart_epoch = existing->restart_epoch;
-      auto is_single = [](auto& actor) { return actor.placement == metadata::actor_placement::singleton; };
-      what.discards_data =
-          has_state(wanted.name) && !wanted.inputs.empty() && is_single(wanted) != is_single(*existing);
     }
     auto changes = difference(before, to_configs(wanted));
     for (auto& [key, value] : changes) {
@@ -177,8 +182,19 @@ private:
       auto after = value.value_or(by_default);
       what.details.push_back(existing ? transition(key, value_in(before, key, by_default), after) : key + ": " + after);
     }
+    if (!changes.empty() && has_state(wanted.name)) {
+      auto changelog = worker::changelog_topic(wanted.name);
+      auto stored = std::ssize(actual_.topics.at(changelog).partitions);
+      auto instances = instances_of(wanted);
+      if (instances && *instances < stored)
+        return plan_.problems.push_back(
+            {"actor", wanted.name, is_singleton(wanted) ? "placement" : "inputs",
+             "actor '" + wanted.name + "' cannot have fewer instances",
+             changelog + " holds the state of " + std::to_string(stored) + "; give the actor a new name"});
+      what.discards_data = instances != stored;
+    }
     if (what.discards_data)
-      what.details.emplace_back("partitions move to other instances, but their state does not");
+      what.details.emplace_back("keys move to other instances, but their state does not");
     if (!changes.empty())
       plan_.changes.push_back({std::move(what), configure_actor{std::move(changes)}});
   }
@@ -204,6 +220,18 @@ std::set<std::string> undeclared_topics(const desired_state& desired, const clus
 }
 
 } // namespace
+
+bool discards_records(std::string_view key, const std::string& from, const std::string& to) {
+  // As unsigned, -1 (no limit) is the largest.
+  auto limit = [](const std::string& text) {
+    return static_cast<std::uint64_t>(metadata::to_int64(text).value_or(-1));
+  };
+  if (key == "retention.ms" || key == "retention.bytes" || key == "min.compaction.lag.ms"
+      || key == "delete.retention.ms")
+    return limit(to) < limit(from);
+  auto gains = [&](const char* policy) { return to.find(policy) != to.npos && from.find(policy) == from.npos; };
+  return key == "cleanup.policy" && (gains("delete") || gains("compact"));
+}
 
 std::vector<std::pair<std::string, std::string>> topics_of(const metadata::actor_definition& actor) {
   std::vector<std::pair<std::string, std::string>> topics;

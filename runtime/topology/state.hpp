@@ -66,7 +66,7 @@ struct cluster_state {
   std::map<std::int32_t, broker_state> brokers;
   std::map<std::int32_t, worker_state> workers;
   std::set<std::int32_t> voters;
-  std::set<std::int32_t> observers;
+  std::set<std::int32_t> caught_up; ///< voters and observers that follow the metadata log
 };
 
 } // namespace troupe::topology

@@ -50,7 +50,7 @@ CAF_TEST(an actor is read with units and its own options untouched) {
   CAF_CHECK(parse(actor + R"(inputs = ["x", "y"]
 outputs = "z"
 placement = "with-leader"
-guarantee = "exactly-once"
+guarantee = "Exactly_Once"
 restart = "never"
 handler.timeout.ms = "2s"
 dead_letter_topic = "dead"

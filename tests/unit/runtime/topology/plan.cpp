@@ -102,6 +102,20 @@ CAF_TEST(a declared actor keeps its pause and its topics) {
   CAF_CHECK_EQUAL(summary(plan_scope::additive), "");
 }
 
+CAF_TEST(an actor with state keeps its number of instances) {
+  auto& actor = desired.actors["a"] = actual.actors["a"] = {"a", "copy", {"t"}};
+  actual.topics["a-changelog"] = actual.topics["t"];
+  actor.placement = metadata::actor_placement::singleton;
+  CAF_CHECK_EQUAL(summary(), "?actor a placement");
+  actor = {"a", "copy", {"u"}};
+  desired.topics["u"] = {2};
+  CAF_CHECK_EQUAL(summary(), "?actor a inputs+u[partitions: 2]");
+  desired.topics["u"] = {3};
+  CAF_CHECK_EQUAL(summary(), "+u[partitions: 3]~a[inputs: t -> u]");
+  desired.topics["u"] = {4};
+  CAF_CHECK(summary().starts_with("+u[partitions: 4]~a!"));
+}
+
 CAF_TEST(only new replicas count as bytes to move) {
   desired.topics["t"].replication_factor = 3;
   CAF_CHECK_EQUAL(make_plan(desired, actual, plan_scope::everything).changes.at(0).what.bytes_to_move, 300);
@@ -130,14 +144,20 @@ CAF_TEST(a controller is replaced only by one that runs) {
   desired.nodes[1].is_controller = false;
   desired.nodes[9] = {"c9", false, true};
   CAF_CHECK_EQUAL(summary(), "Sc9[it is not running; start it and apply again]");
-  actual.observers = {9};
+  actual.caught_up = {9};
   CAF_CHECK_EQUAL(summary(), "~9[add to the controller quorum]~1[remove from the controller quorum]");
+  actual.voters.insert(9);
+  actual.caught_up.clear();
+  CAF_CHECK_EQUAL(summary(), "Sc9[it is not running; start it and apply again]");
 }
 
 CAF_TEST(a changed startup option needs a restart) {
   desired.nodes[2].settings = {{"num.partitions", "6"}};
   actual.brokers[2].settings = {{"num.partitions", "1"}};
   CAF_CHECK_EQUAL(summary(), "Rn2[num.partitions: 1 -> 6]");
+  desired.nodes[2].settings = {{"log.retention.ms", "1"}};
+  actual.brokers[2].settings = {{"log.retention.ms", "2"}};
+  CAF_CHECK_EQUAL(summary(), "Rn2![log.retention.ms: 2 -> 1]");
 }
 
 CAF_TEST(one round of moves leaves no difference) {
