@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo deb deb-test clients dashboard faults failover simulate fuzz mutants compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test demo tutorial-test deb deb-test clients dashboard faults failover simulate fuzz mutants compat compare sanitize tsan format format-check lint upgrade soak clean
 
 JOBS ?= $(shell nproc)
 install := scripts/install-dependencies.sh
@@ -38,17 +38,26 @@ test: ## build everything and run the unit, code rule, package and kcat tests
 	@cmake --build --preset release -j $(JOBS)
 	@ctest --preset release -j $(JOBS)
 
-demo: ## stream local text files through a three-node cluster while killing leaders, then verify them
+demo: ## stream local text files through a three-node cluster and a pipeline of actors while killing nodes, then verify them
 	@$(install) demo
 	@$(MAKE) build
 	@scripts/demo.sh
+	@python3 -B tests/system/topology/log_pipeline_test.py
 
-deb: build ## build a Debian package with a systemd service: build/deb/*.deb
+tutorial-test: ## follow docs/tutorial.md with the last commit fetched by CMake; builds Troupe once more
+	@$(install) build
+	@python3 -B tests/system/package/tutorial.py build/fetched -DCMAKE_BUILD_TYPE=None \
+	  -DTROUPE_GIT_URL=file://$(CURDIR) -DTROUPE_GIT_TAG=$$(git rev-parse HEAD)
+
+deb: build ## build the Debian packages troupe, with a systemd service, and libtroupe-dev: build/deb/*.deb
 	@$(install) deb
+	@cmake --build --preset release -j $(JOBS) --target runtime/all config/all actors/all
 	@scripts/deb/build.sh
+	@scripts/deb/build-dev.sh
 
 deb-test: deb ## install that package on this machine, use it, purge it
 	@tests/system/deb/run.sh
+	@tests/system/deb/dev.sh
 
 # CASES selects cases of clients, dashboard, faults, failover and fuzz by name.
 clients: build ## test unmodified clients from PyPI, npm, Go and Maven; CASES=--sample for a short run

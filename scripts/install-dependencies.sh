@@ -16,6 +16,7 @@ build=("${compiler[@]}" "${libraries[@]}" pkg-config librdkafka-dev python3) # t
 
 packages_of() {
   case $1 in
+    libraries) echo "${libraries[@]}" ;;
     build) echo "${build[@]}" ;;
     demo) echo "${build[@]}" kcat ;;
     test) echo "${build[@]}" kcat patch ;;
