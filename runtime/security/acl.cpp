@@ -1,7 +1,7 @@
 #include "runtime/security/acl.hpp"
 
 #include "runtime/metadata/security_image.hpp"
-#include "runtime/security/ip_range.hpp"
+#include "runtime/net/ip_range.hpp"
 #include "runtime/security/principal.hpp"
 #include "runtime/security/text.hpp"
 
@@ -104,7 +104,7 @@ result<void> validate(const acl_binding& acl) {
     return fail(errc::invalid_request, "the cluster resource must be named " + std::string{cluster_resource_name});
   if (acl.principal.find(':') == std::string::npos)
     return fail(errc::invalid_request, "the principal '" + acl.principal + "' must have the form User:NAME");
-  if (acl.host.empty() || (acl.host.find('/') != std::string::npos && !is_ip_range(acl.host)))
+  if (acl.host.empty() || (acl.host.find('/') != std::string::npos && !net::is_ip_range(acl.host)))
     return fail(errc::invalid_request, "the host '" + acl.host + "' is not an IP address, a CIDR range or *");
   return {};
 }
@@ -118,7 +118,7 @@ result<acl_binding> normalize(acl_binding acl) {
   acl.principal = with_principal_type(acl.principal);
   if (acl.principal == user_prefix)
     return fail(errc::invalid_request, "the principal is empty");
-  if (acl.host != "*" && !is_ip_range(acl.host))
+  if (acl.host != "*" && !net::is_ip_range(acl.host))
     return fail(errc::invalid_request, "the host '" + acl.host + "' is not an IP address, a CIDR range or *");
   auto is_wildcard = acl.name == "*" && acl.pattern == acl_pattern::literal;
   if (acl.resource == acl_resource::topic && !is_wildcard && acl.name.find('*') != std::string::npos)

@@ -1,7 +1,7 @@
 #include "runtime/security/authorizer.hpp"
 
 #include "runtime/metadata/config_option.hpp"
-#include "runtime/security/ip_range.hpp"
+#include "runtime/net/ip_range.hpp"
 #include "runtime/security/text.hpp"
 
 namespace troupe::security {
@@ -36,7 +36,7 @@ struct acl_verdict {
     for (auto name : {std::string_view{client.name}, std::string_view{"User:*"}})
       if (auto* bindings = acls->find(name))
         for (const auto& acl : *bindings)
-          if (covers_operation(acl, operation) && (acl.host == "*" || is_in_range(client.host, acl.host)))
+          if (covers_operation(acl, operation) && (acl.host == "*" || net::is_in_range(client.host, acl.host)))
             (acl.permission == acl_permission::allow ? allowed : denied) = true;
   }
 };

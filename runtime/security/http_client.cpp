@@ -1,6 +1,6 @@
 #include "runtime/security/http_client.hpp"
 
-#include "runtime/security/ip_range.hpp"
+#include "runtime/net/ip_range.hpp"
 #include "runtime/security/openssl_handles.hpp"
 
 #include <curl/curl.h>
@@ -56,7 +56,7 @@ bool is_loopback_url(const std::string& url) {
       || curl_url_get(parsed.get(), CURLUPART_HOST, &part, 0) != CURLUE_OK)
     return false;
   std::string host = curl_text{part}.get();
-  return host == "localhost" || host == "[::1]" || is_in_range(host, "127.0.0.0/8");
+  return host == "localhost" || host == "[::1]" || net::is_in_range(host, "127.0.0.0/8");
 }
 
 } // namespace

@@ -1,8 +1,8 @@
 // The parsers of runtime/security. The first byte picks one. No input logs in, because no credential is known to it.
 #include "runtime/base/check.hpp"
+#include "runtime/net/ip_range.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/security/crypto.hpp"
-#include "runtime/security/ip_range.hpp"
 #include "runtime/security/principal_mapper.hpp"
 #include "runtime/security/properties.hpp"
 #include "runtime/security/sasl_client.hpp"
@@ -38,8 +38,8 @@ void read_configuration(std::string_view text) {
   static_cast<void>(token_validator::parse(text, {}));
   if (auto mapper = principal_mapper::parse(text))
     CHECK(!mapper->user_of("CN=alice,O=example").value_or("none").empty());
-  if (is_ip_range(text))
-    CHECK(is_in_range(text, text));
+  if (net::is_ip_range(text))
+    CHECK(net::is_in_range(text, text));
   CHECK(from_base64(to_base64(text)) == text);
 }
 

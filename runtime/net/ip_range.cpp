@@ -1,10 +1,13 @@
-#include "runtime/security/ip_range.hpp"
+#include "runtime/net/ip_range.hpp"
 
-#include "runtime/metadata/config_option.hpp"
+#include <charconv>
+#include <cstdint>
+#include <optional>
+#include <string>
 
 #include <arpa/inet.h>
 
-namespace troupe::security {
+namespace troupe::net {
 
 namespace {
 
@@ -24,8 +27,9 @@ std::optional<ip_prefix> parse_ip_prefix(std::string_view text) {
   if (slash == std::string_view::npos)
     return parsed;
   auto width = is_v4 ? 32 : 128;
-  auto bits = metadata::to_int64(text.substr(slash + 1)).value_or(-1);
-  if (bits < 0 || bits > width)
+  auto bits = -1;
+  const auto* end = text.data() + text.size();
+  if (std::from_chars(text.data() + slash + 1, end, bits).ptr != end || bits < 0 || bits > width)
     return std::nullopt;
   parsed.bits -= width - bits;
   return parsed;
@@ -46,4 +50,4 @@ bool is_in_range(std::string_view address, std::string_view range) {
   return true;
 }
 
-} // namespace troupe::security
+} // namespace troupe::net

@@ -3,11 +3,11 @@
 
 #include <string_view>
 
-namespace troupe::security {
+namespace troupe::net {
 
 /// ADDRESS or ADDRESS/BITS.
 bool is_ip_range(std::string_view range);
 /// False if either argument is malformed.
 bool is_in_range(std::string_view address, std::string_view range);
 
-} // namespace troupe::security
+} // namespace troupe::net
