@@ -8,7 +8,7 @@
 
 #include <map>
 
-#include <jwt/algorithm.hpp>
+#include <jwt/jwt.hpp>
 #include <openssl/core_names.h>
 #include <openssl/param_build.h>
 
@@ -70,13 +70,48 @@ bool has_valid_signature(const std::string& token, const std::string& algorithm,
   return valid;
 }
 
+/// The parameters of jwt_object::verify. jwt::decode would fill them, but it rejects the type "at+jwt" (RFC 9068).
+struct expected_claims {
+  bool has_issuer = false;
+  std::string issuer = {};
+  bool has_aud = false;
+  std::string aud = {};
+  bool has_sub = false;
+  std::string sub = {};
+  std::uint32_t leeway = 0;
+  bool validate_iat = false;
+  bool validate_jti = false;
+};
+
+/// cpp-jwt's verdict on one claim of a token whose signature is already verified.
+template <class Value>
+bool is_valid_claim(const char* name, Value value, const expected_claims& expected = {}) {
+  jwt::jwt_object unsigned_claim;
+  unsigned_claim.add_claim(name, std::move(value));
+  return !unsigned_claim.verify(expected, jwt::params::algorithms({"none"}));
+}
+
+/// cpp-jwt reads the system clock, so the claim is restated relative to it, and again if the second changes meanwhile.
+bool is_valid_time(const char* name, std::int64_t time_ms, timestamp_ms now) {
+  auto system_s = [] { return std::chrono::system_clock::to_time_t(std::chrono::system_clock::now()); };
+  for (;;) {
+    auto begun_s = system_s();
+    auto valid = is_valid_claim(name, std::max<std::int64_t>(begun_s + time_ms / 1000 - now.value() / 1000, 0));
+    if (system_s() == begun_s)
+      return valid;
+  }
+}
+
+/// cpp-jwt compares one audience with one, while the token and the policy may both have lists.
 bool names_audience(const nlohmann::json& claims, const std::vector<std::string>& expected) {
   auto audience = claims.find("aud");
-  // Iterating over a string visits the string itself.
-  return audience != claims.end() && !audience->is_object()
-         && std::any_of(audience->begin(), audience->end(), [&](const nlohmann::json& one) {
-              return one.is_string() && std::count(expected.begin(), expected.end(), one.get<std::string>()) > 0;
-            });
+  if (audience == claims.end() || audience->is_object())
+    return false;
+  for (const auto& one : *audience) // iterating over a string visits the string itself
+    for (const auto& wanted : expected)
+      if (one.is_string() && is_valid_claim("aud", one.get<std::string>(), {.has_aud = true, .aud = wanted}))
+        return true;
+  return false;
 }
 
 tl::unexpected<error> invalid_token(const std::string& why) {
@@ -131,11 +166,13 @@ result<login> token_validator::validate(std::string_view token, timestamp_ms now
     return fail(std::move(payload));
   auto claims = parse_json(*payload);
   auto expires_ms = seconds_field_in_ms(claims, "exp");
-  if (!expires_ms || *expires_ms + policy_.clock_skew_ms <= now.value())
+  // cpp-jwt accepts a token without "exp", and during the second of "exp", which RFC 7519 excludes.
+  if (!expires_ms || !is_valid_time("exp", *expires_ms + policy_.clock_skew_ms - 1000, now))
     return invalid_token(expires_ms ? "has expired" : "has no expiry time");
-  if (seconds_field_in_ms(claims, "nbf").value_or(0) - policy_.clock_skew_ms > now.value())
+  if (!is_valid_time("nbf", seconds_field_in_ms(claims, "nbf").value_or(0) - policy_.clock_skew_ms, now))
     return invalid_token("is not valid yet");
-  if (policy_.issuer.empty() || text_field(claims, "iss") != policy_.issuer)
+  if (policy_.issuer.empty()
+      || !is_valid_claim("iss", text_field(claims, "iss"), {.has_issuer = true, .issuer = policy_.issuer}))
     return invalid_token("has the wrong issuer");
   if (!names_audience(claims, policy_.audiences))
     return invalid_token("has the wrong audience");

@@ -75,6 +75,15 @@ CAF_TEST(every claim is checked) {
   CAF_CHECK_EQUAL(verdict_with(R"("alice")", "1"), "the token has no usable 'sub' claim");
 }
 
+CAF_TEST(claims of the wrong type or range are rejected) {
+  CAF_CHECK_EQUAL(verdict_with(R"("idp")", "7"), "the token has the wrong issuer");
+  CAF_CHECK_EQUAL(verdict_with(R"("kafka")", R"(7,["kafka"])"), "the token has the wrong audience");
+  CAF_CHECK_EQUAL(verdict_with("1000", R"("1000")"), "the token has no expiry time");
+  CAF_CHECK_EQUAL(verdict_with("1000", "-100"), "the token has expired");
+  CAF_CHECK_EQUAL(verdict_with("500", "1e30"), "the token is not valid yet");
+  CAF_CHECK_EQUAL(verdict(sign(good_claims), 7'000'000'000), "the token has expired");
+}
+
 CAF_TEST(only a signature by a key of the set counts) {
   CAF_CHECK_EQUAL(verdict(identity_provider{}.sign(good_claims)), "the token has an invalid signature");
   auto token = sign(good_claims);
