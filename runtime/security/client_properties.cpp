@@ -30,8 +30,9 @@ public:
     auto document = parse_json(response->body);
     token_ = text_field(document, "access_token");
     refresh_at_ms_ = now_ms + seconds_field_in_ms(document, "expires_in").value_or(0) / 2;
+    auto is_temporary = response->status >= 500 || response->status == 408 || response->status == 429;
     if (token_.empty())
-      return fail(errc::authentication_failed,
+      return fail(is_temporary ? errc::io_error : errc::authentication_failed,
                   "the token endpoint returned no token (HTTP " + std::to_string(response->status) + ")");
     return token_;
   }

@@ -1,2 +1,2 @@
 troupe_test(security
-  ROOMS runtime/security runtime/base)
+  ROOMS runtime/security runtime/net runtime/base)
