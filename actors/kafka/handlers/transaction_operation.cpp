@@ -1,5 +1,7 @@
 #include "actors/kafka/handlers/transaction_operation.hpp"
 
+#include "runtime/record/transactional_producer_id.hpp"
+
 namespace troupe::kafka {
 
 request_tag transaction_steps::expect(const operation_context& context, continuation then) {
@@ -36,7 +38,9 @@ void transaction_steps::on(const operation_context& context, append_reply& reply
 }
 
 void transaction_steps::on(const operation_context& context, producer_id_reply& reply) {
-  transaction_reply outcome{reply.tag, reply.code, {.producer = {reply.id}}};
+  transaction_reply outcome{reply.tag, reply.code};
+  if (reply.code == errc::none)
+    outcome.what.producer.id = record::transactional_producer_id(reply.id);
   on(context, outcome);
 }
 

@@ -1,5 +1,7 @@
 #include "runtime/storage/log/transaction_index.hpp"
 
+#include "runtime/record/transactional_producer_id.hpp"
+
 #include <algorithm>
 
 namespace troupe::storage {
@@ -12,7 +14,7 @@ void transaction_index::begin(producer_id producer, open_transaction transaction
 }
 
 void transaction_index::append(const batch_facts& batch) {
-  if (batch.part == transaction_part::none)
+  if (batch.part == transaction_part::none || !record::is_transactional_producer(batch.producer))
     return;
   is_used_ = true;
   if (batch.part == transaction_part::records) {

@@ -3,7 +3,9 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/record/batch_parts.hpp"
 #include "runtime/record/builder.hpp"
+#include "runtime/record/transactional_producer_id.hpp"
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/compaction/compaction.hpp"
 #include "runtime/storage/log/partition_log.hpp"
@@ -16,10 +18,12 @@ namespace {
 
 record::batch_view view_of(const bytes& batch) { return record::batch_view::parse(batch.view()).value(); }
 
+producer_id writer(std::int64_t number) { return record::transactional_producer_id(producer_id{number}); }
+
 /// 'C' and 'A' are markers; any other letter is the key of a record.
 tail_batch make(std::int64_t at, std::int64_t producer, char what, std::int16_t epoch = 0, std::int32_t number = 0) {
   record::batch_options options;
-  options.producer_id = producer_id{producer};
+  options.producer_id = writer(producer);
   options.producer_epoch = producer_epoch{epoch};
   options.base_sequence = number;
   options.is_transactional = true;
@@ -135,7 +139,7 @@ CAF_TEST(the index agrees with a scan at every offset also after encoding and tr
       ++stable;
     CAF_REQUIRE_EQUAL(index.last_stable(offset{at}).value(), stable);
     auto aborted = index.aborted().overlapping(offset{at}, offset{at + 1});
-    auto listed = std::ranges::count(aborted, producer_id{log.producer(at)}, &record::aborted_transaction::producer);
+    auto listed = std::ranges::count(aborted, writer(log.producer(at)), &record::aborted_transaction::producer);
     CAF_REQUIRE(!log.is_record(at) || listed == (log.letter(log.marker_for(at)) == 'A' ? 1 : 0));
     if (random.one_in(50)) {
       CAF_REQUIRE_EQUAL(index.as_of(offset{at}).last_stable(offset{at}).value(), stable);
@@ -216,6 +220,18 @@ CAF_TEST(a transaction that spans a gap is not stable) {
   index.note_gap(offset{3});
   index.forget_commits_below(offset{6});
   CAF_CHECK_EQUAL(index.last_stable(offset{6}).value(), 2);
+}
+
+CAF_TEST(a flagged batch that the first release stored opens no transaction) {
+  auto old = make(0, 7, 'a').data;
+  record::set_producer(old, producer_id{7}, producer_epoch{0}, 0);
+  tail_batch stored{old, facts_of(view_of(old))};
+  auto log = log_of({stored});
+  CAF_CHECK_EQUAL(log.last_stable(offset{1}).value(), 1);
+  CAF_CHECK(!flush(log).transactions.is_used()); // which keeps the checkpoint's old format
+  auto upgraded = log_of({stored, make(1, 7, 'b'), make(2, 7, 'A')});
+  CAF_CHECK_EQUAL(upgraded.last_stable(offset{3}).value(), 3);
+  CAF_CHECK(upgraded.transactions().aborted().overlapping(offset{0}, offset{1}).empty());
 }
 
 CAF_TEST(the checkpoint keeps its old format until there is a transaction) {
