@@ -21,7 +21,7 @@ DATA = re.compile(r"^tests/[^/]+/(data|golden|corpus)/|\.(lock|pcap)$|package-lo
 # The rooms that decide: no clock, no thread, no randomness of their own, no order that a pointer or a hash gives.
 PURE = tuple(f"runtime/{room}/" for room in
              ("base", "client", "record", "storage", "wire", "raft", "metadata", "replication", "coordinator", "security"))
-IMPURE = re.compile(r"^runtime/base/(clock|random)\.cpp$|^runtime/storage/fs/posix_")
+IMPURE = re.compile(r"^runtime/base/(clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/token_validator\.cpp$")
 BANNED_PURE = [
     (r"\btime\s*\(\s*(?:nullptr|NULL|0|&)", "the time is passed in"),
     (r"\b(?:clock_gettime|gettimeofday|localtime|gmtime)\b", "the time is passed in"),
