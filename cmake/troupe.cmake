@@ -104,7 +104,7 @@ function(troupe_test name)
       continue()
     endif()
     # Built with clang, CAF matches exact names instead of regular expressions.
-    set(filter "$<IF:$<CXX_COMPILER_ID:Clang>,${suite},^${suite}$>")
+    set(filter "$<IF:$<STREQUAL:${CMAKE_CXX_COMPILER_ID},Clang>,${suite},^${suite}$>")
     add_test(NAME ${name}/${suite} COMMAND test-${name} -n -v 4 -r ${arg_TIMEOUT} -s ${filter})
     # The runner exits 0 when nothing matched: a run must have executed at least one check.
     set_tests_properties(${name}/${suite} PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS ${label}
