@@ -5,6 +5,7 @@
 #include "actors/interface/broker_view.hpp"
 #include "actors/interface/controller_messages.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/base/random.hpp"
 
 #include <chrono>
 #include <functional>
