@@ -24,7 +24,7 @@ packages_of() {
     clients-sample) echo "${build[@]}" kcat python3-venv nodejs npm golang-go ;;
     clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
     upgrade) echo "${build[@]}" git kcat python3-venv ;;
-    lint) echo "${build[@]}" git clang-tidy-19 shellcheck python3-venv golang-go ;;
+    lint) echo "${build[@]}" git clang-tidy-22 shellcheck python3-venv golang-go ;;
     dashboard) echo "${build[@]}" chromium ;;
     faults) echo "${build[@]}" gcc kcat iproute2 openssl ;;
     fuzz) echo "${build[@]}" clang libclang-rt-14-dev ;;

@@ -14,7 +14,7 @@ from pathlib import Path
 
 FIRST_RELEASE = "b089012"
 PYTHON_TOOLS = ["ruff==0.12.0", "mypy==1.16.1"]
-CLANG_TIDY = "clang-tidy-19"
+CLANG_TIDY = "clang-tidy-22"
 FLAGS = ["-std=c++20", "-w", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
          '-DTROUPE_VERSION=""', '-DTROUPE_SOURCE_DIR=""', '-DTROUPE_BUILD_DIR=""']
 WORK = Path("build/lint")
@@ -105,8 +105,9 @@ def main() -> int:
     for directory in (WORK, CACHE):
         directory.mkdir(parents=True, exist_ok=True)
     new, tools = new_files(), python_tools()
-    python = [path for path in new if path.endswith(".py")]
-    shell = [path for path in new if path.endswith(".sh") or re.match(rb"#!.*\b(ba)?sh\b", Path(path).read_bytes())]
+    python = [path for path in new if path.endswith(".py") or re.match(rb"#!.*python", Path(path).read_bytes())]
+    shell = [path for path in new if path not in python
+             and (path.endswith(".sh") or re.match(rb"#!.*\b(ba)?sh\b", Path(path).read_bytes()))]
     cpp = [path for path in new if path.endswith((".cpp", ".hpp"))]
     results = {
         "ruff": passes([str(tools / "ruff"), "check", "--quiet"], python),
