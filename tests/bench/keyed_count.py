@@ -53,7 +53,7 @@ def records_per_second(broker, records):
     with broker.connect(60) as connection:
         def reach(target):
             def sample():
-                written = sum(connection.list_offset("order-counts", p, -1)[1] for p in range(PARTITIONS))
+                written = sum(connection.list_offset("order-counts", p, -1)[2] for p in range(PARTITIONS))
                 return written >= target and (written, time.monotonic())
             return process.wait_until(sample, 300, f"{target} output records", 0.02)
         (first, began), (last, ended) = reach(records // 3), reach(records)
