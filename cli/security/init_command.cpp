@@ -173,9 +173,9 @@ void add_init_command(CLI::App& app, invocation& chosen) {
       ->type_name("HOST,...")
       ->needs(secure);
   auto& ports = arguments->ports;
-  for (auto [kind, port] : {std::pair<std::string, std::int32_t*>{"kafka", &ports.kafka_port},
-                            {"peer", &ports.peer_port},
-                            {"admin", &ports.admin_port}})
+  for (const auto& [kind, port] : {std::pair<std::string, std::int32_t*>{"kafka", &ports.kafka_port},
+                                   {"peer", &ports.peer_port},
+                                   {"admin", &ports.admin_port}})
     init->add_option("--" + kind + "-port", *port, "The " + kind + " port of the first node on a host")
         ->check(CLI::Range(1, 65'000))
         ->type_name("[" + std::to_string(*port) + "]");

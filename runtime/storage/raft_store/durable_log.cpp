@@ -189,7 +189,7 @@ result<void> durable_log::begin_segment() {
   if (!handle)
     return fail(std::move(handle));
   aligned_buffer block;
-  encode({durable_format_version, number, next_sequence_}, block.extend(block_size_bytes));
+  encode(durable_segment_header{durable_format_version, number, next_sequence_}, block.extend(block_size_bytes));
   auto done = (*handle)->truncate(0);
   if (done)
     done = (*handle)->write_at(0, block.view());
