@@ -27,7 +27,7 @@ packages_of() {
     lint) echo "${build[@]}" git clang-tidy-22 shellcheck python3-venv golang-go ;;
     dashboard) echo "${build[@]}" chromium ;;
     faults) echo "${build[@]}" gcc kcat iproute2 openssl ;;
-    fuzz) echo "${build[@]}" clang libclang-rt-14-dev ;;
+    fuzz) echo "${build[@]}" clang-19 libclang-rt-19-dev ;;
     compat) echo "${build[@]}" dpkg-dev rapidjson-dev npm ;;
     compare) echo "${build[@]}" default-jdk-headless maven ;;
     profile) echo "${build[@]}" linux-perf ;;
