@@ -45,9 +45,10 @@ std::string dump(json value) {
     return text;
   // The library leaves DEL, C1 and bidirectional controls as they are, unless it escapes all other text too.
   std::string safe;
-  for (std::string_view rest = text; auto character = first_character(rest);
-       rest.remove_prefix(character->size_bytes)) {
+  std::string_view rest = text;
+  while (auto character = first_character(rest)) {
     auto encoded = rest.substr(0, character->size_bytes);
+    rest.remove_prefix(encoded.size());
     if (is_control(character->code_point))
       safe += json(encoded).dump(-1, ' ', true).substr(1, 6);
     else
