@@ -48,7 +48,7 @@ BAD = {
 
 GOOD = {
     "runtime/base/clock.cpp": "auto t = std::chrono::system_clock::now();\n",
-    "runtime/storage/posix_file.cpp": "std::thread t;\n",
+    "runtime/storage/fs/posix_file.cpp": "std::thread t;\n",
     "actors/node/a.cpp": "auto x = std::getenv(a);\nstd::unordered_map<int, int> m;\n",
     "runtime/raft/b.cpp": "// std::thread t; sprintf(a)\nauto s = \"rand() getenv\";\nint timeout(int x);\n"
                           "std::map<int, int> o;\nvoid f() { for (auto& x : o) g(x); static_assert(true); }\n",

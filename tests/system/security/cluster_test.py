@@ -63,7 +63,7 @@ def a_user_may_do_what_its_acls_allow(made):
     check("authoriz" in troupe("consume", "orders", "--group=other", "--count=1", *bob, code=1).lower(), "another group")
     check_equal(made.admin("acl", "remove", "--user=bob", "--topic=orders", "--operation=Write"), "removed: allow User:bob write on topic orders\n", "output")
     error = troupe("produce", "orders", *bob, input=b"two\n", code=1)
-    check("may not write" in error, error)
+    check("cannot get a producer id: permission denied" in error, error)
     made.admin("acl", "remove", "--user=bob", "--all")
     made.admin("user", "alter", "bob", "--password-file=-", input=b"\xef\xbb\xbfnew password\r\n")
     check("uthentication failed" in troupe("topic", "list", *bob, code=1), "the old password")
