@@ -1,5 +1,6 @@
 #include "actors/kafka/server/connection.hpp"
 
+#include "actors/kafka/server/latest_view.hpp"
 #include "actors/kafka/server/pinned_actor.hpp"
 #include "actors/kafka/server/session_behavior.hpp"
 #include "actors/security/node_security.hpp"
@@ -21,11 +22,10 @@ constexpr auto budget_retry_interval = std::chrono::milliseconds{10};
 
 class client_connection {
 public:
-  client_connection(pinned_actor* self, connection_setup setup)
-      : self_(self), keep_alive_(self->ctrl()), setup_(std::move(setup)),
+  client_connection(pinned_actor* self, connection_setup setup, std::shared_ptr<const latest_view> latest)
+      : self_(self), keep_alive_(self->ctrl()), setup_(std::move(setup)), latest_(std::move(latest)),
         stream_(std::move(setup_.client.socket), setup_.tls ? setup_.tls->accepting() : nullptr),
-        session_(own_environment(), std::move(setup_.view)), awaits_tls_(setup_.tls != nullptr),
-        last_moved_ns_(session_.now_ns()),
+        session_(own_environment(), setup_.view), awaits_tls_(setup_.tls != nullptr), last_moved_ns_(session_.now_ns()),
         login_deadline_ns_(last_moved_ns_ + (setup_.login_timeout_ms + setup_.delay_ms) * ns_per_ms) {
     if (setup_.sasl)
       session_.require_sasl(*setup_.sasl, setup_.tls || setup_.client.from.is_loopback());
@@ -50,7 +50,10 @@ public:
     pump();
     return session_handlers(
         [this](auto& message) {
-          session_.on(message);
+          if constexpr (std::is_same_v<std::decay_t<decltype(message)>, view_update>)
+            follow_view();
+          else
+            session_.on(message);
           pump_after_mailbox();
         },
         [this](caf::get_atom) { on_readable(); }, [this](caf::put_atom) { clear_and_pump(awaits_writable_); },
@@ -110,7 +113,14 @@ private:
     pump();
   }
 
+  void follow_view() {
+    auto view = latest_->get();
+    if (std::exchange(setup_.view, view) != view)
+      session_.on(view_update{std::move(view)});
+  }
+
   void receive(std::string_view data) {
+    follow_view();
     finish_tls();
     entry_->received_bytes.add_alone(data.size());
     if (!closed_)
@@ -246,6 +256,7 @@ private:
   pinned_actor* self_;
   caf::strong_actor_ptr keep_alive_; ///< so that the actor always terminates on one of its own threads
   connection_setup setup_;
+  std::shared_ptr<const latest_view> latest_;
   net::stream stream_;
   std::unique_ptr<net::socket_watch> watch_;
   session session_;
@@ -265,8 +276,9 @@ private:
 
 class connection_actor final : public pinned_actor {
 public:
-  connection_actor(caf::actor_config& config, connection_setup setup)
-      : pinned_actor(config, *setup.ticket), state_(std::make_unique<client_connection>(this, std::move(setup))) {}
+  connection_actor(caf::actor_config& config, connection_setup setup, std::shared_ptr<const latest_view> latest)
+      : pinned_actor(config, *setup.ticket),
+        state_(std::make_unique<client_connection>(this, std::move(setup), std::move(latest))) {}
 
   const char* name() const override { return "connection"; }
   caf::behavior make_behavior() override { return state_->start(); }
@@ -278,8 +290,9 @@ private:
 
 } // namespace
 
-caf::actor spawn_connection(caf::actor_system& system, connection_setup setup) {
-  return system.spawn<connection_actor>(std::move(setup));
+caf::actor spawn_connection(caf::actor_system& system, connection_setup setup,
+                            std::shared_ptr<const latest_view> latest) {
+  return system.spawn<connection_actor>(std::move(setup), std::move(latest));
 }
 
 } // namespace troupe::kafka

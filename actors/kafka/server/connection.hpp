@@ -17,6 +17,8 @@ struct connection_resume {};
 /// INTERNAL: the node stops: read no more, answer the requests in flight, and close.
 struct connection_drain {};
 
+class latest_view;
+
 struct connection_setup {
   net::accepted_socket client;
   std::shared_ptr<client_network> network;
@@ -31,7 +33,8 @@ struct connection_setup {
 };
 
 /// The connection ends with its listener.
-caf::actor spawn_connection(caf::actor_system& system, connection_setup setup);
+caf::actor spawn_connection(caf::actor_system& system, connection_setup setup,
+                            std::shared_ptr<const latest_view> latest);
 
 } // namespace troupe::kafka
 

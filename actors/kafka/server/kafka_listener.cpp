@@ -1,6 +1,7 @@
 #include "actors/kafka/server/kafka_listener.hpp"
 
 #include "actors/interface/certificate_reload.hpp"
+#include "actors/kafka/server/latest_view.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -98,7 +99,7 @@ std::int32_t charge_connections(const listener_state& state, const std::string& 
                 : 0;
 }
 
-void accept(listener_actor* self, net::accepted_socket client) {
+void accept(listener_actor* self, net::accepted_socket client, const std::shared_ptr<latest_view>& latest) {
   auto& state = self->state;
   auto host = client.from.host();
   auto ticket = admit_connection(state, host);
@@ -109,12 +110,13 @@ void accept(listener_actor* self, net::accepted_socket client) {
   auto child = spawn_connection(self->system(),
                                 {std::move(client), state.settings.network, std::move(*ticket), state.tls,
                                  state.settings.sasl, state.settings.login_timeout_ms,
-                                 charge_connections(state, host, 1), state.environment, state.view, self->address()});
+                                 charge_connections(state, host, 1), state.environment, state.view, self->address()},
+                                latest);
   self->monitor(child);
   state.connections.insert(std::move(child));
 }
 
-void accept_waiting(listener_actor* self) {
+void accept_waiting(listener_actor* self, const std::shared_ptr<latest_view>& latest) {
   auto& state = self->state;
   if (!state.watch)
     return;
@@ -130,7 +132,7 @@ void accept_waiting(listener_actor* self) {
       state.out_of_descriptors = false;
       break;
     }
-    accept(self, std::move(**client));
+    accept(self, std::move(**client), latest);
   }
   state.watch->wait(net::socket_event::readable);
 }
@@ -174,8 +176,9 @@ caf::behavior kafka_listener(listener_actor* self, listener_settings settings, s
   });
   self->set_exit_handler([self](caf::exit_msg&) { drain(self); });
   self->delayed_send(self, tick_interval, connection_tick{});
+  auto latest = std::make_shared<latest_view>();
   return {
-      [self](accept_ready) { accept_waiting(self); },
+      [self, latest](accept_ready) { accept_waiting(self, latest); },
       [self](open_listener) -> caf::result<std::uint16_t> {
         auto port = open(self);
         if (!port)
@@ -183,7 +186,8 @@ caf::behavior kafka_listener(listener_actor* self, listener_settings settings, s
         return *port;
       },
       [self](drain_over) { end_now(self); },
-      [self](const view_update& update) {
+      [self, latest](const view_update& update) {
+        latest->set(update.view);
         self->state.view = update.view;
         tell_all(self, update);
       },
