@@ -120,8 +120,11 @@ bool controller_state::accept_levels() {
     die({errc::wrong_format, std::move(*mismatch)});
     return false;
   }
+  std::string text;
   for (auto& [feature, level] : levels)
-    spdlog::info("controller: {} is {}", feature, level);
+    text += fmt::format("{}{} is {}", text.empty() ? "" : ", ", feature, level);
+  if (!text.empty())
+    spdlog::info("controller: {}", text);
   return true;
 }
 
