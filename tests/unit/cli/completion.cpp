@@ -43,7 +43,7 @@ struct fixture {
 CAF_TEST_FIXTURE_SCOPE(completion_tests, fixture)
 
 CAF_TEST(commands) {
-  CAF_CHECK_EQUAL(candidates({"to"}), (words{"topic"}));
+  CAF_CHECK_EQUAL(candidates({"to"}), (words{"topic", "topology"}));
   CAF_CHECK_EQUAL(candidates({"topic", "de"}), (words{"delete", "delete-records", "describe"}));
   CAF_CHECK_EQUAL(candidates({"co"}), (words{"completion", "config", "consume"}));
   CAF_CHECK_EQUAL(candidates({"nonsense"}), words{});

@@ -43,7 +43,7 @@ CAF_TEST(the page of options is what the program says) {
 
 CAF_TEST(every option is listed once) {
   auto groups = list_options();
-  CAF_REQUIRE_EQUAL(groups.size(), 8u);
+  CAF_REQUIRE_EQUAL(groups.size(), 9u);
   CAF_CHECK_EQUAL(groups[0].options.size(), troupe::config::node_option_table().size());
   CAF_CHECK_EQUAL(groups[1].options.size(), troupe::config::listener_option_table().size());
   CAF_CHECK_EQUAL(groups[2].options.size(), troupe::config::cluster_option_table().size());
@@ -51,7 +51,8 @@ CAF_TEST(every option is listed once) {
   CAF_CHECK_EQUAL(groups[4].options.size(), troupe::config::topic_entry_table().size());
   CAF_CHECK_EQUAL(groups[5].options.size(), troupe::metadata::topic_options_table().size());
   CAF_CHECK_EQUAL(groups[6].options.size(), dynamic_options());
-  CAF_CHECK_EQUAL(groups[7].options.size(), troupe::config::kafka_aliases().size());
+  CAF_CHECK_EQUAL(groups[7].name, "actor");
+  CAF_CHECK_EQUAL(groups[8].options.size(), troupe::config::kafka_aliases().size());
   for (auto& group : groups) {
     std::set<std::string> names;
     for (auto& option : group.options) {
