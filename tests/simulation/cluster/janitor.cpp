@@ -41,7 +41,8 @@ void janitor::act() {
     must_retry_ = true;
     if (random_.one_in(2))
       before_ = then_.log_start
-                + static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(committed - then_.log_start) + 1));
+                + static_cast<std::int64_t>(random_.below(
+                    static_cast<std::uint64_t>(std::max(committed, then_.log_start) - then_.log_start) + 1));
     if (random_.one_in(12))
       before_ = committed + 1'000'000;
   }

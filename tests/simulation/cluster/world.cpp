@@ -208,7 +208,7 @@ void world::settle(const char* what, std::int64_t limit_ms) {
   auto begin_ms = clock_.ms();
   for (std::uint64_t turns = 1; !report_.failed(); ++turns) {
     turn();
-    if (turns % 64 == 0 && all_done())
+    if (turns % 64 == 0 && all_done() && !(plan_.standalone && jobs_.has_job())) // acks=0 writes may be in flight
       return;
     if (clock_.ms() - begin_ms < limit_ms)
       continue;
