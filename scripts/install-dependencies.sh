@@ -19,9 +19,9 @@ packages_of() {
     libraries) echo "${libraries[@]}" ;;
     build) echo "${build[@]}" ;;
     demo) echo "${build[@]}" kcat ;;
-    test) echo "${build[@]}" kcat patch ;;
+    test) echo "${build[@]}" kcat patch openssl zsh ;;
     deb) echo "${build[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
-    clients-sample) echo "${build[@]}" kcat python3-venv nodejs npm golang-go ;;
+    clients-sample) echo "${build[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
     clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
     upgrade) echo "${build[@]}" git kcat python3-venv ;;
     lint) echo "${build[@]}" git clang-tidy-22 shellcheck python3-venv golang-go ;;
