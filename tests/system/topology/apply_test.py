@@ -1,5 +1,6 @@
 """troupe plan, apply and actor against real processes."""
 import concurrent.futures
+import fcntl
 import json
 import os
 import pathlib
@@ -7,7 +8,6 @@ import pty
 import signal
 import subprocess
 import threading
-import time
 
 import node
 import process
@@ -193,10 +193,7 @@ def grow_and_drain(site):
     process.wait_until(lambda: site.plan() == ["reassign ", "update 4", "update 5"], 30, "a plan to fill both", 0.2)
     check(site.json("plan")[0]["bytes_to_move"] > 0, "no bytes to move")
 
-    # Stopped as soon as it has printed the plan, then run in short slices until the cluster shows its first change.
-    applying = site.launch("apply", until="Changes: 3")
-    process.wait_until(lambda: run_briefly(applying) or site.replicas()[4], 60, "the reassignment to start")
-    applying.kill()
+    kill_apply_in_its_first_step(site)
     site.run("plan", "--check", code=1)
     site.run("apply")
     site.run("plan", "--check")
@@ -212,10 +209,17 @@ def grow_and_drain(site):
     check_equal((list(site.replicas()), len(site.json("cluster", "status")[0]["quorum"]["voters"])), ([1, 2, 3], 3), "brokers, voters")
 
 
-def run_briefly(running):
-    running.send_signal(signal.SIGCONT)
-    time.sleep(0.002)
-    process.pause(running.pid)
+def kill_apply_in_its_first_step(site):
+    """Its output pipe has room for the plan but not for the line that ends a step, so it cannot start the second one."""
+    room = len(site.run("plan")) + len("[1/3] reassign")
+    reader, writer = os.pipe()
+    os.write(writer, bytes(fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 1) - room))
+    applying = process.launch(site.argv("apply"), f"/proc/self/fd/{writer}", site.env, errors_path=site.folder / "apply.log")
+    process.wait_until(lambda: site.replicas()[4], 60, "the reassignment to start")
+    applying.kill()
+    check_equal(applying.wait(), -signal.SIGKILL, "how apply ended")
+    os.close(reader)
+    os.close(writer)
 
 
 @cases.case
