@@ -29,7 +29,7 @@ packages_of() {
     faults) echo "${build[@]}" gcc kcat iproute2 openssl ;;
     fuzz) echo "${build[@]}" clang-19 libclang-rt-19-dev ;;
     compat) echo "${build[@]}" dpkg-dev rapidjson-dev npm ;;
-    compare) echo "${build[@]}" default-jdk-headless maven ;;
+    compare) echo "${build[@]}" default-jdk-headless maven gnuplot-nox ;;
     profile) echo "${build[@]}" linux-perf ;;
     format) echo clang-format ;;
     *) echo "unknown job: $1 (see the head of $0)" >&2; return 2 ;;

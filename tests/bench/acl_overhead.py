@@ -14,7 +14,7 @@ import struct
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-import compare
+import loads
 import node
 import process
 import wire
@@ -46,7 +46,7 @@ def measure(system, seconds, runs):
             broker.create_topic(TOPIC_NAME)
         for _ in range(runs + 1):
             for broker, figures in results.items():
-                figures.append(compare.load(broker, "produce", TOPIC_NAME, 1, size=100, linger_ms=0, seconds=seconds, settle_ms=0))
+                figures.append(loads.load(broker, "produce", TOPIC_NAME, 1, size=100, linger_ms=0, seconds=seconds, settle_ms=0))
     for key, unit in (("mb_s", "MB/s"), ("broker_cpu_s_per_gb", "CPU s/GB")):
         without, with_acls = (statistics.median(one[key] for one in figures[1:]) for figures in results.values())
         print(f"{system}: {without:.2f} {unit} without an authorizer, {with_acls:.2f} with {ACLS} ACLs ({with_acls / without - 1:+.1%})", flush=True)

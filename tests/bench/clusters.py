@@ -4,10 +4,12 @@ import node
 import process
 
 NODES = 3
+# The files of a deleted topic go at once instead of during a later run.
+KAFKA_SETTINGS = {"log_segment_delete_delay_ms": 100, "log_initial_task_delay_ms": 100}
 
 
 class Several:
-    """`members` look like brokers; the first one's process id stands for all, the processor time is that of all."""
+    """`members` look like brokers; the first one's process id stands for all."""
 
     def __init__(self, folder, members):
         self.folder, self.members = folder, members
@@ -30,8 +32,8 @@ class Several:
     def log_text(self):
         return "".join(m.log_text() for m in self.members if not m.alive())
 
-    def cpu_seconds(self):
-        return sum(process.cpu_seconds(m.pid) for m in self.members)
+    def connect(self, deadline_s):
+        return self.members[0].connect(deadline_s)
 
     def largest_rss_mb(self):
         return max(process.rss_bytes(m.pid) for m in self.members) / 1e6
@@ -77,7 +79,7 @@ class KafkaMember(node.Kafka):
     brokers_known = range(1, NODES + 1)
 
     def __init__(self, folder, number, ports):
-        super().__init__(folder / f"n{number}", port=ports[number - 1])
+        super().__init__(folder / f"n{number}", port=ports[number - 1], settings=KAFKA_SETTINGS)
         self.number, self.ports = number, ports
 
     def properties(self):
@@ -87,7 +89,9 @@ class KafkaMember(node.Kafka):
                 "default.replication.factor": NODES, "min.insync.replicas": 2, "offsets.topic.replication.factor": NODES}
 
 
-def make(system, folder):
+def make(system, folder, nodes=NODES):
+    if nodes == 1:
+        return node.Kafka(folder, settings=KAFKA_SETTINGS) if system == "kafka" else node.Node(folder)
     if system == "troupe":
         return Several(folder, cluster.Cluster(folder, nodes=NODES).members)
     ports = set()

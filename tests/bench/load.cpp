@@ -1,7 +1,7 @@
 // One load for every broker: librdkafka on loopback, the same settings for all. Prints one JSON object a run.
 //
 //   load produce --broker B --topic T --partitions N [--producers 1] [--size 1024] [--seconds 10] [--rate MSGS_PER_S]
-//                [--linger-ms 5] [--messages N] [--settle-ms 1000] [--pid BROKER] [--idempotent]
+//                [--linger-ms 5] [--messages N] [--settle-ms 1000] [--pid BROKER] [--idempotent] [--json]
 //   load consume --broker B --topic T --partitions N --messages N [--passes 1] [--deadline-s 120] [--pid BROKER]
 //
 // With --rate the load is open: a message's latency counts from the moment at which it was due, not from the one at
@@ -11,6 +11,7 @@
 #include "tests/support/rdkafka.hpp"
 
 #include <atomic>
+#include <random>
 #include <thread>
 #include <vector>
 
@@ -40,6 +41,17 @@ void on_report(rd_kafka_t*, const rd_kafka_message_t* m, void* opaque) {
     own.latency_us.push_back(static_cast<uint32_t>(std::max<int64_t>(0, now_us() - due_us)));
 }
 
+/// Order events with varying fields, one per line.
+std::string json_events(size_t size) {
+  std::minstd_rand random;
+  std::string events;
+  while (events.size() < size)
+    events += R"({"type":"order_placed","customer":)" + std::to_string(random() % 100'000) + R"(,"sku":"item-)"
+              + std::to_string(random() % 500) + R"(","currency":"EUR","cents":)" + std::to_string(random() % 50'000)
+              + "}\n";
+  return events;
+}
+
 class producer {
 public:
   producer(const options& given, int index, int64_t start_us, tally& own)
@@ -62,6 +74,8 @@ public:
     partitions_ = given.number("partitions", 1);
     next_ = static_cast<uint64_t>(index);
     payload_.resize(given.number("size", 1024));
+    if (given.has("json"))
+      events_ = json_events(payload_.size() * json_payloads);
     uint64_t noise = 88172645463325252ULL + static_cast<uint64_t>(index);
     for (auto& byte : payload_) { // xorshift: bytes that no compression in between would shrink
       noise ^= noise << 13, noise ^= noise >> 7, noise ^= noise << 17;
@@ -101,7 +115,10 @@ public:
 
 private:
   void send(int64_t due_us, int64_t give_up_us) {
-    std::memcpy(payload_.data(), &next_, std::min(payload_.size(), sizeof next_));
+    if (events_.empty())
+      std::memcpy(payload_.data(), &next_, std::min(payload_.size(), sizeof next_));
+    else
+      events_.copy(payload_.data(), payload_.size(), next_ % json_payloads * payload_.size());
     const auto where = static_cast<int32_t>(next_++ % static_cast<uint64_t>(partitions_));
     while (rd_kafka_produce(topic_.get(), where, RD_KAFKA_MSG_F_COPY, payload_.data(), payload_.size(), nullptr, 0,
                             reinterpret_cast<void*>(static_cast<intptr_t>(due_us)))
@@ -115,6 +132,8 @@ private:
     }
   }
 
+  static constexpr size_t json_payloads = 4099; // A prime, so that no partition sees a short cycle.
+
   const options& given_;
   tally& own_;
   int64_t start_us_, partitions_ = 1;
@@ -122,6 +141,7 @@ private:
   client client_;
   topic topic_;
   std::vector<char> payload_;
+  std::string events_;
 };
 
 int produce(const options& given) {
@@ -168,12 +188,14 @@ struct received {
 
 /// One pass over the topic from its beginning.
 received read_once(const options& given, int64_t give_up_us) {
-  auto consumer = make(RD_KAFKA_CONSUMER, settings({{"bootstrap.servers", given.text("broker", "")},
-                                                    {"fetch.message.max.bytes", "4000000"},
-                                                    {"queued.max.messages.kbytes", "131072"},
-                                                    {"fetch.wait.max.ms", "100"},
-                                                    {"check.crcs", "false"},
-                                                    {"log_level", "3"}}));
+  auto consumer = make(RD_KAFKA_CONSUMER,
+                       settings({{"bootstrap.servers", given.text("broker", "")},
+                                 {"fetch.message.max.bytes", "4000000"},
+                                 {"queued.max.messages.kbytes", "1000000"},
+                                 {"queued.min.messages", "10000000"}, // A full queue pauses fetching for a second.
+                                 {"fetch.wait.max.ms", "100"},
+                                 {"check.crcs", "false"},
+                                 {"log_level", "3"}}));
   topic from{rd_kafka_topic_new(consumer.get(), given.text("topic", "load").c_str(), nullptr)};
   queue arrivals{rd_kafka_queue_new(consumer.get())};
   const auto partitions = static_cast<int32_t>(given.number("partitions", 1));

@@ -15,7 +15,7 @@ import time
 import types
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-import compare
+import loads
 import node
 import process
 import secure_node
@@ -45,7 +45,7 @@ def throughput(broker, port, records, runs):
     for run in range(runs + 1):
         topic = broker.create_topic(f"load-{run}")
         for mode, figures in results.items():
-            figures.append(compare.load(secure, mode, topic, 1, messages=records, size=1000))
+            figures.append(loads.load(secure, mode, topic, 1, messages=records, size=1000))
         with broker.connect() as connection:
             connection.delete_topic(topic)
     return {mode: [statistics.median(one[key] for one in figures[1:]) for key in ("mb_s", "broker_cpu_s_per_gb")]

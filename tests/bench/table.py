@@ -6,12 +6,13 @@ import statistics
 import subprocess
 import tempfile
 
+import chart
 import node
 
 BEGIN, END = "<!-- measured: written by `make compare` -->", "<!-- end of measured -->"
 UNITS = {"mb_s": "{} MB/s", "broker_cpu_s_per_gb": "{} CPU s/GB", "p50_ms": "p50 {} ms", "p99_ms": "p99 {} ms",
-         "bare_p50_ms": "bare 4 KiB write {} ms", "alone_p99_ms": "alone {} ms", "times": "x {}", "read_mb_s": "reader {} MB/s",
-         "stock_mb_s": "librdkafka {} MB/s", "start_ms": "{} ms", "restart_ms": "{} ms", "rss_mb": "{} MB", "cpu_percent": "{} % CPU"}
+         "bare_p50_ms": "bare 4 KiB write {} ms", "alone_p99_ms": "alone {} ms", "times": "x {}", "read_mb_s": "reads {} MB/s",
+         "write_mb_s": "{} MB/s", "sync_ms": "{} ms", "start_ms": "{} ms", "restart_ms": "{} ms", "rss_mb": "{} MB", "cpu_percent": "{} % CPU"}
 
 
 def short(value):
@@ -21,22 +22,21 @@ def short(value):
 def figure(key, values):
     """Median, and the lowest and highest run behind it."""
     text = UNITS[key].format(short(statistics.median(values)))
-    return text + (f" ({short(min(values))}–{short(max(values))})" if len(values) > 1 else "")
+    return text + (f" ({short(min(values))}–{short(max(values))})" if min(values) < max(values) else "")
 
 
 def cell(row, entry):
     if not entry:
         return ""
-    return "<br>".join(figure(k, entry["figures"][k]) for k in row.shown)
+    return "<br>".join(figure(k, entry[k]) for k in row.shown)
 
 
 def ratio(row, entries, other):
-    """Nothing where the two were measured on different machines."""
-    if "troupe" not in entries or other not in entries or entries["troupe"]["machine"] != entries[other]["machine"]:
+    if "troupe" not in entries or other not in entries:
         return ""
     parts = []
     for key in row.shown[:2]:
-        ours, theirs = (statistics.median(entries[s]["figures"][key]) for s in ("troupe", other))
+        ours, theirs = (statistics.median(entries[s][key]) for s in ("troupe", other))
         parts.append(f"{ours / theirs:.2f}" if theirs else "")
     return "<br>".join(parts)
 
@@ -58,46 +58,27 @@ def machine():
     with open("/proc/meminfo") as info:
         memory = int(info.readline().split()[1]) // 1024 // 1024
     return (f"{os.cpu_count()} cores ({model.group(1) if model else platform.machine()}), {memory} GiB of memory, "
-            f"Linux {platform.release()}, data on {disk_of(tempfile.gettempdir())}")
+            f"Linux {platform.release().split('-')[0]}, data on {disk_of(tempfile.gettempdir())}")
 
 
-def measured(entries, machines, before):
-    """The letters of a row's machines. `before` holds those of the figures that are kept."""
-    for entry in entries.values():
-        if entry["machine"] not in machines:
-            machines.append(entry["machine"])
-    return " ".join(sorted({chr(ord("A") + machines.index(e["machine"])) for e in entries.values()}
-                           | set(before.split())))
-
-
-def updated(row, entries, old, machines):
-    """The row with its new figures; a system that was not measured in this copy of the project keeps those of the page."""
-    was = next((line.split("|")[2:-1] for line in old.splitlines() if line.startswith(f"| {row.title} |")), [""] * 6)
-    systems = ("kafka", "null", "troupe")
-    cells = [cell(row, entries.get(s)) or kept.strip() for s, kept in zip(systems, was)]
-    stays = any(kept.strip() and s not in entries for s, kept in zip(systems, was))
-    return f"| {row.title} | " + " | ".join([*cells, ratio(row, entries, "kafka"), ratio(row, entries, "null"),
-                                            measured(entries, machines, was[5] if stays else "")]) + " |"
+def text(rows, results):
+    kafka = re.search(r"<kafka.version>(.*)</", (node.ROOT / "tests/bench/pom.xml").read_text()).group(1)
+    disk = {key: figure(key, [probe[key] for probe in results["disk"]]) for key in results["disk"][0]}
+    lines = [f"Machine: {results['machine']}.",
+             f"Without a broker the disk syncs {disk['write_mb_s']}, {disk['read_mb_s']} and takes {disk['sync_ms']} to sync 4 KiB.",
+             f"Apache Kafka {kafka}, librdkafka {said_by('pkg-config', '--modversion', 'rdkafka')}. "
+             f"Medians (lowest–highest) of {results['runs']} runs with `RUN_SECONDS={results['seconds']}`.", "",
+             "| Load | Kafka, not synced | Null broker | Troupe, synced | Troupe / Kafka |", "|---|---|---|---|---|"]
+    for row in rows:
+        entries = results["rows"].get(row.name, {})
+        cells = [cell(row, entries.get(system)) for system in ("kafka", "null", "troupe")]
+        lines.append("| " + " | ".join([row.title, *cells, ratio(row, entries, "kafka")]) + " |")
+    return "\n".join(lines)
 
 
 def write(path, rows, results):
-    """Rows that were not measured in this copy of the project stay as the page has them, and so do their machines."""
     before, rest = path.read_text().split(BEGIN, 1)
-    old, rest = rest.split(END, 1)
-    machines = re.findall(r"^- [A-Z]: (.*)$", old, re.M)
-    lines = []
-    for row in rows:
-        entries = results.get(row.name, {})
-        if entries:
-            lines.append(updated(row, entries, old, machines))
-        else:
-            lines += [line for line in old.splitlines() if line.startswith(f"| {row.title} |")]
-    kafka = re.search(r"<kafka.version>(.*)</", (node.ROOT / "tests/bench/pom.xml").read_text()).group(1)
-    lines = ["Client and broker share the machine:", "",
-             *(f"- {chr(ord('A') + number)}: {name}" for number, name in enumerate(machines)), "",
-             f"Apache Kafka {kafka}; load by librdkafka {said_by('pkg-config', '--modversion', 'rdkafka')}, acks=all. Medians "
-             "(lowest–highest) of up to five runs. Each ratio divides Troupe's median by the other system's.", "",
-             "| load | Kafka, not synced | null broker | Troupe, synced | Troupe / Kafka | Troupe / null | machine |",
-             "|---|---|---|---|---|---|---|", *lines]
-    path.write_text(before + BEGIN + "\n" + "\n".join(lines) + "\n" + END + rest)
-    print("\n".join(lines))
+    path.write_text(f"{before}{BEGIN}\n{text(rows, results)}\n{END}{rest.split(END, 1)[1]}")
+    chart.write(path.with_suffix(".svg"),
+                [(row.title, *(statistics.median(results["rows"][row.name][system]["mb_s"]) for system in ("kafka", "troupe")))
+                 for row in rows if "mb_s" in row.shown and "kafka" in row.systems])
