@@ -174,7 +174,7 @@ def restart_after_kill(broker, topic, options):
     broker.start()
     with broker.connect(120) as c:
         for p in range(partitions):
-            process.wait_until(lambda: c.list_offset(topic, p, -1)[0] == 0, 300, f"partition {p}")
+            process.wait_until(lambda p=p: c.list_offset(topic, p, -1)[0] == 0, 300, f"partition {p}")
     return {"restart_ms": (time.monotonic() - began) * 1000}
 
 
