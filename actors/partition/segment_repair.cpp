@@ -29,7 +29,9 @@ void segment_repair::on_corruption(const rot_found& message) {
   auto& where = message.where;
   if (!context_.environment.gate || where.end <= log().log_start() || where.end > log().flushed_end())
     return;
-  auto question = core_.found({where.from, where.end, where.size_bytes}, who_may_have_it(), context_.now_ms());
+  auto needs_whole_copy = log().transactions().is_used() && where.from < log().compacted_end();
+  auto question =
+      core_.found({where.from, where.end, where.size_bytes, needs_whole_copy}, who_may_have_it(), context_.now_ms());
   if (!question)
     return;
   rot_ = where;

@@ -51,7 +51,7 @@ repair_core::question repair_core::late(std::uint64_t round, std::int64_t now_ms
 
 std::optional<std::uint64_t> repair_core::place(std::span<const batch_extent> batches, std::uint64_t size_bytes,
                                                 const std::function<leader_epoch(offset)>& epoch_at) const {
-  if (batches.empty() || size_bytes > range_.size_bytes)
+  if (batches.empty() || size_bytes > range_.size_bytes || (range_.needs_whole_copy && size_bytes < range_.size_bytes))
     return std::nullopt;
   auto expected = batches.front().base;
   for (auto& batch : batches) {

@@ -28,6 +28,9 @@ struct lost_range {
   offset from;
   offset end; ///< behind the last record
   std::uint64_t size_bytes = 0;
+  /// Compaction may have removed aborted records here. Only the size of the whole range shows that a copy lacks them
+  /// too.
+  bool needs_whole_copy = false;
 };
 
 /// To be sent; `late` is to be called timeout_ms() from now.

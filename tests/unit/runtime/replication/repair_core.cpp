@@ -62,6 +62,13 @@ CAF_TEST(nobody to ask is a pause too) {
   CAF_CHECK(!core.found({offset{0}, offset{1}, 80}, {node_id{2}}, now));
 }
 
+CAF_TEST(a less compacted replica cannot bring back aborted records) {
+  repair_fixture f{{}, {offset{10}, offset{20}, 400, true}};
+  auto batch = repair_fixture::batch;
+  CAF_CHECK_EQUAL(f.place({batch(10, 14, 2)}, 350), -1);
+  CAF_CHECK_EQUAL(f.place({batch(10, 14, 2), batch(15, 19, 3)}, 400), 0);
+}
+
 CAF_TEST(an answer must be what was there) {
   repair_fixture f;
   auto batch = repair_fixture::batch;
