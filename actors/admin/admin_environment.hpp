@@ -44,6 +44,11 @@ private:
   std::string id_;
 };
 
+/// Who may change the cluster through the listener, subject to ACLs.
+enum class write_access : std::uint8_t { none, authenticated, authenticated_or_local };
+
+struct console_backend;
+
 struct admin_environment {
   const clock_port* clock = nullptr; ///< outlives the actors
   node_id self;
@@ -63,6 +68,8 @@ struct admin_environment {
   std::shared_ptr<const security::node_security> security{};
   std::shared_ptr<login_failure_log> failed_logins = std::make_shared<login_failure_log>();
   net::tls_context_ptr tls{}; ///< set by the listener for a new connection
+  write_access writes = write_access::none;
+  std::shared_ptr<const console_backend> console{}; ///< null until the node's actors run
 };
 
 } // namespace troupe::admin

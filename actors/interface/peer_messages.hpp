@@ -30,8 +30,9 @@ enum class peer_service : std::uint8_t {
   worker = 5,       // placed actors; from protocol 5
   transactions = 6, // markers and verifications; from metadata.version 8
   share = 7,        // share-partition state, lag and dead letters; from metadata.version 8
+  admin = 8,        // statistics for the console; from protocol 5
 };
-constexpr std::size_t peer_service_count = 8;
+constexpr std::size_t peer_service_count = 9;
 
 /// Drawn at random by each process: a restarted node is never taken for the one before.
 using peer_incarnation = named<struct peer_incarnation_tag, std::uint64_t>;

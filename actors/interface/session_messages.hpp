@@ -169,6 +169,7 @@ struct fetch_request {
   /// the client retries. May be null.
   std::function<bool()> is_memory_tight = nullptr;
   bool read_committed = false; ///< read only below the last stable offset
+  bool is_counted = true;      ///< in the partition's traffic metrics
 };
 
 struct list_offset_request {

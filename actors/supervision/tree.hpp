@@ -34,6 +34,7 @@ inline constexpr child_spec
     controller_access      {"controller_access",   &node,              restart_all, 2},
     native_listener        {"native_listener",     &node,              restart_all, 2},
       native_connection    {"native_connection",   &native_listener,   temporary,   0, dynamic},
+    admin_relay            {"admin_relay",         &node,              restart,     2},
     broker                 {"broker",              &node,              restart_all, 3, subtree},
       broker_registration  {"broker_registration", &broker,            restart_all, 0},
       disk                 {"disk",                &broker,            exit,        1},

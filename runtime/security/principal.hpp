@@ -12,6 +12,7 @@ struct principal {
   std::string name = "User:ANONYMOUS"; ///< type and name, as in an ACL
   std::string host = "127.0.0.1";      ///< the client's IP address; loopback for a native client
   bool is_internal = false;            ///< the node itself: exempt from ACLs and quotas; no login yields it
+  bool is_console = false;             ///< acts through the console, whose requests the traffic metrics leave out
 
   static principal of_user(std::string_view user, std::string host = "127.0.0.1") {
     return {std::string{user_prefix}.append(user), std::move(host), false};

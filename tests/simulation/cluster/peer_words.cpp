@@ -87,6 +87,8 @@ std::string describe(node_id from, const peer_send& what) {
     return line + "transactions";
   case peer_service::share:
     return line + "share";
+  case peer_service::admin:
+    return line + "admin";
   case peer_service::directory:
     return line + "directory";
   case peer_service::controller:
