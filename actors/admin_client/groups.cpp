@@ -1,4 +1,4 @@
-// The admin client's consumer group calls.
+// The admin client's group calls.
 #include "actors/admin_client/routing.hpp"
 #include "runtime/client/consumer_protocol.hpp"
 #include "runtime/wire/consumer_group_describe.hpp"
@@ -8,6 +8,8 @@
 #include "runtime/wire/offset_commit.hpp"
 #include "runtime/wire/offset_delete.hpp"
 #include "runtime/wire/offset_fetch.hpp"
+#include "runtime/wire/share_group.hpp"
+#include "runtime/wire/share_group_offsets.hpp"
 
 namespace troupe {
 
@@ -25,14 +27,15 @@ result<void> call_group(admin_client& admin, const std::string& group, const Req
 }
 
 /// The coordinator would change the other partitions, and its error is retriable, so it would only come at the timeout.
-template <class Topics>
-result<void> check_partitions_exist(admin_client& admin, const Topics& topics) {
+template <class Topic>
+result<void> check_partitions_exist(admin_client& admin, const std::vector<Topic>& topics,
+                                    std::string Topic::*name_of = &Topic::name) {
   for (const auto& topic : topics) {
     std::vector<partition_id> numbers;
     numbers.reserve(topic.partitions.size());
     for (const auto& partition : topic.partitions)
       numbers.emplace_back(partition.partition_index);
-    auto known = admin.describe_topic(topic.name).and_then([&](const admin_client::topic_info& all) {
+    auto known = admin.describe_topic(std::invoke(name_of, topic)).and_then([&](const admin_client::topic_info& all) {
       return all.only(numbers);
     });
     if (!known)
@@ -49,8 +52,11 @@ admin_client::group_member to_group_member(const wire::describe_groups_response:
   return member;
 }
 
-admin_client::group_member to_group_member(const wire::consumer_group_describe_response::described_member& from) {
-  admin_client::group_member member{from.member_id, from.instance_id, from.client_id, from.client_host, {}};
+template <class Member>
+admin_client::group_member to_group_member(const Member& from) {
+  admin_client::group_member member{from.member_id, {}, from.client_id, from.client_host, {}};
+  if constexpr (requires { from.instance_id; })
+    member.instance_id = from.instance_id;
   for (const auto& topic : from.assignment.topic_partitions)
     for (auto partition : topic.partitions)
       member.assignment[topic.topic_name].emplace_back(partition);
@@ -59,7 +65,7 @@ admin_client::group_member to_group_member(const wire::consumer_group_describe_r
 
 template <class Response, class Request>
 result<admin_client::group_info> describe_group_with(admin_client& admin, const std::string& group) {
-  typename Response::described_group found;
+  typename decltype(Response::groups)::value_type found;
   auto take = [&](const Response& response) {
     return only_entry_error(response.groups).and_then([&] {
       found = response.groups.front();
@@ -67,18 +73,31 @@ result<admin_client::group_info> describe_group_with(admin_client& admin, const 
       return is_unknown ? retriable_result(wire::number(wire::error_code::group_id_not_found)) : result<void>{};
     });
   };
-  auto coordinator =
-      admin_routing{admin}.to_coordinator<Response>(coordinator_type::group, group, Request{{group}}, take);
+  Request request;
+  auto& [names, with_operations] = request;
+  names = {group};
+  auto coordinator = admin_routing{admin}.to_coordinator<Response>(coordinator_type::group, group, request, take);
   if (!coordinator)
     return fail(std::move(coordinator));
   std::vector<admin_client::group_member> members;
   for (const auto& member : found.members)
     members.push_back(to_group_member(member));
-  if constexpr (Request::api == wire::api_key::describe_groups)
+  if constexpr (Request::api == wire::api_key::describe_groups) {
     return admin_client::group_info{
         {group, found.group_state, found.protocol_type}, found.protocol_data, *coordinator, members};
-  else
-    return admin_client::group_info{{group, found.group_state, "consumer"}, found.assignor_name, *coordinator, members};
+  } else {
+    const auto* type = Request::api == wire::api_key::share_group_describe ? "share" : "consumer";
+    return admin_client::group_info{{group, found.group_state, type, type}, found.assignor_name, *coordinator, members};
+  }
+}
+
+/// Keeps the broker's message, which tells a missing group from one of another type.
+template <class Response>
+result<void> share_change_result(const Response& response) {
+  auto outcome = retriable_result(response.error_code, response.error_message);
+  if (!outcome && outcome.error() == errc::not_found)
+    outcome.error().detail = response.error_message.value_or("there is no such share group");
+  return outcome;
 }
 
 } // namespace
@@ -87,7 +106,8 @@ result<std::vector<admin_client::group_listing>> admin_client::list_groups() {
   std::map<std::string, group_listing> found;
   auto take = [&](std::int32_t, const wire::list_groups_response& response) -> result<void> {
     for (const auto& group : response.groups)
-      found[group.group_id] = {group.group_id, group.group_state, group.protocol_type};
+      found[group.group_id] = {group.group_id, group.group_state, group.protocol_type,
+                               group.group_type.empty() ? "classic" : group.group_type};
     return {};
   };
   return admin_routing{*this}.to_all_brokers<wire::list_groups_response>(wire::list_groups_request{}, take).map([&] {
@@ -96,12 +116,14 @@ result<std::vector<admin_client::group_listing>> admin_client::list_groups() {
 }
 
 result<admin_client::group_info> admin_client::describe_group(const std::string& group) {
-  auto classic = describe_group_with<wire::describe_groups_response, wire::describe_groups_request>(*this, group);
-  if (classic || classic.error() != errc::not_found)
-    return classic;
-  auto consumer =
-      describe_group_with<wire::consumer_group_describe_response, wire::consumer_group_describe_request>(*this, group);
-  return !consumer && consumer.error() == errc::unsupported_version ? classic : consumer;
+  auto found = describe_group_with<wire::describe_groups_response, wire::describe_groups_request>(*this, group);
+  for (auto* describe :
+       {&describe_group_with<wire::consumer_group_describe_response, wire::consumer_group_describe_request>,
+        &describe_group_with<wire::share_group_describe_response, wire::share_group_describe_request>})
+    if (!found && found.error() == errc::not_found)
+      if (auto other = describe(*this, group); other || other.error() != errc::unsupported_version)
+        found = std::move(other);
+  return found;
 }
 
 result<void> admin_client::delete_group(const std::string& group) {
@@ -155,6 +177,49 @@ result<void> admin_client::delete_offsets(const std::string& group, const partit
         return response.error_code != 0 ? retriable_result(response.error_code)
                                         : first_partition_error(response.topics);
       });
+}
+
+result<admin_client::share_positions> admin_client::share_offsets(const std::string& group) {
+  using response_type = wire::describe_share_group_offsets_response;
+  share_positions found;
+  auto take = [&](const response_type& response) -> result<void> {
+    if (auto described = only_entry_error(response.groups); !described)
+      return described.error() == errc::not_found ? result<void>{} : described;
+    for (const auto& topic : response.groups.front().topics)
+      for (const auto& one : topic.partitions)
+        found[topic.topic_name][partition_id{one.partition_index}] = {offset{one.start_offset}, one.lag};
+    return first_partition_error(response.groups.front().topics);
+  };
+  const wire::describe_share_group_offsets_request request{{{group, std::nullopt}}};
+  return call_group<response_type>(*this, group, request, take).map([&] { return std::move(found); });
+}
+
+result<void> admin_client::alter_share_offsets(const std::string& group, const topic_offsets& starts) {
+  wire::alter_share_group_offsets_request request{group, {}};
+  for (const auto& [topic, partitions] : starts) {
+    request.topics.push_back({topic, {}});
+    for (auto [partition, start] : partitions)
+      request.topics.back().partitions.push_back({partition.value(), start.value()});
+  }
+  if (auto known = check_partitions_exist(*this, request.topics, &wire::new_share_topic_offsets::topic_name); !known)
+    return known;
+  auto take = [](const wire::alter_share_group_offsets_response& response) {
+    return share_change_result(response).and_then([&] { return first_partition_error(response.responses); });
+  };
+  return call_group<wire::alter_share_group_offsets_response>(*this, group, request, take);
+}
+
+result<void> admin_client::delete_share_offsets(const std::string& group, const std::vector<std::string>& topics) {
+  wire::delete_share_group_offsets_request request{group, {}};
+  for (const auto& topic : topics)
+    request.topics.push_back({topic});
+  auto take = [](const wire::delete_share_group_offsets_response& response) -> result<void> {
+    for (const auto& topic : response.responses)
+      if (topic.error_code != 0)
+        return kafka_result(topic.error_code, topic.error_message).map_error(error_about("topic", topic.topic_name));
+    return share_change_result(response);
+  };
+  return call_group<wire::delete_share_group_offsets_response>(*this, group, request, take);
 }
 
 } // namespace troupe

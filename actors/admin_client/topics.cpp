@@ -51,12 +51,14 @@ to_config_entry(const wire::describe_configs_response::describe_configs_resource
                 const admin_client::resource& of) {
   using enum admin_client::config_source;
   auto own = of.type == admin_client::resource_type::topic ? topic : of.name.empty() ? cluster : broker;
+  if (of.type == admin_client::resource_type::group)
+    own = group;
   auto source = static_cast<admin_client::config_source>(from.config_source);
   auto below =
       std::ranges::find_if(from.synonyms, [own](auto& one) { return one.source != static_cast<std::int8_t>(own); });
   return {from.name,
           from.value,
-          source < unknown || source > built_in ? unknown : source,
+          source != own && (source < unknown || source > built_in) ? unknown : source,
           below == from.synonyms.end() ? std::nullopt : below->value,
           from.read_only,
           from.documentation};
@@ -192,7 +194,10 @@ result<std::vector<admin_client::config_entry>> admin_client::describe_configs(c
   };
   return retry([&] { return call_broker<wire::describe_configs_response>(broker_for(of), request).and_then(take); })
       .map([&] { return std::move(entries); })
-      .map_error(error_about(of.type == resource_type::topic ? "topic" : "broker", of.name));
+      .map_error(error_about(of.type == resource_type::topic   ? "topic"
+                             : of.type == resource_type::group ? "group"
+                                                               : "broker",
+                             of.name));
 }
 
 result<admin_client::outcome> admin_client::alter_configs(const resource& of, const config_changes& changes,

@@ -112,12 +112,12 @@ public:
 
   // --- configs ---
 
-  enum class resource_type : std::int8_t { topic = 2, broker = 4 };
+  enum class resource_type : std::int8_t { topic = 2, broker = 4, group = 32 };
   struct resource {
     resource_type type = resource_type::topic;
     std::string name{}; ///< for a broker its id, or empty for the default of all brokers
   };
-  enum class config_source : std::int8_t { unknown, topic, broker, cluster, file, built_in };
+  enum class config_source : std::int8_t { unknown, topic, broker, cluster, file, built_in, group = 8 };
   struct config_entry {
     std::string name;
     std::optional<std::string> value; ///< none if it is unset or sensitive
@@ -150,12 +150,15 @@ public:
   /// Deletes the records before the given offsets for good.
   result<std::vector<deleted_records>> delete_records(const std::string& topic, const partition_offsets& before);
 
-  // --- consumer groups ---
+  // --- groups of every type ---
 
   struct group_listing {
     std::string name;
     std::string state; ///< "Stable", "Empty", ...
     std::string protocol_type;
+    std::string type = "classic"; ///< or "consumer" (KIP-848) or "share"
+
+    bool is_share() const { return type == "share"; }
   };
   struct group_member {
     std::string member_id;
@@ -175,12 +178,30 @@ public:
   result<group_info> describe_group(const std::string& group);
   /// Fails while the group has members.
   result<void> delete_group(const std::string& group);
+
+  // --- offsets of classic and consumer groups ---
+
   /// Empty for an unknown group.
   result<topic_offsets> committed_offsets(const std::string& group);
   /// Fails while the group has members.
   result<void> commit_offsets(const std::string& group, const topic_offsets& offsets);
   /// Fails while a member subscribes to one of the topics.
   result<void> delete_offsets(const std::string& group, const partitions_by_topic& partitions);
+
+  // --- offsets of share groups ---
+
+  struct share_position {
+    offset start = no_offset; ///< of the oldest unfinished record; no_offset before the first fetch
+    std::int64_t lag = -1;    ///< unfinished records; -1: unknown
+  };
+  using share_positions = std::map<std::string, std::map<partition_id, share_position>>;
+
+  /// Empty for an unknown group.
+  result<share_positions> share_offsets(const std::string& group);
+  /// Also forgets the partitions' acknowledgements, and creates a missing group. Fails while the group has members.
+  result<void> alter_share_offsets(const std::string& group, const topic_offsets& starts);
+  /// Fails while the group has members.
+  result<void> delete_share_offsets(const std::string& group, const std::vector<std::string>& topics);
 
   // --- transactions ---
 
