@@ -31,6 +31,7 @@ struct send_queue;
 
 using metadata::actor_definition;
 using metadata::actor_guarantee;
+using metadata::actor_mode;
 using metadata::actor_placement;
 using metadata::actor_restart;
 using worker::instance_state;
@@ -58,7 +59,22 @@ struct subscription {
   client::consumer_options fetching{};
 };
 
-/// A running consumer or actor. It stops when the last copy of its handle is destroyed.
+struct queue_subscription {
+  std::string group{}; ///< a share group
+  std::vector<std::string> topics{};
+  std::int64_t workers = 1; ///< in this process; each has its own handler and thread
+  /// Takes the records that are rejected or reach the delivery limit. Empty: as the group is configured, which by
+  /// default discards them. Apache Kafka 4.3 lacks this.
+  std::string dead_letter_topic{};
+  std::int64_t max_attempts = 0;  ///< the delivery limit; 0: as the group is configured, by default 5
+  bool from_beginning = true;     ///< false: as the group is configured, by default at the end of a new topic
+  std::int64_t max_restarts = -1; ///< of a handler, in a row, before the job fails; -1: no limit
+  std::int64_t handler_timeout_ms = 30'000;
+  /// Further configs to set on the group, such as share.delivery.backoff.ms.
+  std::map<std::string, std::string> group_configs{};
+};
+
+/// A running consumer, actor or set of queue workers. It stops when the last copy of its handle is destroyed.
 class [[nodiscard]] job {
 public:
   /// Waits until the job ends: by until_end, context::stop(), stop() or a failure. After timed_out it still runs.
@@ -93,6 +109,9 @@ public:
 
   /// Starts a consumer with one handler for all of its partitions. It can share its group with any Kafka client.
   job consume(subscription what, handler_type handler) const;
+  /// Starts queue workers, which share the records with all other members of the group. A handler that returns accepts
+  /// its record, and one that fails releases it. The job ends when one of its workers stops or fails.
+  job work(queue_subscription what, handler_type handler) const;
   /// Runs an actor in this process, with stores and one instance per partition. Processes that run the same name share
   /// the instances. The job ends when one of its instances stops or fails. `type`, `nodes` and `principal` are not
   /// used.

@@ -83,7 +83,7 @@ public:
     send(topic, {.key = encoded(key), .value = encoded(value)});
   }
 
-  /// The store with this name, which must not contain '/'. Not available in cluster::consume().
+  /// The store with this name, which must not contain '/'. Not available in cluster::consume() or a queue.
   template <class Key, class Value>
   key_value_store<Key, Value>& store(std::string_view name) {
     using typed = key_value_store<Key, Value>;
@@ -102,7 +102,7 @@ public:
 
   /// The actor's name, or the consumer's group.
   const std::string& name() const;
-  /// The partition that this instance reads of each input; 0 if there is only one instance.
+  /// The partition that this instance reads of each input; 0 if there is only one instance. In a queue, its number.
   std::int32_t instance() const;
   bool is_exactly_once() const;
   const std::vector<std::string>& outputs() const;
@@ -119,6 +119,13 @@ public:
   /// Commits and ends the job after this call. In a placed actor, it stops this instance until it is restarted or
   /// moved.
   void stop();
+
+  /// In a queue: when this call returns, its record is delivered again instead of accepted, up to the delivery limit.
+  void release();
+  /// In a queue: when this call returns, its record fails for good and goes to the dead-letter topic, if there is one.
+  void reject();
+  /// Gives this call another handler_timeout_ms from now. A queue worker renews the record's lock for that long.
+  void renew();
 
 private:
   std::shared_ptr<void>& store_slot(std::string_view name, const std::type_info& type);

@@ -37,6 +37,8 @@ public:
   std::int64_t offset() const noexcept { return offset_; }
   /// Milliseconds since 1970.
   std::int64_t timestamp() const noexcept { return timestamp_; }
+  /// In a queue, how often the record has been delivered, including this time. Otherwise 0.
+  std::int32_t delivery_count() const noexcept { return delivery_count_; }
 
   /// False for Kafka's null, which key() and value() return as empty text.
   bool has_key() const noexcept { return record_.key.has_value(); }
@@ -70,6 +72,7 @@ private:
   std::int64_t offset_ = 0;
   std::int64_t timestamp_ = 0;
   record::record_view record_;
+  std::int32_t delivery_count_ = 0;
 };
 
 } // namespace troupe

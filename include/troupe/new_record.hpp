@@ -52,6 +52,8 @@ struct delivery {
   error what{}; ///< errc::none: written
   /// Of a failure: the records may be in the topic nevertheless, because an answer was lost. False: they are not.
   bool may_be_written = false;
+  /// Of a failure: the broker has rejected another record of the same batch, and these can be sent again.
+  bool is_collateral = false;
 
   bool is_written() const noexcept { return what.code == errc::none; }
 };

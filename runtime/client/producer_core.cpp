@@ -425,9 +425,10 @@ void producer_core::settle(partition_id of, batch_outcome& outcome) {
         what.timestamp = outcome.append_time != no_timestamp ? outcome.append_time : run.timestamp;
       if (what.is_written() && outcome.base != no_offset)
         what.base_offset = outcome.base + static_cast<std::int64_t>(first);
+      what.is_collateral = !blamed && !outcome.refused.empty();
       if (blamed)
         what.what.detail = refused->why;
-      else if (!outcome.refused.empty())
+      else if (what.is_collateral)
         what.what.detail = "another record in the same batch was rejected";
       reports_.push_back({run.sender, std::move(what)});
       first = stop;

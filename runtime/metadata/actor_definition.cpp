@@ -1,5 +1,6 @@
 #include "runtime/metadata/actor_definition.hpp"
 
+#include "runtime/metadata/group_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
@@ -30,6 +31,9 @@ constexpr std::array actor_option_rows{
     actor_text("type", "The type name under which a program registers the actor, or a built-in type."),
     actor_text("inputs", "The topics to consume. An actor without inputs has one instance.", option_type::list),
     actor_text("outputs", "The topics that the actor produces to.", option_type::list),
+    actor_choice("mode", "stream,queue",
+                 "A stream is handled in order, by partition. In a queue, the instances share the records."),
+    actor_number("instances", "1", 1, 1'000, "The number of a queue's workers in the whole cluster."),
     actor_choice("placement", "spread,with-leader,singleton",
                  "One instance per partition, evenly spread or beside its leader; or one instance for all partitions."),
     actor_text("nodes", "Names of the nodes that may run the actor; by default all that have its type.",
@@ -60,9 +64,9 @@ void visit_actor_members(Actor& a, Visitor visit) {
     static_assert(sizeof...(members) == actor_option_rows.size());
     std::size_t row = 0;
     (visit(actor_option_rows[row++], members), ...);
-  }(a.type, a.inputs, a.outputs, a.placement, a.nodes, a.guarantee, a.restart, a.max_restarts, a.restart_backoff_ms,
-    a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.handler_timeout_ms, a.commit_interval_ms,
-    a.store_max_bytes, a.principal, a.paused, a.restart_epoch);
+  }(a.type, a.inputs, a.outputs, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart, a.max_restarts,
+    a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.handler_timeout_ms,
+    a.commit_interval_ms, a.store_max_bytes, a.principal, a.paused, a.restart_epoch);
 }
 
 template <class T>
@@ -107,12 +111,31 @@ result<void> check_actor_topics(const std::string& key, const std::vector<std::s
   return {};
 }
 
+result<void> check_actor_mode(const actor_definition& actor) {
+  if (!actor.is_queue() && actor.instances != 1)
+    return fail(errc::invalid_config, "instances requires mode = \"queue\"; a stream has one instance per partition");
+  if (!actor.is_queue())
+    return {};
+  if (actor.inputs.empty())
+    return fail(errc::invalid_config, "mode queue requires an input topic");
+  if (actor.guarantee != actor_guarantee::at_least_once)
+    return fail(errc::invalid_config, "guarantee must be at-least-once in a queue");
+  if (actor.placement != actor_placement::spread)
+    return fail(errc::invalid_config, "placement must be spread in a queue; use instances and nodes");
+  const auto& limit = *find_group_option("share.delivery.count.limit");
+  if (actor.max_attempts < limit.least || actor.max_attempts > limit.most)
+    return fail(errc::invalid_config, "max.attempts must be " + allowed_values(limit) + " in a queue");
+  return {};
+}
+
 result<void> check_actor(const actor_definition& actor) {
   if (actor.name.size() > actor_name_max_bytes || check_topic_name(actor.name).code != errc::none)
     return fail(errc::invalid_config,
                 "name must have 1 to " + std::to_string(actor_name_max_bytes) + " letters, digits, '.', '_' or '-'");
   if (actor.type.empty())
     return fail(errc::invalid_config, "type is missing");
+  if (auto valid = check_actor_mode(actor); !valid)
+    return valid;
   if (actor.inputs.empty() && actor.placement == actor_placement::with_leader)
     return fail(errc::invalid_config, "placement with-leader requires an input topic");
   if (!actor.principal.empty() && (!actor.principal.starts_with("User:") || actor.principal == "User:"))

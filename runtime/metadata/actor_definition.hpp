@@ -21,6 +21,7 @@ constexpr std::size_t actor_definition_max_bytes = 32'000;
 enum class actor_placement : std::uint8_t { spread, with_leader, singleton };
 enum class actor_guarantee : std::uint8_t { at_least_once, exactly_once };
 enum class actor_restart : std::uint8_t { always, never };
+enum class actor_mode : std::uint8_t { stream, queue };
 
 using actor_configs = std::map<std::string, std::string, std::less<>>;
 
@@ -48,6 +49,11 @@ struct actor_definition {
   // Set by `troupe actor`, never by a topology file.
   bool paused = false;
   std::int64_t restart_epoch = 0; ///< a change restarts every instance
+
+  actor_mode mode = actor_mode::stream;
+  std::int64_t instances = 1; ///< of a queue, in the whole cluster
+
+  bool is_queue() const noexcept { return mode == actor_mode::queue; }
 
   friend bool operator==(const actor_definition&, const actor_definition&) = default;
 };
