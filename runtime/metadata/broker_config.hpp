@@ -30,12 +30,13 @@ error unknown_broker_option(std::string_view name, bool with_hint = true, std::s
 
 /// Where a value comes from, the strongest first.
 enum class config_source : std::uint8_t {
-  topic,       // set for this topic
-  one_broker,  // set for this broker while it runs
-  all_brokers, // set for every broker while it runs
-  node,        // set in the node's own configuration
-  built_in,    // Kafka's default
-  group,       // set for this group; as strong as `topic`
+  topic,          // set for this topic
+  one_broker,     // set for this broker while it runs
+  all_brokers,    // set for every broker while it runs
+  node,           // set in the node's own configuration
+  built_in,       // Kafka's default
+  group,          // set for this group; as strong as `topic`
+  client_metrics, // set for this subscription
 };
 
 /// A value that an option has or would have if all before it were taken away.

@@ -249,7 +249,7 @@ struct create_partitions_reply {
 };
 
 /// What has options; the numbers are Kafka's, except for actor.
-enum class resource_kind : std::int8_t { topic = 2, broker = 4, group = 32, actor = 64 };
+enum class resource_kind : std::int8_t { topic = 2, broker = 4, client_metrics = 16, group = 32, actor = 64 };
 enum class config_operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 
 struct config_change {

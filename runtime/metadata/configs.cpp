@@ -1,6 +1,7 @@
 // The commands that concern options (KIP-133, KIP-226, KIP-339). What is wrong with one topic or broker does
 // not touch the others of its request; of one topic or broker, all changes are made or none.
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/metadata/client_metrics_config.hpp"
 #include "runtime/metadata/controller_core.hpp"
 #include "runtime/metadata/group_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -187,6 +188,27 @@ error controller_core::alter_group(const altered_resource& wanted, decision& int
   return {};
 }
 
+error controller_core::alter_client_metrics(const altered_resource& wanted, decision& into) {
+  if (tentative_->level() < metadata_level::large_batches)
+    return {errc::invalid_request, "client metrics require metadata.version 8: " + std::string{finalize_upgrade_hint}};
+  auto effective = describe_client_metrics(*tentative_, wanted.name);
+  if (!effective)
+    return std::move(effective).error();
+  const auto* known = tentative_->client_metrics().find(wanted.name);
+  const option_owner owner{known ? *known : config_overrides{}, std::move(*effective), find_client_metrics_option,
+                           unknown_client_metrics_option, false};
+  auto after = changed(owner, wanted);
+  if (auto valid = after.and_then(validate_client_metrics); !valid)
+    return std::move(valid).error();
+  if (*after == owner.current)
+    return {};
+  if (!known && tentative_->client_metrics().size() >= client_metrics_subscriptions_max)
+    return {errc::policy_violation, "a cluster can have at most " + std::to_string(client_metrics_subscriptions_max)
+                                        + " client metrics subscriptions"};
+  draft(into, {client_metrics_record{wanted.name, {after->begin(), after->end()}}});
+  return {};
+}
+
 error controller_core::alter_broker(const altered_resource& wanted, decision& into) {
   auto node = broker_of(*tentative_, wanted.name);
   if (!node)
@@ -239,6 +261,8 @@ error controller_core::alter_actor(const altered_resource& wanted, decision& int
 
 error controller_core::alter_one(const altered_resource& wanted, decision& into) {
   switch (wanted.kind) {
+  case resource_kind::client_metrics:
+    return alter_client_metrics(wanted, into);
   case resource_kind::group:
     return alter_group(wanted, into);
   case resource_kind::topic:
@@ -248,8 +272,9 @@ error controller_core::alter_one(const altered_resource& wanted, decision& into)
   case resource_kind::actor:
     return alter_actor(wanted, into);
   }
-  return {errc::invalid_request, "resource type " + std::to_string(static_cast<int>(wanted.kind))
-                                     + " is not supported: use topic (2), broker (4) or group (32)"};
+  return {errc::invalid_request,
+          "resource type " + std::to_string(static_cast<int>(wanted.kind))
+              + " is not supported: use topic (2), broker (4), client metrics (16) or group (32)"};
 }
 
 decision controller_core::on(const alter_configs& what) {

@@ -144,6 +144,7 @@ private:
   error alter_topic(const altered_resource& wanted, decision& into);
   error alter_actor(const altered_resource& wanted, decision& into);
   error alter_broker(const altered_resource& wanted, decision& into);
+  error alter_client_metrics(const altered_resource& wanted, decision& into);
   error alter_group(const altered_resource& wanted, decision& into);
   void note(const record& committed, metadata_version version);
   void count_hint(const error& what);

@@ -103,11 +103,13 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
     auto* by_name = b.find_topic(t.name);
     same = same && by_id && by_name && *by_id == t && by_id == by_name;
   });
-  same = same && a.group_configs_.size() == b.group_configs_.size();
-  a.group_configs_.for_each([&](const std::string& group, const config_overrides& configs) {
-    const auto* other = b.group_configs_.find(group);
-    same = same && other && *other == configs;
-  });
+  for (auto table : {&metadata_image::group_configs_, &metadata_image::client_metrics_}) {
+    same = same && (a.*table).size() == (b.*table).size();
+    (a.*table).for_each([&](const std::string& name, const config_overrides& configs) {
+      const auto* other = (b.*table).find(name);
+      same = same && other && *other == configs;
+    });
+  }
   a.for_each_broker([&](const broker& one) {
     auto* other = b.find_broker(one.node);
     same = same && other && *other == one;
@@ -256,11 +258,20 @@ public:
     configs.erase(r.key);
     if (r.value)
       configs.emplace(r.key, *r.value);
-    persistent_map<std::string, config_overrides>::editor groups{image_->group_configs_};
+    return store(image_->group_configs_, r.group, std::move(configs));
+  }
+
+  result<void> on(const client_metrics_record& r) {
+    return store(image_->client_metrics_, r.name, config_overrides(r.configs.begin(), r.configs.end()));
+  }
+
+  result<void> store(persistent_map<std::string, config_overrides>& table, const std::string& name,
+                     config_overrides configs) {
+    persistent_map<std::string, config_overrides>::editor entries{table};
     if (configs.empty())
-      groups.erase(r.group);
+      entries.erase(name);
     else
-      groups.set(r.group, std::move(configs));
+      entries.set(name, std::move(configs));
     delta_.cluster = true;
     return {};
   }
@@ -392,6 +403,9 @@ bytes encode_snapshot(const metadata_image& image) {
   image.group_configs().for_each([&records](const std::string& group, const config_overrides& configs) {
     for (const auto& [key, value] : configs)
       records.push_back(group_config_record{group, key, value});
+  });
+  image.client_metrics().for_each([&records](const std::string& name, const config_overrides& configs) {
+    records.push_back(client_metrics_record{name, {configs.begin(), configs.end()}});
   });
   image.for_each_broker_config([&](node_id node, const config_overrides& configs) {
     for (auto& [key, value] : configs)

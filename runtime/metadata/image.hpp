@@ -107,6 +107,8 @@ public:
   const broker* find_broker(node_id id) const;
   /// What is set for groups, by group id (group_config.hpp). No entry is empty.
   const persistent_map<std::string, config_overrides>& group_configs() const { return group_configs_; }
+  /// Client metrics subscriptions by name (client_metrics_config.hpp). No entry is empty.
+  const persistent_map<std::string, config_overrides>& client_metrics() const { return client_metrics_; }
   /// What is set for that broker, or for every_broker; nothing as a rule.
   const config_overrides& broker_configs(node_id id) const;
   broker_overrides overrides_of(node_id id) const { return {broker_configs(id), broker_configs(every_broker)}; }
@@ -152,6 +154,7 @@ private:
   persistent_map<topic_id, topic_ptr> topics_;
   persistent_map<std::string, topic_ptr> by_name_;
   persistent_map<std::string, config_overrides> group_configs_;
+  persistent_map<std::string, config_overrides> client_metrics_;
   persistent_map<std::string, topic_id> lookalikes_;
   std::shared_ptr<const security_image> security_; // null until the first such record
   std::size_t partition_count_ = 0;

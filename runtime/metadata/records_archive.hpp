@@ -89,6 +89,11 @@ void serialize(Archive& archive, broker_config_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, client_metrics_record& r, unsigned version) {
+  fields<client_metrics_record>(archive, version, r.name, r.configs);
+}
+
+template <class Archive>
 void serialize(Archive& archive, group_config_record& r, unsigned version) {
   fields<group_config_record>(archive, version, r.group, r.key, r.value);
 }
@@ -165,6 +170,7 @@ TROUPE_ARCHIVED_CLASS(remove_topic_record, 1)
 TROUPE_ARCHIVED_CLASS(topic_config_record, 1)
 TROUPE_ARCHIVED_CLASS(producer_ids_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_config_record, 1)
+TROUPE_ARCHIVED_CLASS(client_metrics_record, 1)
 TROUPE_ARCHIVED_CLASS(group_config_record, 1)
 TROUPE_ARCHIVED_CLASS(shut_down_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)

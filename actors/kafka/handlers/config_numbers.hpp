@@ -17,6 +17,8 @@ constexpr std::int8_t number_of(metadata::config_source source) {
     return 3;
   case metadata::config_source::node:
     return 4;
+  case metadata::config_source::client_metrics:
+    return 7;
   case metadata::config_source::group:
     return 8;
   case metadata::config_source::built_in:

@@ -4,6 +4,7 @@
 #include "actors/kafka/handlers/config_numbers.hpp"
 #include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/metadata/client_metrics_config.hpp"
 #include "runtime/metadata/group_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/alter_configs.hpp"
@@ -61,6 +62,8 @@ described describe_node(const operation_context& context, const std::string& nam
 
 described describe_resource(const operation_context& context, std::int8_t type, const std::string& name) {
   switch (static_cast<resource_kind>(type)) {
+  case resource_kind::client_metrics:
+    return metadata::describe_client_metrics(*context.view.image, name);
   case resource_kind::group:
     return metadata::describe_group_configs(*context.view.image, name, context.environment.options->defaults.node());
   case resource_kind::topic:
@@ -71,7 +74,8 @@ described describe_resource(const operation_context& context, std::int8_t type, 
     return {};
   }
   return fail(errc::invalid_request,
-              "resource type " + std::to_string(type) + " is not supported: use topic (2), broker (4) or group (32)");
+              "resource type " + std::to_string(type)
+                  + " is not supported: use topic (2), broker (4), client metrics (16) or group (32)");
 }
 
 wire::describe_configs_response::describe_configs_resource_result told(const metadata::effective_config& config,
@@ -231,7 +235,7 @@ result<operation_ptr> handle_incremental_alter_configs(const operation_context& 
   return begin<alter_operation<request, wire::incremental_alter_configs_response>, request>(context, header, body);
 }
 
-// Version 0 asks for client metrics, which there are none of here.
+// Version 0 asks for client metrics only.
 result<operation_ptr> handle_list_config_resources(const operation_context& context, const wire::request_header& header,
                                                    const bytes& body) {
   auto request = wire::decode<wire::list_config_resources_request>(body, header.version);
@@ -253,6 +257,9 @@ result<operation_ptr> handle_list_config_resources(const operation_context& cont
   auto add = [&](resource_kind kind, std::string name) {
     response.config_resources.push_back({std::move(name), static_cast<std::int8_t>(kind)});
   };
+  if (header.version == 0 || wanted(resource_kind::client_metrics))
+    context.view.image->client_metrics().for_each(
+        [&](const std::string& name, auto&) { add(resource_kind::client_metrics, name); });
   if (wanted(resource_kind::group))
     context.view.image->group_configs().for_each([&](const std::string& id, auto&) { add(resource_kind::group, id); });
   if (wanted(resource_kind::topic))

@@ -230,6 +230,32 @@ CAF_TEST(what is named again and again is described once) {
   CAF_CHECK_EQUAL(response.results[2].resource_name, "unknown");
 }
 
+CAF_TEST(client metrics subscriptions are validated and stored and listed) {
+  auto put = [&](const char* key, const char* to) { return alter(client_metrics_resource, "s", key, set, to); };
+  auto count = [&](api_version at) {
+    list_config_resources_request request;
+    request.resource_types.assign(static_cast<std::size_t>(at), client_metrics_resource);
+    return call<list_config_resources_response>(request, at).config_resources.size();
+  };
+  CAF_CHECK(put("metrics", "*") == error_code::invalid_request && message.find("metadata.version 8") != message.npos);
+  CAF_REQUIRE(
+      core.replay(std::vector<metadata::record>{metadata::feature_level_record{"metadata.version", 8}}, ++version));
+  CAF_CHECK(put("interval", "100") == error_code::invalid_request);
+  CAF_CHECK(put("interval.ms", "99") == error_code::invalid_request);
+  CAF_CHECK(put("interval.ms", "soon") == error_code::invalid_config);
+  for (const auto* pattern : {"client_id", "client_id=", "client_id=a=b", "name=a", "client_id=a,client_source_port=("})
+    CAF_CHECK(put("match", pattern) == error_code::invalid_config);
+  CAF_CHECK(alter(client_metrics_resource, "", "metrics", set, "*") == error_code::invalid_request);
+  CAF_CHECK_EQUAL(count(1), 0u);
+  CAF_CHECK(put("match", "client_id = a.*") == error_code::none);
+  CAF_CHECK(alter(client_metrics_resource, "s", "match", append, "client_source_port=1") == error_code::none);
+  CAF_CHECK_EQUAL(value(client_metrics_resource, "s", "match"), "client_id = a.*,client_source_port=1 from 7");
+  CAF_CHECK_EQUAL(value(client_metrics_resource, "s", "interval.ms"), "300000 from 5");
+  CAF_CHECK(count(0) == 1 && count(1) == 1);
+  CAF_CHECK(alter(client_metrics_resource, "s", "match", remove_it, {}) == error_code::none);
+  CAF_CHECK_EQUAL(count(0), 0u);
+}
+
 CAF_TEST(a broker lists its times in hours and minutes) {
   CAF_CHECK_EQUAL(value(broker, "1", "log.retention.hours"), "168 from 5");
   CAF_CHECK_EQUAL(value(broker, "1", "log.retention.minutes"), "null from 5");

@@ -102,4 +102,16 @@ CAF_TEST(the consumer protocol and group configs wait for the new level) {
   CAF_CHECK(*decode_snapshot(encode_snapshot(image()).view()).value() == image());
 }
 
+CAF_TEST(a snapshot keeps client metrics subscriptions) {
+  finalize();
+  alter_configs subscribe;
+  auto& subscription = subscribe.resources.emplace_back();
+  subscription.kind = resource_kind::client_metrics;
+  subscription.name = "all";
+  subscription.changes.push_back({"metrics", config_operation::set, "*"});
+  CAF_CHECK(run<alter_configs_reply>(subscribe).resources.at(0).what == errc::none);
+  const auto restored = decode_snapshot(encode_snapshot(image()).view()).value();
+  CAF_CHECK(*restored == image() && restored->client_metrics().size() == 1);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -73,10 +73,10 @@ public:
     case 16:
       return actor_record{text(), {{text(), text()}, {text(), text()}}};
     }
-    return security_record(kind);
+    return later_record(kind);
   }
 
-  record security_record(std::size_t kind) {
+  record later_record(std::size_t kind) {
     switch (kind) {
     case 18:
       return acl_record{{acl_resource::group, text(), acl_pattern::prefixed, text(), text(), acl_operation::read,
@@ -86,6 +86,8 @@ public:
       return credential_record{text(), scram_hash::sha_512, scram_credential{text(), text(), text(), number()}};
     case 20:
       return quota_record{{rack(), rack(), rack()}, quota_type::request_percentage, number()};
+    case 21:
+      return client_metrics_record{text(), {{text(), text()}}};
     }
     CHECK(false, "a kind that there is not");
   }
