@@ -186,6 +186,7 @@ struct epoch_end_request {
   leader_epoch current_epoch = no_leader_epoch;
   leader_epoch epoch;
   partition_client reply_to;
+  bool starts_coordinator = false; ///< refuses the previous coordinator's writes that are not in the log yet
 };
 
 /// Deletes all records below an offset (DeleteRecords, KIP-107). Errors: offset_out_of_range, policy_violation (the
