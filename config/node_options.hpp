@@ -125,7 +125,7 @@ struct node_options {
   std::int32_t max_incremental_fetch_session_cache_slots = 1'000;
   std::int64_t journal_file_bytes = limits::journal_file_size_bytes;
   std::int32_t journal_files = limits::journal_files_max;
-  /// Records kept in memory; 0 lets the node choose: a quarter of the machine's memory, with a cap.
+  /// Records kept in memory; 0: what memory_bytes leaves free.
   std::int64_t cache_bytes = 0;
   /// From SIGTERM to the end of the process, whatever is left to do.
   std::int64_t shutdown_timeout_ms = 30'000;
@@ -220,10 +220,24 @@ struct node_options {
   std::int32_t group_share_max_size = 200;
   std::int32_t group_share_max_share_sessions = 2'000;
 
+  // --- deployment and resources: docs/options.md ---
+  std::string advertised_peer_listener{};
+  std::int64_t host_lookup_timeout_ms = 60'000;
+  std::int64_t metrics_group_interval_ms = 15'000;
+  std::int32_t metrics_groups_max = 500;
+  std::int64_t memory_bytes = 0;
+  bool allow_insecure_listeners = false;
+  std::int32_t max_connection_creation_rate = INT32_MAX;
+  std::int32_t log_cleaner_threads = 1;
+  std::int64_t log_cleaner_io_max_bytes_per_second = INT64_MAX;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }
   bool joins() const { return !join.empty(); }
+  const std::string& advertised_peer() const {
+    return advertised_peer_listener.empty() ? peer_listener : advertised_peer_listener;
+  }
   bool has_tls() const { return !tls_ca_file.empty(); }
 
   bool operator==(const node_options&) const = default;

@@ -47,6 +47,17 @@ constexpr node_row general_rows[] = {
     node_row{"log_level", choice, &node_options::log_level, 0, 0, "trace debug info warning error",
              "Minimum severity of logged messages."},
     node_row{"log_format", choice, &node_options::log_format, 0, 0, "text json", "Format of log messages."},
+    node_row{"advertised_peer_listener", text, &node_options::advertised_peer_listener, 0, 0, "",
+             "HOST:PORT at which the other nodes reach this one, if that is not peer_listener."},
+    node_row{"host_lookup_timeout_ms", duration, &node_options::host_lookup_timeout_ms, 0, int32_max, "",
+             "How long a starting cluster node waits for the host names that it listens on to resolve."},
+    node_row{"metrics_group_interval_ms", duration, &node_options::metrics_group_interval_ms, 100, 3'600'000, "",
+             "How often the lag and state of this node's groups are sampled for /metrics."},
+    node_row{"metrics_groups_max", integer, &node_options::metrics_groups_max, 0, 100'000, "",
+             "Groups with their own label in /metrics; the rest are summed as _other."},
+    node_row{"memory_bytes", size, &node_options::memory_bytes, 0, int64_max, "",
+             "The node's memory budget for caches, buffers and queues, at least 128MiB; 0 selects three quarters "
+             "of the cgroup's memory limit or, without one, a quarter of the machine's memory."},
 };
 
 } // namespace

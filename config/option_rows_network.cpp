@@ -24,6 +24,8 @@ constexpr node_row network_rows[] = {
     node_row{"max_incremental_fetch_session_cache_slots", integer,
              &node_options::max_incremental_fetch_session_cache_slots, 0, 1'000'000, "",
              "Maximum number of cached incremental fetch sessions; 0 disables them."},
+    node_row{"max_connection_creation_rate", integer, &node_options::max_connection_creation_rate, 1, int32_max, "",
+             "Kafka client connections that the node accepts per second; further ones wait."},
 };
 
 } // namespace

@@ -67,6 +67,9 @@ constexpr node_row security_rows[] = {
              "Delay before a failed SASL authentication is reported to the client."},
     node_row{"sasl_server_max_receive_size", size, &node_options::sasl_server_max_receive_size, kib, 1024 * kib, "",
              "Maximum size of a request before SASL authentication; raise it for large tokens."},
+    node_row{"allow_insecure_listeners", boolean, &node_options::allow_insecure_listeners, 0, 0, "",
+             "Mark every Kafka listener insecure: allow non-loopback addresses without TLS and client "
+             "authentication."},
 };
 
 } // namespace

@@ -51,7 +51,11 @@ constexpr node_row storage_rows[] = {
     node_row{"journal_files", integer, &node_options::journal_files, 2, 1024, "",
              "Maximum number of journal files; limits recovery time."},
     node_row{"cache_bytes", size, &node_options::cache_bytes, 0, int64_max, "",
-             "Size of the record cache; 0 selects a quarter of the machine's memory, up to a cap."},
+             "The most memory for cached records; 0 uses what memory_bytes leaves free."},
+    node_row{"log_cleaner_threads", integer, &node_options::log_cleaner_threads, 1, 16, "",
+             "Logs that are compacted at the same time; they share log_cleaner_dedupe_buffer_size."},
+    node_row{"log_cleaner_io_max_bytes_per_second", size, &node_options::log_cleaner_io_max_bytes_per_second, 1,
+             int64_max, "", "Bytes per second that the log cleaner may read and write in total."},
 };
 
 } // namespace

@@ -55,6 +55,12 @@ struct topology {
   std::map<std::string, user_entry> users = {};
   std::set<security::acl_binding> acls = {};
   std::map<security::quota_entity, std::map<security::quota_type, double>> quotas = {};
+  /// By node name and option: where its value was given. Defaults and derived values have no entry.
+  std::map<std::string, std::map<std::string, place>> sources = {};
+  /// Kafka's settings that were given and have no effect; `what` is the key and `hint` the reason.
+  mistakes ignored = {};
+  /// The name of the node that the request selects; empty if it selects none.
+  std::string selected = {};
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"
@@ -89,6 +95,11 @@ struct topology_request {
   variable_lookup variables = environment_variable;
   /// The file is for a running cluster, which may have more brokers than it declares.
   bool for_running_cluster = false;
+  /// The variables that may set options: see environment.hpp.
+  std::map<std::string, std::string> environment = {};
+  std::string host_name = {};
+  /// Without `name`, select a node by the environment or the host name.
+  bool selects_node = false;
 };
 
 /// Makes a request validate topic configs and their broker defaults, and convert units.

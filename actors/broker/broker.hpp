@@ -72,6 +72,8 @@ struct broker_plan {
   broker_registration_settings registration;
   std::function<result<void>(const broker_registered&)> store_registration;
   std::function<void(metadata::metadata_level)> store_level;
+  /// Applies the dynamic broker configs of an image. The network is null without listeners.
+  std::function<void(const metadata::metadata_image&, kafka::client_network*)> apply_configs;
   std::function<disk_actor()> spawn_disk;
   make_reader spawn_reader;
   std::function<flusher_actor(const disk_actor&, const reader_actor&)> spawn_flusher;

@@ -44,6 +44,8 @@ struct controller_config {
   bool auto_leader_rebalance_enable = true; // false: only when somebody asks for an election
   internal_topic_factors internal_topics = {};
   std::vector<credential_record> bootstrap_credentials = {}; ///< written if the cluster has never had a user
+  /// Checks what the table of broker configs cannot, such as the syntax of addresses. May be null.
+  error (*check_broker_config)(const std::string& key, const std::string& value) = nullptr;
 };
 
 struct decision {

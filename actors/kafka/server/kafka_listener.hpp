@@ -10,6 +10,8 @@
 
 namespace troupe::kafka {
 
+class connection_limits;
+
 struct listener_settings {
   std::string host;
   std::uint16_t port = 0; ///< 0: the system chooses
@@ -19,8 +21,9 @@ struct listener_settings {
   std::map<std::string, std::size_t> connections_by_ip_max{}; ///< exceptions to it
   std::optional<net::tls_settings> tls{};
   std::optional<sasl_settings> sasl{};
-  std::int64_t login_timeout_ms = 10'000;    ///< for TLS and SASL together
-  std::shared_ptr<client_network> network{}; ///< null: the listener starts threads of its own
+  std::int64_t login_timeout_ms = 10'000;             ///< for TLS and SASL together
+  std::shared_ptr<client_network> network{};          ///< null: the listener starts threads of its own
+  std::shared_ptr<connection_limits> shared_limits{}; ///< null: no limits besides the two above
 };
 
 /// Starts to listen. The answer is the port, or an error that names the address.
