@@ -83,6 +83,7 @@ public:
     send(topic, {.key = encoded(key), .value = encoded(value)});
   }
 
+  bool has_stores() const;
   /// The store with this name, which must not contain '/'. Not available in cluster::consume() or a queue.
   template <class Key, class Value>
   key_value_store<Key, Value>& store(std::string_view name) {
