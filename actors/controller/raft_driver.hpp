@@ -59,6 +59,7 @@ private:
   std::unique_ptr<storage::durable_log> log_;
   std::optional<raft::raft_core> core_;
   peer_gate_actor gate_; ///< null: alone
+  std::shared_ptr<quorum_metrics> monitor_;
   node_id node_;
   random_source random_{0};
   std::map<node_id, peer_status> peers_; ///< the latest of each

@@ -9,11 +9,14 @@
 
 namespace troupe {
 
+class quorum_metrics;
+
 /// The core and its log, as they were found on disk.
 struct raft_start {
   std::unique_ptr<storage::durable_log> log;
   raft::config config;
   raft::restored restored;
+  std::shared_ptr<quorum_metrics> monitor{}; ///< may be null
 };
 
 /// Reads a node's part of the quorum from its directory, which is given a name if it has none yet: `config.seed` must

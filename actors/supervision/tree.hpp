@@ -55,6 +55,7 @@ inline constexpr child_spec
         share_partition    {"share_partition",     &share_manager,     temporary,   0, dynamic},
       kafka_listener       {"kafka_listener",      &broker,            restart,     3},
         connection         {"connection",          &kafka_listener,    temporary,   0, dynamic},
+    metrics_sampler        {"metrics_sampler",     &node,              restart,     4},
     worker                 {"worker",              &node,              restart,     4},
       placed_actor         {"placed_actor",        &worker,            restart,     0, dynamic},
         actor_membership   {"actor_membership",    &placed_actor,      escalate,    0, dynamic},
