@@ -230,6 +230,7 @@ struct node_options {
   std::int32_t max_connection_creation_rate = INT32_MAX;
   std::int32_t log_cleaner_threads = 1;
   std::int64_t log_cleaner_io_max_bytes_per_second = INT64_MAX;
+  bool admin_read_only = false;
 
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }

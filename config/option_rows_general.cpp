@@ -6,7 +6,8 @@ namespace troupe::config::rows {
 namespace {
 
 constexpr node_row general_rows[] = {
-    node_row{"node_id", integer, &node_options::node_id, 0, int32_max, "", "The node's id, unique within the cluster."},
+    node_row{"node_id", integer, &node_options::node_id, 0, int32_max, "",
+             "The node's id, unique within the cluster; \"hostname\" takes 2 from the host name kafka-2."},
     node_row{"name", text, &node_options::name, 0, 0, "", "The node's name; defaults to n followed by its id."},
     node_row{"roles", choice, &node_options::roles, 0, 0, "both controller broker worker",
              "Whether the node is a controller, a broker, both, or a worker that only runs actors. If only workers set "
@@ -20,10 +21,9 @@ constexpr node_row general_rows[] = {
              "The node's rack. A partition's replicas are spread across racks."},
     node_row{"data_directory", text, &node_options::data_directory, 0, 0, "",
              "Directory for all of the node's data; created if missing."},
-    node_row{
-        "admin_listener", text, &node_options::admin_listener, 0, 0, "",
-        "Where health, metrics and the dashboard are served over HTTP: auto (127.0.0.1:9644 if that is free), off, "
-        "or HOST:PORT[,tls][,insecure]."},
+    node_row{"admin_listener", text, &node_options::admin_listener, 0, 0, "",
+             "Where health, metrics and the console are served over HTTP: auto (127.0.0.1:9644 if that is free), off, "
+             "or HOST:PORT[,tls][,insecure]."},
     node_row{"admin_allowed_hosts", option_kind::list, &node_options::admin_allowed_hosts, 0, 0, "",
              "Host names that the admin listener accepts besides IP addresses and localhost, as a list or separated by "
              "commas; * accepts any. /metrics and /health accept every name."},
@@ -58,6 +58,8 @@ constexpr node_row general_rows[] = {
     node_row{"memory_bytes", size, &node_options::memory_bytes, 0, int64_max, "",
              "The node's memory budget for caches, buffers and queues, at least 128MiB; 0 selects three quarters "
              "of the cgroup's memory limit or, without one, a quarter of the machine's memory."},
+    node_row{"admin_read_only", boolean, &node_options::admin_read_only, 0, 0, "",
+             "Refuse every change made through the admin listener: the console can then only read."},
 };
 
 } // namespace
