@@ -6,7 +6,7 @@
 
 namespace troupe {
 
-/// The CPUs that this process may use, by its affinity mask and the limits of its cgroup (v2). At least 1.
+/// The CPUs that this process may use, by its affinity mask and the CPU quota of its cgroup. At least 1.
 std::size_t available_cpus();
 
 /// Names the calling thread for top, perf and debuggers. Linux keeps 15 characters.

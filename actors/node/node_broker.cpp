@@ -1,5 +1,6 @@
 // The settings of a broker's actors, from the node's options.
 #include "actors/node/node_listeners.hpp"
+#include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/storage/disk.hpp"
@@ -100,6 +101,8 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
   auto& environment = settings.environment;
   environment.clock = parts.ports.clock;
   environment.cache = parts.cache;
+  environment.catching_up = parts.ports.pools->catching_up;
+  environment.catching_up_slowly = parts.ports.pools->catching_up_slowly;
   environment.self = node_id{parts.options.node_id};
   environment.gate = cluster.gate;
   environment.lag_max_ms = parts.options.replica_lag_time_max_ms;
@@ -132,6 +135,9 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   options->peers = configured_peers_of(parts.options);
   kafka::fetch_session_limits sessions;
   sessions.sessions_max = static_cast<std::size_t>(parts.options.max_incremental_fetch_session_cache_slots);
+  auto budget_bytes = static_cast<std::size_t>(parts.ports.pools->plan.budget_bytes);
+  sessions.partitions_max = std::min(sessions.partitions_max, budget_bytes / (4 * limits::kib));
+  sessions.names_max_bytes = std::min(sessions.names_max_bytes, budget_bytes / 64);
   kafka::session_environment environment;
   environment.clock = parts.ports.clock;
   environment.controller = cluster.controller;
@@ -168,7 +174,6 @@ void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts
   plan.spawn_reader = [=](const reader_keeper_actor& keeper) { return spawn(reader, files, reading, keeper); };
   auto compaction = parts.ports.sizes.compaction;
   compaction.directory = parts.options.data_directory;
-  compaction.memory_bytes = static_cast<std::size_t>(parts.options.log_cleaner_dedupe_buffer_size);
   compaction.seed = parts.ports.seed;
   plan.partitions.make_cleaner = [=](const caf::actor_addr& owner) {
     return spawn(log_cleaner, owner, files, compaction);

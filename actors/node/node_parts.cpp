@@ -1,6 +1,7 @@
 #include "actors/node/node_parts.hpp"
 
 #include "actors/node/broker_settings.hpp"
+#include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
 #include "config/admin_listener.hpp"
 #include "runtime/base/random.hpp"
@@ -9,23 +10,10 @@
 #include <future>
 
 #include <spdlog/spdlog.h>
-#include <unistd.h>
 
 namespace troupe {
 
 namespace {
-
-/// Of the machine's memory, and at most this much, for records that are already in segments: memory that is used again
-/// costs less than memory that the kernel must hand out first.
-constexpr std::int64_t cache_share = 4;
-constexpr std::int64_t cache_max_bytes = static_cast<std::int64_t>(limits::gib);
-
-std::int64_t cache_limit(const config::node_options& options) {
-  if (options.cache_bytes > 0)
-    return options.cache_bytes;
-  auto memory = static_cast<std::int64_t>(::sysconf(_SC_PHYS_PAGES)) * ::sysconf(_SC_PAGESIZE);
-  return std::min(memory / cache_share, cache_max_bytes);
-}
 
 std::array<std::uint8_t, 16> random_id(random_source& random) {
   std::array<std::uint8_t, 16> id;
@@ -102,6 +90,10 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   node_parts parts;
   parts.options = options;
   parts.ports = ports;
+  auto& pools = parts.ports.pools;
+  if (!pools)
+    pools = std::make_shared<node_memory>(options, *ports.clock);
+  pools->limit(parts.ports.sizes);
   if (auto opened = open_security(options, parts.ports); !opened)
     return fail(std::move(opened));
   auto defaults = metadata::topic_defaults::make(broker_settings_of(options));
@@ -119,7 +111,7 @@ result<node_parts> open_node(const config::node_options& options, const node_por
       return fail(errc::wrong_format, options.data_directory + ": " + *mismatch);
   // The disk takes its time for each of them, but not longer for both at once.
   std::future<result<raft_start>> opened_raft;
-  auto wanted = directory_options(options, ports);
+  auto wanted = directory_options(options, parts.ports);
   wanted.lock = std::move(lock);
   wanted.when_owned = [&] {
     opened_raft =
@@ -147,7 +139,9 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   parts.journal = std::move(directory->journal);
   parts.segments = std::move(directory->segments);
   parts.recovered = std::make_shared<recovered_partitions>(std::move(directory->partitions));
-  parts.cache = std::make_shared<cache_budget>(cache_limit(options));
+  parts.cache = pools->cache;
+  pools->disk->full_since_ns = 0; // of an earlier incarnation
+  parts.storage_metrics->wait = pools->disk;
   return parts;
 }
 

@@ -26,6 +26,7 @@ namespace troupe {
 class admin_handover;
 class application;
 class port_reservation;
+struct node_memory;
 
 /// Sizes that no configuration names, because there is nothing to choose. A simulation makes them tiny.
 struct node_sizes {
@@ -50,6 +51,7 @@ struct node_ports {
   std::vector<std::shared_ptr<port_reservation>> reservations{}; ///< for listeners configured with port 0
   std::shared_ptr<const security::node_security> security{};     ///< null: created from the options
   std::shared_ptr<const application> actor_types{};              ///< besides the built-in ones; may be null
+  std::shared_ptr<node_memory> pools{};                          ///< null: created from the options
 };
 
 struct node_parts {

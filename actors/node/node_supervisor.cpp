@@ -1,6 +1,7 @@
 #include "actors/node/node_supervisor.hpp"
 
 #include "actors/kafka/native/native_listener.hpp"
+#include "actors/node/node_memory.hpp"
 #include "actors/node/node_watch.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/random.hpp"
@@ -25,6 +26,7 @@ node_supervisor_state::node_supervisor_state(node_supervisor_actor::pointer self
 void node_supervisor_state::start(std::shared_ptr<node_parts> parts, node_events events) {
   parts_ = std::move(parts);
   events_ = std::move(events);
+  shared_.budget = parts_->ports.pools->clients;
   children_.log_to(parts_->watch.supervision);
   start_children();
 }

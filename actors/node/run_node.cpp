@@ -1,6 +1,7 @@
 #include "actors/node/run_node.hpp"
 
 #include "actors/node/logging.hpp"
+#include "actors/node/memory_governor.hpp"
 #include "actors/node/memory_heir.hpp"
 #include "actors/node/node_startup.hpp"
 #include "actors/node/node_supervisor.hpp"
@@ -16,7 +17,6 @@
 #include <cstdio>
 
 #include <caf/all.hpp>
-#include <malloc.h>
 #include <poll.h>
 #include <spdlog/spdlog.h>
 #include <sys/eventfd.h>
@@ -89,13 +89,6 @@ private:
   std::string why_;
 };
 
-// Batches come and go by the megabyte: giving their memory back to the system each time would cost more than it saves.
-// 32 MiB is the largest threshold that glibc takes for mappings.
-void keep_memory() {
-  CHECK(::mallopt(M_MMAP_THRESHOLD, 32 << 20) == 1);
-  CHECK(::mallopt(M_TRIM_THRESHOLD, 1 << 30) == 1);
-}
-
 /// Shells give a process 1,024 descriptors by default, and allow it more. Each connection and each open segment takes
 /// one.
 void take_descriptors() {
@@ -112,14 +105,15 @@ int refuse(const std::string& why) {
 }
 
 /// Waits for the end, which the first signal asks for in order and the second one, or `limit_ms` later time, brings
-/// about at once: whoever is in a call to a disk that hangs hears of nothing.
-int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t limit_ms,
+/// about at once: whoever is in a call to a disk that hangs hears of nothing. Runs the governor meanwhile.
+int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t limit_ms, memory_governor& governor,
                  const std::function<void()>& stop) {
   constexpr std::int64_t forever = -1;
   const system_clock clock;
   for (auto until_ns = forever;;) {
     auto left_ms = (until_ns - clock.monotonic_ns()) / ns_per_ms + 1;
-    auto wait_ms = until_ns == forever ? forever : std::clamp<std::int64_t>(left_ms, 0, 60'000);
+    auto wait_ms = until_ns == forever ? governor.tick(clock.monotonic_ns() / ns_per_ms)
+                                       : std::clamp<std::int64_t>(left_ms, 0, 60'000);
     pollfd wait[2] = {{signals.descriptor(), POLLIN, 0}, {end.descriptor(), POLLIN, 0}};
     auto ready = ::poll(wait, 2, static_cast<int>(wait_ms));
     if (ready < 0)
@@ -127,7 +121,7 @@ int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t li
     if ((wait[1].revents & POLLIN) != 0)
       return end.why().empty() ? 0 : exit_failed;
     if (ready == 0) {
-      if (clock.monotonic_ns() < until_ns)
+      if (until_ns == forever || clock.monotonic_ns() < until_ns)
         continue;
       spdlog::error("node: shutdown did not finish within shutdown_timeout_ms: exiting immediately");
       return exit_failed;
@@ -152,12 +146,13 @@ int run_node(const config::node_options& options, const std::function<void()>& w
 int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready) {
   end_at_signals();
   appoint_memory_heir();
-  keep_memory();
   set_up_logging(options);
   take_descriptors();
   system_clock clock;
   node_ports ports{&storage::posix_file_system(), &clock, system_seed()};
   ports.actor_types = std::make_shared<application>(types);
+  ports.pools = std::make_shared<node_memory>(options, clock);
+  memory_governor governor{ports.pools};
   stop_signals signals;
   ending end;
   node_system_config config{options.num_io_threads};
@@ -177,7 +172,7 @@ int run_node(const config::node_options& options, const application& types, cons
   int code = 0;
   {
     auto supervisor = system.spawn(node_supervisor, std::make_shared<node_parts>(std::move(*parts)), events);
-    code = wait_for_end(signals, end, options.shutdown_timeout_ms,
+    code = wait_for_end(signals, end, options.shutdown_timeout_ms, governor,
                         [&supervisor] { caf::anon_send(supervisor, stop_node{}); });
   }
   if (!end.why().empty())

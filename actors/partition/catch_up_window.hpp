@@ -29,8 +29,10 @@ public:
     ~charge() { *allowance += spent_bytes; }
   };
 
-  explicit catch_up_window(std::int64_t size_bytes = 64 * limits::mib, std::int64_t allowance_bytes = 256 * limits::mib)
-      : size_bytes_(size_bytes), allowance_bytes_(allowance_bytes) {}
+  /// Beyond `total_max_bytes` for all nodes together, each gets one response at a time.
+  explicit catch_up_window(std::int64_t size_bytes = 64 * limits::mib, std::int64_t allowance_bytes = 256 * limits::mib,
+                           std::int64_t total_max_bytes = INT64_MAX)
+      : size_bytes_(size_bytes), allowance_bytes_(allowance_bytes), total_max_bytes_(total_max_bytes) {}
 
   std::shared_ptr<charge> open_charge(node_id to) {
     auto made = std::make_shared<charge>();
@@ -39,14 +41,19 @@ public:
   }
 
   std::int64_t on_its_way(node_id to) { return *of(to); }
-  bool is_full(node_id to) { return on_its_way(to) >= size_bytes_; }
+  std::int64_t total_bytes() const { return *total_; }
+  bool is_full(node_id to) { return on_its_way(to) >= (*total_ < total_max_bytes_ ? size_bytes_ : 1); }
 
   /// Never refused: whoever asks first whether it is full exceeds it by what others take in the same moment.
   share take(node_id to, std::size_t taken_bytes) {
     auto size_bytes = static_cast<std::int64_t>(taken_bytes);
     auto taken = of(to);
     *taken += size_bytes;
-    return {taken.get(), [taken, size_bytes](void*) { *taken -= size_bytes; }};
+    *total_ += size_bytes;
+    return {taken.get(), [taken, total = total_, size_bytes](void*) {
+              *taken -= size_bytes;
+              *total -= size_bytes;
+            }};
   }
 
 private:
@@ -64,6 +71,8 @@ private:
 
   const std::int64_t size_bytes_;
   const std::int64_t allowance_bytes_;
+  const std::int64_t total_max_bytes_;
+  const counter total_ = std::make_shared<std::atomic<std::int64_t>>(0);
   std::mutex mutex_;
   std::map<node_id, counter> counters_;
   std::map<node_id, counter> allowances_;

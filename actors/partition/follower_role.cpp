@@ -1,6 +1,7 @@
 #include "actors/partition/follower_role.hpp"
 
 #include "actors/partition/replicated_batches.hpp"
+#include "runtime/base/compact_bytes.hpp"
 #include "runtime/record/thin_batch.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 
@@ -81,7 +82,15 @@ void follower_role::on_answer(const replica_answered& message) {
   }
   if (answer.code == replication::replica_code::none || answer.code == replication::replica_code::marks)
     context_.counters->leader_high_watermark.set(answer.high_watermark.value());
-  auto batches = split_replicated(message.body, answer.batches);
+  auto in_sync = std::ranges::count(context_.role.state.isr, context_.environment.self) > 0;
+  if (answer.batches > 0 && !context_.environment.cache->unflushed().admits_follower(in_sync)) {
+    // Every partition has a fetch in flight, so only dropping responses bounds the memory. The core backs off.
+    auto dropped = answer;
+    dropped.code = replication::replica_code::failed;
+    carry_out(core_.answered(dropped, {}, {}, context_.now_ms()));
+    return;
+  }
+  auto batches = split_replicated(compacted(message.body), answer.batches);
   if (!batches) {
     carry_out(core_.unreadable(answer, context_.now_ms()));
     return;

@@ -2,6 +2,7 @@
 
 #include "actors/partition/append_validation.hpp"
 #include "runtime/base/check.hpp"
+#include "runtime/base/compact_bytes.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
@@ -152,7 +153,8 @@ leader_appends::outcome leader_appends::append_valid(append_request& request, ap
   context_.counters->appended_batches.add_alone();
   context_.counters->appended_records.add_alone(static_cast<std::uint64_t>(facts.end() - facts.base));
   context_.counters->appended_bytes.add_alone(request.batch.size());
-  replica_.append(std::move(request.batch), facts, now);
+  // As a slice it would keep the batches of the request's other partitions in memory.
+  replica_.append(compacted(std::move(request.batch)), facts, now);
   return {.appended = true};
 }
 

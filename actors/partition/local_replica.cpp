@@ -8,6 +8,8 @@ namespace {
 
 /// Of each partition that this node does not lead.
 constexpr std::uint64_t follower_cache_bytes = 4 * limits::mib;
+/// What a batch in memory costs beyond its size: its entry in the tail, and the headers of its request and allocation.
+constexpr std::uint64_t batch_overhead_bytes = 256;
 
 std::uint64_t unsigned_size(std::int64_t value) { return static_cast<std::uint64_t>(std::max<std::int64_t>(value, 0)); }
 
@@ -44,6 +46,7 @@ void local_replica::open(storage::recovered_partition recovered) {
   log_.emplace(context_.name, log_options_of(context_.options, context_.environment.log), std::move(recovered));
   high_watermark_ = begins_at.value_or(std::clamp(settled, log_->log_start(), log_->log_end()));
   log_->settle(high_watermark_);
+  unflushed_.emplace(context_.environment.cache->unflushed(), context_.self->address());
 }
 
 void local_replica::attach() {
@@ -65,7 +68,7 @@ void local_replica::write_out() {
 }
 
 void local_replica::flush_if_due() {
-  auto force = flush_until_ > log_->flushed_end();
+  auto force = flush_until_ > log_->flushed_end() || unflushed_->must_flush();
   send_order(log_->next_flush(context_.wall(), force));
 }
 
@@ -84,6 +87,7 @@ void local_replica::flush(flush_now how) {
 }
 
 void local_replica::on_flushed(const flush_done& message) {
+  flush_failed_ = !message.outcome;
   if (retention_ == retention_check::removing)
     retention_ = message.outcome ? retention_check::idle : retention_check::failed;
   if (log_->on_flushed(message.outcome)) // no file stays open that is to go
@@ -119,7 +123,7 @@ void local_replica::run_housekeeping(bool leads) {
 void local_replica::expire_if_due(bool leads) {
   auto is_due = retention_ == retention_check::due || retention_ == retention_check::flushing;
   // Followers go by the leader's log start; one whose disk is full hears of none before there is room.
-  if (!is_due || log_->flush_outstanding() || (!leads && has_room_))
+  if (!is_due || log_->flush_outstanding() || (!leads && has_room()))
     return;
   auto now = context_.wall();
   if (retention_ == retention_check::due && log_->has_expired_unflushed(now)) {
@@ -158,15 +162,32 @@ void local_replica::on_compacted(segment_compacted& message) {
 
 // --- memory and metrics ---
 
-void local_replica::evict(std::int64_t size_bytes) { log_->evict(unsigned_size(size_bytes)); }
+std::uint64_t local_replica::cache_footprint() const {
+  return log_->cached_bytes() + log_->tail().flushed_count() * batch_overhead_bytes;
+}
+
+void local_replica::evict(std::int64_t size_bytes) {
+  auto kept = unsigned_size(static_cast<std::int64_t>(cache_footprint()) - size_bytes);
+  while (cache_footprint() > kept)
+    log_->evict(1); // one batch
+}
+
+void local_replica::account_for_unflushed() {
+  const auto& tail = log_->tail();
+  auto footprint = tail.unflushed_bytes() + (tail.size() - tail.flushed_count()) * batch_overhead_bytes;
+  for (const auto& address : unflushed_->hold(static_cast<std::int64_t>(footprint), flush_failed_ || !has_room_))
+    if (auto holder = caf::actor_cast<partition_internal>(address))
+      context_.self->send(holder, flush_now{});
+}
 
 // Every partition pays into one account; when it is overdrawn, whoever was not used for longest gives back. A
 // follower's cache is for consumers that go on here when the leader has died: memory that is used again costs less than
 // fresh one.
 void local_replica::account_for_memory(bool leads) {
-  if (!leads && log_->cached_bytes() > follower_cache_bytes)
-    log_->evict(log_->cached_bytes() - follower_cache_bytes);
-  for (auto& demand : context_.environment.cache->hold(*memory_, static_cast<std::int64_t>(log_->cached_bytes())))
+  account_for_unflushed();
+  if (!leads && cache_footprint() > follower_cache_bytes)
+    evict(static_cast<std::int64_t>(cache_footprint() - follower_cache_bytes));
+  for (auto& demand : context_.environment.cache->hold(*memory_, static_cast<std::int64_t>(cache_footprint())))
     if (auto from = caf::actor_cast<partition_internal>(demand.from))
       context_.self->send(from, give_back_memory{demand.size_bytes});
 }

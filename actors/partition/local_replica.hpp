@@ -46,10 +46,13 @@ public:
   void append(bytes&& batch, const storage::batch_facts& facts, timestamp_ms now) {
     context_.counters->appended_at_ms.set(now.value());
     log_->append(std::move(batch), facts, now);
+    account_for_unflushed();
   }
   void write_out();
   void mark_durable(offset end) { log_->mark_durable(end); }
-  bool has_room() const { return has_room_; }
+  bool has_room() const {
+    return has_room_ && context_.environment.cache->unflushed().pressure() != write_pressure::refuse;
+  }
   void set_room(bool available) { has_room_ = available; }
   void flush_if_due();
   void flush(flush_now how);
@@ -87,12 +90,16 @@ private:
   void send_order(std::optional<storage::flush_request> order);
   void expire_if_due(bool leads);
   void compact_if_due();
+  void account_for_unflushed();
+  std::uint64_t cache_footprint() const;
 
   const partition_context& context_;
   std::optional<storage::partition_log> log_;
   offset high_watermark_;
   bool has_room_ = true; ///< in the journal
   cache_budget::share_ptr memory_;
+  std::optional<unflushed_budget::account> unflushed_;
+  bool flush_failed_ = false;
   offset flush_until_; ///< flushing goes on, whatever is due, until here
   /// A retention check stays due until the flusher is free for it.
   enum class retention_check : std::uint8_t {

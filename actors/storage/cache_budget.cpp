@@ -15,23 +15,38 @@ cache_budget::share_ptr cache_budget::join(caf::actor_addr owner) {
   auto mine = std::make_shared<share>();
   mine->owner = std::move(owner);
   std::lock_guard lock{mutex_};
+  mine->place = shares_.size();
   shares_.push_back(mine);
   return mine;
 }
 
 void cache_budget::leave(const share_ptr& leaving) {
-  set(*leaving, 0);
   std::lock_guard lock{mutex_};
-  std::erase(shares_, leaving);
+  set(*leaving, 0);
+  auto place = leaving->place;
+  if (place >= shares_.size() || shares_[place] != leaving)
+    return;
+  std::swap(shares_[place], shares_.back());
+  shares_[place]->place = place;
+  shares_.pop_back();
 }
 
-std::int64_t cache_budget::set(share& mine, std::int64_t held_bytes) {
+std::int64_t cache_budget::current_limit_bytes() const noexcept {
+  return std::max<std::int64_t>(0, std::min(limit_bytes_, shared_limit_bytes_ - unflushed_->used_bytes()));
+}
+
+void cache_budget::set(share& mine, std::int64_t held_bytes) {
   auto change = held_bytes - mine.held_bytes.exchange(held_bytes, std::memory_order_relaxed);
-  return used_bytes_.fetch_add(change, std::memory_order_relaxed) + change;
+  used_bytes_.fetch_add(change, std::memory_order_relaxed);
 }
 
 std::vector<cache_budget::demand> cache_budget::hold(share& mine, std::int64_t held_bytes) {
-  auto excess = set(mine, held_bytes) - limit_bytes_;
+  set(mine, held_bytes);
+  return reclaim();
+}
+
+std::vector<cache_budget::demand> cache_budget::reclaim() {
+  auto excess = used_bytes() - current_limit_bytes();
   if (excess <= 0)
     return {};
   std::lock_guard lock{mutex_};

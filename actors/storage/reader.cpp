@@ -1,5 +1,8 @@
 #include "actors/storage/reader.hpp"
 
+#include "runtime/base/compact_bytes.hpp"
+
+#include <algorithm>
 #include <chrono>
 
 #include <spdlog/spdlog.h>
@@ -56,8 +59,10 @@ void reader_state::tell_of_rot(const partition_internal& owner) {
 }
 
 void reader_state::read(read_order& order) {
-  order.reply.has_more = true;
-  if (order.allowance && order.allowance->load(std::memory_order_relaxed) <= 0) {
+  auto room = order.fetch && order.fetch->response_room ? order.fetch->response_room() : SIZE_MAX;
+  order.read.max_bytes = std::min(order.read.max_bytes, room);
+  order.reply.has_more = room > 0; // otherwise the fetch waits before it is retried
+  if (room == 0 || (order.allowance && order.allowance->load(std::memory_order_relaxed) <= 0)) {
     self_->send(order.reply_to, std::move(order.reply));
     return;
   }
@@ -76,6 +81,7 @@ void reader_state::read(read_order& order) {
     if (order.allowance)
       order.allowance->fetch_sub(static_cast<std::int64_t>(found->size_bytes), std::memory_order_relaxed);
     order.reply.batches = std::move(found->batches);
+    compact(order.reply.batches);
     order.reply.size_bytes = found->size_bytes;
     order.reply.from_disk = true;
     order.reply.aborted = order.aborted.overlapping(order.read.from, found->next);

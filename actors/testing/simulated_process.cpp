@@ -23,7 +23,10 @@ result<void> simulated_process::start(const config::node_options& options, test:
       network->close(id);
       return network->open(id, incarnation);
     };
-  auto opened = open_node(options, ports);
+  auto fixed = options;
+  if (fixed.memory_bytes == 0) // a run must not depend on the machine
+    fixed.memory_bytes = static_cast<std::int64_t>(4 * limits::gib);
+  auto opened = open_node(fixed, ports);
   if (!opened)
     return fail(std::move(opened));
   node_events noting;

@@ -7,6 +7,7 @@ file name starts with the prefix, and `room:public` only its headers in include/
 
 ROOMS = {
     "runtime/base": [],
+    "runtime/memory": ["runtime/base"],
     "runtime/net": ["runtime/base"],
     "runtime/record": ["runtime/base"],
     "runtime/storage": ["runtime/base", "runtime/record"],
@@ -24,7 +25,7 @@ ROOMS = {
     "runtime/metrics": ["runtime/base"],
     "config": ["runtime/security", "runtime/base", "runtime/metadata", "runtime/net:address"],
     "actors/supervision": ["runtime/base"],
-    "actors/interface": ["runtime/share:outcome", "runtime/share:request",
+    "actors/interface": ["runtime/share:outcome", "runtime/share:request", "runtime/memory",
                          "runtime/security:principal", "runtime/net", "actors/supervision:supervision_log", "runtime/base", "runtime/record", "runtime/raft",
                          "runtime/metadata", "runtime/coordinator"],
     "actors/security": ["runtime/base", "runtime/metadata", "runtime/security", "config"],
@@ -42,7 +43,7 @@ ROOMS = {
                      "runtime/metadata", "runtime/metrics", "runtime/share"],
     "actors/kafka": ["runtime/share:request", "runtime/client:stream_head", "actors/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/security",
                      "runtime/metadata", "runtime/coordinator:group_commands", "runtime/coordinator:shard",
-                     "runtime/coordinator:transaction/transaction_rules", "runtime/metrics", "runtime/worker:report"],
+                     "runtime/coordinator:transaction/transaction_rules", "runtime/memory", "runtime/metrics", "runtime/worker:report"],
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],

@@ -111,7 +111,7 @@ public:
 private:
   std::size_t sendable_bytes() const {
     auto max_bytes = static_cast<std::size_t>(std::max(request_.max_bytes, 0));
-    return memory_->is_tight() ? std::min(max_bytes, fetch_tight_bytes) : max_bytes;
+    return std::min(max_bytes, memory_->fetch_bytes());
   }
 
   fetch_response take_response() {
@@ -159,19 +159,18 @@ private:
     if (std::exchange(part.asked, (*partition)->id()) == 0)
       ++asked_;
     part.nearest = nearest(context, topic, part.wanted->partition);
-    auto max_bytes = std::min(request_.max_bytes, part.wanted->partition_max_bytes);
-    if (memory_->is_tight())
-      max_bytes = std::min(max_bytes, static_cast<std::int32_t>(fetch_tight_bytes));
+    auto max_bytes = std::min(static_cast<std::int32_t>(sendable_bytes()), part.wanted->partition_max_bytes);
     if (part.nearest)
       max_bytes = 0; // the leader only says whether the offset is good
     caf::anon_send(*partition,
-                   ::troupe::fetch_request{context.part(index), offset{part.wanted->fetch_offset},
-                                           leader_epoch{part.wanted->current_leader_epoch},
-                                           static_cast<std::uint32_t>(std::max(max_bytes, 0)), !part.nearest,
-                                           part.nearest ? 0 : wake_below(), context.environment.self, says_rack(),
-                                           leader_epoch{part.wanted->last_fetched_epoch}, from_disk_, std::string{},
-                                           [memory = memory_] { return memory->is_tight(); },
-                                           request_.isolation_level == read_committed});
+                   ::troupe::fetch_request{
+                       context.part(index), offset{part.wanted->fetch_offset},
+                       leader_epoch{part.wanted->current_leader_epoch},
+                       static_cast<std::uint32_t>(std::max(max_bytes, 0)), !part.nearest,
+                       part.nearest ? 0 : wake_below(), context.environment.self, says_rack(),
+                       leader_epoch{part.wanted->last_fetched_epoch}, from_disk_, std::string{},
+                       [memory = memory_] { return memory->is_tight(); }, request_.isolation_level == read_committed,
+                       [memory = memory_] { return memory->is_exhausted() ? 0 : memory->fetch_bytes(); }});
   }
 
   /// Only clients that say their rack know that a follower may answer.

@@ -52,6 +52,8 @@ public:
       size_bytes -= advance(at_, size_bytes).size();
     for (auto i = first_splice; i < at_.splice; ++i)
       splices_[i].data = {}; // the log may have its memory back
+    if (empty() && own_.capacity() + splices_.capacity() * sizeof(wire::splice) > kept_max_bytes)
+      *this = {};
   }
 
   /// Appends up to `max_bytes` to `out`.
@@ -63,6 +65,9 @@ public:
   }
 
 private:
+  /// An idle connection does not keep the buffers of its largest response.
+  static constexpr std::size_t kept_max_bytes = 8 * 1024;
+
   struct position {
     std::size_t own = 0;
     std::size_t splice = 0;

@@ -16,6 +16,9 @@ namespace {
 
 /// A frame that has begun must be whole after this time, and where memory is short, unsent answers must move within it.
 constexpr std::int64_t stall_ns = 60'000 * ns_per_ms;
+/// The same for a silent client whose memory other clients are waiting for.
+constexpr std::int64_t blocking_stall_ns = 10'000 * ns_per_ms;
+constexpr std::size_t congested_read_bytes = 4 * limits::kib;
 /// Ready responses are collected for one write until they reach this size.
 constexpr std::size_t coalesced_bytes = 32 * limits::kib;
 
@@ -41,7 +44,11 @@ void operation_context::ask_coordinator(std::size_t index, std::string group, co
 
 session::session(session_environment environment, view_ptr view)
     : environment_(std::move(environment)), view_(std::move(view)),
-      frames_(static_cast<std::size_t>(environment_.options->request_max_bytes)) {}
+      frames_(static_cast<std::size_t>(environment_.options->request_max_bytes)),
+      admission_(environment_.budget->requests.get(), [address = environment_.self.address()] {
+        if (auto self = caf::actor_cast<session_client>(address))
+          caf::anon_send(self, request_deadline{{admitted_tag, 0}});
+      }) {}
 
 session::~session() {
   environment_.budget->unsent.fetch_sub(accounted_bytes_, std::memory_order_relaxed);
@@ -91,18 +98,27 @@ void session::mute(std::int32_t time_ms) {
 }
 
 void session::unmute() {
+  --mutes_;
+  receive_held();
+}
+
+void session::receive_held() {
   frame_started_ns_ = 0;
-  if (--mutes_ == 0)
-    receive(std::exchange(held_input_, {}));
+  receive(std::exchange(held_input_, {}));
 }
 
 void session::receive(std::string_view data) {
   while (!data.empty() && failure_.empty()) {
-    if (mutes_ > 0) {
+    auto missing = frames_.missing_bytes();
+    auto starts_body = missing > 0 && frames_.held_bytes() == 0;
+    if (mutes_ > 0 || (starts_body && !admission_.admit(missing, data))) {
       held_input_ += data;
       break;
     }
-    auto frame = frames_.next(data);
+    // The size goes in byte by byte, so that the reader stops before it allocates the body.
+    auto piece = data.substr(0, std::max<std::size_t>(missing, 1));
+    data.remove_prefix(piece.size());
+    auto frame = frames_.next(piece);
     if (!frame)
       refuse(frame.error().message());
     else if (*frame)
@@ -116,6 +132,7 @@ void session::receive(std::string_view data) {
 
 void session::handle_frame(const bytes& frame) {
   frame_started_ns_ = 0;
+  auto reservation = admission_.finish();
   auto request =
       sasl_ && sasl_->expects_bare_token()
           ? result<wire::request_frame>{wire::request_frame{{wire::api_key::sasl_authenticate, 0, 0, {}}, frame}}
@@ -134,7 +151,7 @@ void session::handle_frame(const bytes& frame) {
   auto& counted = environment_.metrics->of(request->header.key);
   counted.requests.add();
   counted.received_bytes.add(frame.size() + wire::frame_size_bytes);
-  slots_.push_back({std::move(request->header), std::move(*work), frame.size(), now_ns()});
+  slots_.push_back({std::move(request->header), std::move(*work), frame.size(), now_ns(), std::move(reservation)});
   inflight_bytes_ += frame.size();
   environment_.budget->used.fetch_add(frame.size(), std::memory_order_relaxed);
   check_finished(first_request_ + slots_.size() - 1);
@@ -172,6 +189,7 @@ void session::on(const view_update& update) {
 
 void session::tick() {
   auto now = now_ns();
+  admission_.check_progress(frames_.missing_bytes(), now);
   for (auto request = first_request_; request < first_request_ + slots_.size(); ++request) {
     find(request)->on_tick(context_of(request), now);
     check_finished(request);
@@ -180,9 +198,11 @@ void session::tick() {
 
 void session::check_finished(std::uint64_t request) {
   auto* work = find(request);
-  if (work && work->done())
+  if (work && work->done()) {
+    slots_[request - first_request_].reservation = {}; // the client may be slow to take the response
     if (auto why = work->close_reason(); !why.empty())
       refuse(std::move(why));
+  }
   give_turns();
 }
 
@@ -242,8 +262,12 @@ void session::drain(std::vector<char>& out, std::size_t max_bytes) {
 }
 
 bool session::wants_input() const noexcept {
-  return failure_.empty() && mutes_ == 0 && slots_.size() < limits::pipelined_requests_max
+  return failure_.empty() && mutes_ == 0 && !admission_.is_waiting() && slots_.size() < limits::pipelined_requests_max
          && inflight_bytes_ < limits::connection_inflight_max_bytes && !waits_for_others();
+}
+
+std::size_t session::read_limit() const noexcept {
+  return admission_.is_congested() ? frames_.missing_bytes() + congested_read_bytes : SIZE_MAX;
 }
 
 // A session with nothing under way goes on in any case: otherwise none might.
@@ -258,7 +282,12 @@ std::string session::overdue(std::int64_t quiet_ns, bool has_unsent) const {
   if (has_unsent && quiet_ns > (environment_.budget->is_tight() ? stall_ns : std::max(stall_ns, idle_max_ns)))
     return "the client is not reading its responses";
   if (mutes_ == 0 && frame_started_ns_ != 0 && now_ns() - frame_started_ns_ > stall_ns)
-    return "timed out reading a request";
+    return admission_.is_waiting() ? "timed out waiting for memory" : "timed out reading a request";
+  if (quiet_ns > blocking_stall_ns && has_unsent && environment_.budget->is_exhausted())
+    return "the client is not reading its responses, and other clients need the memory";
+  if (frames_.held_bytes() > 0 && std::min(quiet_ns, now_ns() - frame_started_ns_) > blocking_stall_ns && wants_input()
+      && admission_.is_congested())
+    return "the client is not completing its request, and other clients need the memory";
   if (slots_.empty() && quiet_ns > idle_max_ns)
     return "idle for too long";
   return {};

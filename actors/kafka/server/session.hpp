@@ -12,6 +12,7 @@
 #include "actors/kafka/server/once_by_client.hpp"
 #include "actors/kafka/server/operation.hpp"
 #include "actors/kafka/server/outbox.hpp"
+#include "actors/kafka/server/request_admission.hpp"
 #include "actors/kafka/server/session_options.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/base/clock.hpp"
@@ -51,9 +52,16 @@ struct byte_budget {
   std::size_t limit = limits::inflight_max_bytes;
   std::atomic<std::size_t> unsent{0};
   std::size_t unsent_limit = all_unsent_max_bytes;
+  std::shared_ptr<request_memory> requests = {}; ///< null: no request waits for admission
 
   /// Fetch returns little then: enough for a reader to get on, too little for many that do not read.
   bool is_tight() const noexcept { return unsent.load(std::memory_order_relaxed) >= unsent_limit; }
+  /// No records are loaded from disk then.
+  bool is_exhausted() const noexcept { return unsent.load(std::memory_order_relaxed) / 2 >= unsent_limit; }
+  /// The most that one Fetch returns now, apart from its first batch.
+  std::size_t fetch_bytes() const noexcept {
+    return is_tight() ? fetch_tight_bytes : std::max(fetch_tight_bytes, unsent_limit / 4);
+  }
 };
 
 /// What the handlers of a session need of the node. Everything that it points to outlives the session.
@@ -111,6 +119,9 @@ public:
     auto request = reply.tag.request;
     if (request == unmute_tag) {
       unmute();
+    } else if (request == admitted_tag) {
+      admission_.resume();
+      receive_held();
     } else if (auto* work = find(request)) {
       work->on(context_of(request), reply);
       check_finished(request);
@@ -136,6 +147,8 @@ public:
 
   /// Whether more may be read now.
   bool wants_input() const noexcept;
+  /// How much to read at most, so that little is buffered if the next request has to wait for memory.
+  std::size_t read_limit() const noexcept;
   /// Nothing more is read until other sessions need less memory.
   bool waits_for_others() const noexcept;
   /// The client broke a rule of the protocol, and what it asked for before that has been answered: close.
@@ -162,14 +175,18 @@ public:
 private:
   /// In place of a request's number, in the timer that ends a quota delay.
   static constexpr std::uint64_t unmute_tag = UINT64_MAX;
+  /// Likewise in the message that ends a wait for memory.
+  static constexpr std::uint64_t admitted_tag = UINT64_MAX - 1;
 
   struct slot {
     wire::request_header header;
     operation_ptr work;
     std::size_t size_bytes = 0;
     std::int64_t begun_ns = 0;
+    memory::byte_semaphore::permit reservation = {};
   };
 
+  void receive_held();
   void handle_frame(const bytes& frame);
   result<operation_ptr> start(wire::request_frame& request, std::uint64_t number);
   void follow_authenticator();
@@ -186,6 +203,7 @@ private:
   session_environment environment_;
   view_ptr view_;
   wire::frame_reader frames_;
+  request_admission admission_;
   std::int64_t frame_started_ns_ = 0; ///< of the frame that is not complete; 0: there is none
   std::deque<slot> slots_;
   std::uint64_t first_request_ = 0; ///< the number of the request at the front of slots_
@@ -198,7 +216,7 @@ private:
   std::unique_ptr<authenticator> sasl_;
   bool revoked_ = false;
   std::size_t mutes_ = 0;  ///< quota delays that have not ended
-  std::string held_input_; ///< received while muted
+  std::string held_input_; ///< received while muted or waiting for memory
 };
 
 } // namespace troupe::kafka

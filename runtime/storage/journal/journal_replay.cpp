@@ -1,5 +1,6 @@
 #include "runtime/storage/journal/journal_replay.hpp"
 
+#include "runtime/base/compact_bytes.hpp"
 #include "runtime/record/batch_view.hpp"
 
 #include <algorithm>
@@ -25,7 +26,7 @@ bool journal_tail::add(const journal_entry& entry, offset flushed_end) {
   auto view = record::batch_view::parse(entry.batch.view());
   if (!view || view->base_offset() != entry.base_offset || view->next_offset() != entry.next_offset)
     return false;
-  batches_.push_back({entry.batch, facts_of(*view)});
+  batches_.push_back({compacted(entry.batch), facts_of(*view)});
   return true;
 }
 

@@ -49,7 +49,7 @@ void log_tail::drop_behind(offset end) {
     batches_.pop_back();
   }
   if (empty()) {
-    batches_ = {};
+    batches_ = std::vector<tail_batch>{}; // `= {}` would keep the capacity
     first_ = 0;
     begin_ = std::min(begin_, end);
   }
@@ -64,7 +64,7 @@ void log_tail::pop_front() {
   ++first_;
   --flushed_;
   if (first_ == batches_.size()) {
-    batches_ = {};
+    batches_ = std::vector<tail_batch>{};
     first_ = 0;
   } else if (first_ >= 64 && first_ * 2 >= batches_.size()) {
     batches_.erase(batches_.begin(), batches_.begin() + static_cast<std::ptrdiff_t>(first_));

@@ -103,6 +103,7 @@ public:
   std::uint64_t size_bytes() const noexcept;
   std::uint64_t unflushed_bytes() const noexcept { return tail_.unflushed_bytes(); }
   /// Flushed and still in memory: what `evict` can free.
+  const log_tail& tail() const noexcept { return tail_; }
   std::uint64_t cached_bytes() const noexcept { return tail_.cached_bytes(); }
   std::size_t segment_count() const noexcept { return segments_.size(); }
 

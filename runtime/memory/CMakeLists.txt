@@ -1,0 +1,2 @@
+troupe_library(runtime/memory
+  DEPENDS runtime/base)

@@ -1,0 +1,50 @@
+#include "runtime/memory/memory_plan.hpp"
+
+#include "runtime/base/limits.hpp"
+
+#include <algorithm>
+
+namespace troupe::memory {
+
+namespace {
+
+constexpr auto mib = static_cast<std::int64_t>(limits::mib);
+/// Older records are read through the page cache. Memory that is reused also costs less CPU time than new pages.
+constexpr auto default_log_max_bytes = 1024 * mib;
+
+memory_plan choose_budget(const memory_settings& settings, const process_limits& process) {
+  if (settings.budget_bytes > 0)
+    return {settings.budget_bytes, "memory_bytes"};
+  // The kernel charges socket buffers, inodes and page tables to the cgroup too.
+  if (process.cgroup_bytes)
+    return {*process.cgroup_bytes / 4 * 3, "the cgroup's limit"};
+  auto of_machine = std::max(process.machine_bytes / 4, 256 * mib);
+  constexpr auto largest = INT64_MAX / 8;
+  auto of_options = (std::min(settings.cache_bytes, largest) + std::min(settings.cleaner_bytes, largest)) * 5 / 2;
+  if (of_options > of_machine)
+    return {of_options, "cache_bytes and log_cleaner_dedupe_buffer_size"};
+  return {of_machine, "the machine's memory"};
+}
+
+} // namespace
+
+memory_plan plan_memory(const memory_settings& settings, const process_limits& process) {
+  auto plan = choose_budget(settings, process);
+  auto budget = plan.budget_bytes;
+  plan.request_bytes = std::min(budget / 12, 512 * mib);
+  plan.response_bytes = std::min(budget / 8, 512 * mib);
+  plan.replication_bytes = std::min(budget / 16, 256 * mib);
+  plan.read_bytes = std::min(budget / 16, 256 * mib);
+  plan.cleaner_bytes = settings.cleaner_bytes > 0 ? settings.cleaner_bytes : std::min(budget / 16, 128 * mib);
+  plan.unflushed_bytes = std::min(budget / 4, default_log_max_bytes);
+  // A sixth is left for code, metadata, actors and the allocator.
+  auto rest = budget - budget / 6 - plan.request_bytes - plan.response_bytes - plan.replication_bytes - plan.read_bytes
+              - plan.cleaner_bytes;
+  if (settings.cache_bytes == 0)
+    rest = std::min(rest, default_log_max_bytes);
+  plan.log_bytes = std::max(rest, plan.unflushed_bytes);
+  plan.cache_bytes = settings.cache_bytes > 0 ? std::min(settings.cache_bytes, plan.log_bytes) : plan.log_bytes;
+  return plan;
+}
+
+} // namespace troupe::memory

@@ -1,0 +1,32 @@
+// The size of a node's memory budget and its division into pools. See docs/design/memory.md.
+#pragma once
+
+#include "runtime/memory/process_limits.hpp"
+
+#include <cstdint>
+
+namespace troupe::memory {
+
+/// What the user has configured; 0 for what the node chooses.
+struct memory_settings {
+  std::int64_t budget_bytes = 0;
+  std::int64_t cache_bytes = 0;
+  std::int64_t cleaner_bytes = 0;
+};
+
+struct memory_plan {
+  std::int64_t budget_bytes = 0;
+  const char* source = ""; ///< of the budget, for the log
+  std::int64_t request_bytes = 0;
+  std::int64_t response_bytes = 0;
+  std::int64_t replication_bytes = 0;
+  std::int64_t read_bytes = 0;
+  std::int64_t cleaner_bytes = 0;
+  std::int64_t log_bytes = 0;       ///< cached and unflushed batches together
+  std::int64_t cache_bytes = 0;     ///< within log_bytes
+  std::int64_t unflushed_bytes = 0; ///< within log_bytes
+};
+
+memory_plan plan_memory(const memory_settings& settings, const process_limits& process);
+
+} // namespace troupe::memory
