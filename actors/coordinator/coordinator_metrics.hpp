@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/coordinator/group_shard.hpp"
-#include "runtime/metrics/registry.hpp"
+#include "runtime/metrics/group_table.hpp"
 
 #include <memory>
 
@@ -13,7 +13,10 @@ struct coordinator_metrics {
   metrics::gauge loading;
   metrics::gauge groups;
   metrics::gauge offsets;
+  metrics::group_table by_group{};
 
+  /// For records that have just been committed.
+  void count_rebalances(const std::string& group, std::span<const coordinator::group_record> records);
   void collect(metrics::sink& to) const;
 };
 

@@ -87,6 +87,8 @@ void group_coordinator_state::written(coordinator::write_id write, errc code) {
     self_->send(actor, group_written{relayed.mapped(), code});
   else if (auto records = core_->records_of(write); actor && code == errc::none)
     self_->send(actor, group_pruned{{records.begin(), records.end()}});
+  if (code == errc::none)
+    settings_.metrics->count_rebalances(group, core_->records_of(write));
   carry_out(core_->written(write, code, now()));
   if (children_.contains(group))
     start_when_ready(group);
