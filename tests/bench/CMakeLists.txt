@@ -12,3 +12,7 @@ endforeach()
 add_executable(compare-native-load native_load.cpp)
 target_link_libraries(compare-native-load PRIVATE troupe_actors_client troupe_actors_node)
 troupe_precompile(compare-native-load optimized)
+add_library(compare-slow-disk MODULE slow_disk.cpp)
+target_link_libraries(compare-slow-disk PRIVATE troupe_flags)
+target_compile_options(compare-slow-disk PRIVATE -U_FORTIFY_SOURCE) # which defines pread inline
+set_target_properties(compare-slow-disk PROPERTIES PREFIX "")
