@@ -173,9 +173,6 @@ void disk_state::commit() {
     count_files();
   }
   acknowledge();
-  for (auto& [partition, end] : given_up_)
-    journal_->truncated(partition, end);
-  given_up_.clear();
   if (full_)
     room_again();
   active_ = true;
@@ -343,7 +340,7 @@ void disk_state::idle() {
 }
 
 // What the dead actor handed over is written first: other replicas may have it already. If there is no room for it, it
-// was not acknowledged and is given up: it will reach the journal, but nobody will flush it.
+// was not acknowledged and is withdrawn, because the next actor reuses its offsets.
 void disk_state::recall(const recall_partition& message) {
   do
     commit();
@@ -352,8 +349,13 @@ void disk_state::recall(const recall_partition& message) {
   drop_waiting(message.partition);
   auto found = storage::recover_partition(*files_, directory_, journal_->options(), message.partition,
                                           [](const std::string& damage) { spdlog::error("disk: {}", damage); });
-  if (found && lost_some)
-    given_up_[message.partition] = found->tail.empty() ? found->checkpoint.flushed_end : found->tail.back().facts.end();
+  if (found) {
+    auto flushed_end = found->checkpoint.flushed_end;
+    if (lost_some) // a failed write may have left batches that recovery has read: those must still be committed
+      journal_->withdraw(message.partition, flushed_end,
+                         found->tail.empty() ? flushed_end : found->tail.back().facts.end());
+    journal_->checkpointed(message.partition, flushed_end);
+  }
   self_->send(message.reply_to, partition_recalled{message.partition, std::move(found), lost_some});
 }
 

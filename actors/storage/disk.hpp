@@ -88,8 +88,6 @@ private:
   std::deque<journal_append> waiting_;                  ///< what did not fit into the pending group
   std::vector<journal_append> cuts_;       ///< of partitions that have nothing else here: they need not wait for room
   storage::journal_file_number asked_for_; ///< the file for which flushes were asked last
-  /// Partitions whose last actor died with entries in the pending group, and where they end without these.
-  std::map<topic_partition, offset> given_up_;
   bool commit_armed_ = false;
   bool full_ = false;     ///< the pending group found no room
   bool refusing_ = false; ///< for so long that partitions were told

@@ -286,6 +286,8 @@ private:
       out_.report.replayed_batches += to.tail.size();
       report_gaps(name, to);
       out_.journal->checkpointed(name, to.checkpoint.flushed_end);
+      if (to.tail.empty()) // skipped batches hold no journal file
+        out_.journal->truncated(name, to.checkpoint.flushed_end);
     }
   }
 

@@ -265,6 +265,24 @@ bool journal::has_pending(const topic_partition& partition) const {
   return std::any_of(notes_.begin(), notes_.end(), [&](auto& n) { return n.partition == partition; });
 }
 
+void journal::withdraw(const topic_partition& partition, offset keep_from, offset keep_end) {
+  std::string entries{group_.view().substr(journal_group_header_size_bytes)};
+  auto notes = std::exchange(notes_, {});
+  begin_group();
+  std::string_view rest{entries};
+  for (auto& entry : notes) {
+    auto header = decode_journal_entry_header(rest);
+    CHECK(header.has_value(), "the pending group has an entry for each note");
+    auto body = rest.substr(journal_entry_header_size_bytes, header->body_size_bytes);
+    rest.remove_prefix(journal_entry_header_size_bytes + body.size());
+    if (entry.partition != partition
+        || (header->kind == journal_entry_kind::batch && entry.end > keep_from && entry.end <= keep_end)) {
+      add(*header, body);
+      notes_.back() = entry;
+    }
+  }
+}
+
 result<void> journal::cut(const std::vector<std::pair<topic_partition, offset>>& ends) {
   if (poison_)
     return tl::unexpected<error>(*poison_);

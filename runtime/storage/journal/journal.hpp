@@ -106,6 +106,8 @@ public:
   /// commit().
   result<void> cut(const std::vector<std::pair<topic_partition, offset>>& ends);
   bool has_pending(const topic_partition& partition) const;
+  /// Removes the partition's entries from the pending group, except for batches within [keep_from, keep_end).
+  void withdraw(const topic_partition& partition, offset keep_from, offset keep_end);
   /// What the partition has up to `end` is in its synced segments, though the checkpoint does not say so yet, and what
   /// begins at `base` was not appended here.
   void flushed(const topic_partition& partition, offset base, offset end, segments_end where);

@@ -41,6 +41,12 @@ offset journal_tail::begin_of_batch_at(offset end) const noexcept {
 // The journal hears of a cut first. If the process ended before the checkpoint did, and nothing is left, the log may
 // start behind its end, or where those records were that were cut off.
 std::optional<std::string> journal_tail::complete(const topic_partition& name, recovered_partition& found) {
+  // The first release journaled batches that it had abandoned while the journal was full. If the segments end inside
+  // one, a later write has bypassed the journal and reused their offsets.
+  const auto& stored = found.checkpoint;
+  if (begin_of_batch_at(stored.flushed_end) < stored.flushed_end && stored.log_start != stored.flushed_end
+      && std::ranges::any_of(stored.segments, [](const auto& segment) { return segment.size_bytes > 0; }))
+    batches_.clear();
   found.tail = std::move(batches_);
   auto end = found.tail.empty() ? found.checkpoint.flushed_end : found.tail.back().facts.end();
   auto log_start = found.checkpoint.log_start;

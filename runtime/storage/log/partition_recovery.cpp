@@ -4,8 +4,6 @@
 #include "runtime/storage/journal/journal_replay.hpp"
 #include "runtime/storage/segment/segment_scan.hpp"
 
-#include <algorithm>
-
 namespace troupe::storage {
 
 result<recovered_partition> recover_partition(file_system& fs, const std::string& directory,
@@ -36,12 +34,6 @@ result<recovered_partition> recover_partition(file_system& fs, const std::string
     return fail(std::move(scanned));
   for (auto& damage : scanned->damage)
     report(damage.sentence);
-  // Batches given up while the journal was full still reach it. If the segments end inside one, a later write has
-  // bypassed the journal and reused their offsets.
-  const auto& stored = found.checkpoint;
-  if (tail.begin_of_batch_at(stored.flushed_end) < stored.flushed_end && stored.log_start != stored.flushed_end
-      && std::ranges::any_of(stored.segments, [](const auto& segment) { return segment.size_bytes > 0; }))
-    tail = {};
   if (auto missing = tail.complete(name, found))
     report(*missing);
   return found;

@@ -154,4 +154,23 @@ CAF_TEST(what there was no room for is lost and said to be) {
   CAF_CHECK(recall() == std::pair(std::int64_t{1}, true));
 }
 
+CAF_TEST(a batch that a restarted partition did not get never reaches the journal) {
+  auto lost = some;
+  topic_partition other{{}, partition_id{1}};
+  hand_over(100);
+  sched.run();
+  files.fail_always("write", "/journal", errc::no_space);
+  hand_over(30'000);
+  some = other;
+  next = 0;
+  hand_over(200);
+  some = lost;
+  CAF_CHECK(recall() == std::pair(std::int64_t{1}, true));
+  files.clear_failures();
+  idle();
+  CAF_CHECK(recall() == std::pair(std::int64_t{1}, false));
+  some = other;
+  CAF_CHECK(recall() == std::pair(std::int64_t{1}, false));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -338,6 +338,27 @@ CAF_TEST(a truncation after it counts) {
   CAF_CHECK_EQUAL(d->partitions[log_partition(1)].checkpoint.flushed_end.value(), 0);
 }
 
+CAF_TEST(startup skips abandoned journal batches whose offsets a bypass write has reused) {
+  interrupted node;
+  auto d = node.open();
+  partition_log log{log_partition(0), straight_options(), d->partitions.at(log_partition(0))};
+  interrupted::append(log, 1, waiting);
+  interrupted::flush(*d, log);
+  CAF_REQUIRE(d->segments->write_checkpoint());
+  for (auto base : {6, 11}) {
+    auto stale = make_batch({.base = base, .count = 5, .epoch = 1});
+    d->journal->append(log.name(), stale.facts.base, stale.facts.end(), stale.data.view());
+  }
+  CAF_REQUIRE(d->journal->commit());
+  d.reset();
+  node.disk.restart();
+  d = node.open();
+  CAF_CHECK(d->report.damage.empty());
+  CAF_CHECK_EQUAL(d->partitions.at(log.name()).checkpoint.flushed_end.value(), 9);
+  CAF_CHECK(d->partitions.at(log.name()).tail.empty());
+  CAF_CHECK(d->journal->ledger().partitions_holding(0).empty());
+}
+
 CAF_TEST(after a restart a segment without timestamps is as old as its file) {
   interrupted node;
   auto d = node.open();
