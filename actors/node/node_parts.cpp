@@ -3,6 +3,7 @@
 #include "actors/node/broker_settings.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
+#include "actors/storage/disk_scheduler.hpp"
 #include "config/admin_listener.hpp"
 #include "runtime/base/random.hpp"
 
@@ -38,6 +39,14 @@ storage::data_directory_options directory_options(const config::node_options& op
   // Records never fill the disk: what deletes them is written before it frees anything.
   wanted.journal.disk_reserve_bytes = wanted.segments.disk_reserve_bytes = wanted.journal.file_size_bytes / 2;
   return wanted;
+}
+
+void share_disk(node_sizes& sizes, const clock_port& clock) {
+  auto scheduler = make_disk_scheduler(clock);
+  sizes.segments.scheduler = sizes.reading.scheduler = sizes.compaction.scheduler = scheduler;
+  sizes.log.prefers_bypass = [scheduler] { return scheduler->prefers_bypass(); };
+  // These syncs run concurrently, whereas syncfs also waits for the dirty pages of other processes.
+  sizes.segments.sync_each_max = std::min<std::size_t>(64, sizes.segments.open_files_max);
 }
 
 void log_report(const std::string& path, const storage::recovery_report& report) {
@@ -111,6 +120,8 @@ result<node_parts> open_node(const config::node_options& options, const node_por
       return fail(errc::wrong_format, options.data_directory + ": " + *mismatch);
   // The disk takes its time for each of them, but not longer for both at once.
   std::future<result<raft_start>> opened_raft;
+  if (ports.own_threads)
+    share_disk(parts.ports.sizes, *ports.clock);
   auto wanted = directory_options(options, parts.ports);
   wanted.lock = std::move(lock);
   wanted.when_owned = [&] {
@@ -124,6 +135,7 @@ result<node_parts> open_node(const config::node_options& options, const node_por
     return fail(std::move(directory));
   log_report(options.data_directory, directory->report);
   parts.storage_metrics = first_metrics(directory->report, ports.clock->monotonic_ns() - begin_ns);
+  parts.storage_metrics->scheduler = parts.ports.sizes.segments.scheduler;
   auto raft = opened_raft.get();
   if (!raft)
     return fail(std::move(raft));

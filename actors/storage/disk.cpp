@@ -154,7 +154,10 @@ void disk_state::commit() {
   auto entries = journal_->pending_entries();
   auto size_bytes = entries > 0 ? journal_->pending_bytes() : 0;
   auto begin = self_->clock().now();
+  auto batch_bytes = journal_->pending_batch_bytes();
+  metrics_->scheduler->journal_write_started();
   auto done = wait_for_disk([this] { return write_cuts().and_then([this] { return journal_->commit(); }); });
+  metrics_->scheduler->journal_write_finished(done ? batch_bytes : 0);
   if (!done) {
     if (storage::may_pass(done.error()))
       out_of_room();

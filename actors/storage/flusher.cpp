@@ -17,6 +17,11 @@ constexpr auto longest_checkpoint_interval = std::chrono::milliseconds{300};
 constexpr int checkpoint_pause_factor = 20;
 /// Between files that are removed, others are written.
 constexpr auto removal_interval = std::chrono::milliseconds{10};
+/// A round is answered as a whole, and the next bypass write waits for it.
+constexpr std::uint64_t round_bytes = 16 * limits::mib;
+constexpr std::uint64_t round_bytes_beside_bypass = 4 * limits::mib;
+/// What an order costs besides its batches.
+constexpr std::uint64_t order_overhead_bytes = 16 * limits::kib;
 
 } // namespace
 
@@ -30,8 +35,7 @@ void flusher_state::start(std::shared_ptr<storage::segment_store> segments, disk
 }
 
 void flusher_state::add(flush_order& order) {
-  clients_.push_back({std::move(order.reply_to), order.request.moves_log_start});
-  orders_.push_back(std::move(order.request));
+  (order.request.bypassed_bytes > 0 ? bypassing_ : background_).push_back(std::move(order));
   arm();
 }
 
@@ -52,9 +56,28 @@ void flusher_state::arm() {
 }
 
 void flusher_state::flush_all(flush_group why) {
+  do
+    flush_round(why);
+  while (!is_broken_ && !(bypassing_.empty() && background_.empty()));
+}
+
+void flusher_state::flush_round(flush_group why) {
   (why.alarm ? alarm_set_ : armed_) = false;
-  auto orders = std::exchange(orders_, {});
-  auto clients = std::exchange(clients_, {});
+  std::vector<storage::flush_request> orders;
+  std::vector<client> clients;
+  auto take = [&](std::deque<flush_order>& queue, std::uint64_t limit_bytes) {
+    for (std::uint64_t taken = 0; !queue.empty() && taken < limit_bytes; queue.pop_front()) {
+      auto& [request, reply_to] = queue.front();
+      taken += request.size_bytes + order_overhead_bytes;
+      clients.push_back({std::move(reply_to), request.moves_log_start});
+      orders.push_back(std::move(request));
+    }
+    if (!queue.empty())
+      arm();
+  };
+  take(bypassing_, round_bytes);
+  take(background_, orders.empty() ? round_bytes : round_bytes_beside_bypass);
+  metrics_->scheduler->flush_started();
   auto begin = self_->clock().now();
   auto results = segments_->flush(orders);
   if (!orders.empty())
@@ -102,15 +125,21 @@ void flusher_state::answer(std::vector<client>& clients, std::vector<result<stor
 
 void flusher_state::count(const std::vector<storage::flush_request>& orders,
                           const std::vector<result<storage::flush_result>>& results) {
+  std::uint64_t size_bytes = 0;
+  std::uint64_t bypassed_bytes = 0;
   for (std::size_t i = 0; i < results.size(); ++i) {
     if (!results[i]) {
       metrics_->flush_failures.add_alone();
       continue;
     }
     metrics_->flushes.add_alone();
-    metrics_->flushed_bytes.add_alone(orders[i].size_bytes);
+    size_bytes += orders[i].size_bytes;
+    bypassed_bytes += orders[i].bypassed_bytes;
     metrics_->removed_segments.add_alone(orders[i].removed.size());
   }
+  metrics_->flushed_bytes.add_alone(size_bytes);
+  metrics_->bypassed_bytes.add_alone(bypassed_bytes);
+  metrics_->scheduler->flush_finished(size_bytes, bypassed_bytes);
 }
 
 void flusher_state::write_checkpoint() {
@@ -191,6 +220,7 @@ void flusher_state::stop(const caf::error& reason) {
 }
 
 void flusher_state::die(const error& why) {
+  is_broken_ = true;
   spdlog::critical("flusher: fatal error writing segments: {}", why.message());
   self_->quit(caf::exit_reason::unhandled_exception);
 }
@@ -207,7 +237,7 @@ flusher_actor::behavior_type flusher(flusher_actor::stateful_pointer<flusher_sta
       [state](const patch_order& m) { state->patch(m); },
       [state](const remove_partitions& m) { state->remove(m); },
       [state](const recall_partition& m) { state->recall(m); },
-      [state](flush_group why) { state->flush_all(why); },
+      [state](flush_group why) { state->flush_round(why); },
   };
 }
 

@@ -7,6 +7,7 @@
 #include "runtime/storage/segment/segment_store.hpp"
 
 #include <chrono>
+#include <deque>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -26,6 +27,8 @@ public:
   void patch(const patch_order& order);
   void remove(const remove_partitions& message);
   void recall(const recall_partition& message);
+  /// Carries out a bounded part of the orders, first those that producers wait for.
+  void flush_round(flush_group why);
   void flush_all(flush_group why);
   /// Everything that was ordered goes to disk, then it quits.
   void stop(const caf::error& reason);
@@ -51,8 +54,8 @@ private:
   disk_actor disk_;
   reader_actor reader_;
   storage_metrics_ptr metrics_;
-  std::vector<storage::flush_request> orders_;
-  std::vector<client> clients_;                                        ///< who gave the orders
+  std::deque<flush_order> bypassing_; ///< at most one order per partition is in either queue
+  std::deque<flush_order> background_;
   std::vector<std::pair<partition_internal, flush_done>> unconfirmed_; ///< answers that wait for the checkpoint file
   segments_synced synced_;                                             ///< flushed, but not in the checkpoint file yet
   partitions_forgotten removed_;                                       ///< the same for deleted partitions
@@ -60,6 +63,7 @@ private:
   bool armed_ = false;     ///< a flush_group is on its way
   bool alarm_set_ = false; ///< a later one is
   bool reported_full_ = false;
+  bool is_broken_ = false;
 };
 
 flusher_actor::behavior_type flusher(flusher_actor::stateful_pointer<flusher_state> self,

@@ -13,6 +13,8 @@ void storage_metrics::collect(const cache_budget& cache, metrics::sink& to) cons
   to.gauge("troupe_journal_file_bytes", "Size of one journal file.", of(journal_file_bytes));
   to.counter("troupe_flushes_total", "Writes from memory to segment files, one for each partition.", of(flushes));
   to.counter("troupe_flushed_bytes_total", "Bytes that were written to segment files.", of(flushed_bytes));
+  to.counter("troupe_journal_bypassed_bytes_total",
+             "Bytes that were written to segment files only, not to the journal.", of(bypassed_bytes));
   to.counter("troupe_flush_failures_total", "Writes to segment files that failed; they are tried again.",
              of(flush_failures));
   to.histogram("troupe_flush_duration_seconds", "Of the writes to segment files that share a sync.", flush_duration);

@@ -4,6 +4,7 @@
 #include "actors/interface/disk_wait.hpp"
 #include "actors/storage/cache_budget.hpp"
 #include "runtime/metrics/registry.hpp"
+#include "runtime/storage/scheduling/io_scheduler.hpp"
 
 #include <memory>
 
@@ -44,6 +45,10 @@ struct storage_metrics {
   metrics::gauge recovery_replayed_batches;
   metrics::gauge recovery_replayed_bytes;
   metrics::gauge recovery_duration_ns;
+
+  metrics::counter bypassed_bytes; ///< by the flusher
+  /// Is told of every journal write and flush.
+  storage::io_scheduler_ptr scheduler = std::make_shared<storage::io_scheduler>();
 
   void collect(const cache_budget& cache, metrics::sink& to) const;
 };

@@ -48,6 +48,7 @@ struct flush_request {
   /// The checkpoint has a later log start: the answer waits until the checkpoint file is durable.
   bool moves_log_start = false;
   partition_checkpoint checkpoint;
+  std::uint64_t bypassed_bytes = 0; ///< the part of size_bytes that is not in the journal: producers wait for it
 };
 
 struct flush_result {

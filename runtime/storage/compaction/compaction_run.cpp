@@ -144,7 +144,7 @@ result<void> compaction_run::begin_input() {
   auto log = fs_.open(segment_path(options_.directory, order_.partition, segment.name()), {.direct = true});
   if (!log)
     return fail(std::move(log));
-  in_ = std::make_unique<input>(std::move(*log), segment, order_.epochs);
+  in_ = std::make_unique<input>(options_.scheduler->in_background(std::move(*log)), segment, order_.epochs);
   return {};
 }
 
@@ -169,7 +169,7 @@ result<void> compaction_run::begin_output() {
   auto log = fs_.open(out->path, {.create = true, .write = true, .direct = true});
   if (!log)
     return fail(std::move(log));
-  out->log = std::move(*log);
+  out->log = options_.scheduler->in_background(std::move(*log));
   out_ = std::move(out);
   return out_->log->truncate(0);
 }

@@ -11,6 +11,7 @@
 #include "runtime/storage/compaction/compaction.hpp"
 #include "runtime/storage/disk_orders.hpp"
 #include "runtime/storage/fs/file_system.hpp"
+#include "runtime/storage/scheduling/io_scheduler.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -25,6 +26,7 @@ struct compaction_options {
   std::size_t memory_bytes = 128 * limits::mib; ///< for keys; a log with more is compacted in several runs
   std::size_t step_bytes = 4 * limits::mib;     ///< what one step reads, more or less
   std::uint64_t seed = 0;                       ///< see key_table
+  io_scheduler_ptr scheduler = std::make_shared<io_scheduler>();
 };
 
 class compaction_run {

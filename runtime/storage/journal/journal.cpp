@@ -143,6 +143,7 @@ void journal::begin_group() {
   group_.clear();
   group_.extend(journal_group_header_size_bytes);
   group_crc_ = 0;
+  batch_bytes_ = 0;
   notes_.clear();
 }
 
@@ -178,6 +179,8 @@ void journal::add(const journal_entry_header& header, std::string_view body) {
   encode(header, to);
   std::copy(body.begin(), body.end(), to + journal_entry_header_size_bytes);
   group_crc_ = crc32c({to, size}, group_crc_);
+  if (header.kind == journal_entry_kind::batch)
+    batch_bytes_ += body.size();
   notes_.push_back({header.partition, header.base_offset, header.next_offset, false});
 }
 

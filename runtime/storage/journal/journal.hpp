@@ -112,6 +112,8 @@ public:
   /// begins at `base` was not appended here.
   void flushed(const topic_partition& partition, offset base, offset end, segments_end where);
   std::size_t pending_entries() const noexcept { return notes_.size(); }
+  /// Of the record batches in the pending group.
+  std::size_t pending_batch_bytes() const noexcept { return batch_bytes_; }
   /// What a commit would write now.
   std::size_t pending_bytes() const noexcept { return whole_blocks(group_.size()); }
 
@@ -223,6 +225,7 @@ private:
   std::uint32_t session_ = 1;
   aligned_buffer group_; ///< the pending group: room for its header, then its entries
   std::uint32_t group_crc_ = 0;
+  std::size_t batch_bytes_ = 0;
   std::vector<note> notes_; ///< of the pending entries
   aligned_buffer zeros_;
   bool sealed_ = false;

@@ -57,6 +57,7 @@ void partition_log::append(bytes batch, const batch_facts& facts, timestamp_ms n
   log_end_ = facts.end();
   transactions_.append(facts);
   unhanded_bytes_ += batch.size();
+  prefers_bypass_ = options_.prefers_bypass && options_.prefers_bypass();
   auto known = facts;
   known.came_at = now;
   tail_.append({std::move(batch), known});
@@ -81,7 +82,9 @@ std::optional<journal_order> partition_log::next_for_journal() {
 // Not while another order is outstanding, which may take long: the journal takes what comes meanwhile. A segment begins
 // with a batch that is durable: after a crash it would be found again, and the file not be left behind.
 bool partition_log::goes_straight() const noexcept {
-  if (unhanded_bytes_ < options_.straight_bytes || flush_failed_ || (outstanding_ && !outstanding_->is_straight))
+  auto is_enough = unhanded_bytes_ >= options_.straight_bytes
+                   || (prefers_bypass_ && unhanded_bytes_ >= options_.small_straight_bytes);
+  if (!is_enough || flush_failed_ || (outstanding_ && !outstanding_->is_straight))
     return false;
   auto& first = tail_[tail_.flushed_count()];
   auto begins = segments_.empty() || must_roll(segments_.back(), first.facts, first.data.size());

@@ -23,6 +23,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <limits>
 #include <optional>
 #include <vector>
@@ -46,6 +47,9 @@ struct log_options {
   std::int64_t compaction_lag_max_ms = std::numeric_limits<std::int64_t>::max(); ///< ... but when one is that old
   std::int64_t delete_retention_ms = 24 * 3600 * std::int64_t{1000}; ///< tombstones stay so long, once compacted
   std::int64_t segment_jitter_ms = 0; ///< each segment rolls up to this much before segment_ms
+  /// Called at an append, if set. While it returns true, small_straight_bytes applies instead of straight_bytes.
+  std::function<bool()> prefers_bypass = {};
+  std::uint64_t small_straight_bytes = 12 * limits::kib;
 };
 
 /// What to do to answer a read: either batches from memory, or an order for the reader.
@@ -280,6 +284,7 @@ private:
   std::uint64_t unhanded_bytes_ = 0; // [handed_end_, log_end_)
   bool flush_failed_ = false;        // the last one: then the journal is tried
   bool may_be_cut_ = false;
+  bool prefers_bypass_ = false;        // as of the last append, so that next_for_journal() and next_flush() agree
   std::vector<segment_info> segments_; // as far as they are synced
   std::uint64_t segments_size_bytes_ = 0;
   std::uint64_t index_gap_bytes_ = 0;

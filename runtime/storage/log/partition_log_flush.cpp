@@ -118,6 +118,8 @@ void partition_log::take_batch(flush_request& order, const tail_batch& batch, st
   target.size_bytes += batch.data.size();
   index_gap_bytes += batch.data.size();
   order.size_bytes += batch.data.size();
+  if (facts.end() > handed_end_)
+    order.bypassed_bytes += batch.data.size();
   order.batches.push_back(batch.data);
 }
 

@@ -119,7 +119,7 @@ result<segment_reader::open_segment*> segment_reader::open(const topic_partition
       by_key_.erase(open_.back().key);
       open_.pop_back();
     }
-    open_.push_front({key, next_file_++, std::move(*log), {}, 0});
+    open_.push_front({key, next_file_++, options_.scheduler->in_background(std::move(*log)), {}, 0});
     by_key_[key] = open_.begin();
   }
   auto& segment = open_.front();

@@ -9,6 +9,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/storage/disk_orders.hpp"
 #include "runtime/storage/fs/file_system.hpp"
+#include "runtime/storage/scheduling/io_scheduler.hpp"
 #include "runtime/storage/segment/chunk_cache.hpp"
 #include "runtime/storage/segment/index_file.hpp"
 #include "runtime/storage/segment/segment_walk.hpp"
@@ -30,6 +31,7 @@ struct segment_reader_options {
   std::size_t cache_bytes = 64 * limits::mib;
   std::size_t chunk_size_bytes = 1 * limits::mib; ///< of one read
   std::size_t open_segments_max = 256;            ///< with their indices in memory
+  io_scheduler_ptr scheduler = std::make_shared<io_scheduler>();
 };
 
 /// What a time search found.

@@ -32,8 +32,8 @@ std::vector<result<flush_result>> segment_store::flush(std::span<const flush_req
   std::vector<result<flush_result>> results;
   results.reserve(requests.size());
   touched what;
-  for (auto& request : requests) {
-    auto written = write(request, what);
+  for (auto& written : write_all(requests, what)) {
+    auto& request = requests[results.size()];
     if (written)
       results.push_back(flush_result{request.partition, request.checkpoint.flushed_end});
     else
@@ -49,7 +49,26 @@ std::vector<result<flush_result>> segment_store::flush(std::span<const flush_req
   return results;
 }
 
-result<void> segment_store::write(const flush_request& request, touched& out) {
+/// A queued write needs its file open, so the queue is submitted before a request could close one.
+std::vector<result<void>> segment_store::write_all(std::span<const flush_request> requests, touched& out) {
+  std::vector<result<void>> results(requests.size());
+  for (std::size_t next = 0; next < requests.size();) {
+    auto first = next;
+    std::set<topic_partition> queued;
+    for (; next < requests.size() && queued.size() < options_.open_files_max
+           && queued.insert(requests[next].partition).second;
+         ++next)
+      if (auto accepted = queue_write(requests[next], out, results[next]); !accepted)
+        results[next] = std::move(accepted);
+    queue_.submit();
+    for (auto i = first; i < next; ++i)
+      if (results[i] && writes_to_segment(requests[i]))
+        complete_write(requests[i], out);
+  }
+  return results;
+}
+
+result<void> segment_store::queue_write(const flush_request& request, touched& out, result<void>& outcome) {
   if (removed_.contains(request.partition))
     return fail(errc::unknown_topic_or_partition, request.partition.to_string() + " was deleted");
   if (request.finished)
@@ -67,11 +86,22 @@ result<void> segment_store::write(const flush_request& request, touched& out) {
   auto target = open(request);
   if (!target)
     return fail(std::move(target));
-  if (auto written = write_batches(**target, request); !written)
-    return written;
+  auto block = last_block(**target, request);
+  if (!block)
+    return fail(std::move(block));
+  if (auto room = make_room(**target, request.position + request.size_bytes); !room)
+    return room;
+  queue_.add(*(*target)->log, request.position - block->size(), *block, request.batches, outcome);
+  return {};
+}
+
+void segment_store::complete_write(const flush_request& request, touched& out) {
+  auto& target = *open_by_partition_.at(request.partition);
+  target.end = request.position + request.size_bytes;
+  target.allocated = std::max(target.allocated, whole_blocks(target.end));
+  written_bytes_ += whole_blocks(request.position % block_size_bytes + request.size_bytes);
   ++out.segments;
   write_index(request);
-  return {};
 }
 
 std::vector<result<void>> segment_store::sync_touched(std::span<const flush_request> requests, const touched& what) {
@@ -92,23 +122,23 @@ std::vector<result<void>> segment_store::sync_touched(std::span<const flush_requ
     directories_.clear();
     topic_directories_.clear();
   }
-  for (std::size_t i = 0; i < requests.size(); ++i) {
+  options_.scheduler->run_all(requests.size(), [&](std::size_t i) {
     if (writes_to_segment(requests[i]))
       results[i] = sync_segment(requests[i]);
+  });
+  for (std::size_t i = 0; i < requests.size(); ++i) {
+    if (!results[i])
+      close_partition(requests[i].partition);
     if (results[i] && (requests[i].creates_segment || requests[i].compacted))
       results[i] = named;
   }
   return results;
 }
 
-result<void> segment_store::sync_segment(const flush_request& request) {
+result<void> segment_store::sync_segment(const flush_request& request) const {
   auto open = open_by_partition_.find(request.partition);
-  if (open != open_by_partition_.end()) {
-    auto synced = open->second->log->sync();
-    if (!synced)
-      close_segment(open->second);
-    return synced;
-  }
+  if (open != open_by_partition_.end())
+    return open->second->log->sync();
   auto log = fs_.open(segment_path(options_.directory, request.partition, request.segment), {.write = true});
   if (!log)
     return fail(std::move(log));
@@ -167,7 +197,8 @@ result<segment_store::open_segment*> segment_store::open(const flush_request& re
     if (auto trimmed = trim_index(request); !trimmed)
       return fail(std::move(trimmed));
   is_direct_ = is_direct_ && (*opened)->is_direct();
-  open_.push_front({request.partition, request.segment, std::move(*opened), *size, request.position});
+  open_.push_front({request.partition, request.segment, options_.scheduler->in_background(std::move(*opened)), *size,
+                    request.position});
   open_by_partition_[request.partition] = open_.begin();
   return &open_.front();
 }
@@ -202,41 +233,6 @@ result<std::string> segment_store::last_block(const open_segment& target, const 
   return blocks_
       .insert_or_assign(request.partition, partial_block{request.segment, request.position, std::string{to, size}})
       .first->second.data;
-}
-
-result<void> segment_store::write_batches(open_segment& target, const flush_request& request) {
-  auto block = last_block(target, request);
-  if (!block)
-    return fail(std::move(block));
-  auto end = request.position + request.size_bytes;
-  if (auto room = make_room(target, end); !room)
-    return room;
-  auto position = request.position - block->size();
-  buffer_.clear();
-  buffer_.append(*block);
-  auto write_buffer = [&]() -> result<void> {
-    buffer_.pad();
-    auto written = target.log->write_at(position, buffer_.view());
-    position += buffer_.size();
-    written_bytes_ += buffer_.size();
-    buffer_.clear();
-    return written;
-  };
-  for (auto& batch : request.batches)
-    for (auto rest = batch.view(); !rest.empty();) {
-      auto part = rest.substr(0, options_.write_size_bytes - buffer_.size());
-      buffer_.append(part);
-      rest.remove_prefix(part.size());
-      if (buffer_.size() == options_.write_size_bytes)
-        if (auto written = write_buffer(); !written)
-          return written;
-    }
-  if (!buffer_.empty())
-    if (auto written = write_buffer(); !written)
-      return written;
-  target.allocated = std::max(target.allocated, position);
-  target.end = end;
-  return {};
 }
 
 /// Large segments grow in steps, so that their blocks lie together; small ones (there may be thousands) don't.

@@ -13,6 +13,8 @@
 #include "runtime/storage/disk_orders.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
 #include "runtime/storage/fs/file_system.hpp"
+#include "runtime/storage/scheduling/io_scheduler.hpp"
+#include "runtime/storage/segment/write_queue.hpp"
 
 #include <cstdint>
 #include <list>
@@ -36,6 +38,7 @@ struct segment_store_options {
   std::uint64_t preallocate_max_bytes = 64 * limits::mib;
   std::size_t removals_max = 16; ///< files of segments that are removed in one go: each may take some milliseconds
   std::uint64_t disk_reserve_bytes = 0; ///< left free on the disk
+  io_scheduler_ptr scheduler = std::make_shared<io_scheduler>();
 };
 
 class segment_store {
@@ -102,13 +105,14 @@ private:
     std::set<std::string> directories;
   };
 
-  result<void> write(const flush_request& request, touched& out);
+  std::vector<result<void>> write_all(std::span<const flush_request> requests, touched& out);
+  result<void> queue_write(const flush_request& request, touched& out, result<void>& outcome);
+  void complete_write(const flush_request& request, touched& out);
   std::vector<result<void>> sync_touched(std::span<const flush_request> requests, const touched& what);
-  result<void> sync_segment(const flush_request& request);
+  result<void> sync_segment(const flush_request& request) const;
   result<open_segment*> open(const flush_request& request);
   result<void> make_directory(const topic_partition& partition, touched& out);
   result<std::string> last_block(const open_segment& target, const flush_request& request);
-  result<void> write_batches(open_segment& target, const flush_request& request);
   result<void> make_room(open_segment& target, std::uint64_t end);
   void write_index(const flush_request& request);
   void finish(const topic_partition& partition, const finished_segment& segment);
@@ -147,6 +151,7 @@ private:
   std::unordered_map<topic_partition, partial_block> blocks_;
   std::size_t blocks_size_bytes_ = 0;
   aligned_buffer buffer_;
+  write_queue queue_{*options_.scheduler, options_.write_size_bytes};
   bool dirty_ = false;
   std::uint64_t written_bytes_ = 0;
 };

@@ -1,0 +1,195 @@
+#include "actors/storage/disk_scheduler.hpp"
+
+#include "actors/storage/io_threads.hpp"
+#include "runtime/storage/scheduling/background_window.hpp"
+#include "runtime/storage/scheduling/bypass_policy.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <list>
+#include <utility>
+
+namespace troupe {
+
+namespace {
+
+/// One operation that hangs must not stop all others.
+constexpr auto window_wait_max = std::chrono::milliseconds{100};
+
+class disk_scheduler final : public storage::io_scheduler {
+public:
+  explicit disk_scheduler(const clock_port& clock) : clock_(clock), accounted_ns_(clock.monotonic_ns()) {}
+
+  std::unique_ptr<storage::file> in_background(std::unique_ptr<storage::file> plain) override;
+
+  void run_all(std::size_t count, const std::function<void(std::size_t)>& task) override {
+    threads_.run_all(count, task);
+  }
+
+  void journal_write_started() override {
+    std::lock_guard lock{mutex_};
+    journal_began_ns_ = account_time();
+    is_journaling_ = true;
+    overlaps_ = in_flight_bytes_ > 0 || is_flushing_;
+  }
+
+  void journal_write_finished(std::uint64_t batch_bytes) override {
+    using load = storage::background_window::load;
+    std::lock_guard lock{mutex_};
+    auto now_ns = account_time();
+    is_journaling_ = false;
+    auto background = std::exchange(was_throttled_, false) ? load::throttled : load::running;
+    window_.journal_written(journal_began_ns_, now_ns, batch_bytes, overlaps_ ? background : load::idle);
+    if (batch_bytes > 0) {
+      auto took_ns = now_ns - journal_began_ns_;
+      usage_.latency_ns = usage_.latency_ns == 0 ? took_ns : std::min(usage_.latency_ns, took_ns);
+      ++usage_.journal_writes;
+      usage_.journal_ns += took_ns;
+      usage_.journaled_bytes += batch_bytes;
+    }
+    close_interval();
+  }
+
+  void flush_started() override {
+    std::lock_guard lock{mutex_};
+    account_time();
+    is_flushing_ = true;
+  }
+
+  void flush_finished(std::uint64_t size_bytes, std::uint64_t bypassed_bytes) override {
+    std::lock_guard lock{mutex_};
+    account_time();
+    is_flushing_ = false;
+    usage_.flushed_bytes += size_bytes;
+    usage_.bypassed_bytes += bypassed_bytes;
+    close_interval();
+  }
+
+  bool prefers_bypass() const override { return prefers_bypass_.load(std::memory_order_relaxed); }
+
+  /// Waits in line for room in the window, and returns how much of `wanted_bytes` may be transferred.
+  std::size_t acquire(std::size_t wanted_bytes) {
+    std::unique_lock lock{mutex_};
+    std::size_t granted = 0;
+    auto turn = waiting_.emplace(waiting_.end());
+    turn->wait_for(lock, window_wait_max, [&] {
+      auto window = window_.size_bytes(clock_.monotonic_ns());
+      granted = std::min<std::size_t>(wanted_bytes, window);
+      was_throttled_ |= in_flight_bytes_ + wanted_bytes > window;
+      return turn == waiting_.begin() && in_flight_bytes_ + granted <= window;
+    });
+    waiting_.erase(turn);
+    in_flight_bytes_ += granted;
+    overlaps_ = true;
+    wake_next();
+    return granted;
+  }
+
+  void release(std::size_t granted_bytes) {
+    std::lock_guard lock{mutex_};
+    in_flight_bytes_ -= granted_bytes;
+    wake_next();
+  }
+
+private:
+  void wake_next() {
+    if (!waiting_.empty())
+      waiting_.front().notify_one();
+  }
+
+  /// Returns the current time.
+  std::int64_t account_time() {
+    auto now_ns = clock_.monotonic_ns();
+    auto elapsed_ns = now_ns - std::exchange(accounted_ns_, now_ns);
+    usage_.duration_ns += elapsed_ns;
+    if (is_journaling_ || is_flushing_)
+      usage_.busy_ns += elapsed_ns;
+    return now_ns;
+  }
+
+  /// Not during a flush, whose bytes count at its end.
+  void close_interval() {
+    if (is_flushing_ || usage_.duration_ns < storage::bypass_policy::interval_ns)
+      return;
+    policy_.observe(usage_);
+    usage_ = {.latency_ns = usage_.latency_ns};
+    prefers_bypass_.store(policy_.prefers_bypass(), std::memory_order_relaxed);
+  }
+
+  const clock_port& clock_;
+  io_threads threads_;
+  std::atomic<bool> prefers_bypass_{false};
+  std::mutex mutex_; ///< guards all that follows
+  storage::background_window window_;
+  std::list<std::condition_variable> waiting_; ///< one per blocked thread
+  std::size_t in_flight_bytes_ = 0;
+  bool overlaps_ = false;      ///< background I/O ran during the current journal write
+  bool was_throttled_ = false; ///< since the last journal write
+  storage::bypass_policy policy_;
+  storage::disk_usage usage_;
+  std::int64_t accounted_ns_;
+  std::int64_t journal_began_ns_ = 0;
+  bool is_journaling_ = false;
+  bool is_flushing_ = false;
+};
+
+/// Reads and writes in slices that fit the window.
+class background_file final : public storage::file {
+public:
+  background_file(disk_scheduler& scheduler, std::unique_ptr<file> plain)
+      : scheduler_(scheduler), plain_(std::move(plain)) {}
+
+  result<void> write_at(std::uint64_t position, std::string_view data) override {
+    for (std::size_t done = 0; done < data.size();) {
+      slice next{scheduler_, scheduler_.acquire(data.size() - done)};
+      if (auto written = plain_->write_at(position + done, data.substr(done, next.size)); !written)
+        return written;
+      done += next.size;
+    }
+    return {};
+  }
+
+  result<std::size_t> read_at(std::uint64_t position, char* to, std::size_t size) const override {
+    std::size_t done = 0;
+    while (done < size) {
+      slice next{scheduler_, scheduler_.acquire(size - done)};
+      auto got = plain_->read_at(position + done, to + done, next.size);
+      if (!got)
+        return got;
+      done += *got;
+      if (*got < next.size)
+        break;
+    }
+    return done;
+  }
+
+  result<void> sync() override { return plain_->sync(); }
+  result<void> allocate(std::uint64_t size) override { return plain_->allocate(size); }
+  result<void> truncate(std::uint64_t size) override { return plain_->truncate(size); }
+  result<std::uint64_t> size() const override { return plain_->size(); }
+  bool is_direct() const noexcept override { return plain_->is_direct(); }
+  const std::string& path() const noexcept override { return plain_->path(); }
+
+private:
+  struct slice {
+    disk_scheduler& scheduler;
+    std::size_t size;
+    ~slice() { scheduler.release(size); }
+  };
+
+  disk_scheduler& scheduler_;
+  std::unique_ptr<file> plain_;
+};
+
+std::unique_ptr<storage::file> disk_scheduler::in_background(std::unique_ptr<storage::file> plain) {
+  return std::make_unique<background_file>(*this, std::move(plain));
+}
+
+} // namespace
+
+storage::io_scheduler_ptr make_disk_scheduler(const clock_port& clock) {
+  return std::make_shared<disk_scheduler>(clock);
+}
+
+} // namespace troupe
