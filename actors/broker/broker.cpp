@@ -76,8 +76,8 @@ private:
     shared.transactions = plan_.transactions.router = transaction_router_.as<transaction_router_actor>();
     gate_ = shared.gate;
     shared.disk = children_.adopt(tree::disk, plan_.spawn_disk());
-    shared.reader =
-        children_.adopt(tree::reader_keeper, self_->spawn(reader_keeper, plan_.spawn_reader, plan_.supervision));
+    shared.reader = children_.adopt(tree::reader_keeper,
+                                    self_->spawn(reader_pool, plan_.spawn_reader, plan_.supervision, plan_.readers));
     shared.flusher = children_.adopt(tree::flusher, plan_.spawn_flusher(shared.disk, shared.reader));
     settings.plays_from = stored_.version;
     manager_ =

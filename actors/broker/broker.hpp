@@ -87,6 +87,7 @@ struct broker_plan {
   kafka::thread_counts client_threads;
   std::shared_ptr<share_metrics> shares = std::make_shared<share_metrics>();
   std::size_t share_sessions_max = 0;
+  std::size_t readers = 1;
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

@@ -171,6 +171,7 @@ void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts
   };
   auto reading = parts.ports.sizes.reading;
   reading.directory = parts.options.data_directory;
+  plan.readers = divide_among_readers(reading);
   plan.spawn_reader = [=](const reader_keeper_actor& keeper) { return spawn(reader, files, reading, keeper); };
   auto compaction = parts.ports.sizes.compaction;
   compaction.directory = parts.options.data_directory;

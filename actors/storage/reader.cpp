@@ -42,7 +42,7 @@ void reader_state::start(storage::file_system& files, storage::segment_reader_op
 
 // A client that is refused asks again and again: what is the same is said once in a while only.
 errc reader_state::refuse(const error& what) {
-  metrics_->segment_read_failures.add_alone();
+  metrics_->segment_read_failures.add();
   auto now = self_->clock().now();
   auto text = what.message();
   if (what != errc::not_found && (text != last_said_ || now - last_said_at_ > repeat_after)) {
@@ -58,23 +58,34 @@ void reader_state::tell_of_rot(const partition_internal& owner) {
     self_->send(owner, rot_found{*segments_->rot()});
 }
 
+// Limits are checked before a read and charged after it, so only one reader at a time may load a large batch.
 void reader_state::read(read_order& order) {
+  if (try_read(order, false))
+    return;
+  std::lock_guard lock{*metrics_->large_read};
+  try_read(order, true);
+}
+
+bool reader_state::try_read(read_order& order, bool may_be_large) {
   auto room = order.fetch && order.fetch->response_room ? order.fetch->response_room() : SIZE_MAX;
   order.read.max_bytes = std::min(order.read.max_bytes, room);
   order.reply.has_more = room > 0; // otherwise the fetch waits before it is retried
   if (room == 0 || (order.allowance && order.allowance->load(std::memory_order_relaxed) <= 0)) {
     self_->send(order.reply_to, std::move(order.reply));
-    return;
+    return true;
   }
-  metrics_->segment_reads.add_alone();
   auto is_tight = order.fetch && order.fetch->is_memory_tight && order.fetch->is_memory_tight();
-  if (is_tight)
-    order.read.first_batch_max_bytes = limits::batch_max_bytes;
-  auto found = segments_->read(order.read);
+  auto read = order.read;
+  if (is_tight || !may_be_large)
+    read.first_batch_max_bytes = std::min(read.first_batch_max_bytes, limits::batch_max_bytes);
+  auto found = segments_->read(read);
+  if (!may_be_large && read.at_least_one && found && found->batches.empty() && found->next < read.limit)
+    return false;
+  metrics_->segment_reads.add();
   tell_of_rot(order.owner);
   if (found && found->batches.empty() && found->next > order.read.from && order.fetch) {
     resume_fetch(order, found->next);
-    return;
+    return true;
   }
   if (found) {
     order.reply.has_more = !is_tight || !found->batches.empty(); // otherwise the fetch waits before it is retried
@@ -85,7 +96,7 @@ void reader_state::read(read_order& order) {
     order.reply.size_bytes = found->size_bytes;
     order.reply.from_disk = true;
     order.reply.aborted = order.aborted.overlapping(order.read.from, found->next);
-    metrics_->segment_read_bytes.add_alone(found->size_bytes);
+    metrics_->segment_read_bytes.add(found->size_bytes);
     if (order.counters)
       order.counters->fetched_bytes.add(found->size_bytes);
   } else {
@@ -93,6 +104,7 @@ void reader_state::read(read_order& order) {
     order.reply.message = found.error().message();
   }
   self_->send(order.reply_to, std::move(order.reply));
+  return true;
 }
 
 void reader_state::resume_fetch(read_order& order, offset from) {
@@ -142,7 +154,11 @@ void reader_state::find_stamp(const stamp_order& order) {
   self_->send(order.reply_to, std::move(reply));
 }
 
-void reader_state::report() { self_->send(keeper_, order_done{}); }
+void reader_state::report() {
+  self_->send(keeper_, order_done{});
+  while (self_->mailbox().empty() && segments_->read_ahead()) {
+  }
+}
 
 void reader_state::forget(const partitions_forgotten& message) {
   for (auto& partition : message.partitions)

@@ -26,12 +26,14 @@ public:
   void search(search_order& order);
   void find_stamp(const stamp_order& order);
   void forget(const partitions_forgotten& message);
-  /// An order is done, well or not.
+  /// An order is done, well or not. Reads ahead until the next one arrives.
   void report();
 
 private:
   /// Logs it, but not too often; what the client is told.
   errc refuse(const error& what);
+  /// False, with nothing done, if the next batch is large and `may_be_large` is not set.
+  bool try_read(read_order& order, bool may_be_large);
   void resume_fetch(read_order& order, offset from);
   void tell_of_rot(const partition_internal& owner);
 

@@ -1,4 +1,4 @@
-// What the disk actors of a node count: journal, flusher, reader. Each number has one writer.
+// What the disk actors of a node count: journal, flusher, reader. Only the readers' numbers have several writers.
 #pragma once
 
 #include "actors/interface/disk_wait.hpp"
@@ -7,6 +7,7 @@
 #include "runtime/storage/scheduling/io_scheduler.hpp"
 
 #include <memory>
+#include <mutex>
 
 namespace troupe {
 
@@ -49,6 +50,8 @@ struct storage_metrics {
   metrics::counter bypassed_bytes; ///< by the flusher
   /// Is told of every journal write and flush.
   storage::io_scheduler_ptr scheduler = std::make_shared<storage::io_scheduler>();
+  /// Held by the reader that loads a batch over limits::batch_max_bytes.
+  std::shared_ptr<std::mutex> large_read = std::make_shared<std::mutex>();
 
   void collect(const cache_budget& cache, metrics::sink& to) const;
 };

@@ -21,8 +21,9 @@ inline bool may_pass(const error& why) noexcept { return why.code == errc::no_sp
 struct open_options {
   bool create = false; ///< make it if it is not there; otherwise a missing file is errc::not_found
   bool write = false;
-  bool direct = false;    ///< bypass the page cache where the file system can (O_DIRECT); see file::is_direct
-  bool data_sync = false; ///< every write returns only once it is durable (O_DSYNC)
+  bool direct = false;        ///< bypass the page cache where the file system can (O_DIRECT); see file::is_direct
+  bool data_sync = false;     ///< every write returns only once it is durable (O_DSYNC)
+  bool no_read_ahead = false; ///< the page cache loads only what is read
 };
 
 /// An open file. With direct I/O, positions, sizes and addresses are multiples of limits::block_size_bytes.

@@ -182,6 +182,8 @@ public:
       ::close(number);
       return failure(EISDIR, "open", path);
     }
+    if (options.no_read_ahead)
+      static_cast<void>(::posix_fadvise(number, 0, 0, POSIX_FADV_RANDOM));
     return std::make_unique<posix_file>(number, path, direct);
   }
 

@@ -61,8 +61,13 @@ struct segment_reader::open_segment {
   segment_key key;
   std::uint64_t number; // of the open file, for the cache
   std::unique_ptr<file> log;
-  std::vector<index_entry> index;  // thinned
-  std::uint64_t indexed_bytes = 0; // the segment's size when the index was loaded
+  std::vector<index_entry> index;    // thinned
+  std::uint64_t indexed_bytes = 0;   // the segment's size when the index was loaded
+  std::vector<bool> was_loaded = {}; // by chunk
+  std::uint64_t last_read_at = 0;    // walked_bytes_ after the last read; 0: none
+  std::uint64_t ahead_next = 0;      // the chunks to read ahead
+  std::uint64_t ahead_end = 0;
+  std::uint64_t size_bytes = 0; // as of the last read
 };
 
 class segment_reader::source final : public chunk_source {
@@ -106,7 +111,7 @@ void segment_reader::report(const std::string& sentence) const {
 }
 
 result<segment_reader::open_segment*> segment_reader::open(const topic_partition& partition,
-                                                           const segment_extent& extent) {
+                                                           const segment_extent& extent, offset from) {
   segment_key key{partition, extent.name()};
   if (auto known = by_key_.find(key); known != by_key_.end()) {
     open_.splice(open_.begin(), open_, known->second);
@@ -124,7 +129,9 @@ result<segment_reader::open_segment*> segment_reader::open(const topic_partition
   }
   auto& segment = open_.front();
   // A segment that is written to has grown: what its index did not say yet is walked over, up to a chunk of it.
-  if (segment.indexed_bytes == 0 || extent.size_bytes > segment.indexed_bytes + options_.chunk_size_bytes)
+  auto is_indexed = !segment.index.empty() && from < segment.index.back().base;
+  if (segment.indexed_bytes == 0
+      || (!is_indexed && extent.size_bytes > segment.indexed_bytes + options_.chunk_size_bytes))
     if (auto loaded = load_index(segment, extent); !loaded)
       return fail(std::move(loaded));
   return &segment;
@@ -187,12 +194,50 @@ result<bytes> segment_reader::chunk(open_segment& segment, std::uint64_t number,
   chunk_cache::key key{segment.number, number};
   if (auto cached = cache_.find(key); cached && cached->size() >= wanted)
     return *cached;
-  auto read = read_chunk(*segment.log, number, options_.chunk_size_bytes, size_bytes);
+  auto read = load_chunk(segment, number, size_bytes);
   if (!read)
     return read;
   read_bytes_ += read->size();
   cache_.put(key, *read);
   return read;
+}
+
+/// A chunk that is loaded a second time goes through the page cache, so that idle memory serves later replays. The last
+/// chunk never does: the flusher may be writing to it with direct I/O.
+result<bytes> segment_reader::load_chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes) {
+  std::unique_ptr<file> buffered;
+  if (number < size_bytes / options_.chunk_size_bytes) {
+    segment.was_loaded.resize(std::max<std::size_t>(segment.was_loaded.size(), number + 1));
+    if (segment.was_loaded[number])
+      if (auto opened = fs_.open(segment.log->path(), {.no_read_ahead = true}))
+        buffered = options_.scheduler->in_background(std::move(*opened));
+    segment.was_loaded[number] = true;
+  }
+  return read_chunk(buffered ? *buffered : *segment.log, number, options_.chunk_size_bytes, size_bytes);
+}
+
+/// From a segment's second read on, expects another one like [begin, end). Read-ahead gets half of the cache, and each
+/// segment a part of that in proportion to its share of the reads, so chunks are not evicted before they are used.
+void segment_reader::plan_read_ahead(open_segment& segment, std::uint64_t begin, std::uint64_t end,
+                                     std::uint64_t size_bytes) {
+  if (end <= begin)
+    return;
+  auto chunk_size = options_.chunk_size_bytes;
+  walked_bytes_ += std::max<std::uint64_t>(end - begin, chunk_size);
+  auto previous = std::exchange(segment.last_read_at, walked_bytes_);
+  auto share = previous == 0 ? 0 : (end - begin) * (options_.cache_bytes / 2) / (walked_bytes_ - previous);
+  segment.size_bytes = size_bytes;
+  segment.ahead_next = end / chunk_size + 1;
+  segment.ahead_end = std::min(size_bytes - 1, end + std::min(share, end - begin)) / chunk_size + 1;
+}
+
+bool segment_reader::read_ahead() {
+  auto segment = std::find_if(open_.rbegin(), open_.rend(), [](auto& one) { return one.ahead_next < one.ahead_end; });
+  if (segment == open_.rend())
+    return false;
+  if (!chunk(*segment, segment->ahead_next++, segment->size_bytes))
+    segment->ahead_end = 0;
+  return true;
 }
 
 void segment_reader::forget(const topic_partition& partition) {
@@ -228,7 +273,7 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
     out.next = std::max(out.next, extent.end);
     return {};
   }
-  auto segment = open(order.partition, extent);
+  auto segment = open(order.partition, extent, out.next);
   if (!segment)
     return fail(std::move(segment));
   source from{*this, **segment, extent.size_bytes};
@@ -241,9 +286,11 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
   };
   while (out.next < order.limit) {
     auto room = room_for_next(order, out);
-    // A large batch is not loaded only to find that it does not fit.
-    if (walk.expected() >= out.next && from.size() > limits::batch_max_bytes
-        && from.batch_size_at(walk.position()) > std::max(room, limits::batch_max_bytes))
+    // A batch is not loaded only to find that it does not fit. The first one is, unless it is large: its size may be
+    // corrupt, or it may be hidden.
+    auto worth_loading = std::max(room, out.size_bytes > 0 ? limits::batch_header_size_bytes : limits::batch_max_bytes);
+    if (walk.expected() >= out.next && from.size() > worth_loading
+        && from.batch_size_at(walk.position()) > worth_loading)
       break;
     auto batch = walk.next();
     if (!batch) {
@@ -276,6 +323,7 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
     }
   }
   flush_run();
+  plan_read_ahead(**segment, start.position, walk.position(), extent.size_bytes);
   return {};
 }
 
@@ -294,7 +342,7 @@ result<time_match> segment_reader::find_by_time(const segment_time_search& order
   for (auto& extent : order.segments) {
     if (extent.end <= out.next || extent.size_bytes == 0)
       continue;
-    auto segment = open(order.partition, extent);
+    auto segment = open(order.partition, extent, extent.end);
     if (!segment)
       return fail(std::move(segment));
     source from{*this, **segment, extent.size_bytes};

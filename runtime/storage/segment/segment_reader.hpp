@@ -56,6 +56,9 @@ public:
   /// What the last of both ran into, behind what it gave.
   const std::optional<segment_rot>& rot() const noexcept { return rot_; }
 
+  /// Loads one chunk that a sequential consumer will need next. False if there is none. Errors are left to that read.
+  bool read_ahead();
+
   /// The partition's files are gone or will be.
   void forget(const topic_partition& partition);
 
@@ -69,7 +72,9 @@ private:
   using segment_key = std::pair<topic_partition, segment_name>;
   using open_list = std::list<open_segment>;
 
-  result<open_segment*> open(const topic_partition& partition, const segment_extent& extent);
+  result<open_segment*> open(const topic_partition& partition, const segment_extent& extent, offset from);
+  void plan_read_ahead(open_segment& segment, std::uint64_t begin, std::uint64_t end, std::uint64_t size_bytes);
+  result<bytes> load_chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes);
   result<void> load_index(open_segment& segment, const segment_extent& extent);
   result<void> rebuild_index(open_segment& segment, const segment_extent& extent);
   result<void> read_segment(const segment_read& order, const segment_extent& extent, segment_batches& out);
@@ -85,6 +90,7 @@ private:
   std::map<segment_key, open_list::iterator> by_key_;
   std::uint64_t next_file_ = 1;
   std::uint64_t read_bytes_ = 0;
+  std::uint64_t walked_bytes_ = 0; ///< by all reads so far
   std::optional<segment_rot> rot_;
 };
 
