@@ -239,14 +239,12 @@ private:
       auto bases = list_segments(fs_, options_.path, name);
       if (!bases)
         return fail(std::move(bases));
-      auto known = known_.partitions.find(name);
-      auto is_known = [&](segment_name file) {
-        return known != known_.partitions.end()
-               && std::any_of(known->second.segments.begin(), known->second.segments.end(),
-                              [&](const segment_info& segment) { return segment.name() == file; });
-      };
+      std::set<segment_name> listed;
+      if (auto known = known_.partitions.find(name); known != known_.partitions.end())
+        for (auto& segment : known->second.segments)
+          listed.insert(segment.name());
       for (auto& file : *bases)
-        if (!is_known(file))
+        if (!listed.contains(file))
           known_.garbage.insert({name, file});
     }
     return {};
