@@ -26,6 +26,7 @@ void add_user_commands(CLI::App& app, invocation& chosen);
 void add_acl_commands(CLI::App& app, invocation& chosen);
 void add_quota_commands(CLI::App& app, invocation& chosen);
 void add_cert_commands(CLI::App& app, invocation& chosen);
+void add_config_show_command(CLI::App& config, invocation& chosen);
 void add_config_commands(CLI::App& app, invocation& chosen);
 void add_status_command(CLI::App& app, invocation& chosen);
 void add_help_commands(CLI::App& app, invocation& chosen);

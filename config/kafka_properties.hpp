@@ -1,17 +1,16 @@
-// Recognises Kafka's server.properties where TOML was expected, and says how to convert it.
+// Reads Kafka's server.properties.
 #pragma once
 
-#include "config/mistake.hpp"
+#include "config/setting.hpp"
 
-#include <string>
 #include <string_view>
-#include <vector>
 
 namespace troupe::config {
 
-/// For a text that is not TOML: one error that says it is a properties file, then the TOML equivalent of each
-/// property. Empty if it does not look like one. `topic_defaults` are the keys accepted besides node options.
-mistakes explain_properties(std::string_view text, const std::string& source,
-                            const std::vector<std::string_view>& topic_defaults);
+/// By the file's extension or, if it is not valid TOML, by its lines.
+bool is_properties(std::string_view text, const std::string& source);
+
+/// In the order of the file. As in Kafka, the last value of a repeated key counts.
+checked<setting_list> read_properties(std::string_view text, const std::string& source);
 
 } // namespace troupe::config

@@ -19,6 +19,9 @@ bool has_sasl(const listener_options& listener);
 /// By SASL or by a required client certificate.
 bool authenticates_clients(const listener_options& listener);
 
+/// Whether an option for a TLS file holds the file's content instead of its path.
+inline bool is_inline_pem(std::string_view value) { return value.find("-----BEGIN") != value.npos; }
+
 /// What is wrong with a listener's name or security settings; empty if nothing.
 std::string security_problem(const listener_options& listener);
 

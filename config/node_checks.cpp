@@ -7,11 +7,14 @@
 #include "config/security_checks.hpp"
 #include "config/text.hpp"
 
+#include <filesystem>
 #include <utility>
 
 namespace troupe::config {
 
 namespace {
+
+constexpr std::int64_t memory_min_bytes = 128 * limits::mib;
 
 /// Names of nodes become names of folders, and stand in lists with commas between.
 bool is_plain_name(std::string_view name) {
@@ -23,23 +26,42 @@ bool is_plain_name(std::string_view name) {
 
 } // namespace
 
-// Expanding ~ instead would move a node that has run with such a path away from its data.
-void node_reading::check_paths() {
-  if (options.data_directory.starts_with('~'))
-    found.push_back({where("data_directory"), "'data_directory' begins with ~, which only a shell expands",
-                     "write the full path, or ./~ for a directory that is really named so"});
-  if (options.tls_ca_file.starts_with('~') || options.tls_certificate_file.starts_with('~')
-      || options.tls_key_file.starts_with('~'))
-    found.push_back({where("tls_ca_file"), "the path of a TLS file begins with ~, which only a shell expands",
-                     "write the full path"});
+void node_reading::expand_home(const std::optional<std::string>& home) {
+  auto expand = [&](std::string_view option, std::string& path) {
+    if (!path.starts_with('~'))
+      return;
+    auto subject = "'" + std::string{option} + "' ";
+    // Release 0.1 took ~ literally, and a node must not lose sight of its data.
+    if (std::error_code unused; std::filesystem::exists(path, unused))
+      warnings.push_back({where(option), subject + "names the existing path ./" + path + ", not the home directory",
+                          "move it and write the full path"});
+    else if (path.size() > 1 && path[1] != '/')
+      found.push_back(
+          {where(option), subject + "begins with ~USER, which only a shell expands", "write the full path"});
+    else if (home.value_or("").empty())
+      found.push_back({where(option), subject + "begins with ~, but HOME is not set", "write the full path"});
+    else
+      path.replace(0, 1, *home);
+  };
+  for (auto& row : node_option_table())
+    if (row.kind == option_kind::text && matches_any("*_file *_directory *_url", std::string{row.name}))
+      expand(row.name, options.*std::get<std::string node_options::*>(row.member));
+  for (auto& listener : options.listeners)
+    for (auto* file : {&listener.ssl_certificate_file, &listener.ssl_key_file, &listener.ssl_ca_file})
+      expand("listeners", *file);
+  std::string directories;
+  for (auto entry : split_trimmed(options.file_directories, ',')) {
+    std::string directory{entry};
+    expand("file_directories", directory);
+    directories += ',' + directory;
+  }
+  options.file_directories = directories.substr(1);
 }
 
 void node_reading::check_allowed_hosts() {
   std::string hosts;
   for (auto written : split_trimmed(options.admin_allowed_hosts, ',')) {
-    std::string host{written};
-    for (auto& c : host)
-      c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    auto host = lower_case(written);
     if (host != "*" && host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_") != std::string::npos)
       found.push_back({where("admin_allowed_hosts"), "'admin_allowed_hosts' contains " + quoted_value(written),
                        "write whole host names without a scheme or port, or * for any; IP addresses need no entry"});
@@ -67,26 +89,29 @@ void node_reading::check_cluster() {
                        "TLS between nodes requires tls_ca_file, tls_certificate_file and tls_key_file"});
       break;
     }
-  check_peer_listener();
+  check_peer_address("peer_listener", options.peer_listener, !options.advertised_peer_listener.empty());
+  check_peer_address("advertised_peer_listener", options.advertised_peer_listener, false);
+  if (options.peer_listener.empty() && !options.advertised_peer_listener.empty())
+    found.push_back({where("advertised_peer_listener"), "'advertised_peer_listener' is set without 'peer_listener'",
+                     "set both, or neither for a standalone node"});
   check_join();
 }
 
-void node_reading::check_peer_listener() {
-  if (options.peer_listener.empty())
+void node_reading::check_peer_address(const std::string& option, const std::string& text, bool may_be_wildcard) {
+  if (text.empty())
     return;
-  auto peer = parse_address(options.peer_listener);
+  auto peer = parse_address(text);
+  auto subject = "'" + option + "' ";
   if (!peer)
-    found.push_back({where("peer_listener"), "'peer_listener' is \"" + options.peer_listener + "\"",
-                     "write HOST:PORT, such as 127.0.0.1:9192"});
+    found.push_back({where(option), subject + "is \"" + text + "\"", "write HOST:PORT, such as 127.0.0.1:9192"});
   else if (peer->port == 0)
-    found.push_back({where("peer_listener"), "'peer_listener' has port 0", "the other nodes must know the port"});
-  else if (is_unspecified(peer->host))
-    found.push_back({where("peer_listener"), "'peer_listener' is " + options.peer_listener,
-                     "use an address at which the other nodes can reach this node"});
+    found.push_back({where(option), subject + "has port 0", "the other nodes must know the port"});
+  else if (is_unspecified(peer->host) && !may_be_wildcard)
+    found.push_back(
+        {where(option), subject + "is " + text, "use an address at which the other nodes can reach this node"});
   else if (!is_loopback(peer->host) && !options.has_tls())
-    found.push_back({where("peer_listener"),
-                     "'peer_listener' " + options.peer_listener + " of node '" + options.name
-                         + "' is reachable from other machines without TLS",
+    found.push_back({where(option),
+                     subject + text + " of node '" + options.name + "' is reachable from other machines without TLS",
                      "create certificates with `troupe cert` and set tls_directory at the top of the file, or listen "
                      "on 127.0.0.1"});
 }
@@ -140,11 +165,15 @@ void node_reading::check() {
   if (options.journal_file_bytes % static_cast<std::int64_t>(limits::block_size_bytes) != 0)
     found.push_back({where("journal_file_bytes"), "'journal_file_bytes' is not a multiple of the disk block size",
                      "it must be a multiple of 4KiB"});
-  check_paths();
+  if (options.memory_bytes > 0 && options.memory_bytes < memory_min_bytes)
+    found.push_back({where("memory_bytes"), "'memory_bytes' is " + format_size(options.memory_bytes),
+                     "it must be 0 or at least " + format_size(memory_min_bytes)});
   check_allowed_hosts();
   for (auto& problem : check_security_options(options))
     found.push_back({where(problem.option), "'" + std::string{problem.option} + "' is invalid", problem.message});
   check_cluster();
+  for (auto& listener : options.listeners)
+    listener.insecure |= options.allow_insecure_listeners;
   auto of_listeners = check_listeners(effective_listeners(options), listener_places);
   if (!has("listeners") && !listener_places.empty())
     for (auto& wrong : of_listeners)
@@ -153,6 +182,13 @@ void node_reading::check() {
             std::string{"write listen = \"HOST:PORT,insecure\""} + (has("listen") ? "" : " under this [[node]]")
             + " to allow unauthenticated read and write access; append ',advertised=HOST:PORT' if clients need "
               "another address";
+  if (kafka_network.contains("listeners") && !superseded.contains("listeners"))
+    for (auto& wrong : of_listeners) {
+      if (wrong.what.find("is reachable") != std::string::npos)
+        wrong.hint = "use SASL_SSL, listen on localhost, or accept the risk with allow.insecure.listeners=true";
+      else if (wrong.what.ends_with("for clients"))
+        wrong.hint = "add it to advertised.listeners";
+    }
   append(found, std::move(of_listeners));
 }
 

@@ -1,8 +1,11 @@
 #include "config/node_reading.hpp"
 
+#include "config/kafka_keys.hpp"
+#include "config/kafka_network.hpp"
 #include "config/listener.hpp"
 #include "config/quantity.hpp"
 #include "config/text.hpp"
+#include "runtime/metadata/config_option.hpp"
 
 #include <array>
 #include <charconv>
@@ -23,6 +26,13 @@ void set_broker_config(node_options& options, const std::string& name, std::stri
 option_kind kind_under(std::string_view name, const option<node_options>& row) {
   auto* alias = find_kafka_alias(name);
   return alias && alias->unit_ms != 0 ? option_kind::integer : row.kind;
+}
+
+tl::expected<raw_value, refusal> id_from_host_name(std::string_view name) {
+  if (auto id = number_at_end(name.substr(0, name.find('.'))))
+    return raw_value{std::int64_t{*id}};
+  return tl::unexpected(refusal{"the host name " + quoted_value(name) + " gives no node id",
+                                "its first label must end in a number, as in kafka-2"});
 }
 
 } // namespace
@@ -83,8 +93,10 @@ bool reject_port(mistakes& found, const place& where, std::string_view key, cons
 }
 
 raw_value to_raw(std::string_view text, option_kind kind) {
-  if (kind == option_kind::boolean && (text == "true" || text == "false"))
-    return raw_value{text == "true"};
+  if (kind == option_kind::boolean && find_choice({"true", "false"}, text))
+    return raw_value{metadata::to_flag(text)};
+  if (kind == option_kind::size && text == "1.7976931348623157E308") // how Kafka writes an unlimited rate
+    return raw_value{std::int64_t{INT64_MAX}};
   if (kind == option_kind::integer)
     if (auto number = parse_integer(text))
       return raw_value{*number};
@@ -120,22 +132,29 @@ place node_reading::where(std::string_view option) const {
 }
 
 bool node_reading::take(const toml::key& key, const toml::node& value) {
+  auto at = place_of(value.source(), source);
+  auto text = to_config_text(value);
   if (key.str() == "listen") {
-    take_listen(value);
+    take_listen(text.value_or(""), at);
     return true;
   }
-  if (key.str() == "listeners") {
+  if (key.str() == "listeners" && text.value_or("").find("://") == std::string::npos) {
     if (has("listen"))
       found.push_back({where("listen"), "'listen' and [[listeners]] are both set", "remove one of them"});
     take_listeners(value);
+    superseded.insert("listeners");
     set_at["listeners"] = place_of(value.source(), source);
     return true;
   }
-  auto at = place_of(value.source(), source);
-  auto text = to_config_text(value);
   auto* row = find_node_option(key.str());
-  if (!row)
-    return take_topic_default(key.str(), text, at);
+  if (!row) {
+    // The patterns for Kafka's keys must not swallow a mistyped option of Troupe's.
+    std::string name{key.str()};
+    auto is_typo = name.find('.') == name.npos && !is_kafka_network_key(with_dots(name))
+                   && find_kafka_key_rule(with_dots(name))
+                   && !suggest_option(name, {}, names(node_option_table())).name.empty();
+    return take_topic_default(name, text, at) || (text && !is_typo && take_kafka_key({name, *text, at}));
+  }
   auto kind = kind_under(key.str(), *row);
   auto takes_list = kind == option_kind::list || (kind != option_kind::integer && find_kafka_alias(key.str()));
   if (auto raw = takes_list && value.is_array() && text ? raw_value{*text} : to_raw(value))
@@ -151,7 +170,9 @@ std::vector<std::string_view> node_reading::known_keys() const {
   for (auto& alias : kafka_aliases())
     known.push_back(alias.name);
   known.insert(known.end(), topic_defaults.names.begin(), topic_defaults.names.end());
-  known.insert(known.end(), {"listeners", "listen"});
+  for (auto& key : kafka_network_keys())
+    known.push_back(key.name);
+  known.push_back("listen");
   return known;
 }
 
@@ -161,6 +182,8 @@ void node_reading::take_option(std::string_view name, const raw_value& value, co
   auto own_name = std::exchange(row.name, name); // errors name the key as it was written
   auto changed = options;
   auto translated = alias ? translate(*alias, name, value) : value;
+  if (own_name == "node_id" && lower_case(value.text()) == "hostname")
+    translated = id_from_host_name(host_name);
   if (auto wrong = translated ? assign(changed, row, *translated) : translated.error()) {
     found.push_back({at, std::move(wrong->what), std::move(wrong->hint)});
     set_at[own_name] = at;
@@ -186,6 +209,7 @@ bool node_reading::take_topic_default(std::string_view name, const std::optional
   if (known == topic_defaults.names.end())
     return false;
   auto subject = "'" + std::string{name} + "'";
+  set_at[*known] = at;
   if (!ranks.emplace(*known, 0).second && at.line > 0)
     found.push_back({at, subject + " is set twice", "remove one of the spellings"});
   else if (!value)
@@ -198,9 +222,11 @@ bool node_reading::take_topic_default(std::string_view name, const std::optional
   return true;
 }
 
-void node_reading::take_listen(const toml::node& node) {
-  auto at = set_at["listen"] = place_of(node.source(), source);
-  if (auto listener = parse_listener(to_config_text(node).value_or(""), {})) {
+void node_reading::take_listen(const std::string& text, const place& at) {
+  set_at["listen"] = at;
+  set_at.erase("listeners");
+  superseded.insert("listeners");
+  if (auto listener = parse_listener(text, {})) {
     options.listeners = {*listener};
     listener_places = {at};
   } else {
@@ -231,29 +257,74 @@ void node_reading::take_listeners(const toml::node& node) {
   }
 }
 
-void node_reading::take_setting(std::string_view setting) {
-  place at{"--set", 0, 0};
-  auto equals = setting.find('=');
-  auto name = trim(setting.substr(0, equals));
-  if (equals == std::string_view::npos) {
-    found.push_back({at, "'" + std::string{setting} + "' has no value", "write --set NAME=VALUE"});
-    return;
+void node_reading::supersede_kafka_listeners() { superseded = {"listeners", "advertised.listeners"}; }
+
+// Errors do not quote the value: it may be a password.
+bool node_reading::take_kafka_key(const setting& given) {
+  auto key = with_dots(given.name);
+  if (is_kafka_network_key(key)) {
+    kafka_network[key] = given;
+    superseded.erase(key);
+    return true;
   }
-  auto value = setting.substr(equals + 1);
-  if (auto* row = find_node_option(name)) {
+  auto* rule = find_kafka_key_rule(key);
+  if (!rule)
+    return false;
+  if (rule->ignores(given.value)) {
+    ignored.push_back({given.at, key, std::string{rule->reason}});
+    return true;
+  }
+  std::string hint{rule->reason};
+  if (auto near = suggest_option(given.name, {}, known_keys()); !near.name.empty())
+    hint += "; " + near.question("'");
+  found.push_back({given.at,
+                   (rule->ignored_values.empty() ? "unsupported key '" : "unsupported value of '") + given.name + "'",
+                   hint});
+  return true;
+}
+
+bool node_reading::take_text(const setting& given) {
+  auto& [name, value, at] = given;
+  if (auto* row = find_node_option(name))
     take_option(name, to_raw(value, kind_under(name, *row)), at);
-  } else if (!take_topic_default(name, std::string{value}, at)) {
-    auto of_listener = name == "listen" || name == "listeners" || with_dots(name) == "advertised.listeners"
-                       || find_option(listener_option_table(), name);
-    found.push_back({at, "unknown key '" + std::string{name} + "'",
-                     of_listener ? "write --listen HOST:PORT for a listener" : suggestion(name, known_keys(), value)});
+  else if (name == "listen")
+    take_listen(value, at);
+  else if (with_underscores(name) == "tls_directory")
+    tls_directory = value;
+  else
+    return take_topic_default(name, value, at) || take_kafka_key(given);
+  return true;
+}
+
+void node_reading::take(const setting_list& settings, unknown_keys policy) {
+  ranks.clear();
+  if (std::ranges::count(settings, "listen", &setting::name) > 0)
+    supersede_kafka_listeners();
+  for (auto& given : settings) {
+    if (take_text(given))
+      continue;
+    if (policy == unknown_keys::warn_of_typos
+        && (given.name.find('.') == std::string::npos || suggest_option(given.name, {}, known_keys()).name.empty()))
+      continue;
+    auto hint = find_option(listener_option_table(), given.name) ? "write --listen HOST:PORT for a listener"
+                                                                 : suggestion(given.name, known_keys(), given.value);
+    if (policy == unknown_keys::refuse)
+      found.push_back({given.at, "unknown key '" + given.name + "'", hint});
+    else
+      warnings.push_back({given.at, "ignoring the unknown key '" + given.name + "'", hint});
   }
+  ranks.clear();
 }
 
 void node_reading::take(const overrides& changes) {
-  ranks.clear();
-  for (auto& setting : changes.settings)
-    take_setting(setting);
+  setting_list settings;
+  for (auto& text : changes.settings) {
+    if (auto equals = text.find('='); equals != text.npos)
+      settings.push_back({std::string{trim(text.substr(0, equals))}, text.substr(equals + 1), {"--set"}});
+    else
+      found.push_back({{"--set"}, "'" + text + "' has no value", "write --set NAME=VALUE"});
+  }
+  take(settings, unknown_keys::refuse);
   if (changes.data_directory) {
     options.data_directory = *changes.data_directory;
     set_at["data_directory"] = {"--data", 0, 0};
@@ -263,6 +334,7 @@ void node_reading::take(const overrides& changes) {
   options.listeners.clear();
   listener_places.clear();
   set_at["listeners"] = {"--listen", 0, 0};
+  supersede_kafka_listeners();
   for (auto& text : changes.listeners) {
     if (auto listener = parse_listener(text, "--listen"))
       options.listeners.push_back(std::move(*listener));

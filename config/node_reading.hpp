@@ -4,6 +4,7 @@
 #include "config/kafka_names.hpp"
 #include "config/load.hpp"
 #include "config/option_table.hpp"
+#include "config/setting.hpp"
 #include "config/toml_text.hpp"
 #include "config/topology.hpp"
 
@@ -80,6 +81,14 @@ struct node_reading {
   topic_default_reader topic_defaults = {};
   /// The options given in the current table, or on the command line, each with the rank of the name that was used.
   std::set<std::pair<std::string_view, int>> ranks = {};
+  /// By dotted key: see kafka_network.hpp.
+  std::map<std::string, setting> kafka_network = {};
+  /// Those of its keys that no longer apply to clients, because a later source gave listeners in Troupe's form.
+  std::set<std::string> superseded = {};
+  std::string tls_directory = {};
+  std::string host_name = {};
+  mistakes warnings = {};
+  mistakes ignored = {}; ///< as topology::ignored
 
   /// Every key that take() accepts, in one spelling.
   std::vector<std::string_view> known_keys() const;
@@ -92,6 +101,10 @@ struct node_reading {
   bool take(const toml::key& key, const toml::node& value);
   /// What the command line says.
   void take(const overrides& changes);
+  /// Takes one source, which overrides the earlier ones.
+  void take(const setting_list& settings, unknown_keys policy);
+  /// Replaces a leading ~ in every path; once everything is there.
+  void expand_home(const std::optional<std::string>& home);
   /// Whoever joins a cluster is a broker of several, if nothing else is said; once everything is there.
   void derive_from_join();
   /// What no option can know alone; once everything is there. Listeners included.
@@ -100,13 +113,14 @@ struct node_reading {
 private:
   void take_option(std::string_view name, const raw_value& value, const place& at);
   bool take_topic_default(std::string_view name, const std::optional<std::string>& value, const place& at);
-  void take_listen(const toml::node& node);
+  bool take_kafka_key(const setting& given);
+  bool take_text(const setting& given);
+  void take_listen(const std::string& text, const place& at);
+  void supersede_kafka_listeners();
   void take_listeners(const toml::node& node);
-  void take_setting(std::string_view setting);
-  void check_paths();
   void check_allowed_hosts();
   void check_cluster();
-  void check_peer_listener();
+  void check_peer_address(const std::string& option, const std::string& text, bool may_be_wildcard);
   void check_join();
 };
 

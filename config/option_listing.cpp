@@ -1,4 +1,5 @@
 #include "config/kafka_names.hpp"
+#include "config/kafka_network.hpp"
 #include "config/option_table.hpp"
 
 #include <algorithm>
@@ -60,8 +61,11 @@ std::vector<listed_option> list_kafka_aliases() {
       row.unit = row.name.substr(row.name.rfind('.') + 1);
       row.allowed = "a whole number";
     }
+    if (alias.option == "authorizer_enable")
+      row = {row.name, "none", "text", "", row.sentence};
     all.push_back(std::move(row));
   }
+  all.insert(all.end(), kafka_network_keys().begin(), kafka_network_keys().end());
   return all;
 }
 

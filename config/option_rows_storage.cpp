@@ -43,7 +43,8 @@ constexpr node_row storage_rows[] = {
              "", "The time between retention checks."},
     node_row{"log_cleaner_dedupe_buffer_size", size, &node_options::log_cleaner_dedupe_buffer_size, 1024 * kib,
              int64_max, "",
-             "Memory for the log cleaner's key map; a log with more keys is compacted in several passes."},
+             "Memory for the log cleaner's key map; a log with more keys is compacted in several passes. "
+             "The default shrinks to a sixteenth of the memory budget."},
     node_row{"producer_id_expiration_ms", duration, &node_options::producer_id_expiration_ms, 1, int64_max, "",
              "An idempotent producer's state expires after this long without a write."},
     node_row{"journal_file_bytes", size, &node_options::journal_file_bytes, journal_file_min, 4 * gib, "",
@@ -51,7 +52,7 @@ constexpr node_row storage_rows[] = {
     node_row{"journal_files", integer, &node_options::journal_files, 2, 1024, "",
              "Maximum number of journal files; limits recovery time."},
     node_row{"cache_bytes", size, &node_options::cache_bytes, 0, int64_max, "",
-             "The most memory for cached records; 0 uses what memory_bytes leaves free."},
+             "The most memory for cached records; 0 uses what memory_bytes leaves free, up to 1GiB."},
     node_row{"log_cleaner_threads", integer, &node_options::log_cleaner_threads, 1, 16, "",
              "Logs that are compacted at the same time; they share log_cleaner_dedupe_buffer_size."},
     node_row{"log_cleaner_io_max_bytes_per_second", size, &node_options::log_cleaner_io_max_bytes_per_second, 1,

@@ -19,6 +19,14 @@ enum class option_kind { boolean, integer, size, duration, text, choice, list };
 /// The words for a kind: "an integer", "a size in bytes, such as 1048576 or \"1MiB\"".
 std::string_view describe(option_kind kind) noexcept;
 
+/// A value as it was written, before it is known which option it is for.
+struct raw_value {
+  std::variant<bool, std::int64_t, std::string> content;
+
+  /// Without quotation marks.
+  std::string text() const;
+};
+
 /// An option of `Struct`. The default is what a new `Struct` has in that member.
 template <class Struct>
 struct option {
@@ -34,6 +42,9 @@ struct option {
   std::string_view choices;
   std::string_view sentence;
 
+  raw_value value_in(const Struct& values) const;
+  /// With a unit, or in quotation marks.
+  std::string text_in(const Struct& values) const;
   std::string default_value() const;
   /// "1 to 20000", "4KiB to 1GiB", "CreateTime or LogAppendTime"; empty if everything goes.
   std::string allowed() const;
@@ -45,14 +56,6 @@ std::span<const option<cluster_options>> cluster_option_table() noexcept;
 std::span<const option<member_options>> member_option_table() noexcept;
 /// Without the options of a topic, which have their own table and names: runtime/metadata.
 std::span<const option<topic_entry>> topic_entry_table() noexcept;
-
-/// A value as it was written, before it is known which option it is for.
-struct raw_value {
-  std::variant<bool, std::int64_t, std::string> content;
-
-  /// Without quotation marks.
-  std::string text() const;
-};
 
 /// What is wrong with a value: "'num_partitions' is 0" and "it must be from 1 to 20000".
 struct refusal {

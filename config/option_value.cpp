@@ -1,5 +1,6 @@
 #include "config/option_table.hpp"
 #include "config/quantity.hpp"
+#include "config/text.hpp"
 
 #include <type_traits>
 
@@ -28,12 +29,6 @@ std::string join_choices(std::string_view choices) {
     choices = last ? std::string_view{} : choices.substr(end + 1);
   }
   return text;
-}
-
-bool is_choice(std::string_view choices, std::string_view word) {
-  if (word.empty() || word.find(' ') != std::string_view::npos)
-    return false;
-  return (' ' + std::string{choices} + ' ').find(' ' + std::string{word} + ' ') != std::string::npos;
 }
 
 /// The number that the value stands for, for options that are numbers.
@@ -83,19 +78,21 @@ std::string raw_value::text() const {
 }
 
 template <class Struct>
+raw_value option<Struct>::value_in(const Struct& values) const {
+  return std::visit([&](auto pointer) { return raw_value{values.*pointer}; }, member);
+}
+
+template <class Struct>
+std::string option<Struct>::text_in(const Struct& values) const {
+  auto value = value_in(values);
+  auto* number = std::get_if<std::int64_t>(&value.content);
+  return !number ? written(value) : *number == INT64_MAX ? "no limit" : written(*number, kind);
+}
+
+template <class Struct>
 std::string option<Struct>::default_value() const {
-  auto visitor = [this](auto pointer) -> std::string {
-    static const Struct defaults;
-    auto& value = defaults.*pointer;
-    if constexpr (std::is_same_v<decltype(value), const std::string&>)
-      return '"' + value + '"';
-    else if constexpr (std::is_same_v<decltype(value), const bool&>)
-      return value ? "true" : "false";
-    else
-      return static_cast<std::int64_t>(value) == INT64_MAX ? "no limit"
-                                                           : written(static_cast<std::int64_t>(value), kind);
-  };
-  return std::visit(visitor, member);
+  static const Struct defaults;
+  return text_in(defaults);
 }
 
 template <class Struct>
@@ -121,8 +118,13 @@ std::optional<refusal> assign(Struct& target, const option<Struct>& which, const
       if (!content)
         return wrong_type;
       if constexpr (std::is_same_v<type, std::string>)
-        if (which.kind == option_kind::choice && !is_choice(which.choices, *content))
-          return refusal{name + " is " + written(value), "it must be " + which.allowed()};
+        if (which.kind == option_kind::choice) {
+          auto choice = find_choice(split_trimmed(which.choices, ' '), *content);
+          if (!choice)
+            return refusal{name + " is " + written(value), "it must be " + which.allowed()};
+          to = *choice;
+          return std::nullopt;
+        }
       to = *content;
     } else {
       auto number = number_of(value, which.kind);

@@ -27,8 +27,9 @@ constexpr std::array size_units{
     unit{"GB", thousand* thousand* thousand},
     unit{"MB", thousand* thousand},
     unit{"KB", thousand},
-    unit{"kB", thousand},
     unit{"B", 1},
+    unit{"byte", 1},
+    unit{"bytes", 1},
 };
 
 constexpr std::int64_t second_ms = 1000;
@@ -87,7 +88,7 @@ std::optional<std::int64_t> parse_quantity(std::string_view text, std::span<cons
   if (suffix.empty())
     return scaled(number, 1);
   for (auto& candidate : units)
-    if (suffix == candidate.name)
+    if (lower_case(suffix) == lower_case(candidate.name))
       return scaled(number, candidate.factor);
   return std::nullopt;
 }
@@ -111,12 +112,25 @@ std::optional<std::int64_t> parse_integer(std::string_view text) {
   return value;
 }
 
-std::optional<std::int64_t> parse_size_bytes(std::string_view text) { return parse_quantity(text, size_units); }
+std::optional<std::int32_t> number_at_end(std::string_view name) {
+  auto last = name.find_last_not_of("0123456789");
+  auto digits = name.substr(last == name.npos ? 0 : last + 1);
+  auto number = parse_integer(digits);
+  return number && *number <= INT32_MAX ? std::optional{static_cast<std::int32_t>(*number)} : std::nullopt;
+}
+
+std::optional<std::int64_t> parse_size_bytes(std::string_view text) {
+  auto lower = lower_case(trim(text));
+  return parse_quantity(lower + (matches_any("*[kmgt]", lower) ? "ib" : lower.ends_with('i') ? "b" : ""), size_units);
+}
 
 std::optional<std::int64_t> parse_duration_ms(std::string_view text) {
+  if (trim(text).ends_with('M')) // months, minutes or millions
+    return std::nullopt;
   if (auto ms = parse_quantity(text, duration_units))
     return ms;
-  text = trim(text);
+  auto lower = lower_case(trim(text));
+  text = lower;
   for (auto& word : duration_words)
     if (text.ends_with(std::string{word.name} + 's'))
       text.remove_suffix(1);
@@ -134,9 +148,10 @@ std::string format_duration(std::int64_t ms) {
 }
 
 std::string plain_quantity(std::string_view name, std::string_view value) {
-  auto number = name.ends_with(".ms")      ? parse_duration_ms(value)
-                : name.ends_with(".bytes") ? parse_size_bytes(value)
-                                           : std::nullopt;
+  auto number = name.ends_with(".ms") ? parse_duration_ms(value)
+                : matches_any("*.bytes *.bytes.per.second *.buffer.size *.throttled.rate", std::string{name})
+                    ? parse_size_bytes(value)
+                    : std::nullopt;
   return number && !parse_integer(value) ? std::to_string(*number) : std::string{value};
 }
 

@@ -1,6 +1,7 @@
 // String helpers shared by the configuration readers.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,17 @@ inline std::vector<std::string_view> split_trimmed(std::string_view text, char s
   parts.push_back(trim(text));
   return parts;
 }
+
+std::string lower_case(std::string_view text);
+
+/// Without surrounding blanks and one pair of quotation marks.
+std::string_view unquoted(std::string_view text);
+
+/// `patterns` are shell patterns, separated by spaces.
+bool matches_any(std::string_view patterns, const std::string& text);
+
+/// The choice that `word` stands for, in any letter case. "warn" stands for "warning".
+std::optional<std::string_view> find_choice(const std::vector<std::string_view>& choices, std::string_view word);
 
 /// As a TOML string.
 inline std::string quoted_value(std::string_view text) {

@@ -1,5 +1,7 @@
 #include "config/topology.hpp"
 
+#include "config/environment.hpp"
+#include "config/kafka_network.hpp"
 #include "config/kafka_properties.hpp"
 #include "config/listener.hpp"
 #include "config/overlay.hpp"
@@ -39,11 +41,14 @@ const section* find_section(std::string_view name) {
 struct topology_reading {
   node_reading top;
   cluster_options cluster;
-  std::vector<place> cluster_set_at;
+  std::map<std::string_view, place> cluster_set_at;
   std::vector<member_reading> members;
   std::vector<topic_reading> topics;
   mistakes found;
   bool is_cluster = false;
+  /// Without those that the file itself expands.
+  std::map<std::string, std::string> variables;
+  environment_settings environment;
 
   const std::string& source() const { return top.source; }
   void add(mistakes more) { append(found, std::move(more)); }
@@ -102,6 +107,9 @@ void take_member(topology_reading& state, const toml::table& table) {
   member.node.inherited = state.top.set_at;
   auto& found = member.node.found;
   member.node.topic_defaults = state.top.topic_defaults;
+  member.node.kafka_network = state.top.kafka_network;
+  member.node.tls_directory = state.top.tls_directory;
+  member.node.host_name = state.top.host_name;
   auto known = known_in_node(member.node);
   for (auto& [key, value] : flatten(table, known)) {
     if (auto row = find_option(member_option_table(), key.str())) {
@@ -184,7 +192,9 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
     into.declares_resources |= key.str() == "topic" || find_section(key.str()) != nullptr;
     if (auto row = find_option(cluster_option_table(), key.str())) {
       take_value(state.found, state.source(), state.cluster, *row, value);
-      state.cluster_set_at.push_back(at);
+      state.cluster_set_at[row->name] = at;
+      if (row->name == "tls_directory")
+        state.top.tls_directory = state.cluster.tls_directory;
     } else if (key.str() == "topic") {
       for (auto* topic : tables_of(state.found, state.source(), "topic", "name = \"...\"", value))
         take_topic(state, *topic, request.read_topic_option, into);
@@ -219,7 +229,7 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
 
 /// What cannot hold for several nodes alike.
 void check_top_of_cluster(topology_reading& state) {
-  for (std::string_view name : {"node_id", "name", "peer_listener", "listen", "listeners"})
+  for (std::string_view name : {"node_id", "name", "peer_listener", "advertised_peer_listener", "listen", "listeners"})
     if (state.top.has(name))
       state.found.push_back({state.top.where(name), "'" + std::string{name} + "' cannot be the same for every node",
                              name == "node_id" ? "write id = ... under a [[node]]"
@@ -232,61 +242,147 @@ void check_top_of_cluster(topology_reading& state) {
                            "write it under a [[node]], or admin_port at the top for the first of them"});
 }
 
+void take_environment(node_reading& node, const environment_settings& environment) {
+  node.take(environment.kafka, unknown_keys::warn);
+  node.take(environment.troupe, unknown_keys::warn_of_typos);
+}
+
+/// Derives what depends on every source.
+void complete_node(node_reading& node, const topology_request& request, bool is_member) {
+  if (!request.data_base.empty() && !request.changes.data_directory)
+    node.options.data_directory = request.data_base + "/" + node.options.name;
+  derive_tls(node);
+  node.derive_from_join();
+  resolve_kafka_network(node, is_member);
+  node.expand_home(request.variables("HOME"));
+}
+
+void add_node(const node_reading& node, topology& into) {
+  into.nodes.push_back(node.options);
+  auto& sources = into.sources[node.options.name];
+  for (auto* places : {&node.inherited, &node.set_at})
+    for (auto& [name, at] : *places)
+      sources[name == "listen" ? "listeners" : with_underscores(name)] = at;
+}
+
 void read_single(topology_reading& state, const topology_request& request, topology& into) {
   auto& node = state.top;
-  for (auto& at : state.cluster_set_at)
-    state.found.push_back({at, "cluster option in a file without [[node]]",
-                           "a standalone node uses [[listeners]] and admin_listener, and has no peers"});
+  take_environment(node, state.environment);
   node.take(request.changes);
   if (!node.has("name"))
     node.options.name = "n" + std::to_string(node.options.node_id);
-  if (!request.data_base.empty())
-    node.options.data_directory = request.data_base + "/" + node.options.name;
-  node.derive_from_join();
+  complete_node(node, request, false);
+  for (auto& [name, at] : state.cluster_set_at)
+    if (name != "tls_directory" || node.options.peer_listener.empty())
+      state.found.push_back({at, "cluster option in a file without [[node]]",
+                             "a standalone node uses [[listeners]] and admin_listener, and has no peers"});
+  auto quorum_failed = !node.kafka_network.empty() && !node.found.empty();
   node.check();
-  if (node.options.roles != "both" && !node.options.joins())
+  if (node.options.roles != "both" && !node.options.joins() && node.options.voters.empty() && !quorum_failed)
     state.found.push_back({node.where("roles"), "a standalone node must be both controller and broker",
-                           "remove 'roles', or describe the other nodes as well, each with a [[node]]"});
-  into.nodes.push_back(node.options);
+                           node.kafka_network.empty()
+                               ? "remove 'roles', or describe the other nodes as well, each with a [[node]]"
+                               : "list the controllers in controller.quorum.voters"});
+  add_node(node, into);
+  into.selected = node.options.name;
   into.warnings = warnings_for(node, into.nodes);
+  append(into.warnings, check_addresses(node));
+}
+
+/// In a cluster's file, the variables for a node's name and id select a node instead of changing one.
+std::string select_member(topology_reading& state, const topology_request& request) {
+  node_reading identity;
+  identity.host_name = request.host_name;
+  take_environment(identity, state.environment);
+  for (auto* settings : {&state.environment.kafka, &state.environment.troupe})
+    std::erase_if(*settings, [](auto& one) { return matches_any("name node.id broker.id", with_dots(one.name)); });
+  if (!request.name.empty())
+    return request.name;
+  auto only = [&](auto matches) {
+    return std::ranges::count_if(state.members, matches) == 1
+               ? std::ranges::find_if(state.members, matches)->node.options.name
+               : "";
+  };
+  if (request.selects_node && identity.has("name"))
+    return identity.options.name;
+  if (request.selects_node && identity.has("node_id")) {
+    auto name = only([&](auto& one) { return one.node.options.node_id == identity.options.node_id; });
+    state.add(std::move(identity.found));
+    if (name.empty())
+      state.found.push_back(
+          {identity.where("node_id"), "no [[node]] has the id " + std::to_string(identity.options.node_id), {}});
+    return name;
+  }
+  if (!request.selects_node || state.members.size() == 1)
+    return only([](auto&) { return true; });
+  std::string_view host = request.host_name;
+  auto is_here = [&](const std::string& name) {
+    return find_choice({host, host.substr(0, host.find('.'))}, name).has_value();
+  };
+  auto by_name = only([&](auto& one) { return is_here(one.node.options.name); });
+  return by_name.empty() ? only([&](auto& one) { return is_here(one.own.host); }) : by_name;
 }
 
 void read_cluster(topology_reading& state, const topology_request& request, topology& into) {
   check_top_of_cluster(state);
   derive_members(state.members, state.cluster, request.data_base);
-  auto is_only = state.members.size() == 1 && request.name.empty();
-  for (auto& member : state.members)
-    if (is_only || member.node.options.name == request.name)
-      member.node.take(request.changes);
-  for (auto& member : state.members)
-    member.node.derive_from_join();
+  auto selected = into.selected = select_member(state, request);
+  for (auto& member : state.members) {
+    auto& node = member.node;
+    auto is_selected = node.options.name == selected;
+    if (is_selected || selected.empty())
+      take_environment(node, state.environment);
+    if (is_selected) {
+      node.take(request.changes);
+      into.selected = node.options.name;
+    }
+    complete_node(node, request, true);
+  }
   tell_members_of_each_other(state.members);
   for (auto& member : state.members) {
     member.node.check();
     state.add(std::move(member.node.found));
-    into.nodes.push_back(member.node.options);
+    add_node(member.node, into);
+    for (auto [own, option] : {std::pair{"id", "node_id"}, {"listen", "listeners"}})
+      if (member.has_own(own))
+        into.sources[member.node.options.name].emplace(option, member.where(own));
     into.declares_all_nodes |= member.node.options.is_controller();
   }
   state.add(check_members(state.members));
   into.warnings = warnings_for(state.members);
-  for (auto& member : state.members)
+  for (auto& member : state.members) {
     append(into.warnings, warnings_for(member.node, into.nodes));
-  put_in_order(into.warnings);
+    append(into.warnings, std::move(member.node.warnings));
+    append(into.ignored, std::move(member.node.ignored));
+  }
 }
 
-/// An error leaves nothing to read; lesser ones are part of the value.
-checked<toml_text> read_document(std::string_view text, const std::string& source, const topology_request& request) {
+/// An error leaves nothing to read; lesser ones are part of the value. Properties go straight into `state.top`.
+checked<toml_text> read_document(topology_reading& state, std::string_view text, const std::string& source,
+                                 const topology_request& request) {
   if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF"; text.starts_with(byte_order_mark))
     text.remove_prefix(byte_order_mark.size());
   if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
     return refuse({{source, 1, 1}, "the file is encoded as UTF-16", "save it as UTF-8"});
-  auto expanded = expand_variables(text, source, request.variables);
+  if (is_properties(text, source)) {
+    if (source != state.source())
+      return refuse({{source}, "an overlay cannot be a properties file", "write it in TOML, or use --set"});
+    return read_properties(text, source).map([&](const setting_list& settings) {
+      if (settings.empty())
+        state.top.warnings.push_back({{source}, "no properties", "the defaults apply"});
+      state.top.take(settings, unknown_keys::warn);
+      return toml_text{};
+    });
+  }
+  auto expanded = expand_variables(text, source, [&](const std::string& name) {
+    state.variables.erase(name);
+    return request.variables(name);
+  });
   if (!expanded)
     return tl::unexpected(std::move(expanded.error()));
   auto parsed = parse_toml(*expanded, source);
-  if (!parsed.found.empty())
-    if (auto advice = explain_properties(text, source, request.topic_defaults.names); !advice.empty())
-      return tl::unexpected(std::move(advice));
+  if (!parsed.found.empty() && text.find(" = ") == text.npos && is_properties(text, {}))
+    return refuse({{source, 1, 1}, "this is a Kafka properties file", "give it the extension .properties"});
   return parsed;
 }
 
@@ -322,32 +418,44 @@ checked<topology> parse_topology(std::string_view text, const std::string& sourc
   topology_reading state;
   state.top.source = source;
   state.top.topic_defaults = request.topic_defaults;
-  auto parsed = read_document(text, source, request);
+  state.top.host_name = request.host_name;
+  state.variables = request.environment;
+  auto parsed = read_document(state, text, source, request);
   if (!parsed)
     return tl::unexpected(std::move(parsed.error()));
   state.found = std::move(parsed->found);
   for (auto& file : request.overlays) {
-    auto overlay = read_document(file.text, file.path, request);
+    auto overlay = read_document(state, file.text, file.path, request);
     if (!overlay)
       return tl::unexpected(std::move(overlay.error()));
     state.add(std::move(overlay->found));
     merge_overlay(parsed->table, std::move(overlay->table));
   }
+  auto environment = read_environment(state.variables);
+  if (!environment)
+    return tl::unexpected(std::move(environment.error()));
+  state.environment = std::move(*environment);
   topology made;
   take_top(state, parsed->table, request, made);
-  made.declares_nodes = state.is_cluster || state.top.set_at.size() > state.top.set_at.count("client_properties_file");
+  made.declares_nodes = state.is_cluster || !state.top.kafka_network.empty()
+                        || state.top.set_at.size() > state.top.set_at.count("client_properties_file");
   if (!state.is_cluster)
     read_single(state, request, made);
   else if (!state.members.empty())
     read_cluster(state, request, made);
   state.add(std::move(state.top.found));
+  append(made.warnings, std::move(state.top.warnings));
+  append(made.ignored, std::move(state.top.ignored));
+  put_in_order(made.warnings);
+  put_in_order(made.ignored);
   state.add(check_topics(state.topics, request.for_running_cluster ? std::vector<node_options>{} : made.nodes));
   for (auto& topic : state.topics)
     made.topics.push_back(std::move(topic.topic));
-  if (!request.name.empty() && !made.nodes.empty() && !made.find(request.name)) {
+  auto& wanted = request.name.empty() ? made.selected : request.name;
+  if (!wanted.empty() && !made.nodes.empty() && !made.find(wanted)) {
     mistake nobody;
     nobody.where.source = source;
-    nobody.what = "there is no node '" + request.name + "'";
+    nobody.what = "there is no node '" + wanted + "'";
     nobody.hint = (made.nodes.size() == 1 ? "the only one is " : "there are ") + made.names();
     state.found.push_back(std::move(nobody));
   }

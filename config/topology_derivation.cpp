@@ -12,14 +12,6 @@ namespace troupe::config {
 
 namespace {
 
-/// 2 of "n2"; nothing if the name does not end in a number that can be an id.
-std::optional<std::int32_t> number_at_end(std::string_view name) {
-  auto last = name.find_last_not_of("0123456789");
-  auto digits = name.substr(last == name.npos ? 0 : last + 1);
-  auto number = parse_integer(digits);
-  return number && *number <= INT32_MAX ? std::optional{static_cast<std::int32_t>(*number)} : std::nullopt;
-}
-
 /// Most clusters want one, three or five voters: enough that some may be missing, and no tie.
 std::size_t voters_among(std::size_t nodes) { return nodes < 3 ? 1 : nodes < 5 ? 3 : 5; }
 
@@ -84,23 +76,6 @@ void fill_in(std::string& file, const node_options& node) {
        {std::pair<std::string_view, std::string>{"{name}", node.name}, {"{id}", std::to_string(node.node_id)}})
     for (auto at = file.find(word); at != file.npos; at = file.find(word, at + value.size()))
       file.replace(at, word.size(), value);
-}
-
-void derive_tls(member_reading& member, const cluster_options& cluster) {
-  auto& options = member.node.options;
-  auto own = options.tls_ca_file + options.tls_certificate_file + options.tls_key_file;
-  if (own.empty() && !cluster.tls_directory.empty()) {
-    options.tls_ca_file = cluster.tls_directory + "/ca.pem";
-    options.tls_certificate_file = cluster.tls_directory + "/node-{id}.pem";
-    options.tls_key_file = cluster.tls_directory + "/node-{id}.key";
-  }
-  for (auto* file : {&options.tls_ca_file, &options.tls_certificate_file, &options.tls_key_file,
-                     &options.ssl_certificate_file, &options.ssl_key_file})
-    fill_in(*file, options);
-  fill_in(options.audit_log_file, options);
-  for (auto& listener : options.listeners)
-    for (auto* file : {&listener.ssl_certificate_file, &listener.ssl_key_file})
-      fill_in(*file, options);
 }
 
 std::string ordinal(const member_reading& member) {
@@ -205,6 +180,23 @@ place member_reading::where(std::string_view option) const {
   return at;
 }
 
+void derive_tls(node_reading& node) {
+  auto& options = node.options;
+  auto own = options.tls_ca_file + options.tls_certificate_file + options.tls_key_file;
+  if (own.empty() && !node.tls_directory.empty()) {
+    options.tls_ca_file = node.tls_directory + "/ca.pem";
+    options.tls_certificate_file = node.tls_directory + "/node-{id}.pem";
+    options.tls_key_file = node.tls_directory + "/node-{id}.key";
+  }
+  for (auto* file : {&options.tls_ca_file, &options.tls_certificate_file, &options.tls_key_file,
+                     &options.ssl_certificate_file, &options.ssl_key_file})
+    fill_in(*file, options);
+  fill_in(options.audit_log_file, options);
+  for (auto& listener : options.listeners)
+    for (auto* file : {&listener.ssl_certificate_file, &listener.ssl_key_file})
+      fill_in(*file, options);
+}
+
 void derive_members(std::vector<member_reading>& members, const cluster_options& cluster,
                     const std::string& data_base) {
   derive_roles(members);
@@ -218,12 +210,11 @@ void derive_members(std::vector<member_reading>& members, const cluster_options&
       options.name = "n" + std::to_string(options.node_id);
     if (member.has_own("count"))
       for (auto* text : {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
-                         &options.data_directory, &options.rack})
+                         &options.data_directory, &options.rack, &options.advertised_peer_listener})
         fill_in(*text, options);
     if (!data_base.empty() || !member.node.has("data_directory"))
       options.data_directory = (data_base.empty() ? options.data_directory : data_base) + "/" + options.name;
     derive_addresses(member, cluster, on_host[member.own.host], members.size() == 1 && !options.joins());
-    derive_tls(member, cluster);
   }
   derive_replication(members);
 }
@@ -233,7 +224,7 @@ void tell_members_of_each_other(std::vector<member_reading>& members) {
   std::vector<peer_endpoint> peers;
   for (auto& member : members) {
     auto& options = member.node.options;
-    auto where = parse_address(options.peer_listener);
+    auto where = parse_address(options.advertised_peer());
     if (!where)
       continue;
     peers.push_back({options.node_id, where->host, where->port});
@@ -247,6 +238,16 @@ void tell_members_of_each_other(std::vector<member_reading>& members) {
     member.node.options.voters = voters;
     member.node.options.peers = peers;
   }
+}
+
+bool has_undeclared_peers(const node_options& node, const std::vector<node_options>& nodes) {
+  return node.joins() || node.voters.size() > nodes.size() || (nodes.size() == 1 && !node.is_broker());
+}
+
+mistakes check_addresses(const node_reading& node) {
+  mistakes found;
+  check_own_addresses({node, {}, {}, {node.source}}, addresses_of(node.options), found);
+  return found;
 }
 
 mistakes check_members(const std::vector<member_reading>& members) {
@@ -269,7 +270,7 @@ mistakes check_members(const std::vector<member_reading>& members) {
 
 mistakes check_topics(const std::vector<topic_reading>& topics, const std::vector<node_options>& nodes) {
   mistakes found;
-  auto others = std::any_of(nodes.begin(), nodes.end(), [](auto& node) { return node.joins(); });
+  auto others = std::any_of(nodes.begin(), nodes.end(), [&](auto& node) { return has_undeclared_peers(node, nodes); });
   auto brokers = std::count_if(nodes.begin(), nodes.end(), [](auto& node) { return node.is_broker(); });
   std::map<std::string_view, unsigned> lines;
   for (auto& entry : topics) {
@@ -293,7 +294,7 @@ namespace {
 mistakes warnings_of_hosts(const std::vector<member_reading>& members) {
   std::set<std::string> machines;
   for (auto& member : members) {
-    auto peer = parse_address(member.node.options.peer_listener);
+    auto peer = parse_address(member.node.options.advertised_peer());
     if (!peer || !is_loopback(peer->host))
       return {};
     for (auto& listener : member.node.options.listeners)
@@ -330,38 +331,6 @@ mistakes warnings_for(const std::vector<member_reading>& members) {
   auto found = warnings_of_voters(members);
   for (auto& more : warnings_of_hosts(members))
     found.push_back(std::move(more));
-  return found;
-}
-
-mistakes warnings_for(const node_reading& node, const std::vector<node_options>& nodes) {
-  mistakes found;
-  auto& options = node.options;
-  auto brokers = std::count_if(nodes.begin(), nodes.end(), [](auto& one) { return one.is_broker(); });
-  auto check_factor = [&](const std::string& name, std::int32_t factor, const std::string& consequence) {
-    if (node.said(name) && factor > brokers && !options.joins())
-      found.push_back({node.where(name),
-                       "'" + name + "' is " + std::to_string(factor) + " with only " + std::to_string(brokers)
-                           + (brokers == 1 ? " broker" : " brokers"),
-                       consequence + " until there are enough brokers; lower or remove it"});
-  };
-  check_factor("default_replication_factor", options.default_replication_factor,
-               "topics that use it cannot be created");
-  check_factor("offsets_topic_replication_factor", options.offsets_topic_replication_factor,
-               "the topic for consumer groups cannot be created");
-  check_factor("transaction_state_log_replication_factor", options.transaction_state_log_replication_factor,
-               "the topic for transactions cannot be created");
-  if (options.message_max_bytes > options.socket_request_max_bytes)
-    found.push_back({node.where("message_max_bytes"), "'message_max_bytes' exceeds the maximum request size",
-                     "batches are also limited by 'socket_request_max_bytes', which is "
-                         + format_size(options.socket_request_max_bytes)});
-  if (options.group_min_session_timeout_ms > options.group_max_session_timeout_ms)
-    found.push_back({node.where("group_min_session_timeout_ms"),
-                     "'group_min_session_timeout_ms' is larger than 'group_max_session_timeout_ms'",
-                     "no consumer can join a group"});
-  if (options.group_consumer_heartbeat_interval_ms >= options.group_consumer_session_timeout_ms)
-    found.push_back({node.where("group_consumer_session_timeout_ms"),
-                     "'group_consumer_session_timeout_ms' is not larger than 'group_consumer_heartbeat_interval_ms'",
-                     "members time out between their heartbeats"});
   return found;
 }
 

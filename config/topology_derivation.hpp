@@ -31,6 +31,14 @@ struct topic_reading {
 /// Ids, names, roles, directories and addresses, for members that don't say.
 void derive_members(std::vector<member_reading>& members, const cluster_options& cluster, const std::string& data_base);
 
+/// Takes the TLS files from tls_directory unless the node names its own, and fills in {name} and {id}.
+void derive_tls(node_reading& node);
+
+/// Whether the cluster of `node` has more members than `nodes`.
+bool has_undeclared_peers(const node_options& node, const std::vector<node_options>& nodes);
+/// Reports a port that one node uses twice.
+mistakes check_addresses(const node_reading& node);
+
 /// What every node knows of the others, once each has its own.
 void tell_members_of_each_other(std::vector<member_reading>& members);
 

@@ -3,6 +3,7 @@
 #include "actors/admin/admin_listener.hpp"
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_watch.hpp"
+#include "config/host_checks.hpp"
 #include "runtime/net/socket.hpp"
 
 #include <caf/io/middleman.hpp>
@@ -83,6 +84,8 @@ caf::actor spawn_admin_listener(caf::actor_system& system, const node_parts& par
 result<node_parts> prepare_node(caf::actor_system& system, config::node_options options, node_ports ports) {
   if (!ports.open_listeners)
     return open_node(options, ports);
+  if (auto foreign = config::check_foreign_data(options))
+    return fail(errc::wrong_format, foreign->message());
   if (auto checked = check_listener_security(options); !checked)
     return fail(std::move(checked));
   if (auto divided = budget_descriptors(options, ports); !divided)

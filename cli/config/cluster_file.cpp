@@ -2,6 +2,8 @@
 
 #include "actors/builtin/builtin_actors.hpp"
 #include "cli/program.hpp"
+#include "config/environment.hpp"
+#include "config/host_checks.hpp"
 #include "config/listener.hpp"
 
 #include <ostream>
@@ -9,6 +11,7 @@
 namespace troupe::command {
 
 config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request) {
+  request.host_name = config::local_host_name();
   auto file = config::load_topology(path, config::with_topic_checks(std::move(request)));
   config::mistakes found;
   if (file)
@@ -18,6 +21,34 @@ config::checked<config::topology> load_cluster_file(const std::string& path, con
   if (!found.empty())
     return tl::unexpected(std::move(found));
   return file;
+}
+
+config::topology_request with_environment(config::topology_request request) {
+  request.environment = config::process_environment();
+  return request;
+}
+
+std::optional<config::topology> load_selected_node(const streams& to, const std::string& path,
+                                                   config::topology_request request) {
+  request.selects_node = true;
+  auto file = load_cluster_file(path, with_environment(std::move(request)));
+  if (!file) {
+    report(to, file.error());
+    return std::nullopt;
+  }
+  report_warnings(to, *file);
+  if (!file->selected.empty())
+    return std::move(*file);
+  report(to, path + " describes several nodes: choose one with --name: " + file->names() + "; the host name '"
+                 + config::local_host_name() + "' selects none");
+  return std::nullopt;
+}
+
+bool report_foreign_data(const streams& to, const config::node_options& node) {
+  auto foreign = config::check_foreign_data(node);
+  if (foreign)
+    report(to, foreign->message());
+  return foreign.has_value();
 }
 
 std::optional<config::address> client_address(const config::node_options& node) {
@@ -35,6 +66,8 @@ void report(const streams& to, const config::mistakes& all) {
 void report_warnings(const streams& to, const config::topology& file) {
   for (auto& warning : file.warnings)
     report(to, "warning: " + warning.message());
+  for (auto& key : file.ignored)
+    report(to, "ignoring " + key.message());
 }
 
 } // namespace troupe::command

@@ -13,6 +13,17 @@ namespace troupe::command {
 /// As config::load_topology; options of topics are those of `troupe topic create`, with units.
 config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request = {});
 
+/// Lets the process's TROUPE_* and KAFKA_* variables set options.
+config::topology_request with_environment(config::topology_request request);
+
+/// Loads a file with the environment and reports errors and warnings. Nothing unless it is valid and a node is
+/// selected.
+std::optional<config::topology> load_selected_node(const streams& to, const std::string& path,
+                                                   config::topology_request request);
+
+/// True, after reporting it, if the node's data directory belongs to Apache Kafka.
+bool report_foreign_data(const streams& to, const config::node_options& node);
+
 /// Where clients of this machine reach a node; nothing if the system chooses its port, or if it takes no clients.
 std::optional<config::address> client_address(const config::node_options& node);
 

@@ -4,6 +4,7 @@
 #include "cli/config/cluster_file.hpp"
 #include "cli/config/option_listing.hpp"
 #include "cli/topology/file_arguments.hpp"
+#include "config/host_checks.hpp"
 #include "config/kafka_names.hpp"
 
 #include <ostream>
@@ -16,6 +17,7 @@ struct config_arguments {
   std::string word;
   std::string file;
   config::topology_request request;
+  bool is_strict = false;
   bool as_markdown = false;
   bool is_json = false;
 };
@@ -42,15 +44,30 @@ std::string to_json(const config::mistake& wrong) {
                {"hint", wrong.hint}});
 }
 
+/// A node that other machines connect to may run elsewhere, unless the file is its own.
+void add_local_warnings(config::topology& file) {
+  for (auto& node : file.nodes)
+    if (auto peer = config::parse_address(node.advertised_peer());
+        file.nodes.size() == 1 || !peer || config::is_loopback(peer->host))
+      config::append(file.warnings, config::check_local_files(node));
+}
+
 int check_file(const config_arguments& arguments, const streams& to) {
-  auto options = load_cluster_file(arguments.file, arguments.request);
+  auto options = load_cluster_file(arguments.file, with_environment(arguments.request));
   if (options) {
+    add_local_warnings(*options);
     report_warnings(to, *options);
+    auto passes = options->warnings.empty() || !arguments.is_strict;
+    json line{{"ok", passes}, {"file", arguments.file}};
+    for (auto& warning : options->warnings)
+      line["warnings"].push_back(warning.message());
+    for (auto& key : options->ignored)
+      line["ignored"].push_back(key.what);
     if (arguments.is_json)
-      to.out << to_line({{"ok", true}, {"file", arguments.file}});
+      to.out << to_line(line);
     else
-      to.out << arguments.file << " is good.\n";
-    return exit_done;
+      to.out << arguments.file << (passes ? " is good.\n" : " has warnings.\n");
+    return passes ? exit_done : exit_failed;
   }
   for (auto& wrong : options.error())
     if (arguments.is_json)
@@ -63,9 +80,11 @@ int check_file(const config_arguments& arguments, const streams& to) {
 } // namespace
 
 void add_config_commands(CLI::App& app, invocation& chosen) {
-  auto* config = add_command(app, "config", "List configuration options and validate configuration files.",
-                             "  troupe config list retention\n");
+  auto* config =
+      add_command(app, "config", "List options, show their effective values and validate configuration files.",
+                  "  troupe config list retention\n");
   config->require_subcommand(1);
+  add_config_show_command(*config, chosen);
 
   auto arguments = std::make_shared<config_arguments>();
   auto* list = add_command(*config, "list",
@@ -82,9 +101,11 @@ void add_config_commands(CLI::App& app, invocation& chosen) {
   auto* check =
       add_command(*config, "check",
                   "Validate a node or cluster configuration without starting anything. Reports every error with\n"
-                  "its line and column, and fails if there is one.",
+                  "its line and column, and fails if there is one. Warns of settings that cannot work.",
                   "  troupe config check /etc/troupe/troupe.toml\n");
-  check->add_option("FILE", arguments->file, "TOML configuration file")->required();
+  check->add_option("FILE,--config", arguments->file, "A TOML configuration file, or Kafka's server.properties")
+      ->required();
+  check->add_flag("--strict", arguments->is_strict, "Fail on warnings too");
   add_overlay_option(*check, arguments->request);
   add_json_flag(*check, arguments->is_json, "Print one JSON object per problem");
   check->callback(

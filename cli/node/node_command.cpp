@@ -20,23 +20,11 @@ struct node_arguments {
   bool without_topics = false;
 };
 
-/// The node of the file that is meant; null if that is not said.
-const config::node_options* chosen_node(const config::topology& file, const std::string& name) {
-  return name.empty() && file.nodes.size() == 1 ? &file.nodes.front() : file.find(name);
-}
-
 int run_node_command(const node_arguments& arguments, const streams& to) {
-  auto file = load_cluster_file(arguments.file, arguments.request);
-  if (!file) {
-    report(to, file.error());
+  auto file = load_selected_node(to, arguments.file, arguments.request);
+  auto* options = file ? file->find(file->selected) : nullptr;
+  if (!options || report_foreign_data(to, *options))
     return exit_usage;
-  }
-  report_warnings(to, *file);
-  auto* options = chosen_node(*file, arguments.request.name);
-  if (!options) {
-    report(to, arguments.file + " describes several nodes: choose one with --name: " + file->names());
-    return exit_usage;
-  }
   if (arguments.only_checks) {
     to.out << "The configuration is good.\n";
     return exit_done;
@@ -57,23 +45,12 @@ void add_node_command(CLI::App& app, invocation& chosen) {
       add_command(app, "node",
                   "Run a node until SIGTERM or SIGINT. Without FILE, it stores data in ./troupe-data and listens\n"
                   "for Kafka clients on 127.0.0.1:9092. `troupe config list` lists all options.\n"
+                  "Variables such as TROUPE_LOG_LEVEL override FILE, and flags override both.\n"
                   "Missing topics and actors declared in FILE are created once the node is ready.",
                   "  troupe node --data /var/lib/troupe --listen 127.0.0.1:9092 --set log_retention_ms=36h\n"
-                  "  troupe node config/topologies/three-nodes.toml --name n2\n");
-  node->add_option("FILE", arguments->file, "TOML configuration file, such as config/topologies/single.toml");
-  node->add_option("--name", arguments->request.name, "The node to run, if the file defines several")
-      ->type_name("NAME");
-  add_overlay_option(*node, arguments->request);
-  auto& changes = arguments->request.changes;
-  node->add_option("--data", changes.data_directory, "The data directory")->type_name("DIR");
-  node->add_option("--listen", changes.listeners,
-                   "Kafka listener, replacing those in the file; may be repeated. For a non-loopback address: "
-                   "HOST:PORT,insecure")
-      ->type_name("HOST:PORT[,insecure][,advertised=HOST:PORT]")
-      ->allow_extra_args(false);
-  node->add_option("--set", changes.settings, "Set one option of the node; may be repeated")
-      ->type_name("NAME=VALUE")
-      ->allow_extra_args(false);
+                  "  troupe node config/topologies/three-nodes.toml --name n2\n"
+                  "  troupe node server.properties\n");
+  add_node_options(*node, arguments->file, arguments->request);
   node->add_flag("--check", arguments->only_checks, "Validate the configuration and exit");
   node->add_flag("--without-topics", arguments->without_topics,
                  "Do not create the topics, actors or other resources declared in the file");

@@ -22,7 +22,7 @@ std::string topic_option_name(std::string_view written) {
 }
 
 std::string plain_option_value(std::string_view name, std::string_view value) {
-  return config::plain_quantity(name, value);
+  return config::plain_config_value(name, value);
 }
 
 result<topic_setting> parse_topic_setting(std::string_view text) {

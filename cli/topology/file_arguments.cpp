@@ -17,6 +17,24 @@ void add_overlay_option(CLI::App& app, config::topology_request& request) {
       ->allow_extra_args(false);
 }
 
+void add_node_options(CLI::App& app, std::string& file, config::topology_request& request) {
+  app.add_option("FILE,--config", file, "A TOML configuration file, or Kafka's server.properties");
+  app.add_option("--name", request.name,
+                 "The node to run, if the file defines several; by default the one named like this host")
+      ->type_name("NAME");
+  add_overlay_option(app, request);
+  auto& changes = request.changes;
+  app.add_option("--data", changes.data_directory, "The data directory")->type_name("DIR");
+  app.add_option("--listen", changes.listeners,
+                 "Kafka listener, replacing those in the file; may be repeated. For a non-loopback address: "
+                 "HOST:PORT,insecure")
+      ->type_name("HOST:PORT[,insecure][,advertised=HOST:PORT]")
+      ->allow_extra_args(false);
+  app.add_option("--set,--override", changes.settings, "Set one option of the node; may be repeated")
+      ->type_name("NAME=VALUE")
+      ->allow_extra_args(false);
+}
+
 connection_arguments connection_to(const std::vector<config::node_options>& nodes, const std::string& path) {
   connection_arguments connection;
   for (auto& node : nodes) {

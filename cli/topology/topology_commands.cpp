@@ -194,9 +194,9 @@ topology_arguments& add_file_action(CLI::App& app, invocation& chosen,
                                     int (*action)(const topology_arguments&, const config::topology&, const streams&)) {
   auto arguments = std::make_shared<topology_arguments>();
   arguments->request.for_running_cluster = true;
-  app.add_option("FILE", arguments->file, "TOML topology file")->required()->check([](const std::string& path) {
-    return path.empty() ? "the path is empty" : "";
-  });
+  app.add_option("FILE,--config", arguments->file, "TOML topology file")
+      ->required()
+      ->check([](const std::string& path) { return path.empty() ? "the path is empty" : ""; });
   add_overlay_option(app, arguments->request);
   app.callback([arguments, action, &chosen] {
     chosen = [arguments, action](const streams& to) -> int {

@@ -51,7 +51,7 @@ config::mistakes check_actors_before_start(const config::topology& file) {
 }
 
 int bring_up(const up_arguments& arguments, const streams& to) {
-  auto request = arguments.request;
+  auto request = with_environment(arguments.request);
   request.data_base = arguments.data;
   auto file = load_cluster_file(arguments.file, request);
   if (!file) {
@@ -70,6 +70,8 @@ int bring_up(const up_arguments& arguments, const streams& to) {
     if (arguments.nodes.empty()
         || std::find(arguments.nodes.begin(), arguments.nodes.end(), node.name) != arguments.nodes.end())
       run.nodes.push_back(node);
+  if (std::ranges::any_of(run.nodes, [&](auto& node) { return report_foreign_data(to, node); }))
+    return exit_usage;
   if (run.nodes.size() == file->nodes.size() && std::ranges::any_of(run.nodes, &config::node_options::is_controller))
     if (auto found = check_actors_before_start(*file); !found.empty()) {
       report(to, found);
@@ -89,7 +91,8 @@ void add_up_command(CLI::App& app, invocation& chosen) {
       "Topics and actors in FILE are created or updated; deleting or moving data is left to `troupe apply`.\n"
       "Exits with 0 only if all nodes started and shut down cleanly.",
       "  troupe up config/topologies/three-nodes.toml --data /tmp/cluster\n");
-  up->add_option("FILE", arguments->file, "TOML configuration file, such as config/topologies/three-nodes.toml")
+  up->add_option("FILE,--config", arguments->file,
+                 "TOML configuration file, such as config/topologies/three-nodes.toml")
       ->required();
   up->add_option("--nodes", arguments->nodes, "Run only these nodes, comma-separated")
       ->delimiter(',')

@@ -1,7 +1,9 @@
 // The configuration: TOML, addresses, sizes and durations. Whatever is written, the answer is a configuration
 // that holds what it promises, or mistakes that name a place within the text.
+#include "config/effective_options.hpp"
 #include "config/kafka_properties.hpp"
 #include "config/listener.hpp"
+#include "config/listener_security.hpp"
 #include "config/load.hpp"
 #include "config/quantity.hpp"
 #include "config/topology.hpp"
@@ -21,8 +23,8 @@ void check_options(std::string_view text, const overrides& changes) {
   CHECK(options.has_value() == again.has_value());
   if (options) {
     CHECK(*options == *again);
-    CHECK(!options->listeners.empty() || options->is_worker_only());
-    CHECK(check_listeners(options->listeners, {}).empty());
+    CHECK(!options->listeners.empty() || !options->is_broker());
+    CHECK(check_listeners(effective_listeners(*options), {}).empty());
     CHECK(options->num_partitions >= 1 && options->connections_max >= 1);
     return;
   }
@@ -46,7 +48,9 @@ void check_cluster(std::string_view text) {
   for (auto& node : cluster->nodes) {
     CHECK(ids.insert(node.node_id).second && names.insert(node.name).second);
     CHECK(node.listeners.empty() == !node.is_broker());
-    CHECK(node.voters.size() <= node.peers.size() && node.peers.size() <= cluster->nodes.size());
+    CHECK(node.voters.size() <= node.peers.size()
+          && (node.peers.size() <= cluster->nodes.size()
+              || cluster->sources.at(node.name).contains("controller_quorum_voters")));
   }
 }
 
@@ -64,9 +68,25 @@ void check_overlay(std::string_view text) {
       CHECK(troupe::metadata::parse_actor(actor.name, to_configs(actor)) == actor);
 }
 
+/// As a properties file, and with its lines as variables.
+void check_kafka_forms(std::string_view text) {
+  auto request = with_topic_checks({});
+  auto check = [&](std::string_view file) {
+    auto parsed = parse_topology(file, "server.properties", request);
+    CHECK(parsed || !parsed.error().empty());
+    if (parsed) {
+      CHECK(check_listeners(effective_listeners(parsed->nodes.at(0)), {}).empty());
+      CHECK(!effective_options(*parsed, parsed->nodes.at(0)).empty());
+    }
+  };
+  check(text);
+  for (auto& one : read_properties(text, {}).value_or(setting_list{}))
+    request.environment["TROUPE_" + one.name] = one.value;
+  check({});
+}
+
 void check_values(std::string_view text) {
-  for (auto& advice : explain_properties(text, "server.properties", {}))
-    CHECK(advice.where.line > 0 && !advice.hint.empty());
+  check_kafka_forms(text);
   if (auto size = parse_size_bytes(text); size && *size >= 0)
     CHECK(parse_size_bytes(format_size(*size)) == size);
   if (auto duration = parse_duration_ms(text); duration && *duration >= 0)

@@ -2,6 +2,7 @@
 
 #include "cli/command_line.hpp"
 
+#include "config/environment.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/unit/cli/run_node.hpp"
 
@@ -189,7 +190,9 @@ CAF_TEST(node runs the one of a cluster that is named) {
   CAF_CHECK_EQUAL(nobody.err, "troupe: there is no node 'n9' in " + file + ": there are n1, n2 and n3\n");
   auto which = run({"node", file});
   CAF_CHECK_EQUAL(which.code, 2);
-  CAF_CHECK_EQUAL(which.err, "troupe: " + file + " describes several nodes: choose one with --name: n1, n2 and n3\n");
+  CAF_CHECK_EQUAL(which.err, "troupe: " + file
+                                 + " describes several nodes: choose one with --name: n1, n2 and n3; the host name '"
+                                 + troupe::config::local_host_name() + "' selects none\n");
   CAF_CHECK(!latest_node_options.has_value());
 }
 

@@ -3,6 +3,7 @@
 #include "cli/config/option_listing.hpp"
 
 #include "config/kafka_names.hpp"
+#include "config/kafka_network.hpp"
 #include "config/option_table.hpp"
 #include "runtime/metadata/broker_config.hpp"
 #include "runtime/metadata/topic_config.hpp"
@@ -52,7 +53,8 @@ CAF_TEST(every option is listed once) {
   CAF_CHECK_EQUAL(groups[5].options.size(), troupe::metadata::topic_options_table().size());
   CAF_CHECK_EQUAL(groups[6].options.size(), dynamic_options());
   CAF_CHECK_EQUAL(groups[7].name, "actor");
-  CAF_CHECK_EQUAL(groups[8].options.size(), troupe::config::kafka_aliases().size());
+  CAF_CHECK_EQUAL(groups[8].options.size(),
+                  troupe::config::kafka_aliases().size() + troupe::config::kafka_network_keys().size());
   for (auto& group : groups) {
     std::set<std::string> names;
     for (auto& option : group.options) {

@@ -183,9 +183,9 @@ CAF_TEST(on the command line as in the file) {
       if (row.max != INT64_MAX)
         wrong.push_back(std::to_string(row.max + 1));
     } else if (row.kind == option_kind::boolean) {
-      wrong = {"", "1", "0", "yes", "no", "True", "FALSE", "tru"};
+      wrong = {"", "1", "0", "yes", "no", "Truth", "FALS", "tru"};
     } else if (row.kind == option_kind::choice) {
-      wrong = {"", "x", "1", std::string{row.choices}, " ", "TEXT"};
+      wrong = {"", "x", "1", std::string{row.choices}, " ", "TEXTS"};
     }
     for (auto& value : wrong) {
       overrides changes;
@@ -203,10 +203,10 @@ CAF_TEST(on the command line as in the file) {
 CAF_TEST(a unit of the wrong kind) {
   for (auto& row : node_option_table()) {
     if (row.kind == option_kind::size)
-      for (auto value : {"'1h'", "'1 MiBs'", "'MiB'", "'1mib'", "'-1MiB'"})
+      for (auto value : {"'1h'", "'1 MiBs'", "'MiB'", "'1mibi'", "'-1MiB'"})
         check_refused(row, value);
     if (row.kind == option_kind::duration)
-      for (auto value : {"'1MiB'", "'1 month'", "'h'", "'1H'", "'-1d'"})
+      for (auto value : {"'1MiB'", "'1 month'", "'h'", "'1M'", "'-1d'"})
         check_refused(row, value);
   }
 }

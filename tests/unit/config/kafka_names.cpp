@@ -118,7 +118,7 @@ CAF_TEST(following a hint keeps the meaning of the value) {
 CAF_TEST(common slips name their fix) {
   CAF_CHECK_EQUAL(hints_for("log_retention_ms = 7d # a week"), "write log_retention_ms = \"7d\"");
   CAF_CHECK_EQUAL(hints_for("delete_topic_enable = False"), "write delete_topic_enable = false");
-  CAF_CHECK(hints_for("data_directory = '~/troupe'").starts_with("write the full path"));
+  CAF_CHECK(hints_for("data_directory = '~alice/troupe'").starts_with("write the full path"));
   CAF_CHECK_EQUAL(hints_for("[[topic]]\nname = 'a'\nreplicas = 1\nnum.partitions = 1"),
                   "did you mean 'replication_factor'? | did you mean 'partitions'?");
   CAF_CHECK_EQUAL(hints_for("[[node]]\nhost = 'localhost:1'"),
@@ -136,12 +136,10 @@ CAF_TEST(more replicas than brokers is a warning) {
   CAF_CHECK_EQUAL(accepted("offsets_topic_replication_factor = 3\n[[node]]\n[[node]]").warnings.size(), 1U);
 }
 
-CAF_TEST(a properties file is recognised and each key is translated) {
+CAF_TEST(a properties file named as TOML is recognised) {
   CAF_CHECK_EQUAL(hints_for("# Kafka\nlisteners=PLAINTEXT://localhost:1\nlog.dirs=./logs\r\nlog.retention.hours=168\n"
                             "background.threads=8\n"),
-                  "Troupe reads TOML; convert it as follows | write listen = \"localhost:1\" | "
-                  "write log.dirs = \"./logs\" | write log.retention.hours = 168 | "
-                  "remove it; Troupe has no such option");
+                  "give it the extension .properties");
 }
 
 CAF_TEST(allowed hosts are a list or a text) {

@@ -25,10 +25,13 @@ CAF_TEST(sizes have binary and decimal units) {
   CAF_CHECK_EQUAL(size_of("1.5GiB"), 1610612736);
   CAF_CHECK_EQUAL(size_of("2TB"), 2000000000000);
   CAF_CHECK_EQUAL(size_of("3kB"), 3000);
+  for (auto text : {"1G", "1g", "1Gi", "1024 M", "1024mib"})
+    CAF_CHECK_EQUAL(size_of(text), 1073741824);
+  CAF_CHECK_EQUAL(size_of("1gb"), 1000000000);
 }
 
 CAF_TEST(sizes refuse what they cannot hold exactly) {
-  for (auto text : {"", "MiB", "1.MiB", "1.3B", "1 M", "64mib", "1e3", "--1", "1MiB2", "9999999TiB",
+  for (auto text : {"", "MiB", "1.MiB", "1.3B", "1 Q", "64i", "G", "1e3", "--1", "1MiB2", "9999999TiB",
                     "9223372036854775808", "1.0000001KiB", "0x10"})
     CAF_CHECK_EQUAL(size_of(text), none);
   CAF_CHECK_EQUAL(size_of("9223372036854775807"), INT64_MAX);
@@ -44,6 +47,7 @@ CAF_TEST(durations have units from milliseconds to weeks) {
   CAF_CHECK_EQUAL(duration_of("2w"), 1209600000);
   CAF_CHECK_EQUAL(duration_of("-1"), -1);
   CAF_CHECK_EQUAL(duration_of("7 days"), 604800000);
+  CAF_CHECK_EQUAL(duration_of("7 DAYS"), 604800000);
   CAF_CHECK_EQUAL(duration_of("1 hour"), 3600000);
   CAF_CHECK_EQUAL(duration_of("10min"), 600000);
   CAF_CHECK_EQUAL(duration_of("5 milliseconds"), 5);
