@@ -25,6 +25,22 @@ std::string usage_problem(const CLI::App& command, const CLI::ParseError& wrong)
   return is_unknown ? unknown_word(command, unused.front()) : wrong.what();
 }
 
+/// Where --config names neither a topology file nor a config to set, it names the client's file, as in rpk.
+void add_config_aliases(CLI::App& command) {
+  for (auto* inner : command.get_subcommands({}))
+    add_config_aliases(*inner);
+  auto* original = command.get_option_no_throw("--command-config");
+  if (!original || command.get_option_no_throw("--config"))
+    return;
+  auto set = [original](const std::string& path) {
+    original->clear();
+    original->add_result(path)->run_callback();
+  };
+  command.add_option_function<std::string>("--config", set, "The same as --command-config")
+      ->type_name("FILE")
+      ->group("Connection");
+}
+
 } // namespace
 
 void add_all_commands(CLI::App& app, invocation& chosen) {
@@ -48,6 +64,7 @@ void add_all_commands(CLI::App& app, invocation& chosen) {
   add_log_commands(app, chosen);
   add_bench_commands(app, chosen);
   add_help_commands(app, chosen);
+  add_config_aliases(app);
 }
 
 const std::string_view first_steps =

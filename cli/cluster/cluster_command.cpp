@@ -15,6 +15,7 @@ namespace {
 struct cluster_arguments {
   connection_arguments connection;
   bool is_json = false;
+  bool is_dry_run = false;
   std::int32_t node = 0;
 };
 
@@ -51,7 +52,35 @@ int add_controller(const cluster_arguments& arguments, const streams& to, admin_
   return tell(arguments, to, client.call_any<wire::add_raft_voter_response>(request), " is now a voter");
 }
 
+// The protocol cannot validate these requests without applying them, so a dry run checks the cluster's description.
+int rehearse_removal(std::int32_t node, const streams& to, const cluster_view& view) {
+  if (!view.quorum)
+    return report(to, view.quorum_missing);
+  const auto& voters = view.quorum->voters;
+  if (std::ranges::count(voters, node, &quorum_member::id) == 0)
+    return report(to, "node " + std::to_string(node) + " is not a voter");
+  if (voters.size() == 1)
+    return report(to, "node " + std::to_string(node) + " is the only voter");
+  to.out << "would make node " << node << " an observer, leaving " << voters.size() - 1 << " of " << voters.size()
+         << " voters\n";
+  return exit_done;
+}
+
+int rehearse_unregistration(std::int32_t node, const streams& to, const cluster_view& view) {
+  auto broker = std::ranges::find(view.brokers, node, &broker_row::id);
+  if (broker == view.brokers.end())
+    return report(to, "there is no broker " + std::to_string(node));
+  if (!broker->is_fenced)
+    return report(to, "broker " + std::to_string(node) + " is still running: stop it before unregistering it");
+  to.out << "would unregister node " << node << '\n';
+  return exit_done;
+}
+
 int remove_controller(const cluster_arguments& arguments, const streams& to, admin_client& client) {
+  if (arguments.is_dry_run) {
+    auto view = look_at_everything(client);
+    return view ? rehearse_removal(arguments.node, to, *view) : report(to, view.error());
+  }
   wire::remove_raft_voter_request request;
   request.voter_id = arguments.node;
   return tell(arguments, to, client.call_any<wire::remove_raft_voter_response>(request), " is now an observer");
@@ -78,6 +107,8 @@ int unregister(const cluster_arguments& arguments, const streams& to, admin_clie
     return report(to, view.error());
   if (auto why = still_needed(*view, arguments.node); !why.empty())
     return report(to, why);
+  if (arguments.is_dry_run)
+    return rehearse_unregistration(arguments.node, to, *view);
   wire::unregister_broker_request request;
   request.broker_id = arguments.node;
   return tell(arguments, to, client.call_any<wire::unregister_broker_response>(request), " is unregistered");
@@ -87,6 +118,8 @@ void add_change(CLI::App& cluster, invocation& chosen, const std::string& name, 
                 client_action<cluster_arguments> action) {
   auto change = add_client_command(cluster, chosen, name, description, "  troupe cluster " + name + " 3\n", action);
   change->add_option("NODE", change.arguments->node, "The id of the node")->required();
+  if (action != add_controller)
+    change->add_flag("--dry-run", change.arguments->is_dry_run, "Check the node, but change nothing");
 }
 
 void add_changes(CLI::App& cluster, invocation& chosen) {

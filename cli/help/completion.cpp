@@ -90,7 +90,7 @@ std::vector<std::string> values_of(const CLI::Option& option, const place_in_com
     return names_of_group("node", "=");
   if (option.check_name("--topic"))
     return topics(at.servers);
-  return option.check_name("--data") || option.get_type_name() == "FILE"
+  return option.check_name("--data") || option.check_name("FILE") || option.get_type_name() == "FILE"
              ? std::vector<std::string>{std::string{complete_files}}
              : std::vector<std::string>{};
 }

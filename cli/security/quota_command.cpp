@@ -18,6 +18,7 @@ struct quota_arguments {
   security::quota_entity entity;
   std::vector<std::string> quotas; ///< KEY=VALUE, or the keys to delete
   bool deletes = false;
+  bool is_dry_run = false;
 };
 
 int print_quotas(const quota_arguments& arguments, const streams& to,
@@ -27,7 +28,9 @@ int print_quotas(const quota_arguments& arguments, const streams& to,
   for (const auto& quota : quotas) {
     std::string key{security::quota_name(quota.type)};
     table.row({security::to_text(quota.entity), key,
-               quota.value ? config::format_quota(quota.type, *quota.value) : "deleted"});
+               quota.value            ? config::format_quota(quota.type, *quota.value)
+               : arguments.is_dry_run ? "would be deleted"
+                                      : "deleted"});
     auto entity = json::object();
     for (const auto& part : security::entity_parts)
       if (const auto& name = quota.entity.*part.name)
@@ -84,7 +87,7 @@ int alter_client_quotas(const quota_arguments& arguments, const streams& to, adm
     for (const auto& [type, value] : all->at(*entity))
       changes.push_back({*entity, type});
   }
-  auto altered = cluster.alter_quotas(changes);
+  auto altered = arguments.is_dry_run ? result<void>{} : cluster.alter_quotas(changes);
   return altered ? print_quotas(arguments, to, changes) : report(to, altered.error());
 }
 
@@ -117,6 +120,7 @@ void add_quota_commands(CLI::App& app, invocation& chosen) {
                                                         "  troupe quota delete --user alice producer_byte_rate\n",
                                                         alter_client_quotas));
   remove.arguments->deletes = true;
+  remove->add_flag("--dry-run", remove.arguments->is_dry_run, "Show the quotas, but delete nothing");
   remove->add_option("KEY", remove.arguments->quotas, "The quotas to delete; by default all");
 }
 

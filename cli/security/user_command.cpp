@@ -18,6 +18,7 @@ constexpr std::size_t generated_password_length = 32;
 struct user_arguments {
   connection_arguments connection;
   bool is_json = false;
+  bool is_dry_run = false;
   config::user_entry user;
   bool is_new = false;
   bool generate = false;
@@ -75,6 +76,14 @@ int write_scram_user(const user_arguments& arguments, const streams& to, admin_c
 
 int delete_scram_user(const user_arguments& arguments, const streams& to, admin_client& client) {
   const auto& name = arguments.user.name;
+  if (arguments.is_dry_run) {
+    auto users = security_admin{client}.list_users();
+    if (!users || !users->contains(name))
+      return users ? report(to, "user '" + name + "' does not exist") : report(to, users.error());
+    to.out << (arguments.is_json ? to_line({{"user", name}, {"ok", true}, {"changed", false}})
+                                 : "would delete user '" + printable(name) + "'\n");
+    return exit_done;
+  }
   if (auto deleted = security_admin{client}.delete_user(name); !deleted)
     return report(to, deleted.error());
   to.out << (arguments.is_json ? to_line({{"user", name}, {"ok", true}}) : "deleted user '" + printable(name) + "'\n");
@@ -128,6 +137,7 @@ void add_user_commands(CLI::App& app, invocation& chosen) {
   auto remove = add_listing_command(*user, chosen, "delete",
                                     "Delete a user and close its connections. Its ACLs and quotas remain.",
                                     "  troupe user delete alice\n", delete_scram_user);
+  remove->add_flag("--dry-run", remove.arguments->is_dry_run, "Check the user, but delete nothing");
   remove->add_option("USER", remove.arguments->user.name, "User name")->required();
 }
 

@@ -29,6 +29,7 @@ def the_server_comes_from_flags_or_properties(broker):
     file = broker.folder / "client.properties"
     file.write_text(f"\ufeffbootstrap.servers = PLAINTEXT://{broker.address}, {broker.address}\r\n")
     run("topic", "create", "found", "--command-config", file)
+    check("found" in run("topic", "list", "--config", file, env={"TROUPE_COMMAND_CONFIG": "/nonexistent"})[0], "--config")
     file.write_text(f"bootstrap.servers=127.0.0.1:{process.free_port()}\n")
     check("found" in run("topic", "list", "--bootstrap-server", broker.address, env={"TROUPE_COMMAND_CONFIG": str(file)})[0], "the flag wins")
 
@@ -59,10 +60,17 @@ def wait_outlasts_the_start_of_a_node(broker):
 def deletions_can_be_rehearsed(broker):
     troupe(broker, "produce", "kept", input=b"a\nb\nc\n")
     troupe(broker, "group", "reset-offsets", "g", "-t", "kept", "--to", 1)
+    troupe(broker, "user", "create", "u", "--generate")
+    troupe(broker, "quota", "set", "--user=u", "producer_byte_rate=1M")
+    for line in ("user delete u", "quota delete --user=u"):
+        check("would" in troupe(broker, *line.split(), "--dry-run"), line)
+        troupe(broker, *line.split())
+        refused(broker, *line.split(), "--dry-run")
     for line, words in {"topic delete kept": "would delete", "topic delete-records kept --before=-1": "would be 2", "group delete g": "would delete",
                         "topic delete __consumer_offsets --force": "would delete"}.items():
         check(words in troupe(broker, *line.split(), "--dry-run"), line)
-    for line in ("topic delete nothing", "group delete nothing", "topic delete-records kept --before=9"):
+    for line in ("topic delete nothing", "group delete nothing", "topic delete-records kept --before=9", "cluster unregister 9",
+                 "cluster remove-controller 1", "cluster remove-controller 9"):
         refused(broker, *line.split(), "--dry-run")
     for line in ("delete kept __consumer_offsets", "delete-records __consumer_offsets --before=end"):
         check("--force" in refused(broker, "topic", *line.split()), line)

@@ -59,6 +59,11 @@ const refusals client_refusals[] = {
     {{"consume", "x"}, "--isolation", {"", "serializable"}},
     {{"produce", "x"}, "--input-format", {"", "xml"}},
     {{"topic", "list"}, "--command-config", {"/nonexistent.properties"}},
+    {{"topic", "list"}, "--config", {"/nonexistent.properties"}},
+    {{"config", "show"}, "--set", {"nonsense=1"}},
+    {{"config", "show"}, "--listen", {"9092"}},
+    {{"config", "show"}, "--name", {"nobody"}},
+    {{"config", "show"}, "--overlay", {"/nonexistent.toml"}},
     {{"cluster", "elect-leaders"}, "--partition", {"-1", "x"}},
     {{"cluster", "config", "describe"}, "--broker", {"-1", "x"}},
     {{"cluster", "config", "alter", "--reset=x"}, "--broker", {"-1", "x"}},
@@ -134,6 +139,9 @@ std::vector<refusals> all_refusals() {
   for (const auto& command : {words{"node", "--check"}, words{"up", file}, words{"plan", file}, words{"apply", file},
                               words{"topology", "draw", file}})
     all.push_back({command, "--overlay", {"/nonexistent.toml"}});
+  for (const auto& command :
+       {words{"node"}, words{"up"}, words{"plan"}, words{"apply"}, words{"topology", "draw"}, words{"config", "show"}})
+    all.push_back({command, "--config", {"/nonexistent.toml"}});
   all.push_back({{"apply", file}, "--give-up", no_duration});
   all.push_back({{"topology", "draw", file}, "--format", {"png"}});
   for (auto kind : {"produce", "consume", "latency"})
@@ -162,6 +170,8 @@ const std::vector<refusals>& free_options() {
   static const std::vector<refusals> all{
       {{"node"}, "--data", {}},
       {{"up"}, "--data", {}},
+      {{"config", "show"}, "--data", {}},
+      {{"config", "check"}, "--config", {}},
       {{"config", "check"}, "--overlay", {}},
       {{"topic", "alter"}, "--reset", {}},
       {{"group", "reset-offsets"}, "--topic", {}},
@@ -240,7 +250,8 @@ CAF_TEST(a value that an option cannot have is wrong usage and one sentence) {
         arguments.push_back(option + "=" + value);
       // Nobody listens there: what gets past the check fails with 1.
       auto is_local = command[0] == "log" || command[0] == "cert" || command[0] == "node" || command[0] == "up";
-      if (!is_local && command[0] != "topology" && command[0] != "init" && option != "--server")
+      if (!is_local && command[0] != "topology" && command[0] != "init" && command[0] != "config"
+          && option != "--server")
         arguments.insert(arguments.end(), {"--server", "127.0.0.1:1"});
       auto wrong = run(arguments);
       if (wrong.code != 2)

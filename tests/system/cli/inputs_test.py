@@ -1,0 +1,161 @@
+"""Files and variables as a Kafka operator brings them."""
+import contextlib
+import json
+import pathlib
+
+from cli import cases, rows, run, troupe
+import node
+import process
+from report import check, check_equal, main
+
+# The keys and values of the KRaft files in Kafka 4's distribution, with ports and the directory left open.
+STOCK = """controller.quorum.bootstrap.servers=localhost:{controller} controller.listener.names=CONTROLLER
+    listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL
+    num.network.threads=3 num.io.threads=8 socket.send.buffer.bytes=102400 socket.receive.buffer.bytes=102400
+    socket.request.max.bytes=104857600 log.dirs={data} num.partitions=1 num.recovery.threads.per.data.dir=2
+    offsets.topic.replication.factor=1 share.coordinator.state.topic.replication.factor=1 share.coordinator.state.topic.min.isr=1
+    transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1 log.retention.hours=168
+    log.segment.bytes=1073741824 log.retention.check.interval.ms=300000 """
+SERVER = STOCK + """process.roles=broker,controller node.id=1 listeners=PLAINTEXT://:{port},CONTROLLER://:{controller}
+    inter.broker.listener.name=PLAINTEXT advertised.listeners=PLAINTEXT://localhost:{port},CONTROLLER://localhost:{controller}"""
+CONTROLLER = STOCK + "process.roles=controller node.id=1 listeners=CONTROLLER://:{controller} advertised.listeners=CONTROLLER://localhost:{controller}"
+BROKER = STOCK + """process.roles=broker node.id=2 listeners=PLAINTEXT://localhost:{port} inter.broker.listener.name=PLAINTEXT
+    advertised.listeners=PLAINTEXT://localhost:{port}"""
+
+
+class FromFile(node.Node):
+    start_deadline_s = 60
+
+    def __init__(self, folder, *arguments, port=None, **env):
+        super().__init__(folder, port, env={"TROUPE_ADMIN_LISTENER": "off", "TROUPE_GROUP_INITIAL_REBALANCE_DELAY_MS": "0", **env})
+        self.arguments = arguments
+
+    def argv(self):
+        return [self.binary, "node", *self.arguments]
+
+
+def from_properties(folder, words, controller, **env):
+    made = FromFile(folder, folder / "server.properties", **env)
+    made.arguments[0].write_text("\n".join(words.split()).format(port=made.port, controller=controller, data=made.data))
+    return made
+
+
+@contextlib.contextmanager
+def running(members, brokers):
+    with contextlib.ExitStack() as stack:
+        for member in members:
+            stack.callback(member.launch().kill)
+        for member in members[:brokers]:
+            member.brokers_known = (brokers,)
+            process.wait_until(member.answers, 60, "all brokers", 0.05)
+        yield
+
+
+def round_trip(broker):
+    troupe(broker, "produce", "o", input=b"hello\n")
+    check_equal(troupe(broker, "consume", "o", "-g", "g", "--from-beginning", "-c", 1), "hello\n", "records")
+
+
+def written(file, text):
+    file.write_text(text + "\n")
+    return file
+
+
+@cases.case
+def values_mean_what_they_say(folder):
+    properties = ("# Kafka\nprocess.roles=broker,controller\nnode.id=1\nlisteners=PLAINTEXT://localhost:30092\n"
+                  "log.dirs=./kafka-logs\nnum.partitions=3\nlog.retention.hours=168")
+    for name, text, option, value, line in [
+            ("retention-hours.toml", "log.retention.hours = 168", "log_retention_ms", 604_800_000, 1),
+            ("retention-minutes.toml", "log_retention_minutes = 10", "log_retention_ms", 600_000, 1),
+            ("seven-days.toml", 'log_retention_ms = "7 days"', "log_retention_ms", 604_800_000, 1),
+            ("tilde.toml", 'data_directory = "~/troupe"', "data_directory", f"{folder}/troupe", 1),
+            ("listen-at-top.toml", 'listen = "127.0.0.1:30092"', "listeners", "PLAINTEXT://127.0.0.1:30092", 1),
+            ("level.toml", 'log_level = "INFO"', "log_level", "info", 1),
+            ("server.properties", properties, "num_partitions", 3, 6)]:
+        file = written(folder / name, text)
+        shown = rows(run("config", "show", "--config", file, "--changed", "--json", env={"HOME": str(folder)})[0])
+        check({"name": option, "value": value, "source": f"{file}:{line}"} in shown, shown)
+
+
+@cases.case
+def check_names_the_fix(folder):
+    for text, code, advice in [("log_retention_ms = 7d", 1, 'write log_retention_ms = "7d"'),
+                               ('[[node]]\nname = "n1"\n[[topic]]\nname = "a"\nreplicas = 1', 1, "did you mean 'replication_factor'"),
+                               ('[[node]]\nname = "n1"\nhost = "localhost:30092"', 1, "'host' takes no port"),
+                               ("default_replication_factor = 3", 0, "is 3 with only 1 broker"),
+                               ('data_directory = "/dev/null/x"', 0, "cannot write to the data directory"),
+                               ('security_protocol = "ssl"\nssl_certificate_file = "/nonexistent"', 0, "cannot read /nonexistent")]:
+        file = written(folder / "checked.toml", text)
+        said = run("config", "check", file, code=code)[1]
+        check(advice in said, said)
+        check_equal(json.loads(run("config", "check", file, "--strict", "--json", code=1)[0])["ok"], False, text)
+
+
+@cases.case
+def data_in_a_directory_named_tilde_stays_in_use(folder):
+    (folder / "~/old").mkdir(parents=True)
+    done = process.run([node.BINARY, "config", "show", "--data=~/old", "--changed", "--json"], cwd=folder)
+    check_equal(json.loads(done.stdout)["value"], "~/old", "the directory")
+    check(b"not the home directory" in done.stderr, done.stderr)
+
+
+@cases.case
+def a_directory_of_kafka_is_refused_untouched(folder):
+    made = from_properties(folder / "foreign", SERVER, process.free_port())
+    made.data.mkdir()
+    written(made.data / "meta.properties", "version=1")
+    for command in ("node", "up"):
+        check("holds Apache Kafka's data" in run(command, *made.arguments, code=2, env=made.env)[1], command)
+    check_equal([file.name for file in made.data.iterdir()], ["meta.properties"], "files")
+
+
+@cases.case
+def the_stock_server_file_runs(folder):
+    with from_properties(folder / "server", SERVER, process.free_port()) as server:
+        round_trip(server)
+        check("ignoring socket.send.buffer.bytes at line 6" in server.log_text(), server.log_text())
+        said = run("produce", "keys", "-k:", "-b", server.address, input=b"a:1\n\nnosep\nb:2\n")[1]
+        check("line 2" in said and "line 3" in said, said)
+
+
+@cases.case
+def the_stock_controller_and_broker_files_form_a_cluster(folder):
+    port = process.free_port()
+    broker = from_properties(folder / "broker", BROKER, port, TROUPE_PEER_LISTENER=f"localhost:{process.free_port()}")
+    with running([broker, from_properties(folder / "controller", CONTROLLER, port)], 1):
+        round_trip(broker)
+
+
+@cases.case
+def kafka_variables_form_a_quorum(folder):
+    peers = {number: f"localhost:{process.free_port()}" for number in (1, 2, 3)}
+    members = [FromFile(folder / f"voter-{number}") for number in peers]
+    for number, member in enumerate(members, 1):
+        member.env.update(TROUPE_KAFKA_VARIABLES="true", KAFKA_NODE_ID=str(number), KAFKA_LOG_DIRS=str(member.data),
+                          KAFKA_LISTENERS=f"HOST://{member.address},CONTROLLER://{peers[number]}", KAFKA_HEAP_OPTS="-Xmx1G",
+                          KAFKA_LISTENER_SECURITY_PROTOCOL_MAP="HOST:PLAINTEXT", KAFKA_DEFAULT_REPLICATION_FACTOR="3",
+                          KAFKA_CONTROLLER_QUORUM_VOTERS=",".join(f"{n}@{address}" for n, address in peers.items()))
+    with running(members, 3):
+        round_trip(members[0])
+        check("leaving 2 of 3 voters" in troupe(members[0], "cluster", "remove-controller", 2, "--dry-run"), "a dry run")
+        check_equal(len(json.loads(troupe(members[0], "cluster", "status", "--json", code=None))["quorum"]["voters"]), 3, "voters")
+
+
+@cases.case
+def two_of_three_nodes_create_topics_and_groups(folder):
+    ports = [process.free_port() for _ in range(3)]
+    file = written(folder / "three-nodes.toml", f'data_directory = "{folder}/three"\n' + "".join(
+        f'[[node]]\nlisten = "localhost:{port}"\npeer_listener = "localhost:{process.free_port()}"\n' for port in ports))
+    first, _, third = members = [FromFile(folder / f"n{n}", file, "--name", f"n{n}", port=port) for n, port in enumerate(ports, 1)]
+    with running(members, 3):
+        troupe(first, "topic", "create", "o")
+        third.stop()
+        first.brokers_known = (2,)
+        process.wait_until(first.answers, 60, "two brokers", 0.05)
+        troupe(first, "topic", "create", "new")
+        round_trip(first)
+
+
+if __name__ == "__main__":
+    main(cases, pathlib.Path(process.workdir("cli-inputs")))
