@@ -1,2 +1,3 @@
 troupe_library(actors/scheduler
+  DEPENDS actors/interface runtime/net
   LINK CAF::core)

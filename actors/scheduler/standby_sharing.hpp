@@ -1,4 +1,4 @@
-// How a node's actors share its threads: CAF's work sharing (one queue for all), except that only some of the
+// How a node's actors share its threads: CAF's work sharing (over several queues), except that only some of the
 // workers work at a time, and that the others stand by for those that wait for a disk. So an actor may make a
 // system call that takes long, in a `blocking_section`, and nobody else waits for it.
 #pragma once
@@ -7,9 +7,12 @@
 #include <caf/resumable.hpp>
 #include <caf/scheduler/coordinator.hpp>
 
+#include <array>
+#include <atomic>
 #include <condition_variable>
 #include <cstddef>
 #include <deque>
+#include <memory>
 #include <mutex>
 #include <vector>
 
@@ -27,6 +30,7 @@ public:
 
     std::condition_variable call;
     bool works = false; ///< not before its first job
+    std::size_t next_queue = 0;
   };
 
   class coordinator_data {
@@ -42,17 +46,36 @@ public:
     void go_on();
     /// Jobs that nobody will do.
     std::deque<caf::resumable*> take_all();
+    /// See set_worker_count().
+    bool resize(std::size_t workers);
 
   private:
-    bool may_work() const noexcept { return !queue_.empty() && working_ < working_max_; }
-    void call_one(std::unique_lock<std::mutex>& guard);
+    /// Aligned so that no two locks share a cache line.
+    struct alignas(64) job_queue {
+      std::mutex lock;
+      std::deque<caf::resumable*> jobs;
+      std::atomic<bool> has_jobs{false};
+    };
 
-    std::mutex lock_;
-    std::deque<caf::resumable*> queue_;
+    caf::resumable* try_take(worker_data& worker);
+    bool needs_worker() const;
+    void call_one();
+    void sleep(worker_data& worker);
+    void stop_added_workers();
+
+    /// One is used for each active worker, and every worker serves all in turn. While no worker is idle, no lock is
+    /// common to all threads.
+    std::array<job_queue, 32> queues_;
+    std::atomic<std::size_t> queues_used_{1}; ///< never decreases
+    std::atomic<std::size_t> working_{0};     ///< includes workers that were called and have not woken yet
+    std::atomic<std::size_t> working_max_{1};
+    std::mutex idle_lock_;
     std::vector<std::condition_variable*> idle_; ///< workers; who came last is called first
-    std::size_t called_ = 0;                     ///< and not here yet
-    std::size_t working_ = 0;
-    std::size_t working_max_ = 1;
+
+    caf::scheduler::abstract_coordinator* self_;
+    std::size_t initial_workers_ = 1;
+    std::mutex resize_lock_;
+    std::vector<std::shared_ptr<caf::scheduler::worker<standby_sharing>>> added_;
   };
 
   template <class Coordinator>

@@ -2,10 +2,9 @@
 #pragma once
 
 #include "actors/interface/login_failure_log.hpp"
-#include "runtime/net/event_loop.hpp"
+#include "actors/scheduler/loop_threads.hpp"
 
 #include <map>
-#include <vector>
 
 #include <caf/fwd.hpp>
 
@@ -33,26 +32,30 @@ public:
 
   /// Starts the threads. They end with this object, and `system` waits for them when it is destroyed.
   static result<std::shared_ptr<client_network>> start(caf::actor_system& system, thread_counts counts);
-  ~client_network();
+
+  /// Sets the number of network threads for new connections; 0 restores the initial number. Surplus threads end with
+  /// their last connection. Errors: io_error if a thread cannot start.
+  result<void> resize(std::size_t network_threads);
 
   /// Assigns a connection to the network thread that has the fewest. Errors: busy if `total_max` are open,
   /// policy_violation if `host_max` are open from that host.
   result<ticket> admit(const std::string& host, std::size_t total_max, std::size_t host_max);
 
-  const std::shared_ptr<net::event_loop>& accept_loop() const { return loops_.front(); }
+  const std::shared_ptr<net::event_loop>& accept_loop() const { return accept_loop_; }
   login_failure_log& failed_logins() { return failed_logins_; }
 
 private:
-  client_network() = default;
-  void release(const std::string& host, std::size_t thread);
+  client_network(caf::actor_system& system, std::size_t network_threads);
+  void release(const std::string& host);
 
-  std::vector<std::shared_ptr<net::event_loop>> loops_; ///< of the network threads, then of the login threads
+  const std::size_t initial_threads_;
+  loop_threads network_;
+  loop_threads login_;
+  std::shared_ptr<net::event_loop> accept_loop_;
   login_failure_log failed_logins_;
   std::mutex mutex_;
-  std::vector<std::size_t> open_by_thread_;
   std::map<std::string, std::size_t> open_by_host_;
   std::size_t open_ = 0;
-  std::size_t admitted_ = 0;
 };
 
 } // namespace troupe::kafka

@@ -1,11 +1,14 @@
 #define CAF_SUITE standby_sharing
 
 #include "actors/scheduler/blocking_section.hpp"
+#include "actors/scheduler/loop_threads.hpp"
+#include "actors/scheduler/worker_count.hpp"
 
 #include <caf/test/unit_test.hpp>
 
 #include <atomic>
 #include <future>
+#include <latch>
 #include <thread>
 
 #include <caf/all.hpp>
@@ -155,4 +158,58 @@ CAF_TEST(who worked last works next) {
 CAF_TEST(a section does nothing outside of the threads of the scheduler) {
   CAF_CHECK(!is_worker(nullptr));
   blocking_section waiting{nullptr};
+}
+
+CAF_TEST(the worker count grows beyond the initial threads and shrinks again) {
+  constexpr int many = 40;
+  std::latch together{many + 1};
+  std::atomic<int> running{0}, overlaps{0};
+  threads config{1};
+  caf::actor_system system{config};
+  for (int i = 0; i < many; ++i)
+    system.spawn([&] { together.arrive_and_wait(); });
+  CAF_REQUIRE(set_worker_count(system, many));
+  together.arrive_and_wait();
+  CAF_REQUIRE(set_worker_count(system, 0));
+  // A worker that has already passed the check of the old count may take one more job.
+  for (int i = 0; i < 500; ++i)
+    system.spawn([&] {
+      overlaps += ++running > 1;
+      std::this_thread::yield();
+      --running;
+    });
+  system.await_all_actors_done();
+  CAF_CHECK_LESS_OR_EQUAL(overlaps.load(), many);
+}
+
+CAF_TEST(no wakeup is lost between several queues) {
+  threads config{6};
+  caf::actor_system system{config};
+  auto ask = [&] {
+    auto echo = system.spawn([]() -> caf::behavior { return {[](int sent) { return sent; }}; });
+    caf::scoped_actor self{system};
+    int answered = 0;
+    for (int i = 0; i < 2'000 && answered == i; ++i)
+      self->request(echo, forever, i).receive([&](int) { ++answered; }, [](caf::error&) {});
+    return answered;
+  };
+  auto other = std::async(std::launch::async, ask);
+  CAF_CHECK_EQUAL(ask() + other.get(), 4'000);
+}
+
+CAF_TEST(a surplus loop thread serves its leases and gets no new ones) {
+  std::promise<void> ran;
+  auto ran_future = ran.get_future();
+  threads config{1};
+  caf::actor_system system{config};
+  loop_threads pool{system, "test"};
+  CAF_CHECK(!pool.assign());
+  CAF_REQUIRE(pool.resize(2));
+  auto first = pool.assign();
+  auto second = pool.assign();
+  CAF_CHECK(first != second);
+  CAF_REQUIRE(pool.resize(1));
+  CAF_CHECK(pool.assign() == first);
+  (*second)->post([&] { ran.set_value(); });
+  CAF_CHECK(comes(ran_future, forever));
 }

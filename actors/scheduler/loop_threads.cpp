@@ -1,0 +1,58 @@
+#include "actors/scheduler/loop_threads.hpp"
+
+#include "actors/interface/threads.hpp"
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+#include <caf/actor_system.hpp>
+
+namespace troupe {
+
+namespace {
+
+// Detached like CAF's own threads, because the last connection may release a thread while running on it.
+result<void> start_thread(caf::actor_system& system, std::shared_ptr<net::event_loop> loop, const std::string& name) {
+  system.inc_detached_threads();
+  try {
+    std::thread{[&system, loop = std::move(loop), name]() mutable {
+      name_thread(name);
+      system.thread_started();
+      std::exchange(loop, nullptr)->run();
+      system.thread_terminates();
+      system.dec_detached_threads();
+    }}.detach();
+  } catch (const std::system_error& cause) {
+    system.dec_detached_threads();
+    return fail(errc::io_error, "cannot start the thread " + name + ": " + cause.what());
+  }
+  return {};
+}
+
+} // namespace
+
+result<void> loop_threads::resize(std::size_t count) {
+  const std::lock_guard lock{mutex_};
+  while (threads_.size() < count) {
+    auto loop = net::event_loop::create();
+    if (!loop)
+      return fail(std::move(loop));
+    if (auto started = start_thread(system_, *loop, name_ + "-" + std::to_string(threads_.size())); !started)
+      return started;
+    threads_.emplace_back(new std::shared_ptr<net::event_loop>{*loop}, [](const auto* unused) {
+      (*unused)->finish();
+      delete unused;
+    });
+  }
+  threads_.resize(count);
+  return {};
+}
+
+loop_threads::lease loop_threads::assign() {
+  const std::lock_guard lock{mutex_};
+  auto least = std::ranges::min_element(threads_, {}, [](const lease& thread) { return thread.use_count(); });
+  return least == threads_.end() ? nullptr : *least;
+}
+
+} // namespace troupe
