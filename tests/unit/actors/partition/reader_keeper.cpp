@@ -5,6 +5,8 @@
 #include "actors/storage/reader_keeper.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 
+#include <algorithm>
+
 using namespace troupe;
 
 namespace {
@@ -137,6 +139,27 @@ CAF_TEST(a reader that was ended from outside is replaced after a while and orde
   run();
   CAF_CHECK_EQUAL(readers, 2);
   CAF_CHECK(heard() == (heard_list{{1, errc::none}}));
+}
+
+CAF_TEST(partitions are spread over readers that fail independently) {
+  caf::anon_send_exit(keeper, caf::exit_reason::user_shutdown);
+  std::vector<reader_actor> started;
+  make_reader make = [&](reader_keeper_actor to) { return started.emplace_back(sys.spawn(mortal_reader, to)); };
+  keeper = sys.spawn(reader_pool, make, supervision, std::size_t{2});
+  run();
+  CAF_CHECK_EQUAL(started.size(), 1u);
+  for (std::uint64_t number : {poison, poison + 1, poison + 2, poison + 3}) {
+    read_order order{{}, {}, client};
+    order.reply.tag.request = number;
+    order.read.partition.partition = partition_id{static_cast<std::int32_t>(number)};
+    caf::anon_send(keeper, order);
+  }
+  sched.run();
+  CAF_CHECK(
+      std::ranges::is_permutation(heard(), heard_list{{poison, errc::io_error}, {14, errc::none}, {16, errc::none}}));
+  run();
+  CAF_CHECK_EQUAL(started.size(), 3u);
+  CAF_CHECK(heard().size() == 4 && heard().back() == std::pair(poison + 2, errc::none));
 }
 
 CAF_TEST(what a request may not send any more is not read) {

@@ -30,6 +30,8 @@ small_node::small_node(simulated_file_system& disk, std::uint64_t seed, int part
   options.flush_bytes = 1 + random_.below(8'000);
   options.flush_max_bytes = 1'000 + random_.below(30'000);
   options.straight_bytes = random_.one_in(3) ? limits::mib : 1 + random_.below(6'000);
+  options.small_straight_bytes = 1;
+  options.prefers_bypass = [appends = 0]() mutable { return ++appends % 16 > 11; };
   options.index_interval_bytes = 1 + random_.below(4'000);
   options.segment_ms = random_.one_in(2) ? 1'000'000 : 2'000;
   options.retention_ms = random_.one_in(2) ? -1 : 20'000;

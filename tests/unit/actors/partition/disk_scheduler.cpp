@@ -1,0 +1,87 @@
+#define CAF_SUITE disk_scheduler
+#include "caf/test/dsl.hpp"
+
+#include "actors/storage/disk_scheduler.hpp"
+#include "actors/storage/flusher.hpp"
+#include "actors/storage/io_threads.hpp"
+#include "runtime/base/random.hpp"
+#include "runtime/simulated/simulated_file_system.hpp"
+#include "tests/unit/actors/partition/partition_workshop.hpp"
+
+#include <latch>
+#include <stdexcept>
+
+using namespace troupe;
+
+CAF_TEST(background transfers are sliced only while the journal is in use) {
+  set_clock clock;
+  test::simulated_file_system files;
+  auto scheduler = make_disk_scheduler(clock);
+  auto file = scheduler->in_background(files.open("segment", {.create = true, .write = true}).value());
+  random_source random{1};
+  auto operations_for_round_trip = [&] {
+    std::string written(600'000, 0), read(limits::mib, 0);
+    for (auto& byte : written)
+      byte = static_cast<char>(random.next());
+    auto before = files.operations();
+    CAF_CHECK(file->write_at(5, written).has_value());
+    read.resize(file->read_at(5, read.data(), read.size()).value());
+    CAF_CHECK(read == written);
+    return files.operations() - before;
+  };
+  scheduler->journal_write_started();
+  scheduler->journal_write_finished(1000);
+  CAF_CHECK_EQUAL(operations_for_round_trip(), 6u);
+  files.fail_after(1, errc::io_error);
+  CAF_CHECK(!file->write_at(0, std::string(600'000, 'x')));
+  clock.now = clock.now + 1000;
+  CAF_CHECK_EQUAL(operations_for_round_trip(), 2u);
+}
+
+CAF_TEST(tasks run concurrently and once each even if one throws) {
+  io_threads threads;
+  std::latch all_running{4};
+  threads.run_all(4, [&](std::size_t) { all_running.arrive_and_wait(); });
+  std::vector<int> runs(100);
+  std::string thrown;
+  try {
+    threads.run_all(runs.size(), [&](std::size_t i) {
+      ++runs[i];
+      if (i == 7)
+        throw std::runtime_error{"task 7"};
+    });
+  } catch (const std::runtime_error& error) {
+    thrown = error.what();
+  }
+  CAF_CHECK_EQUAL(thrown, "task 7");
+  threads.run_all(runs.size(), [&](std::size_t i) { ++runs[i]; });
+  CAF_CHECK(runs == std::vector<int>(100, 2));
+}
+
+CAF_TEST_FIXTURE_SCOPE(flusher_tests, partition_workshop)
+
+CAF_TEST(a bypass write overtakes a backlog which a stop still completes) {
+  test::simulated_file_system files;
+  CAF_REQUIRE(files.make_directories("data"));
+  auto metrics = std::make_shared<storage_metrics>();
+  auto store =
+      std::make_shared<storage::segment_store>(files, storage::segment_store_options{"data"}, storage::checkpoint{});
+  auto writer = sys.spawn(flusher, store, environment.disk, environment.reader, metrics);
+  run();
+  for (int i = 0; i <= 20; ++i) {
+    flush_order order;
+    order.request.partition.partition = partition_id{i};
+    order.request.size_bytes = 8 * limits::mib;
+    order.request.bypassed_bytes = i == 20 ? 1 : 0;
+    caf::anon_send(writer, order);
+  }
+  while (metrics->flushes.value() == 0)
+    CAF_REQUIRE(sched.try_run_once());
+  CAF_CHECK_EQUAL(metrics->flushes.value(), 2u);
+  CAF_CHECK_EQUAL(metrics->bypassed_bytes.value(), 1u);
+  caf::anon_send_exit(writer, caf::exit_reason::user_shutdown);
+  run();
+  CAF_CHECK_EQUAL(metrics->flushes.value(), 21u);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
