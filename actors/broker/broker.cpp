@@ -92,14 +92,20 @@ private:
     self_->send(parent_, update);
     plan_.store_level(update.view->image->level());
     if (std::exchange(view_, update.view))
-      return;
+      return apply_configs();
     plan_.coordinators.partitions = manager_;
     plan_.sessions.producer_ids = start_service(tree::producer_ids, kafka::producer_ids, plan_.sessions.controller);
     plan_.coordinators.directory = std::make_shared<shard_directory>();
     plan_.sessions.groups = group_router(self_->system(), plan_.coordinators.directory);
     start_service(tree::coordinator_host, coordinator_host, plan_.coordinators);
     start_listeners();
+    apply_configs();
     serve_when_ready();
+  }
+
+  void apply_configs() {
+    plan_.apply_configs(*view_->image,
+                        plan_.listeners.empty() ? nullptr : plan_.listeners.front().settings.network.get());
   }
 
   void start_listeners() {

@@ -112,6 +112,7 @@ void add_listener_settings(broker_settings_maker& maker, const config::node_opti
   maker.add("connections.max.reauth.ms", &o::connections_max_reauth_ms);
   maker.add("max.connections.per.ip", &o::max_connections_per_ip);
   maker.add("max.connections.per.ip.overrides", &o::max_connections_per_ip_overrides);
+  maker.add("max.connection.creation.rate", &o::max_connection_creation_rate);
   maker.add("num.io.threads", &o::num_io_threads);
   maker.add("num.network.threads", &o::num_network_threads);
   std::string protocols;
@@ -146,12 +147,15 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
   maker.add("default.replication.factor", &o::default_replication_factor);
   maker.add("log.retention.check.interval.ms", &o::log_retention_check_interval_ms);
   maker.add("log.cleaner.dedupe.buffer.size", &o::log_cleaner_dedupe_buffer_size);
+  maker.add("log.cleaner.io.max.bytes.per.second", &o::log_cleaner_io_max_bytes_per_second);
+  maker.add("log.cleaner.threads", &o::log_cleaner_threads);
   maker.add("producer.id.expiration.ms", &o::producer_id_expiration_ms);
   add_coordinator_settings(maker);
   maker.add("fetch.max.bytes", &o::fetch_max_bytes);
   maker.add("max.incremental.fetch.session.cache.slots", &o::max_incremental_fetch_session_cache_slots);
   maker.add("journal.file.bytes", &o::journal_file_bytes);
   maker.add("journal.files", &o::journal_files);
+  maker.add("memory.bytes", &o::memory_bytes);
   maker.add("cache.bytes", &o::cache_bytes);
   maker.add("shutdown.timeout.ms", &o::shutdown_timeout_ms);
   maker.add("log.level", &o::log_level);

@@ -1,4 +1,5 @@
 // The settings of a broker's actors, from the node's options.
+#include "actors/node/dynamic_configs.hpp"
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
@@ -155,7 +156,8 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
 }
 
 /// Each function holds its own reference to the lock, so the node does not restart while one can still be called.
-void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts& parts) {
+void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts& parts,
+                  const std::shared_ptr<cleaner_limits>& cleaning) {
   auto spawn = [&system, own_thread = parts.ports.own_threads, lock = parts.lock,
                 metrics = parts.storage_metrics](auto behavior, const auto&... arguments) {
     return spawn_for_disk(system, own_thread, lock, behavior, arguments..., metrics);
@@ -177,7 +179,7 @@ void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts
   compaction.directory = parts.options.data_directory;
   compaction.seed = parts.ports.seed;
   plan.partitions.make_cleaner = [=](const caf::actor_addr& owner) {
-    return spawn(log_cleaner, owner, files, compaction);
+    return spawn(limited_log_cleaner, owner, files, compaction, cleaning);
   };
 }
 
@@ -199,7 +201,9 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   plan.store_level = [meta](metadata::metadata_level level) { meta->store_level(level); };
   plan.partitions = partition_settings_of(*parts, shared, cluster);
   plan.recovered = parts->recovered;
-  plan_storage(plan, system, *parts);
+  auto configs = std::make_shared<dynamic_configs>(system, options);
+  plan.apply_configs = [configs](const auto& image, auto* network) { configs->apply(image, network); };
+  plan_storage(plan, system, *parts, configs->cleaner);
   plan.coordinators = coordinator_settings_of(*parts, shared, cluster);
   plan_transactions(plan, options, shared);
   plan.shares = shared.shares;
@@ -211,6 +215,7 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
     for (const auto& listener : config::effective_listeners(options)) {
       plan.listeners.push_back({listener.name, listener_settings_of(listener, options)});
       plan.listeners.back().settings.descriptors_max = parts->ports.descriptors.client_connections;
+      plan.listeners.back().settings.shared_limits = configs->connections;
     }
   }
   return plan;

@@ -23,9 +23,6 @@ std::optional<net::tls_settings> tls_settings_of(const config::listener_options&
 kafka::listener_settings listener_settings_of(const config::listener_options& listener,
                                               const config::node_options& options) {
   kafka::listener_settings settings{listener.host, listener.port, static_cast<std::size_t>(options.connections_max)};
-  settings.connections_per_ip_max = static_cast<std::size_t>(options.max_connections_per_ip);
-  if (auto overrides = config::parse_connection_overrides(options.max_connections_per_ip_overrides))
-    settings.connections_by_ip_max = std::move(*overrides);
   settings.tls = tls_settings_of(listener);
   if (config::has_sasl(listener))
     settings.sasl = {options.connections_max_reauth_ms, options.connection_failed_authentication_delay_ms,

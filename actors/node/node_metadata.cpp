@@ -3,6 +3,7 @@
 #include "actors/controller/controller_access.hpp"
 #include "actors/controller/metadata_cache.hpp"
 #include "actors/kafka/native/native_listener.hpp"
+#include "actors/node/dynamic_configs.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/node/peer_directory.hpp"
@@ -24,6 +25,7 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.defaults = parts.defaults;
   config.self = node_id{parts.options.node_id};
   config.bootstrap_credentials = parts.ports.security->bootstrap_credentials();
+  config.check_broker_config = check_dynamic_config;
   config.seed = parts.ports.seed;
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;
   config.auto_leader_rebalance_enable = parts.options.auto_leader_rebalance_enable;

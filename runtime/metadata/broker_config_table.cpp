@@ -64,6 +64,14 @@ constexpr config_option throttle(std::string_view name, option_effect effect, st
   return {name, int64, "9223372036854775807", 0, most64, "", effect, documentation};
 }
 
+constexpr config_option thread_count(std::string_view name, std::int64_t most, std::string_view documentation) {
+  return {name, int32, "", 1, most, "", option_effect::full, documentation};
+}
+
+constexpr config_option jvm_tuning(std::string_view name, option_type type, std::string_view value) {
+  return {name, type, value, 0, type == int32 ? most32 : most64, "", option_effect::none, "Tunes Kafka's JVM broker."};
+}
+
 /// A time in hours or minutes. The node converts it to the option in milliseconds when it starts.
 constexpr config_option coarse_time(std::string_view name, std::string_view value, std::int64_t least,
                                     std::string_view documentation) {
@@ -148,7 +156,11 @@ constexpr config_option own_options[] = {
              "Total bytes per second that this broker's throttled leader replicas may send; 0 counts as 1."),
     own_words("listener.security.protocol.map", text, "", "The security protocol of each listener."),
     own_words("listeners", text, "", "The addresses that Kafka clients may connect to."),
-    own_number("log.cleaner.dedupe.buffer.size", int64, 1, "Memory for the log cleaner's key map."),
+    own_number("log.cleaner.dedupe.buffer.size", int64, 1,
+               "Memory for the log cleaner's key maps, from the next compaction on."),
+    own_number("log.cleaner.io.max.bytes.per.second", int64, 1,
+               "Bytes per second that the log cleaner may read and write in total."),
+    thread_count("log.cleaner.threads", 16, "Logs that are compacted at the same time."),
     own_words("log.dir", text, "", "The node's data directory."),
     own_words("log.dirs", text, "", "The node's data directory."),
     own_words("log.format", text, "text,json", "Format of log messages."),
@@ -158,6 +170,7 @@ constexpr config_option own_options[] = {
     coarse_time("log.retention.minutes", "", -1, "The retention time, unless log.retention.ms is set."),
     coarse_time("log.roll.hours", "168", 1, "The age at which a segment is rolled, unless log.roll.ms is set."),
     coarse_time("log.roll.jitter.hours", "0", 0, "The largest roll jitter, unless log.roll.jitter.ms is set."),
+    own_number("max.connection.creation.rate", int32, 1, "Client connections accepted per second; further ones wait."),
     own_number("max.connections", int32, 1,
                "Maximum number of Kafka client connections to the node, capped by the open-file limit; further "
                "connections are closed."),
@@ -165,9 +178,10 @@ constexpr config_option own_options[] = {
     own_words("max.connections.per.ip.overrides", text, "", "Exceptions to max.connections.per.ip."),
     own_number("max.incremental.fetch.session.cache.slots", int32, 0,
                "Maximum number of cached incremental fetch sessions; 0 disables them."),
+    own_number("memory.bytes", int64, 0, "The node's memory budget; 0 selects it automatically."),
     own_number("node.id", int32, 0, "The node's id, unique within the cluster."),
-    own_number("num.io.threads", int32, 0, "Threads that run partitions and coordinators; 0: derived from the CPUs."),
-    own_number("num.network.threads", int32, 0, "Threads that serve client connections; 0: derived from the CPUs."),
+    thread_count("num.io.threads", 1024, "Threads that run partitions and coordinators."),
+    thread_count("num.network.threads", 256, "Threads that serve client connections; open ones keep their thread."),
     own_number("num.partitions", int32, 1, "Default number of partitions for new topics."),
     own_number("offset.metadata.max.bytes", int32, 0, "Maximum size of the metadata in an offset commit."),
     own_number("offsets.retention.minutes", int32, 1,
@@ -206,9 +220,28 @@ constexpr config_option own_options[] = {
 constexpr std::string_view dynamic_own_options[] = {
     "follower.replication.throttled.rate",
     "leader.replication.throttled.rate",
+    "log.cleaner.dedupe.buffer.size",
+    "log.cleaner.io.max.bytes.per.second",
+    "log.cleaner.threads",
+    "log.level",
+    "max.connection.creation.rate",
     "max.connections",
+    "max.connections.per.ip",
+    "max.connections.per.ip.overrides",
+    "num.io.threads",
+    "num.network.threads",
     "producer.id.expiration.ms",
     "replica.alter.log.dirs.io.max.bytes.per.second",
+};
+
+/// Dynamic in Kafka, so tools and runbooks set them.
+constexpr config_option tuning_options[] = {
+    jvm_tuning("background.threads", int32, "10"),
+    jvm_tuning("log.cleaner.backoff.ms", int64, "15000"),
+    jvm_tuning("log.cleaner.io.buffer.size", int32, "524288"),
+    jvm_tuning("num.recovery.threads.per.data.dir", int32, "2"),
+    jvm_tuning("num.replica.fetchers", int32, "1"),
+    jvm_tuning("sasl.kerberos.min.time.before.relogin", int64, "60000"),
 };
 
 std::vector<broker_option> make_table() {
@@ -224,6 +257,8 @@ std::vector<broker_option> make_table() {
     table.push_back({is, nullptr,
                      std::find(std::begin(dynamic_own_options), std::end(dynamic_own_options), is.name)
                          != std::end(dynamic_own_options)});
+  for (auto& is : tuning_options)
+    table.push_back({is, nullptr, true});
   std::sort(table.begin(), table.end(), [](auto& a, auto& b) { return a.is.name < b.is.name; });
   return table;
 }

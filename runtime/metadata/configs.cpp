@@ -128,6 +128,14 @@ error check_broker_change(node_id node, const std::string& key, const std::optio
   return {};
 }
 
+/// No client could connect to undo it.
+bool refuses_every_address(const config_overrides& configs) {
+  auto limit = configs.find("max.connections.per.ip");
+  auto exceptions = configs.find("max.connections.per.ip.overrides");
+  return limit != configs.end() && to_int64(limit->second) == 0
+         && (exceptions == configs.end() || trimmed(exceptions->second).empty());
+}
+
 result<node_id> broker_of(const metadata_image& image, const std::string& name) {
   if (name.empty())
     return every_broker;
@@ -224,10 +232,15 @@ error controller_core::alter_broker(const altered_resource& wanted, decision& in
   for_each_difference(owner.current, *after, [&](auto& key, auto value) {
     if (wrong.code == errc::none)
       wrong = check_broker_change(*node, key, value);
+    if (wrong.code == errc::none && value && config_.check_broker_config)
+      wrong = config_.check_broker_config(key, *value);
     records.push_back(broker_config_record{*node, key, std::move(value)});
   });
   if (auto storable = check_config_level(*after, tentative_->level()); wrong.code == errc::none && !storable)
     return std::move(storable).error();
+  if (wrong.code == errc::none && refuses_every_address(*after))
+    return {errc::invalid_config,
+            "max.connections.per.ip can be 0 only together with max.connections.per.ip.overrides"};
   if (wrong.code == errc::none && !records.empty())
     draft(into, std::move(records));
   return wrong;

@@ -140,6 +140,9 @@ result<void> validate_topic_options(const config_overrides& overrides, bool with
 
 result<void> check_config_level(const config_overrides& overrides, metadata_level level) {
   constexpr std::int64_t initial_message_max_bytes = limits::batch_max_bytes;
+  constexpr std::string_view initially_dynamic[] = {
+      "follower.replication.throttled.rate", "leader.replication.throttled.rate", "max.connections",
+      "producer.id.expiration.ms", "replica.alter.log.dirs.io.max.bytes.per.second"};
   if (level >= metadata_level::large_batches)
     return {};
   auto refuse = [](const std::string& what) {
@@ -148,6 +151,8 @@ result<void> check_config_level(const config_overrides& overrides, metadata_leve
   for (auto& [key, value] : overrides) {
     auto* broker = find_broker_option(key);
     auto name = broker && broker->topic ? broker->topic->name : std::string_view{key};
+    if (broker && !broker->topic && std::ranges::count(initially_dynamic, key) == 0)
+      return refuse("altering " + key); // an older broker would ignore it
     if (name == "max.message.bytes" && to_int64(value) > initial_message_max_bytes)
       return refuse(key + " above " + std::to_string(initial_message_max_bytes));
     if (name == "cleanup.policy" && trimmed(value).empty())

@@ -1,6 +1,7 @@
 #include "actors/kafka/server/kafka_listener.hpp"
 
 #include "actors/interface/certificate_reload.hpp"
+#include "actors/kafka/server/connection_limits.hpp"
 #include "actors/kafka/server/latest_view.hpp"
 
 #include <algorithm>
@@ -58,12 +59,18 @@ result<std::uint16_t> open(listener_actor* self) {
   return state.settings.port = net::port_of(state.socket.get());
 }
 
+/// At least one, so that an operator can undo a config that has reserved the others.
+std::size_t client_descriptors(const listener_settings& settings) {
+  return settings.descriptors_max
+         - std::min(settings.descriptors_max - 1, settings.shared_limits->reserved_descriptors());
+}
+
 /// What was set while the broker runs goes before its configuration.
 std::size_t connections_max(const listener_state& state) {
   auto set =
       metadata::dynamic_number("max.connections", state.view->image->overrides_of(state.environment.options->self));
   return std::min(set ? static_cast<std::size_t>(*set) : state.settings.connections_max,
-                  state.settings.descriptors_max);
+                  client_descriptors(state.settings));
 }
 
 /// Once in a while: who is refused comes again at once.
@@ -79,15 +86,13 @@ void report_refusal(listener_state& state, const std::string& why) {
 
 result<client_network::ticket> admit_connection(const listener_state& state, const std::string& host) {
   const auto& settings = state.settings;
-  auto own = settings.connections_by_ip_max.find(host);
-  auto ticket = settings.network->admit(host, connections_max(state),
-                                        own == settings.connections_by_ip_max.end() ? settings.connections_per_ip_max
-                                                                                    : own->second);
+  auto ticket = settings.network->admit(host, connections_max(state), settings.shared_limits->most_from(host));
   if (ticket)
     return ticket;
-  const auto* limit = ticket.error() != errc::busy                         ? "max_connections_per_ip"
-                      : connections_max(state) == settings.descriptors_max ? "the most that the open-file limit allows"
-                                                                           : "connections_max";
+  const auto* limit = ticket.error() != errc::busy ? "max_connections_per_ip"
+                      : connections_max(state) == client_descriptors(settings)
+                          ? "the most that the open-file limit allows"
+                          : "connections_max";
   return fail(errc::busy, ticket.error().detail + ", which is " + limit);
 }
 
@@ -121,6 +126,11 @@ void accept_waiting(listener_actor* self, const std::shared_ptr<latest_view>& la
   if (!state.watch)
     return;
   for (int i = 0; i < accepts_per_turn; ++i) {
+    auto now_ns = state.environment.clock->monotonic_ns();
+    if (auto delay_ns = state.settings.shared_limits->delay_ns(now_ns); delay_ns > 0) {
+      self->delayed_send(self, std::chrono::nanoseconds{delay_ns}, accept_ready{});
+      return;
+    }
     auto client = net::accept_from(state.socket.get());
     if (!client) {
       if (!std::exchange(state.out_of_descriptors, true))
@@ -132,6 +142,7 @@ void accept_waiting(listener_actor* self, const std::shared_ptr<latest_view>& la
       state.out_of_descriptors = false;
       break;
     }
+    state.settings.shared_limits->count_connection(now_ns);
     accept(self, std::move(**client), latest);
   }
   state.watch->wait(net::socket_event::readable);
@@ -168,6 +179,8 @@ void end_now(listener_actor* self) {
 } // namespace
 
 caf::behavior kafka_listener(listener_actor* self, listener_settings settings, session_environment environment) {
+  if (!settings.shared_limits)
+    settings.shared_limits = std::make_shared<connection_limits>();
   self->state.settings = std::move(settings);
   self->state.environment = std::move(environment);
   self->set_down_handler([self](caf::down_msg& down) {

@@ -17,13 +17,11 @@ struct listener_settings {
   std::uint16_t port = 0; ///< 0: the system chooses
   std::size_t connections_max = limits::connections_max;
   std::size_t descriptors_max = SIZE_MAX; ///< caps connections_max and a dynamic max.connections
-  std::size_t connections_per_ip_max = SIZE_MAX;
-  std::map<std::string, std::size_t> connections_by_ip_max{}; ///< exceptions to it
   std::optional<net::tls_settings> tls{};
   std::optional<sasl_settings> sasl{};
   std::int64_t login_timeout_ms = 10'000;             ///< for TLS and SASL together
   std::shared_ptr<client_network> network{};          ///< null: the listener starts threads of its own
-  std::shared_ptr<connection_limits> shared_limits{}; ///< null: no limits besides the two above
+  std::shared_ptr<connection_limits> shared_limits{}; ///< null: no limits by address or rate
 };
 
 /// Starts to listen. The answer is the port, or an error that names the address.

@@ -85,6 +85,12 @@ CAF_TEST(a topic with a config value of the new level waits for that level) {
   CAF_CHECK(spread("t", {1}, large).what == errc::none);
 }
 
+CAF_TEST(broker configs that an older broker would ignore wait for the new level) {
+  CAF_CHECK(check_config_level({{"max.connections", "9"}}, metadata_level{7}).has_value());
+  CAF_CHECK(!check_config_level({{"num.io.threads", "9"}}, metadata_level{7}).has_value());
+  CAF_CHECK(check_config_level({{"num.io.threads", "9"}}, metadata_level::large_batches).has_value());
+}
+
 CAF_TEST(the consumer protocol and group configs wait for the new level) {
   const update_features enable{{{"group.version", 1}}};
   alter_configs configure;
