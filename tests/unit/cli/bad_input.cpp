@@ -60,6 +60,12 @@ const refusals client_refusals[] = {
     {{"produce", "x"}, "--input-format", {"", "xml"}},
     {{"topic", "list"}, "--command-config", {"/nonexistent.properties"}},
     {{"topic", "list"}, "--config", {"/nonexistent.properties"}},
+    {{"node"}, "--config", {"/nonexistent.toml"}},
+    {{"up"}, "--config", {"/nonexistent.toml"}},
+    {{"plan"}, "--config", {"/nonexistent.toml"}},
+    {{"apply"}, "--config", {"/nonexistent.toml"}},
+    {{"topology", "draw"}, "--config", {"/nonexistent.toml"}},
+    {{"config", "show"}, "--config", {"/nonexistent.toml"}},
     {{"config", "show"}, "--set", {"nonsense=1"}},
     {{"config", "show"}, "--listen", {"9092"}},
     {{"config", "show"}, "--name", {"nobody"}},
@@ -139,9 +145,6 @@ std::vector<refusals> all_refusals() {
   for (const auto& command : {words{"node", "--check"}, words{"up", file}, words{"plan", file}, words{"apply", file},
                               words{"topology", "draw", file}})
     all.push_back({command, "--overlay", {"/nonexistent.toml"}});
-  for (const auto& command :
-       {words{"node"}, words{"up"}, words{"plan"}, words{"apply"}, words{"topology", "draw"}, words{"config", "show"}})
-    all.push_back({command, "--config", {"/nonexistent.toml"}});
   all.push_back({{"apply", file}, "--give-up", no_duration});
   all.push_back({{"topology", "draw", file}, "--format", {"png"}});
   for (auto kind : {"produce", "consume", "latency"})
