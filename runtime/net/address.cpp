@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include <arpa/inet.h>
+#include <strings.h>
 
 namespace troupe::net {
 
@@ -58,7 +59,8 @@ std::string written_address(std::string_view host, std::uint16_t port) {
 bool is_unspecified(std::string_view host) { return host.empty() || host == "0.0.0.0" || host == "::"; }
 
 bool is_loopback(std::string_view host) {
-  if (host == "localhost" || host == "::1")
+  constexpr std::string_view local = "localhost";
+  if ((host.size() == local.size() && ::strncasecmp(host.data(), local.data(), local.size()) == 0) || host == "::1")
     return true;
   // A name such as 127.example.org is not an address.
   return host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string_view::npos;

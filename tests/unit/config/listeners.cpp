@@ -38,6 +38,7 @@ CAF_TEST(addresses) {
 CAF_TEST(what counts as loopback) {
   for (auto host : {"127.0.0.1", "127.8.8.8", "localhost", "::1"})
     CAF_CHECK(is_loopback(host));
+  CAF_CHECK(is_loopback("LocalHost"));
   for (auto host : {"", "0.0.0.0", "::", "10.0.0.1", "127.example.org", "12.7.0.1", "localhost.example.org"})
     CAF_CHECK(!is_loopback(host));
 }
