@@ -37,6 +37,7 @@ void lose_connection(link_actor* self, const std::string& why, errc code = errc:
     self->close(state.handle);
   }
   state.core.reset(); // fails what is under way
+  state.unsent_calls.clear();
   self->send(state.settings.owner,
              link_trouble{caf::actor_cast<link_handle>(self), state.settings.server.to_string() + ": " + why, code});
   if (state.announced && !state.exiting)
@@ -65,7 +66,8 @@ void write_requests(link_actor* self) {
     return;
   auto& out = self->wr_buf(state.handle);
   auto before = out.size();
-  state.core->drain(out, link_unsent_max_bytes, now_ns(self));
+  std::vector<call_ptr> one_way;
+  state.core->drain(out, link_unsent_max_bytes, now_ns(self), &one_way);
   if (state.tls) {
     state.tls->send({out.data() + before, out.size() - before});
     out.resize(before);
@@ -74,8 +76,19 @@ void write_requests(link_actor* self) {
   }
   if (out.size() > before) {
     state.unsent_bytes += out.size() - before;
+    state.buffered_bytes += out.size() - before;
     self->flush(state.handle);
   }
+  for (auto& call : one_way)
+    state.unsent_calls.emplace_back(state.buffered_bytes, std::move(call));
+}
+
+void note_sent(link_state& state, const caf::io::data_transferred_msg& progress) {
+  state.unsent_bytes = progress.remaining;
+  state.sent_bytes += progress.written;
+  state.has_sent = true;
+  for (auto& calls = state.unsent_calls; !calls.empty() && calls.front().first <= state.sent_bytes; calls.pop_front())
+    calls.front().second->sent();
 }
 
 void pump_link(link_actor* self) {
@@ -91,7 +104,7 @@ void pump_link(link_actor* self) {
     lose_connection(self, "the connection is no longer needed");
 }
 
-// A request with acks=0 has succeeded for its sender as soon as it is in the write buffer.
+// A request with acks=0 is never retried, so it gets some time to leave.
 void close_link(link_actor* self) {
   auto& state = self->state;
   if (!state.core || !state.announced || !state.has_one_way_calls)
@@ -240,8 +253,7 @@ caf::behavior link(link_actor* self, link_settings settings) {
       },
       [self](const caf::io::new_data_msg& m) { on_link_data(self, m); },
       [self](const caf::io::data_transferred_msg& m) {
-        self->state.unsent_bytes = m.remaining;
-        self->state.has_sent = true;
+        note_sent(self->state, m);
         pump_link(self);
       },
       [self](const caf::io::connection_closed_msg&) {

@@ -89,6 +89,10 @@ struct link_state {
   bool has_one_way_calls = false;
   bool exiting = false;
   std::optional<std::int64_t> close_by_ns; ///< set: closes once all is sent
+  std::uint64_t buffered_bytes = 0;        ///< in all
+  std::uint64_t sent_bytes = 0;
+  /// Requests with acks=0, each with the `sent_bytes` at which the socket has taken it and it succeeds.
+  std::deque<std::pair<std::uint64_t, call_ptr>> unsent_calls;
 };
 
 using link_actor = caf::stateful_actor<link_state, caf::io::broker>;

@@ -31,7 +31,8 @@ void pipeline::submit(call_ptr call) {
   waiting_.push_back(std::move(call));
 }
 
-void pipeline::drain(std::vector<char>& out, std::size_t max_bytes, std::int64_t now_ns) {
+void pipeline::drain(std::vector<char>& out, std::size_t max_bytes, std::int64_t now_ns,
+                     std::vector<call_ptr>* unsent) {
   if (std::exchange(asks_, false)) {
     wire::append_request({wire::api_key::api_versions, versions_version, next_correlation_id_, options_.client_id},
                          wire::api_versions_request{}, out);
@@ -42,11 +43,11 @@ void pipeline::drain(std::vector<char>& out, std::size_t max_bytes, std::int64_t
   while (ready_ && !holds_calls_ && !waiting_.empty() && out.size() < max_bytes) {
     auto call = std::move(waiting_.front());
     waiting_.pop_front();
-    write(std::move(call), out, now_ns);
+    write(std::move(call), out, now_ns, unsent);
   }
 }
 
-void pipeline::write(call_ptr call, std::vector<char>& out, std::int64_t now_ns) {
+void pipeline::write(call_ptr call, std::vector<char>& out, std::int64_t now_ns, std::vector<call_ptr>* unsent) {
   auto key = call->what().key();
   auto size = call->what().size_bytes();
   auto version = versions_.find(key);
@@ -57,7 +58,9 @@ void pipeline::write(call_ptr call, std::vector<char>& out, std::int64_t now_ns)
   }
   auto is_answered = call->what().is_answered();
   auto chosen = std::min(version->second, call->what().max_version());
-  call->write({key, chosen, next_correlation_id_, options_.client_id}, out);
+  call->write({key, chosen, next_correlation_id_, options_.client_id}, out, unsent != nullptr);
+  if (!is_answered && unsent)
+    unsent->push_back(call);
   if (is_answered)
     expected_.push_back({std::move(call), chosen, next_correlation_id_, size, now_ns});
   else

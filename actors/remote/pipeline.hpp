@@ -41,7 +41,9 @@ public:
   void hold_calls(bool hold) noexcept { holds_calls_ = hold; }
   void submit_login(call_ptr call) { login_ = std::move(call); }
   /// Appends requests until `out` has about `max_bytes` or nothing more may be sent.
-  void drain(std::vector<char>& out, std::size_t max_bytes, std::int64_t now_ns);
+  /// Calls without a response succeed at once, or go to `unsent` for the caller to settle with sent().
+  void drain(std::vector<char>& out, std::size_t max_bytes, std::int64_t now_ns,
+             std::vector<call_ptr>* unsent = nullptr);
   /// Bytes from the node. An error, which is one sentence: the connection is of no use any more.
   result<void> receive(std::string_view data, std::int64_t now_ns);
   /// Time has passed. Errors as above.
@@ -71,7 +73,7 @@ private:
   void ask_for_versions();
   result<void> learn_versions(const bytes& body);
   result<void> take(const bytes& frame);
-  void write(call_ptr call, std::vector<char>& out, std::int64_t now_ns);
+  void write(call_ptr call, std::vector<char>& out, std::int64_t now_ns, std::vector<call_ptr>* unsent = nullptr);
 
   pipeline_options options_;
   std::int64_t began_ns_;

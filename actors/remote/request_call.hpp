@@ -48,12 +48,14 @@ public:
 
   const request_call& what() const noexcept { return *what_; }
 
-  void write(wire::request_header header, std::vector<char>& out) {
+  /// A call without a response succeeds here or, with `awaits_sending`, in sent().
+  void write(wire::request_header header, std::vector<char>& out, bool awaits_sending = false) {
     what_->write(std::move(header), out);
     written_ = true;
-    if (!what_->is_answered())
-      std::exchange(what_, nullptr)->on_written();
+    if (!what_->is_answered() && !awaits_sending)
+      sent();
   }
+  void sent() { std::exchange(what_, nullptr)->on_written(); }
   result<void> answer(const bytes& body, wire::api_version version) {
     auto done = what_->on_answer(body, version);
     if (done)

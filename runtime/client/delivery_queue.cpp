@@ -256,8 +256,9 @@ void delivery_queue::lost() {
       continue;
     e.in_flight = false;
     e.may_be_written = true;
-    if (rules_.is_unacknowledged) // handed over, and that is all that was asked for
-      finish(queue_.begin() + static_cast<std::ptrdiff_t>(--i), {}, false);
+    if (rules_.is_unacknowledged) // never retried
+      finish(queue_.begin() + static_cast<std::ptrdiff_t>(--i),
+             {errc::timed_out, "sending with acks=0 was interrupted"}, true);
   }
   in_flight_ = 0;
   retry_at_ms_.reset();

@@ -1,6 +1,7 @@
 """What `troupe produce`, `consume`, `transaction` and `bench` do with records."""
 import itertools
 import json
+import signal
 import subprocess
 
 from cli import cases, refused, rows, run, troupe
@@ -88,6 +89,24 @@ def more_input_than_the_window_and_no_acks(broker):
         troupe(broker, "produce", topic, "--acks", acks, input=(b"x" * 20_000 + b"\n") * 2000)
         sizes = troupe(broker, "consume", topic, "-o", 0, "--until", 2000, "-f", "%S ").split()
         check_equal(sizes, ["20000"] * 2000, f"records with acks={acks}")
+
+
+@cases.case
+def no_acks_never_reports_unsent_records_as_written(broker):
+    """The broker stops reading, and the last record is larger than the socket buffers."""
+    topic = broker.create_topic("stalled", configs={"max.message.bytes": "40000000"})
+    log = broker.folder / "stalled.log"
+    producer = process.launch([node.BINARY, "produce", topic, "--acks", 0, "--delivery-timeout=3s", "-b", broker.address], log,
+                              stdin=subprocess.PIPE)
+    producer.stdin.write(b"first\n")
+    producer.stdin.flush()
+    process.wait_until(lambda: read(broker, topic), 20, "the first record", 0.1)
+    process.pause(broker.pid)
+    try:
+        producer.communicate(b"x" * 30_000_000 + b"\n", timeout=60)
+    finally:
+        broker.process.send_signal(signal.SIGCONT)
+    check(producer.returncode == 1 and "line 2" in log.read_text(), (producer.returncode, log.read_text()))
 
 
 @cases.case
