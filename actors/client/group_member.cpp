@@ -1,13 +1,12 @@
 // The actor around member_core.
+#include "actors/client/member_seed.hpp"
 #include "actors/client/variant_request.hpp"
 #include "actors/remote/deadline_timer.hpp"
 #include "runtime/base/option_check.hpp"
-#include "runtime/base/random.hpp"
 #include "runtime/client/group/member_core.hpp"
 #include "runtime/wire/metadata.hpp"
 #include <troupe/group_member.hpp>
 
-#include <caf/scheduler/test_coordinator.hpp>
 #include <spdlog/spdlog.h>
 
 namespace troupe::client {
@@ -49,8 +48,7 @@ public:
                                        const group_listener& listener) {
     cluster_ = cluster;
     listener_ = listener;
-    auto is_replayable = dynamic_cast<caf::scheduler::test_coordinator*>(&self_->system().scheduler()) != nullptr;
-    core_.emplace(std::move(options), is_replayable ? self_->id() : system_seed());
+    core_.emplace(std::move(options), member_seed(self_));
     self_->send(cluster_.views, view_subscription{self_});
     self_->monitor(listener_);
     self_->monitor(cluster_.views);

@@ -73,7 +73,9 @@ public:
     self_->send(settings_.views, view_subscription{caf::actor_cast<view_subscriber>(self_)});
     self_->set_down_handler([this](caf::down_msg& down) { close(down.source.id(), "the connection was closed"); });
     return {
-        [this](routed_request& m) { add(std::move(m.request)); },
+        [this](routed_request& m) {
+          m.closes_channel ? close_all(m.request->options.channel) : add(std::move(m.request));
+        },
         [this](routed_response& m) { complete(m.id, std::move(m.response)); },
         [this](const link_up& m) { on_up(m.link.id()); },
         [this](const link_trouble& m) { close(m.link.id(), m.why, m.code); },
@@ -265,6 +267,15 @@ private:
     }
   }
 
+  void close_all(std::uint64_t channel) {
+    std::erase_if(requests_, [&](auto& one) { return one.second.request->options.channel == channel; });
+    for (auto next = connections_.begin(); next != connections_.end();)
+      if (auto& [link_id, one] = *next++; one.channel == channel) {
+        one.requests.clear();
+        close(link_id, {});
+      }
+  }
+
   /// A broker that hangs keeps its connections open, so requests to it fail when the cluster has fenced it.
   void on_image(const metadata::image_ptr& image) {
     auto is_live = [](const metadata::image_ptr& in, std::int32_t node) {
@@ -319,6 +330,12 @@ private:
 };
 
 } // namespace
+
+void close_channel(const caf::actor& router, std::uint64_t channel) {
+  client::detail::encoded_request request;
+  request.options.channel = channel;
+  caf::anon_send(router, routed_request{std::make_shared<owned_request>(std::move(request)), true});
+}
 
 caf::actor spawn_request_router(caf::actor_system& system, router_settings settings) {
   return system.spawn([=](caf::stateful_actor<router_state>* self) { return self->state.start(settings); });

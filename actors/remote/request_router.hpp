@@ -23,7 +23,11 @@ public:
 
 struct routed_request {
   std::shared_ptr<owned_request> request;
+  bool closes_channel = false; ///< instead of sending the request
 };
+
+/// Closes the connections of a request_options::channel, and fails its requests.
+void close_channel(const caf::actor& router, std::uint64_t channel);
 
 struct router_settings {
   remote_options options;

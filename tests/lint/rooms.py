@@ -68,9 +68,9 @@ ROOMS = {
 # The headers of include/troupe. Each follows the rules of the room that implements it.
 PUBLIC = {
     "runtime/client": ["assignor", "consumer_options", "group_options", "group_types", "new_record", "producer_options",
-                       "record_batch"],
+                       "record_batch", "share_types"],
     "actors/interface": ["blocking", "cluster_access"],
-    "actors/client": ["consumer", "group_consumer", "group_member", "producer", "transactional_producer"],
+    "actors/client": ["consumer", "group_consumer", "group_member", "producer", "share_consumer", "transactional_producer"],
     "actors/admin_client": ["admin", "security_admin"],
     "actors/remote": ["kafka_request", "remote_cluster"],
     "actors/node": ["embedded_node"],

@@ -15,11 +15,15 @@ constexpr std::int32_t static_leaving_epoch = -2;
 
 } // namespace
 
-heartbeat_protocol::heartbeat_protocol(membership& member, std::uint64_t seed) : member_(member) {
+std::string random_member_id(std::uint64_t seed) {
   random_source random{seed};
   topic_id uuid;
   std::ranges::generate(uuid.bytes, [&] { return static_cast<std::uint8_t>(random.next()); });
-  member_.identity.member_id = uuid.to_string();
+  return uuid.to_string();
+}
+
+heartbeat_protocol::heartbeat_protocol(membership& member, std::uint64_t seed) : member_(member) {
+  member_.identity.member_id = random_member_id(seed);
 }
 
 heartbeat_protocol::heartbeat heartbeat_protocol::with_epoch(std::int32_t epoch) const {

@@ -7,6 +7,9 @@
 
 namespace troupe::client {
 
+/// A UUID in base64.
+std::string random_member_id(std::uint64_t seed);
+
 class heartbeat_protocol final : public membership_protocol {
 public:
   /// The member id is drawn from `seed`.

@@ -1,0 +1,49 @@
+// The options, records and acknowledgements of a share consumer. Names and defaults are Kafka's unless noted.
+#pragma once
+
+#include <troupe/record_batch.hpp>
+
+namespace troupe::client {
+
+struct share_options {
+  std::string group_id{};
+  std::vector<std::string> topics{}; ///< they need not exist yet
+  /// Also subscribes to every topic whose whole name matches this RE2 expression, except Kafka's internal topics.
+  std::string topic_pattern{};
+  /// Empty: random. A consumer that reuses the id of a crashed one takes over its partitions and releases its records,
+  /// without waiting for timeouts. Use a UUID in base64, in one consumer at a time.
+  std::string member_id{};
+  /// Renews the locks of all unacknowledged records. Kafka's clients do not, and its brokers support it since 4.2.
+  bool renew_locks = false;
+
+  std::int32_t fetch_max_bytes = 4 << 20; ///< per broker; a single batch may be larger. Kafka's default is 50 MiB
+  std::int32_t fetch_max_wait_ms = 500;
+  bool check_crcs = true;
+  std::int64_t request_timeout_ms = 30'000;
+  std::int64_t retry_backoff_ms = 100; ///< retries start after 10 ms and slow down to this
+};
+
+/// Error invalid_argument: the detail names the option.
+result<void> check(const share_options& options);
+
+/// A record that is locked for this consumer.
+struct acquired_record {
+  std::uint64_t id = 0;            ///< of this delivery; never 0
+  std::int16_t delivery_count = 0; ///< 1 for the first delivery
+  record_batch batch;              ///< owns the bytes and names the partition. Its other records may not be acquired
+  record_batch::iterator record;   ///< `record->value`
+};
+
+enum class acknowledge_type : std::int8_t {
+  accept = 1,
+  release, ///< deliver it again, up to the group's delivery limit
+  reject,  ///< never deliver it again
+  renew,   ///< restart its lock; it needs another acknowledgement later
+};
+
+struct acknowledgement {
+  std::uint64_t id = 0; ///< of an acquired_record
+  acknowledge_type type = acknowledge_type::accept;
+};
+
+} // namespace troupe::client

@@ -1,0 +1,165 @@
+#include "runtime/client/share/share_core.hpp"
+
+#include "runtime/base/option_check.hpp"
+#include "runtime/client/broker_errors.hpp"
+#include "runtime/client/group/heartbeat_protocol.hpp"
+#include "runtime/client/group/subscription.hpp"
+
+namespace troupe::client {
+
+namespace {
+
+constexpr std::int32_t share_leaving_epoch = -1;
+constexpr int share_leave_attempts = 3;
+constexpr std::size_t share_member_id_max_bytes = 36;
+/// Kafka assigns a topic only in a later heartbeat, once it has initialized the group's state for it.
+constexpr std::int32_t unassigned_heartbeat_ms = 500;
+
+group_options subscription_of(const share_options& options) {
+  return {.group_id = options.group_id,
+          .topics = options.topics,
+          .topic_pattern = options.topic_pattern,
+          .request_timeout_ms = options.request_timeout_ms,
+          .retry_backoff_ms = options.retry_backoff_ms};
+}
+
+} // namespace
+
+result<void> check(const share_options& options) {
+  option_check all;
+  all.add(check(subscription_of(options)));
+  all.add(in_range("length of member_id", options.member_id.size(), 0, share_member_id_max_bytes));
+  all.add(in_range("fetch_max_bytes", options.fetch_max_bytes, 1, INT32_MAX));
+  all.add(in_range("fetch_max_wait_ms", options.fetch_max_wait_ms, 1, 60'000));
+  return all.outcome();
+}
+
+share_core::share_core(share_options options, std::uint64_t seed) : member_{std::move(options)} {
+  if (!has_fixed_id_)
+    member_.options.member_id = random_member_id(seed);
+  on_image(member_.image);
+}
+
+// --- inputs ---
+
+void share_core::on_image(metadata::image_ptr image) {
+  // A member cannot subscribe to nothing, so it keeps the last matches of its pattern.
+  if (auto topics = subscribed_topics(subscription_of(member_.options), *image); !topics.empty() && topics != topics_) {
+    topics_ = std::move(topics);
+    heartbeat_at_ms_ = INT64_MIN;
+  }
+  member_.image = std::move(image);
+  route_partitions();
+}
+
+void share_core::acknowledge(std::span<const acknowledgement> all) {
+  for (const auto& one : all)
+    if (member_.is_closing
+        || std::ranges::none_of(sessions_, [&](auto& session) { return session.second.acknowledge(one); }))
+      member_.out.unacknowledged = {errc::invalid_record_state, "its session has ended, or it was acknowledged before"};
+}
+
+void share_core::close(std::int64_t deadline_ms) {
+  member_.is_closing = true;
+  keep_earliest(close_by_ms_, deadline_ms);
+}
+
+void share_core::on_response(std::optional<node_id> broker, const result<share_member_response>& response,
+                             std::int64_t now_ms) {
+  if (broker)
+    return sessions_.at(*broker).on_response(response, now_ms);
+  auto what =
+      response ? on_heartbeat(std::get<wire::share_group_heartbeat_response>(*response), now_ms) : response.error();
+  heartbeats_.completed(what, now_ms);
+  if (is_transient(what.code))
+    return;
+  if (is_leaving_)
+    leave_attempts_left_ = 0;
+  else if (epoch_ > 0 && (what == errc::unknown_member || what == errc::group_not_found))
+    epoch_ = 0; // locks belong to the sessions, so they survive rejoining
+  else if (what != errc::none)
+    member_.stop(std::move(what));
+}
+
+error share_core::on_heartbeat(const wire::share_group_heartbeat_response& response, std::int64_t now_ms) {
+  if (response.error_code != 0)
+    return broker_error(response.error_code, response.error_message);
+  epoch_ = response.member_epoch;
+  if (response.assignment) {
+    assigned_ = response.assignment->topic_partitions;
+    route_partitions();
+  }
+  heartbeat_at_ms_ =
+      now_ms + std::clamp(response.heartbeat_interval_ms, 1, assigned_.empty() ? unassigned_heartbeat_ms : INT32_MAX);
+  return {};
+}
+
+void share_core::route_partitions() {
+  std::map<node_id, std::set<topic_partition>> by_leader;
+  for (const auto& [topic, numbers] : assigned_)
+    for (auto number : numbers) {
+      const topic_partition one{topic, partition_id{number}};
+      if (const auto* known = member_.image->find_partition(one); known && known->leader != metadata::no_leader) {
+        by_leader[known->leader].insert(one);
+        sessions_.try_emplace(known->leader, member_, has_fixed_id_);
+      }
+    }
+  for (auto& [broker, session] : sessions_)
+    session.set_partitions(std::move(by_leader[broker]));
+}
+
+// --- effects ---
+
+void share_core::send_heartbeat(wire::share_group_heartbeat_request request) {
+  member_.out.requests.push_back({std::nullopt, std::move(request), heartbeats_->is_retrying()});
+  heartbeats_.sent();
+}
+
+std::optional<wire::share_group_heartbeat_request> share_core::leave_request() const {
+  if (leave_attempts_left_ == 0)
+    return std::nullopt;
+  return wire::share_group_heartbeat_request{options().group_id, options().member_id, share_leaving_epoch, {}, {}};
+}
+
+void share_core::leave(std::int64_t now_ms) {
+  if (auto request = leave_request(); request && is_drained() && heartbeats_->is_free(now_ms)) {
+    is_leaving_ = true;
+    --leave_attempts_left_;
+    send_heartbeat(std::move(*request));
+  }
+  auto& out = member_.out;
+  out.is_closed = now_ms >= *close_by_ms_ || (is_drained() && !leave_request() && !heartbeats_->is_in_flight());
+  if (out.is_closed && std::ranges::any_of(sessions_, [](const auto& one) { return one.second.has_unconfirmed(); }))
+    out.unacknowledged = {errc::timed_out, "the consumer was closed before the broker responded"};
+}
+
+share_effects share_core::advance(std::int64_t now_ms) {
+  for (auto& [broker, session] : sessions_)
+    if (auto request = session.next_request(now_ms))
+      member_.out.requests.push_back({broker, std::move(*request)});
+  if (member_.is_closing) {
+    leave(now_ms);
+  } else if (!member_.has_failed && !topics_.empty() && heartbeat_at_ms_ <= now_ms && heartbeats_->is_free(now_ms)) {
+    // Naming the topics makes the coordinator repeat the assignment, so a lost response does no harm.
+    std::vector<std::string> names{topics_.begin(), topics_.end()};
+    send_heartbeat({options().group_id, options().member_id, epoch_, {}, std::move(names)});
+    leave_attempts_left_ = share_leave_attempts;
+  }
+  return std::exchange(member_.out, {});
+}
+
+bool share_core::is_drained() const {
+  return std::ranges::none_of(sessions_, [](const auto& one) { return one.second.is_in_flight(); });
+}
+
+std::optional<std::int64_t> share_core::due_at_ms(std::int64_t now_ms) const {
+  auto due = close_by_ms_;
+  keep_earliest(due, heartbeats_->due_at_ms(now_ms));
+  if (heartbeat_at_ms_ > now_ms)
+    keep_earliest(due, heartbeat_at_ms_);
+  for (const auto& [broker, session] : sessions_)
+    keep_earliest(due, session.due_at_ms(now_ms));
+  return due;
+}
+
+} // namespace troupe::client

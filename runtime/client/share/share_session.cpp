@@ -1,0 +1,229 @@
+#include "runtime/client/share/share_session.hpp"
+
+#include "runtime/client/broker_errors.hpp"
+#include "runtime/client/open_batches.hpp"
+
+namespace troupe::client {
+
+namespace {
+
+constexpr std::int32_t session_opening_epoch = 0;
+constexpr std::int32_t session_closing_epoch = -1;
+constexpr std::int8_t record_limit_mode = 1;
+/// For an acquired offset that has no record.
+constexpr acknowledge_type gap_acknowledgement{0};
+constexpr std::int64_t renew_interval_min_ms = 100;
+/// A session that holds records sends a request this often in any case, because an idle connection is closed.
+constexpr std::int64_t renew_interval_max_ms = 10'000;
+
+template <class Topics>
+auto& share_partitions_of(Topics& topics, const topic_id& id) {
+  if (topics.empty() || topics.back().topic_id != id)
+    topics.emplace_back().topic_id = id;
+  return topics.back().partitions;
+}
+
+} // namespace
+
+share_session::share_session(share_member& member, bool is_stale)
+    : member_(member), retries_(member), epoch_(is_stale ? session_closing_epoch : session_opening_epoch) {}
+
+void share_session::add(range_map& to, const topic_partition& where, std::int64_t first, std::int64_t last,
+                        acknowledge_type type) {
+  if (first <= last)
+    to[where][first] = {first, last, {static_cast<std::int8_t>(type)}};
+}
+
+bool share_session::acknowledge(const acknowledgement& one) {
+  auto found = held_.find(one.id);
+  if (found == held_.end())
+    return false;
+  if (one.type == acknowledge_type::renew) {
+    renewals_.insert(one.id);
+  } else {
+    const auto& [where, at] = found->second;
+    add(finished_, where, at, at, one.type);
+    renewals_.erase(one.id);
+    held_.erase(found);
+  }
+  return true;
+}
+
+// --- requests ---
+
+template <class Request>
+Request share_session::request_with(range_map ranges) {
+  Request request;
+  request.group_id = member_.options.group_id;
+  request.member_id = member_.options.member_id;
+  request.share_session_epoch = epoch_;
+  for (auto& [where, by_offset] : ranges) {
+    auto& entry = share_partitions_of(request.topics, where.topic).emplace_back();
+    entry.partition_index = where.partition.value();
+    auto& batches = entry.acknowledgement_batches;
+    for (auto& [first, range] : by_offset)
+      if (!batches.empty() && batches.back().last_offset == first - 1
+          && batches.back().acknowledge_types == range.acknowledge_types)
+        batches.back().last_offset = range.last_offset;
+      else
+        batches.push_back(std::move(range));
+    is_acknowledging_ |= !batches.empty();
+  }
+  retries_.sent();
+  return request;
+}
+
+wire::share_fetch_request share_session::fetch_request() {
+  for (const auto& one : assigned_)
+    finished_.try_emplace(one);
+  auto request = request_with<wire::share_fetch_request>(std::exchange(finished_, {}));
+  request.max_wait_ms = member_.options.fetch_max_wait_ms;
+  request.min_bytes = 1;
+  request.max_bytes = member_.options.fetch_max_bytes;
+  request.max_records = request.batch_size = member_.demand;
+  request.share_acquire_mode = record_limit_mode;
+  for (const auto& one : std::exchange(fetched_, assigned_))
+    if (!assigned_.contains(one))
+      share_partitions_of(request.forgotten_topics_data, one.topic).push_back(one.partition.value());
+  return request;
+}
+
+/// Renewals travel alone: a group may forbid them, and one error voids all acknowledgements of a partition.
+wire::share_acknowledge_request share_session::renew_request(std::int64_t now_ms) {
+  range_map ranges;
+  for (const auto& [id, place] : held_)
+    if (renewals_.erase(id) > 0 || member_.options.renew_locks)
+      add(ranges, place.first, place.second, place.second, acknowledge_type::renew);
+  renew_at_ms_ = now_ms + renew_interval_ms_;
+  auto request = request_with<wire::share_acknowledge_request>(std::move(ranges));
+  request.is_renew_ack = is_acknowledging_;
+  return request;
+}
+
+std::optional<share_member_request> share_session::next_request(std::int64_t now_ms) {
+  if (is_in_flight())
+    return std::nullopt;
+  auto fetches = member_.wants_records() && !assigned_.empty() && retries_->is_free(now_ms);
+  if (member_.is_closing ? epoch_ > session_opening_epoch : fetches && epoch_ == session_closing_epoch) {
+    epoch_ = session_closing_epoch;
+    return request_with<wire::share_acknowledge_request>(std::exchange(finished_, {}));
+  }
+  if (!renewals_.empty() || (!held_.empty() && renew_at_ms_ <= now_ms))
+    return renew_request(now_ms);
+  // A fetch that names a partition also acquires from it.
+  if (fetches && std::ranges::all_of(finished_, [this](const auto& one) { return assigned_.contains(one.first); }))
+    return fetch_request();
+  if (!finished_.empty())
+    return request_with<wire::share_acknowledge_request>(std::exchange(finished_, {}));
+  return std::nullopt;
+}
+
+std::optional<std::int64_t> share_session::due_at_ms(std::int64_t now_ms) const {
+  auto due = retries_->due_at_ms(now_ms);
+  if (!held_.empty() && !is_in_flight())
+    keep_earliest(due, renew_at_ms_);
+  return due;
+}
+
+// --- responses ---
+
+void share_session::on_response(const result<share_member_response>& response, std::int64_t now_ms) {
+  auto error_of = [](const auto& body) { return broker_error(body.error_code, body.error_message); };
+  auto what = response ? std::visit(error_of, *response) : response.error();
+  is_acknowledging_ |= what != errc::none && !finished_.empty();
+  note_acknowledged(what);
+  if (const auto* acknowledged = response ? std::get_if<wire::share_acknowledge_response>(&*response) : nullptr)
+    for (const auto& topic : acknowledged->responses)
+      for (const auto& one : topic.partitions)
+        note_acknowledged(partition_error(topic.topic_id, one.partition_index, one.error_code, one.error_message));
+  if (response && epoch_ == session_closing_epoch) {
+    reset(session_opening_epoch);
+  } else if (what != errc::none) {
+    reset(session_closing_epoch);
+  } else {
+    epoch_ = epoch_ % INT32_MAX + 1;
+    if (const auto* fetched = std::get_if<wire::share_fetch_response>(&*response))
+      what = on_fetched(*fetched, now_ms);
+  }
+  if (what == errc::permission_denied || what == errc::authentication_failed || what == errc::unsupported_version)
+    member_.stop(what);
+  is_acknowledging_ = false;
+  retries_.completed(what, now_ms);
+}
+
+void share_session::reset(std::int32_t epoch) {
+  epoch_ = epoch;
+  fetched_.clear();
+  held_.clear();
+  finished_.clear();
+  renewals_.clear();
+}
+
+error share_session::partition_error(const topic_id& topic, std::int32_t partition, std::int16_t code,
+                                     const std::optional<std::string>& message) const {
+  auto what = broker_error(code, message);
+  if (const auto* known = code != 0 ? member_.image->find_topic(topic) : nullptr)
+    what.detail.insert(0, known->name + "-" + std::to_string(partition) + ": ");
+  return what;
+}
+
+void share_session::note_acknowledged(const error& what) {
+  if (is_acknowledging_ && what != errc::none)
+    member_.out.unacknowledged = what;
+}
+
+error share_session::on_fetched(const wire::share_fetch_response& response, std::int64_t now_ms) {
+  renew_interval_ms_ =
+      std::clamp<std::int64_t>(response.acquisition_lock_timeout_ms / 3, renew_interval_min_ms, renew_interval_max_ms);
+  if (held_.empty())
+    renew_at_ms_ = now_ms + renew_interval_ms_;
+  error worst;
+  auto held_before = held_.size();
+  for (const auto& topic : response.responses)
+    for (const auto& one : topic.partitions) {
+      note_acknowledged(partition_error(topic.topic_id, one.partition_index, one.acknowledge_error_code,
+                                        one.acknowledge_error_message));
+      if (one.error_code == 0)
+        take_records({topic.topic_id, partition_id{one.partition_index}}, one);
+      else if (worst != errc::permission_denied)
+        worst = partition_error(topic.topic_id, one.partition_index, one.error_code, one.error_message);
+    }
+  if (held_.size() == held_before || worst == errc::permission_denied)
+    return worst;
+  member_.demand = 0;
+  return {};
+}
+
+/// The batches may contain records that are not acquired, and the acquired ranges offsets without a record.
+void share_session::take_records(const topic_partition& where, const wire::share_fetched_partition& fetched) {
+  const auto* topic = member_.image->find_topic(where.topic);
+  auto ranges = fetched.acquired_records;
+  std::erase_if(ranges, [](const auto& one) { return one.first_offset < 0 || one.last_offset == INT64_MAX; });
+  if (!topic || ranges.empty() || member_.is_closing)
+    return;
+  std::ranges::sort(ranges, {}, &wire::acquired_range::first_offset);
+  auto opened = open_batches(topic->name, where.partition, offset{ranges.front().first_offset}, fetched.records.slices,
+                             member_.options.check_crcs);
+  auto range = ranges.begin(); // each shrinks to the offsets after its last record
+  for (const auto& batch : opened.batches)
+    for (auto record = batch.begin(); record != batch.end() && range != ranges.end(); ++record) {
+      auto at = record->offset.value();
+      range = std::find_if(range, ranges.end(), [at](const auto& one) { return at <= one.last_offset; });
+      if (range == ranges.end() || at < range->first_offset)
+        continue;
+      add(finished_, where, std::exchange(range->first_offset, at + 1), at - 1, gap_acknowledgement);
+      held_[++member_.last_delivery] = {where, at};
+      member_.out.records.push_back({member_.last_delivery, range->delivery_count, batch, record});
+    }
+  // A gap is finished for good, so what could not be read is released instead.
+  auto read_end = opened.batches.empty() ? 0 : opened.batches.back().next_offset().value();
+  for (const auto& rest : ranges) {
+    add(finished_, where, rest.first_offset, std::min(rest.last_offset, read_end - 1), gap_acknowledgement);
+    add(finished_, where, std::max(rest.first_offset, read_end), rest.last_offset, acknowledge_type::release);
+  }
+  if (opened.why != errc::none && ranges.back().last_offset >= read_end)
+    member_.out.warnings.push_back("releasing unreadable records of " + topic->name + "-"
+                                   + std::to_string(fetched.partition_index) + ": " + opened.why.message());
+}
+
+} // namespace troupe::client

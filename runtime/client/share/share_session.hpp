@@ -1,0 +1,64 @@
+// A share session with one broker, and the records that it has locked. Pure.
+//
+//     closed -> open     a ShareFetch with epoch 0 succeeds
+//     any    -> stale    a request fails as a whole: the broker may or may not keep the session and its locks
+//     stale  -> closed   a ShareAcknowledge with epoch -1 gets any response; it releases those locks
+//     open   -> closed   the same request, when the consumer closes
+#pragma once
+
+#include "runtime/client/share/share_retries.hpp"
+
+#include <map>
+#include <set>
+
+namespace troupe::client {
+
+class share_session {
+public:
+  /// `is_stale`: an earlier consumer with this member id may have left a session behind.
+  share_session(share_member& member, bool is_stale);
+
+  void set_partitions(std::set<topic_partition> assigned) { assigned_ = std::move(assigned); }
+  /// False if the session does not hold the record.
+  bool acknowledge(const acknowledgement& one);
+
+  std::optional<share_member_request> next_request(std::int64_t now_ms);
+  void on_response(const result<share_member_response>& response, std::int64_t now_ms);
+  std::optional<std::int64_t> due_at_ms(std::int64_t now_ms) const;
+
+  bool is_in_flight() const { return retries_->is_in_flight(); }
+  bool has_unconfirmed() const { return is_acknowledging_ || !finished_.empty(); }
+
+private:
+  /// By partition and first offset.
+  using range_map = std::map<topic_partition, std::map<std::int64_t, wire::acknowledgement_batch>>;
+
+  static void add(range_map& to, const topic_partition& where, std::int64_t first, std::int64_t last,
+                  acknowledge_type type);
+  template <class Request>
+  Request request_with(range_map ranges);
+  wire::share_fetch_request fetch_request();
+  wire::share_acknowledge_request renew_request(std::int64_t now_ms);
+
+  /// Returns the error to back off for.
+  error on_fetched(const wire::share_fetch_response& response, std::int64_t now_ms);
+  void take_records(const topic_partition& where, const wire::share_fetched_partition& fetched);
+  void note_acknowledged(const error& what);
+  error partition_error(const topic_id& topic, std::int32_t partition, std::int16_t code,
+                        const std::optional<std::string>& message) const;
+  void reset(std::int32_t epoch);
+
+  share_member& member_;
+  share_retries retries_;
+  std::int32_t epoch_; ///< of the request in flight, or else of the next one
+  std::set<topic_partition> assigned_;
+  std::set<topic_partition> fetched_;                                      ///< as the broker knows them
+  std::map<std::uint64_t, std::pair<topic_partition, std::int64_t>> held_; ///< offsets, by delivery
+  range_map finished_;                                                     ///< acknowledgements to send
+  std::set<std::uint64_t> renewals_;
+  std::int64_t renew_interval_ms_ = 0;
+  std::int64_t renew_at_ms_ = 0;
+  bool is_acknowledging_ = false;
+};
+
+} // namespace troupe::client
