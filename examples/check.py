@@ -57,6 +57,21 @@ def microservices(folder):
         must(service.wait(60) == 0, "the service stops at SIGTERM")
 
 
+def message_queue(folder):
+    with node.Node(folder) as broker:
+        def stored(topic):
+            return broker.command("consume", topic, "--from-beginning", "--until-end")
+        run("message_queue", broker.address, "submit", "twelve", *range(1, 400))
+        workers = process.launch([PROGRAMS / "message_queue", broker.address, "work"], folder / "workers.log")
+        process.wait_until(lambda: len(stored("results")) + len(stored("failed-jobs")) >= 400, 60, "all jobs", 0.2)
+        workers.terminate()
+        must(workers.wait(60) == 0, "the workers stop at SIGTERM")
+        results = sorted((int(one["key"]), one["value"]) for one in stored("results"))
+        must([number for number, _ in results] == list(range(2, 400)), "each job is done once")
+        must({(360, "2 * 2 * 2 * 3 * 3 * 5"), (361, "19 * 19"), (397, "397")} <= set(results), "the factors are right")
+        must(sorted(one["value"] for one in stored("failed-jobs")) == ["1", "twelve"], "impossible jobs are dead letters")
+
+
 def event_sourcing(folder):
     for command in (("receive", "apples", 10), ("ship", "apples", 3), ("receive", "pears", 4)):
         run("event_sourcing", folder, *command)

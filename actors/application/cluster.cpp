@@ -4,8 +4,11 @@
 #include "actors/application/subscriber.hpp"
 #include "actors/worker/placed_actor.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "runtime/base/option_check.hpp"
+#include "runtime/metadata/share_config.hpp"
 
 #include <troupe/remote_cluster.hpp>
+#include <troupe/share_types.hpp>
 
 #include <csignal>
 #include <iostream>
@@ -17,6 +20,7 @@ namespace {
 
 constexpr std::chrono::seconds job_stop_timeout{90};
 constexpr std::chrono::milliseconds signal_poll_interval{50};
+constexpr std::int64_t workers_stop_timeout_ms = 60'000;
 constexpr int actors_end_within_ms = 3'000;
 
 std::atomic<bool> got_stop_signal{false};
@@ -26,6 +30,28 @@ remote::remote_options options_for(std::string_view servers) {
   options.servers.clear();
   caf::split(options.servers, caf::string_view{servers.data(), servers.size()}, ", ", caf::token_compress_on);
   return options;
+}
+
+result<actor_definition> definition_of(const queue_subscription& what) {
+  option_check all;
+  if (what.group.empty() || what.topics.empty())
+    all.add(fail(errc::invalid_argument, "group, topics: a queue needs both"));
+  all.add(client::check(client::share_options{what.group, what.topics}));
+  if (std::ranges::count(what.topics, what.dead_letter_topic) > 0)
+    all.add(fail(errc::invalid_argument, "dead_letter_topic: must not be one of the topics"));
+  all.add(in_range("workers", what.workers, 1, metadata::find_actor_option("instances")->most));
+  all.add(in_range("max_attempts", what.max_attempts, 0, INT16_MAX));
+  all.add(in_range("handler_timeout_ms", what.handler_timeout_ms, 1, INT32_MAX));
+  return all.outcome().map([&] {
+    return actor_definition{.name = what.group,
+                            .inputs = what.topics,
+                            .max_restarts = what.max_restarts,
+                            .dead_letter_topic = what.dead_letter_topic,
+                            .max_attempts = what.max_attempts,
+                            .handler_timeout_ms = what.handler_timeout_ms,
+                            .mode = actor_mode::queue,
+                            .instances = what.workers};
+  });
 }
 
 struct remote_connection {
@@ -74,6 +100,11 @@ struct detail::job_state {
         sink({errc::shutting_down, "the job has terminated: " + system.render(reason)});
       shared->update([](ending& now) { now.has_ended = true; });
     });
+  }
+
+  /// The actors get a copy of the access, because the last owner of a connection must not be one of its own actors.
+  worker::placed_settings settings_for(const actor_definition& definition, handler_type handler) const {
+    return {definition, std::move(handler), std::make_shared<cluster_access>(*access), statuses, !access->run_until};
   }
 
   bool ends_within(std::chrono::milliseconds timeout) const {
@@ -133,15 +164,26 @@ job cluster::consume(subscription what, handler_type handler) const {
   return job{state};
 }
 
-// The actors get a copy of the access, because the last owner of a connection must not be one of its own actors.
+job cluster::work(queue_subscription what, handler_type handler) const {
+  auto state = std::make_shared<detail::job_state>(access_);
+  if (what.from_beginning)
+    what.group_configs.emplace(metadata::share_offset_reset_config, "earliest");
+  state->watch(is_valid_.and_then([&] { return definition_of(what); }).map([&](const actor_definition& valid) {
+    auto settings = state->settings_for(valid, std::move(handler));
+    settings.stop_timeout_ms = workers_stop_timeout_ms;
+    settings.is_local = true;
+    settings.group_configs = std::move(what.group_configs);
+    return worker::spawn_placed_actor(std::move(settings), state->error_sink());
+  }));
+  return job{state};
+}
+
 job cluster::run(actor_definition definition, handler_type handler) const {
   auto state = std::make_shared<detail::job_state>(access_);
   definition.type = definition.name;
   auto checked = is_valid_.and_then([&] { return metadata::parse_actor(definition.name, to_configs(definition)); });
   state->watch(checked.map([&](const actor_definition& valid) {
-    return worker::spawn_placed_actor(
-        {valid, std::move(handler), std::make_shared<cluster_access>(*access_), state->statuses, !access_->run_until},
-        state->error_sink());
+    return worker::spawn_placed_actor(state->settings_for(valid, std::move(handler)), state->error_sink());
   }));
   return job{state};
 }

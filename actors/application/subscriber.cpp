@@ -58,7 +58,7 @@ public:
         },
         [this](const client::partition_notice& notice) { on_notice(notice); },
         [this](const client::delivery_report& report) {
-          if (auto written = writer_.on_report(report); !written)
+          if (auto written = processor_.on_report(report); !written)
             close(written.error());
           processor_.advance();
         },

@@ -102,7 +102,7 @@ public:
     // By inode, because an instance may move to another machine and back.
     if (in.is_exactly_once())
       writer_->claim([&](std::uint64_t inode) { return stored_mark(in, std::to_string(inode)); });
-    else // a later change to exactly-once must not truncate to an outdated end
+    else if (in.has_stores()) // a later change to exactly-once must not truncate to an outdated end
       mark_store(in).for_each([&](auto&& key, auto&&) { mark_store(in).erase(key); });
   }
 

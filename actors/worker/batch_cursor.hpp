@@ -3,7 +3,7 @@
 
 #include <troupe/group_types.hpp>
 #include <troupe/message.hpp>
-#include <troupe/record_batch.hpp>
+#include <troupe/share_types.hpp>
 
 namespace troupe::worker {
 
@@ -16,6 +16,11 @@ public:
     message_.topic_ = batch->topic();
     message_.partition_ = batch->partition().value();
     message_.batch_ = std::move(batch);
+  }
+  /// Only current() is acquired.
+  explicit batch_cursor(const client::acquired_record& acquired) : batch_cursor(acquired.batch) {
+    at_ = acquired.record;
+    message_.delivery_count_ = acquired.delivery_count;
   }
   /// No records, only progress: past transaction markers, for example.
   batch_cursor(client::named_partition input, offset next) : input_(std::move(input)), end_{next} {}

@@ -87,6 +87,7 @@ public:
   output_buffer outputs;
   client::offset_map tentative_commits;
   client::offset_map manual_commits;
+  std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
   bool wants_stop = false;
 };
 

@@ -14,6 +14,12 @@ namespace {
 constexpr std::size_t quoted_data_max_bytes = 40;
 constexpr std::chrono::milliseconds timer_delay_max = std::chrono::years{100};
 
+void set_verdict(worker::call_state& state, client::acknowledge_type type) {
+  if (!state.verdict)
+    throw std::logic_error{"only the handler of a queue's record can release or reject it"};
+  state.verdict = type;
+}
+
 } // namespace
 
 decode_error::decode_error(std::string_view expected, std::string_view data, std::string_view reason)
@@ -51,6 +57,8 @@ void detail::byte_store::set(std::string_view key, std::optional<std::string_vie
   throw std::length_error{stored.error().detail};
 }
 
+bool context::has_stores() const { return state_->settings.has_stores; }
+
 std::shared_ptr<void>& context::store_slot(std::string_view name, const std::type_info& type) {
   for (auto& one : state_->typed_stores)
     if (one.name == name && *one.type == type)
@@ -60,6 +68,8 @@ std::shared_ptr<void>& context::store_slot(std::string_view name, const std::typ
 }
 
 worker::state_table& context::table(std::string_view name) {
+  if (state_->settings.definition.is_queue())
+    throw std::logic_error{"a queue worker has no stores, because any worker may get any key"};
   if (!state_->settings.has_stores)
     throw std::logic_error{"a consumer or a stateless actor type has no stores: use an [[actor]] or cluster::run()"};
   if (name.find(worker::state_name_separator) != std::string_view::npos)
@@ -90,6 +100,9 @@ void context::commit(const message& handled) {
 }
 
 void context::stop() { state_->wants_stop = true; }
+void context::release() { set_verdict(*state_, client::acknowledge_type::release); }
+void context::reject() { set_verdict(*state_, client::acknowledge_type::reject); }
+void context::renew() { ++state_->progress.calls; } // the timeout counts from the last progress
 
 // --- timers ---
 

@@ -86,8 +86,9 @@ private:
     count_call();
   }
 
+  /// A step of a queue has one record.
   bool should_yield() const {
-    return state_.wants_stop || state_.outputs.size_bytes() >= step_output_bytes
+    return state_.verdict || state_.wants_stop || state_.outputs.size_bytes() >= step_output_bytes
            || state_.progress.should_yield.load(std::memory_order_relaxed);
   }
 
@@ -152,6 +153,7 @@ private:
       state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
       if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
         return send_dead_letter(input, dead->second);
+      state_.outputs.set_origin(offset{input.offset()});
       if (actor_)
         return ask_actor(input);
       handler_->handle(input, context_);

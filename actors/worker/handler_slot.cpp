@@ -15,7 +15,7 @@ constexpr int stuck_thread_niceness = 19;
 failure_policy failure_policy_of(const metadata::actor_definition& actor) {
   return {actor.restart == metadata::actor_restart::never ? 0 : actor.max_restarts,
           actor.dead_letter_topic.empty() ? 0 : actor.max_attempts, actor.restart_backoff_ms,
-          actor.restart_backoff_max_ms};
+          actor.restart_backoff_max_ms, actor.is_queue()};
 }
 
 } // namespace
@@ -40,7 +40,7 @@ handler_slot::handler_slot(caf::event_based_actor* self, supervision::supervisor
 void handler_slot::start() {
   auto spawn = [this]() -> result<caf::actor> {
     host_ = spawn_handler_host(self_->system(), {settings_.type, state_, caf::actor{self_}, settings_.has_own_thread});
-    tell_.restarted();
+    supervision::run_after(self_, {}, tell_.wake);
     return host_;
   };
   auto on_failure = [this](const std::string& why) {
@@ -58,6 +58,23 @@ void handler_slot::start() {
 void handler_slot::discard_state() {
   interrupt();
   state_ = std::make_shared<call_state>(settings_.calls);
+}
+
+bool handler_slot::has_due_timer() {
+  auto due_ms = state_->timers.next_due_ms();
+  if (!due_ms)
+    return false;
+  auto wait_ms = *due_ms - state_->monotonic_ms();
+  if (wait_ms > 0 && (!wake_at_ms_ || *due_ms < *wake_at_ms_)) {
+    wake_at_ms_ = due_ms;
+    supervision::run_after(self_, std::chrono::milliseconds{wait_ms}, [this, due_ms] {
+      if (wake_at_ms_ == due_ms)
+        wake_at_ms_.reset();
+      interrupt();
+      tell_.wake();
+    });
+  }
+  return wait_ms <= 0;
 }
 
 void handler_slot::run(handler_step step) {

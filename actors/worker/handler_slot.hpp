@@ -21,7 +21,8 @@ struct instance_history {
   failure_tracker failures;
   std::vector<std::weak_ptr<call_state>> stuck_calls;
   std::int64_t restart_delay_ms = 0;
-  std::string exit_reason; ///< of an instance that terminated by itself
+  std::string exit_reason;                  ///< of an instance that terminated by itself
+  errc failure_code = errc::invalid_record; ///< what a job returns if the instance has failed
 };
 
 struct handler_settings {
@@ -34,7 +35,8 @@ struct handler_settings {
 class handler_slot {
 public:
   struct events {
-    std::function<void()> restarted;
+    /// A new handler is running, or one of its timers may be due.
+    std::function<void()> wake;
     /// The handler timed out or was killed. If it is busy, the call state is lost. fail() must follow.
     std::function<void(const handler_failure&)> lost;
   };
@@ -50,6 +52,8 @@ public:
   /// Continues with empty stores and no outputs.
   void discard_state();
 
+  /// Only while it is not busy. If a timer is due later, events::wake follows then.
+  bool has_due_timer();
   void run(handler_step step);
   /// Call it for each handler_step that arrives. False if that is from a handler that was replaced.
   bool step_returned();
@@ -72,6 +76,7 @@ private:
   supervision::child_id id_ = 0;
   caf::actor host_;
   std::optional<client::named_partition> input_; ///< of the current step
+  std::optional<std::int64_t> wake_at_ms_;
   std::uint64_t steps_ = 0;
   bool is_busy_ = false;
   bool is_watched_ = false;

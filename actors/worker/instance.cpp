@@ -17,12 +17,6 @@ constexpr std::int64_t abort_timeout_ms = 2'000;
 constexpr std::chrono::seconds restore_stall_time{30};
 constexpr std::chrono::milliseconds commit_retry_time{20};
 
-processor_settings processor_settings_of(const instance_settings& instance) {
-  const auto& actor = *instance.actor;
-  call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
-  return {{actor.type, std::move(calls), instance.history, actor.has_own_threads}};
-}
-
 class actor_instance final : processor_owner {
 public:
   static constexpr const char* name = "actor_instance";
@@ -31,7 +25,7 @@ public:
       : self_(self), settings_(std::move(settings)),
         actor_(*settings_.actor), changelog_{changelog_topic(actor_.definition.name), partition_id{settings_.number}},
         children_(self, name), writer_(self),
-        processor_(self, children_, writer_, *this, processor_settings_of(settings_)) {}
+        processor_(self, children_, writer_, *this, {handler_settings_of(settings_)}) {}
 
   caf::behavior start() {
     children_.log_to(actor_.log);
@@ -193,7 +187,7 @@ private:
   }
 
   void on_report(const client::delivery_report& report) {
-    if (auto written = writer_.on_report(report); !written)
+    if (auto written = processor_.on_report(report); !written)
       quit(written.error().detail);
     else if (writer_.is_idle() && std::exchange(awaits_changelog_, false))
       commit_offsets();
@@ -255,6 +249,12 @@ private:
 };
 
 } // namespace
+
+handler_settings handler_settings_of(const instance_settings& instance) {
+  const auto& actor = *instance.actor;
+  call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
+  return {actor.type, std::move(calls), instance.history, actor.has_own_threads};
+}
 
 caf::actor spawn_instance(caf::actor_system& system, instance_settings settings) {
   return spawn_state<actor_instance>(system, std::move(settings));

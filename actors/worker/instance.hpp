@@ -24,6 +24,8 @@ struct instance_settings {
   std::shared_ptr<instance_history> history;
 };
 
+handler_settings handler_settings_of(const instance_settings& instance);
+
 /// To an instance that has kept its partitions through a rebalance.
 struct identity_changed {
   client::group_identity identity;

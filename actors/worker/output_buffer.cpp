@@ -18,16 +18,19 @@ void output_buffer::add(std::string_view topic, client::new_record record) {
   if (found == records_.end())
     found = records_.try_emplace(std::string{topic}).first;
   size_bytes_ += client::credit_cost_bytes(record);
-  found->second.push_back(std::move(record));
+  found->second.records.push_back(std::move(record));
+  found->second.origins.push_back(origin_);
   tentative_.push_back(&found->second);
 }
 
 void output_buffer::roll_back() {
-  for (auto* records : std::exchange(tentative_, {})) {
-    size_bytes_ -= client::credit_cost_bytes(records->back());
-    records->pop_back();
+  for (auto* topic : std::exchange(tentative_, {})) {
+    size_bytes_ -= client::credit_cost_bytes(topic->records.back());
+    topic->records.pop_back();
+    topic->origins.pop_back();
   }
-  std::erase_if(records_, [](const auto& topic) { return topic.second.empty(); });
+  origin_ = no_offset;
+  std::erase_if(records_, [](const auto& topic) { return topic.second.records.empty(); });
 }
 
 records_by_topic output_buffer::take() {

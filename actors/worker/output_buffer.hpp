@@ -8,16 +8,26 @@
 
 namespace troupe::worker {
 
-using records_by_topic = std::map<std::string, std::vector<client::new_record>, std::less<>>;
+struct topic_outputs {
+  std::vector<client::new_record> records;
+  std::vector<offset> origins; ///< of each record: the input that caused it, or no_offset
+};
+
+using records_by_topic = std::map<std::string, topic_outputs, std::less<>>;
 
 /// Copies the bytes.
 client::new_record to_record(const outgoing_message& what);
 
 class output_buffer {
 public:
+  /// Applies until the next accept() or roll_back().
+  void set_origin(offset input) noexcept { origin_ = input; }
   void add(std::string_view topic, client::new_record record);
   /// Keeps the records added since the last accept() or roll_back().
-  void accept() noexcept { tentative_.clear(); }
+  void accept() noexcept {
+    tentative_.clear();
+    origin_ = no_offset;
+  }
   void roll_back();
   records_by_topic take();
 
@@ -26,7 +36,8 @@ public:
 
 private:
   records_by_topic records_;
-  std::vector<std::vector<client::new_record>*> tentative_;
+  std::vector<topic_outputs*> tentative_;
+  offset origin_ = no_offset;
   std::size_t size_bytes_ = 0;
 };
 

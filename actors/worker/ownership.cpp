@@ -12,7 +12,9 @@ constexpr std::int64_t ownership_heartbeat_ms = 200;
 
 client::group_assignment assign_instances(const metadata::actor_definition& actor,
                                           const std::vector<client::member_subscription>& members,
-                                          const client::topic_leaders& topics) {
+                                          client::topic_leaders topics) {
+  if (actor.is_queue()) // its instances are the partitions of a topic that does not exist
+    topics = {{ownership_group(actor), std::vector<node_id>(static_cast<std::size_t>(actor.instances))}};
   std::vector<instance_place> places;
   std::vector<client::partition_set> inputs;
   for (const auto& [topic, leaders] : topics)
@@ -47,8 +49,10 @@ client::group_assignment assign_instances(const metadata::actor_definition& acto
 client::group_options ownership_options(const placed_settings& actor) {
   const auto& definition = actor.definition;
   client::group_options options;
-  options.group_id = definition.name;
+  options.group_id = ownership_group(definition);
   options.topics = definition.inputs.empty() ? std::vector{changelog_topic(definition.name)} : definition.inputs;
+  if (definition.is_queue())
+    options.topics = {options.group_id};
   if (actor.node)
     options.group_instance_id = member_name_of(*actor.node);
   options.protocol = client::group_protocol::classic;

@@ -18,6 +18,10 @@ inline std::int32_t instance_of(const client::named_partition& input, metadata::
   return placement == metadata::actor_placement::singleton ? 0 : input.partition.value();
 }
 
+inline std::string ownership_group(const metadata::actor_definition& actor) {
+  return actor.is_queue() ? instances_group(actor.name) : actor.name;
+}
+
 client::group_options ownership_options(const placed_settings& actor);
 
 } // namespace troupe::worker

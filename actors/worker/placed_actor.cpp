@@ -4,8 +4,11 @@
 #include "actors/worker/actor_topics.hpp"
 #include "actors/worker/instance.hpp"
 #include "actors/worker/ownership.hpp"
+#include "actors/worker/queue_worker.hpp"
+#include "actors/worker/required_configs.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/client/broker_errors.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -14,6 +17,7 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::chrono::milliseconds changelog_retry_time{500};
+constexpr std::chrono::milliseconds configs_retry_time{50};
 /// An obstacle that lasts this long is logged; it ends a client's job that has not started yet.
 constexpr std::chrono::seconds obstacle_patience{10};
 constexpr std::int64_t instance_backoff_max_ms = 2'000;
@@ -51,7 +55,8 @@ public:
         [this](const client::partitions_revoked& notice) { on_revoked(notice); },
         [this](const client::group_failed& notice) {
           kill_instances();
-          finish({notice.why.code, "cannot join the group '" + actor_->definition.name + "': " + notice.why.message()});
+          finish({notice.why.code,
+                  "cannot join the group '" + ownership_group(actor_->definition) + "': " + notice.why.message()});
         },
         [this](finish_work) { finish({}); },
     };
@@ -72,21 +77,43 @@ private:
 
   void check_topics() {
     auto missing = missing_changelog(*actor_, *image_);
-    has_topics_ = missing && !*missing;
+    has_topics_ = missing && !*missing && configured_for_ == changelog_id();
     if (!missing || has_topics_)
       show_obstacle(missing ? error{} : missing.error());
+    else if (!*missing)
+      check_configs();
     else if (!std::exchange(is_creating_, true))
       create_changelog(self_, *actor_, **missing, [this](const std::string& why) {
-        if (!has_topics_)
+        if (!has_topics_ && !is_configuring_)
           show_obstacle({errc::invalid_config, why});
         supervision::run_after(self_, changelog_retry_time, [this] {
           is_creating_ = false;
           check_topics();
         });
       });
-    if (has_topics_ && !member_ && !is_finishing_)
+    if (has_topics_ && !has_joined() && !is_finishing_)
       join();
     reconcile();
+  }
+
+  void check_configs() {
+    if (std::exchange(is_configuring_, true))
+      return;
+    require_configs(self_, *actor_, *image_, [this, changelog = changelog_id()](const error& what) {
+      auto again = [this] {
+        is_configuring_ = false;
+        check_topics();
+      };
+      if (what == errc::none) {
+        configured_for_ = changelog;
+        return again();
+      }
+      auto is_transient = client::is_transient(what.code);
+      if (!is_transient && !actor_->node)
+        return finish(what);
+      show_obstacle(what);
+      supervision::run_after(self_, is_transient ? configs_retry_time : changelog_retry_time, again);
+    });
   }
 
   void show_obstacle(const error& what) {
@@ -99,7 +126,7 @@ private:
     supervision::run_after(self_, obstacle_patience, [this, what, shown = std::weak_ptr{obstacle_}] {
       if (shown.expired())
         return;
-      if (actor_->node || member_)
+      if (actor_->node || has_joined())
         spdlog::warn("actor {}: waiting to start: {}", actor_->definition.name, what.detail);
       else
         finish(what);
@@ -114,7 +141,14 @@ private:
 
   // --- the group ---
 
+  bool has_joined() const { return member_ || !owned_.empty(); }
+
   void join() {
+    if (actor_->is_local) {
+      for (std::int32_t number = 0; number < actor_->definition.instances; ++number)
+        owned_.insert({{}, partition_id{number}});
+      return;
+    }
     auto member = client::spawn_group_member(self_->system(), *actor_->cluster, ownership_options(*actor_),
                                              caf::actor_cast<client::group_listener>(self_));
     if (!member)
@@ -178,8 +212,9 @@ private:
     auto history = std::make_shared<instance_history>(definition, actor_->statuses->add({definition.name, number}));
     auto& one = instances_[number] = {std::move(partitions), changelog_id(), history};
     auto spawn = [this, number, &one]() -> result<caf::actor> {
-      one.running = spawn_instance(self_->system(),
-                                   {actor_, number, one.partitions, one.changelog, member_, identity_, one.history});
+      auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;
+      one.running =
+          spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history});
       return one.running;
     };
     one.id = children_.add(supervision::tree::actor_instance,
@@ -233,7 +268,7 @@ private:
     } else if (has_failed || status.state == instance_state::stopped) {
       children_.remove(one.id); // it keeps its partitions, or it would fail on the next node too
       if (!actor_->node)
-        finish(has_failed ? error{errc::invalid_record, status.last_error} : error{});
+        finish(has_failed ? error{one.history->failure_code, status.last_error} : error{});
       else if (has_failed)
         spdlog::error("actor {0}: instance {1} failed ({2}): not restarting it until `troupe actor restart {0}`",
                       status.actor, number, status.last_error);
@@ -272,7 +307,9 @@ private:
   std::optional<std::uint64_t> revocation_; ///< the notice to answer once no instance is leaving
   std::map<std::int32_t, owned_instance> instances_;
   caf::error exit_reason_;
+  std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
   bool has_topics_ = false;
+  bool is_configuring_ = false;
   bool is_creating_ = false;
   bool is_finishing_ = false;
 };

@@ -20,9 +20,11 @@ struct placed_settings {
   supervision_log_ptr log{};
   std::int64_t session_timeout_ms = 10'000;
   std::int64_t stop_timeout_ms = 5'000; ///< for an instance to commit before it is killed
+  bool is_local = false;                ///< cluster::work(): all instances run here, so no group divides them
+  std::map<std::string, std::string> group_configs{}; ///< of local workers
 
   /// An actor without inputs needs one in any case: its group owns that partition.
-  bool has_changelog() const { return !type.is_stateless() || definition.inputs.empty(); }
+  bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }
   bool is_exactly_once() const { return definition.guarantee == metadata::actor_guarantee::exactly_once; }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }
 };

@@ -4,6 +4,16 @@
 
 namespace troupe::worker {
 
+namespace {
+
+bool is_fault_of_record(const client::delivery& failed) {
+  return !failed.is_collateral
+         && (failed.what == errc::too_large || failed.what == errc::batch_beyond_segment
+             || failed.what == errc::invalid_record || failed.what == errc::invalid_timestamp);
+}
+
+} // namespace
+
 client::producer_options processor_producer_options() {
   return output_writer::suitable({.max_request_size_bytes = call_output_max_bytes}); // the topic's own limit applies
 }
@@ -17,7 +27,7 @@ processor::processor(caf::event_based_actor* self, supervision::supervisor& chil
                      processor_owner& owner, processor_settings settings)
     : self_(self), writer_(writer), owner_(owner), settings_(std::move(settings)), history_(*settings_.handler.history),
       handler_(self, children, settings_.handler,
-               {[this] { supervision::run_after(self_, {}, [this] { advance(); }); },
+               {[this] { advance(); },
                 [this](const handler_failure& failure) {
                   on_handler_failure(failure, handler_.is_busy() || (has_flush_ && has_uncommitted_));
                 }}) {}
@@ -93,6 +103,11 @@ void processor::release_handled() {
 void processor::advance() {
   if (phase_ == phase::created || phase_ == phase::ended || handler_.is_busy() || is_committing_)
     return;
+  if (rejection_) {
+    if (writer_.is_idle())
+      on_handler_failure(*std::exchange(rejection_, {}), true);
+    return;
+  }
   if ((is_checkpoint_due_ || on_assigned_ || phase_ == phase::finishing) && take_checkpoint())
     return;
   if (phase_ == phase::finishing)
@@ -122,22 +137,10 @@ void processor::run(handler_step step) {
 }
 
 bool processor::run_timers() {
-  auto due_ms = handler_.state().timers.next_due_ms();
-  if (!due_ms)
-    return false;
-  auto wait_ms = *due_ms - handler_.state().monotonic_ms();
-  if (wait_ms <= 0) {
+  auto is_due = handler_.has_due_timer();
+  if (is_due)
     run({handler_step::kind::timers});
-  } else if (!wake_at_ms_ || *due_ms < *wake_at_ms_) {
-    wake_at_ms_ = due_ms;
-    supervision::run_after(self_, std::chrono::milliseconds{wait_ms}, [this, due_ms] {
-      if (wake_at_ms_ == due_ms)
-        wake_at_ms_.reset();
-      handler_.interrupt();
-      advance();
-    });
-  }
-  return wait_ms <= 0;
+  return is_due;
 }
 
 bool processor::run_records() {
@@ -181,9 +184,8 @@ void processor::on_step(handler_step& step) {
   }
   has_uncommitted_ |= state.outputs.size_bytes() > 0 || state.stores.has_changes() || !state.manual_commits.empty();
   needs_flush_ = has_flush_ && step.what != flush;
-  is_checkpoint_due_ |= has_flush_ && step.dead_lettered > 0; // else the next failure would repeat it
-  for (auto& [topic, sent] : state.outputs.take())
-    writer_.write(outputs_, topic, std::move(sent));
+  is_checkpoint_due_ |= step.dead_lettered > 0; // else the next failure could repeat it
+  write_outputs(step);
   history_.status->update([&](instance_status& status) {
     status.handled += step.handled - step.dead_lettered;
     status.dead_letters += step.dead_lettered;
@@ -195,6 +197,30 @@ void processor::on_step(handler_step& step) {
     finish();
   else
     advance();
+}
+
+// --- outputs ---
+
+void processor::write_outputs(const handler_step& step) {
+  auto input = step.cursor ? std::optional{step.cursor->input()} : std::nullopt;
+  // A consumer that has nowhere to put the input ends with the error instead of retrying.
+  auto retries = [this](offset origin) {
+    return !settings_.keeps_batches
+           || (origin != no_offset && !settings_.handler.calls.definition.dead_letter_topic.empty());
+  };
+  for (auto& [topic, sent] : handler_.state().outputs.take()) {
+    auto observe = [this, input, retries, origins = std::move(sent.origins)](const client::delivery& delivery,
+                                                                             const result<void>& outcome) {
+      if (auto origin = origins.at(delivery.first_id); !rejection_ && is_fault_of_record(delivery) && retries(origin))
+        rejection_ = {outcome.error().detail, origin == no_offset ? std::nullopt : input, origin.value()};
+    };
+    writer_.write(outputs_, topic, std::move(sent.records), std::move(observe));
+  }
+}
+
+result<void> processor::on_report(const client::delivery_report& report) {
+  auto written = writer_.on_report(report);
+  return rejection_ ? result<void>{} : written; // everything since the last checkpoint is repeated anyway
 }
 
 // --- checkpoints ---

@@ -50,6 +50,8 @@ public:
   void on_batch(client::handed_batch& batch);
   /// Error: the partition cannot be read any further.
   result<void> on_notice(const client::partition_notice& notice);
+  /// Error: an output cannot be written, and the handler is not to blame. Otherwise call advance().
+  result<void> on_report(const client::delivery_report& report);
   void on_step(handler_step& step);
   void committed();
   /// Ends after a last checkpoint; with `drain`, once the input received so far is handled.
@@ -76,6 +78,7 @@ private:
   bool run_records();
 
   void run(handler_step step);
+  void write_outputs(const handler_step& step);
   void note_position(const batch_cursor& cursor);
   void release_handled();
   void schedule_checkpoint();
@@ -97,11 +100,11 @@ private:
   std::optional<client::partition_set> told_partitions_; ///< empty until the handler has started
   std::function<void(const start_offsets&)> on_assigned_;
   start_offsets starts_;
-  std::optional<std::int64_t> wake_at_ms_;
   bool timers_ran_last_ = false;
 
   client::offset_map positions_;
   client::offset_map checkpointed_;
+  std::optional<handler_failure> rejection_; ///< of an output; fails the handler once nothing is in flight
   bool has_flush_ = false;
   bool needs_flush_ = false;
   bool has_uncommitted_ = false;

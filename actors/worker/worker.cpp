@@ -3,6 +3,7 @@
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/member_evictor.hpp"
+#include "actors/worker/ownership.hpp"
 #include "actors/worker/placed_actor.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/metadata/image.hpp"
@@ -135,7 +136,8 @@ private:
       evictor_.emplace(self_, settings_.node, connected_, settings_.connect(std::nullopt));
     std::vector<std::string> groups;
     for (const auto& [actor, configs] : image_->actors())
-      groups.push_back(actor);
+      if (auto definition = metadata::parse_actor(actor, configs))
+        groups.push_back(ownership_group(*definition));
     evictor_->check(std::move(groups));
   }
 

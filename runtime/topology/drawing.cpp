@@ -33,6 +33,8 @@ flow_graph graph_of(const desired_state& desired) {
   }
   for (auto& [name, actor] : desired.actors) {
     auto& note = graph["actor " + name].note = actor.type;
+    if (actor.is_queue())
+      note += ", queue, " + std::to_string(actor.instances) + (actor.instances == 1 ? " instance" : " instances");
     for (auto& [key, value] : to_configs(actor))
       if (key == "guarantee" || key == "nodes" || key == "placement")
         note += (key == "nodes" ? ", on " : ", ") + value;

@@ -94,7 +94,7 @@ private:
                 name,
                 {transition("partitions", std::to_string(existing), std::to_string(wanted))}};
     for (auto& [reader, actor] : actual_.actors)
-      if (std::count(actor.inputs.begin(), actor.inputs.end(), name) > 0 && has_state(reader) && !is_singleton(actor)) {
+      if (std::count(actor.inputs.begin(), actor.inputs.end(), name) > 0 && has_state(actor) && !is_singleton(actor)) {
         what.details.push_back("keys move to other instances of actor " + reader + ", but their state does not");
         what.discards_data = true;
       }
@@ -117,7 +117,9 @@ private:
   }
 
   /// Sizes are not known while a cluster starts, so a changelog counts even if it is empty.
-  bool has_state(const std::string& actor) const { return actual_.topics.contains(worker::changelog_topic(actor)); }
+  bool has_state(const metadata::actor_definition& actor) const {
+    return !actor.is_queue() && actual_.topics.contains(worker::changelog_topic(actor.name));
+  }
 
   void check_topics(const metadata::actor_definition& actor) {
     for (auto& [key, topic] : topics_of(actor))
@@ -169,6 +171,10 @@ private:
   }
 
   void define(metadata::actor_definition wanted, const metadata::actor_definition* existing) {
+    if (existing && existing->mode != wanted.mode)
+      return plan_.problems.push_back({"actor", wanted.name, "mode",
+                                       "actor '" + wanted.name + "' cannot change its mode",
+                                       "its offsets are in a group of another type; give the actor a new name"});
     change what{existing ? change_action::update : change_action::create, "actor", wanted.name};
     config_map before;
     if (existing) {
@@ -182,7 +188,7 @@ private:
       auto after = value.value_or(by_default);
       what.details.push_back(existing ? transition(key, value_in(before, key, by_default), after) : key + ": " + after);
     }
-    if (!changes.empty() && has_state(wanted.name)) {
+    if (!changes.empty() && has_state(wanted)) {
       auto changelog = worker::changelog_topic(wanted.name);
       auto stored = std::ssize(actual_.topics.at(changelog).partitions);
       auto instances = instances_of(wanted);

@@ -23,7 +23,9 @@ std::optional<std::int64_t> failure_tracker::failed(const handler_failure& failu
   if (now_ms - restarted_ms_ >= restart_backoff::well_after_ms)
     other_failures_ = 0;
   std::int64_t in_a_row = 0;
-  if (failure.input) {
+  if (failure.input && policy_.is_queue && failure.is_undecodable)
+    return 0;
+  if (failure.input && !policy_.is_queue) {
     auto& record = records_[*failure.input][failure.record_offset];
     in_a_row = ++record.attempts;
     record.error = shortened(failure.error);

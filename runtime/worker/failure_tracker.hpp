@@ -15,6 +15,7 @@ struct failure_policy {
   std::int64_t max_attempts = 0;  ///< of a record before it is a dead letter; 0: there are no dead letters
   std::int64_t backoff_ms = 10;
   std::int64_t backoff_max_ms = 10'000;
+  bool is_queue = false; ///< the broker counts the attempts of each record
 };
 
 struct handler_failure {
@@ -47,6 +48,8 @@ public:
   failed_records dead_letters(const client::named_partition& input) const;
   /// Forgets the records below these offsets. Until then they may be read again.
   void committed(const client::offset_map& offsets);
+  /// In a queue: a record was accepted, which ends a row of failures.
+  void succeeded() { other_failures_ = 0; }
 
 private:
   failure_policy policy_;

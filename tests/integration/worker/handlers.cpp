@@ -26,7 +26,7 @@ CAF_TEST(stores survive a power cut) {
 
 CAF_TEST(an instance fences its predecessor and ignores its open transaction) {
   shop cluster;
-  CAF_REQUIRE(cluster.admin.create_topic({.name = "a-changelog"}));
+  CAF_REQUIRE(cluster.admin.create_topic({.name = "a-changelog", .configs = {{"cleanup.policy", "compact"}}}));
   const auto& access = cluster.client().access();
   auto old =
       client::spawn_transactional_producer(access.system(), access, {.topic_per_message = true}, {"a-0"}).value();
@@ -39,6 +39,47 @@ CAF_TEST(an instance fences its predecessor and ignores its open transaction) {
   CAF_CHECK(client::ask<client::transaction_result>(access, old, client::commit_transaction{}).value().is_fatal);
   CAF_CHECK_EQUAL(cluster.contents("out"), lines{"x=1"});
   caf::anon_send_exit(old, caf::exit_reason::user_shutdown);
+}
+
+CAF_TEST(an actor waits until its changelog is compacted) {
+  shop cluster;
+  CAF_REQUIRE(cluster.admin.create_topic({.name = "a-changelog", .configs = {{"cleanup.policy", "compact,delete"}}}));
+  cluster.write("in", {{"x", ""}});
+  cluster.place();
+  CAF_REQUIRE(cluster.reports("topic 'a-changelog' has cleanup.policy=compact,delete"));
+  CAF_CHECK(cluster.contents("out").empty());
+  CAF_REQUIRE(cluster.admin.alter_configs({.name = "a-changelog"}, {{"cleanup.policy", "compact"}}));
+  CAF_CHECK(cluster.commits(1));
+}
+
+CAF_TEST(an input whose output is always rejected becomes a dead letter) {
+  auto forward = [](const message& input, context& context) {
+    auto key = input.value() == "keyless" ? std::nullopt : std::optional{input.key()};
+    context.send("out", {.key = key, .value = std::string(input.value() == "huge" ? 2'000 : 0, 'x')});
+  };
+  for (const std::string way : {"at-least-once", "exactly-once", "consumer"}) {
+    shop cluster{{forward}};
+    CAF_REQUIRE(
+        cluster.admin.alter_configs({.name = "out"}, {{"cleanup.policy", "compact"}, {"max.message.bytes", "1000"}}));
+    cluster.write("in", {{"1", ""}, {"2", "keyless"}, {"3", ""}, {"4", "huge"}, {"5", ""}});
+    if (way == "exactly-once")
+      cluster.actor.guarantee = actor_guarantee::exactly_once;
+    if (way == "consumer")
+      CAF_CHECK(cluster.client()
+                    .consume({.group = "a", .topics = {"in"}, .until_end = true, .dead_letter_topic = "dead"}, forward)
+                    .wait(1min));
+    else
+      cluster.place([](auto& actor) { actor.dead_letter_topic = "dead"; });
+    CAF_REQUIRE(cluster.commits(5));
+    auto written = [&](const std::string& topic) {
+      auto all = cluster.contents(topic);
+      std::ranges::sort(all);
+      return lines(all.begin(), way == "exactly-once" ? all.end() : std::unique(all.begin(), all.end()));
+    };
+    CAF_CHECK_EQUAL(written("out"), (lines{"1=", "3=", "5="}));
+    CAF_CHECK_EQUAL(written("dead"), (lines{"2=keyless", "4=huge"}));
+    CAF_CHECK(cluster.records("dead").at(0).header("troupe.error")->starts_with("cannot write to topic 'out'"));
+  }
 }
 
 CAF_TEST(an input is not committed until its output is written) {

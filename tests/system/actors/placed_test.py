@@ -1,4 +1,4 @@
-"""Actors in real processes. With TROUPE_PEER=kafka, the case `jobs` runs against Apache Kafka."""
+"""Actors in real processes. With TROUPE_PEER=kafka, the cases `jobs` and `queue_workers` run against Apache Kafka."""
 import collections
 import itertools
 import pathlib
@@ -113,6 +113,21 @@ def jobs():
             if run == 1:
                 job.kill()
         stop(job)
+
+
+@cases.case
+def queue_workers():
+    """The record of a killed process is delivered again long before its lock expires."""
+    settings = {"group_share_record_lock_duration_ms": 600_000, "group_share_max_record_lock_duration_ms": 600_000}
+    with node.broker(process.workdir("queue"), settings=settings) as broker:
+        kcat, command = ["kcat", "-b", broker.address, "-t"], [UNRULY, "work", broker.address]
+        broker.create_topic("out")
+        process.run([*kcat, broker.create_topic("in"), "-P"], input=b"crash\nthrow\nplain\n")
+        check_equal(process.launch(command, broker.folder / "first.log").wait(60), -signal.SIGKILL, "the first worker's end")
+        second = process.launch(command, broker.folder / "second.log")
+        process.wait_until(lambda: sorted(process.run([*kcat, "out", "-Ceq", "-K="]).stdout.split()) == [b"crash=2", b"plain=1", b"throw=3"],
+                           60, "each record once", 0.2)
+        stop(second)
 
 
 report.main(cases)

@@ -30,10 +30,23 @@ struct ticker {
   }
 };
 
+/// A queue worker that sends each delivery count. The first delivery of "crash" kills its process.
+void fragile_worker(const troupe::message& input, troupe::context& context) {
+  if (input.value() == "crash" && input.delivery_count() == 1)
+    std::raise(SIGKILL);
+  if (input.value() == "throw" && input.delivery_count() < 3)
+    throw std::runtime_error{"not yet"};
+  context.send("out", input.value(), input.delivery_count());
+}
+
 int main(int argc, char** argv) {
   const std::string_view command = argc == 3 ? argv[1] : "";
   if (command == "tick")
     return troupe::exit_status(troupe::cluster{argv[2]}.consume({.topics = {"dead"}}, ticker{}).run_until_signal());
+  if (command == "work")
+    return troupe::exit_status(troupe::cluster{argv[2]}
+                                   .work({.group = "workers", .topics = {"in"}, .max_attempts = 4}, fragile_worker)
+                                   .run_until_signal());
   if (command != "job")
     return troupe::application{}.add<unruly_counter>("unruly").run(argc, argv);
   const troupe::actor_definition counter{
