@@ -3,6 +3,7 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/interruption.hpp"
 #include "cli/common/progress.hpp"
+#include "cli/consume/queue_reader.hpp"
 #include "cli/consume/record_format.hpp"
 #include "cli/consume/record_reader.hpp"
 
@@ -18,22 +19,26 @@ struct consume_arguments {
   connection_arguments connection;
   read_options consuming;
   bool is_regex = false;
-  std::string from = "end";
+  std::optional<std::string> from;
   std::optional<std::string> until;
   bool until_end = false;
   std::uint64_t count = UINT64_MAX;
   std::string format = "%s\\n";
   bool is_json = false;
   bool shows_progress = false;
+  bool is_queue = false;
+  client::acknowledge_type verdict = client::acknowledge_type::accept;
 };
 
 result<read_options> to_read_options(const consume_arguments& arguments) {
   auto options = arguments.consuming;
-  auto from = parse_start(arguments.from);
+  auto from = parse_start(arguments.from.value_or("end"));
   auto until = from ? parse_start(arguments.until.value_or("end")) : from;
   if (!until)
     return fail(std::move(until));
   options.from = *from;
+  if (arguments.is_queue && !options.group)
+    options.group = "console-share-consumer"; // as in Kafka's tool
   if (arguments.until)
     options.until.push_back(*until);
   if (arguments.until_end)
@@ -66,26 +71,43 @@ struct record_printer {
   std::ostream& out;
   std::uint64_t printed = 0;
   std::uint64_t size_bytes = 0;
+  std::string text{};
 
   bool wants_more() const { return out && printed < arguments.count; }
 
+  std::string summary() const {
+    return with_commas(printed) + " records, " + bytes_for_people(static_cast<double>(size_bytes));
+  }
+
+  void print(const client::record_batch& batch, const client::received_record& record) {
+    shown_record shown{batch.topic(), batch.partition(), record.offset,   record.timestamp,
+                       record.key,    record.value,      record.headers()};
+    text.clear();
+    if (arguments.is_json)
+      append_json(shown, text);
+    else
+      format.append(shown, text);
+    out << text;
+    ++printed;
+  }
+
+  std::size_t operator()(const std::vector<client::acquired_record>& records) {
+    std::size_t count = 0;
+    for (; count < records.size() && wants_more(); ++count) {
+      print(records[count].batch, *records[count].record);
+      size_bytes += text.size();
+    }
+    return out.flush() ? count : 0;
+  }
+
   offset operator()(const client::record_batch& batch, offset end) {
     auto next = batch.next_offset();
-    std::string text;
     for (const auto& record : batch) {
       if (record.offset >= end || !wants_more()) {
         next = record.offset;
         break;
       }
-      shown_record shown{batch.topic(), batch.partition(), record.offset,   record.timestamp,
-                         record.key,    record.value,      record.headers()};
-      text.clear();
-      if (arguments.is_json)
-        append_json(shown, text);
-      else
-        format.append(shown, text);
-      out << text;
-      ++printed;
+      print(batch, record);
     }
     size_bytes += batch.size_bytes();
     return out.flush() ? next : batch.first_offset();
@@ -103,13 +125,21 @@ int run_consume(const consume_arguments& arguments, const streams& to, admin_cli
   if (options->group)
     interrupted.emplace();
   record_printer printer{arguments, *format, to.out};
-  record_reader reader{client, *options, std::ref(printer), [&](const std::string& warning) { report(to, warning); }};
+  auto warn = [&](const std::string& warning) { report(to, warning); };
   progress shown{to.err, arguments.shows_progress};
+  if (arguments.is_queue) {
+    auto wanted = [&] {
+      shown.show([&] { return printer.summary(); });
+      return printer.wants_more() && !interrupted->has_come() ? arguments.count - printer.printed : 0;
+    };
+    auto read =
+        read_queue(client, {*options, arguments.from.has_value(), arguments.verdict, wanted, std::ref(printer), warn});
+    return !read ? report(to, read.error()) : to.out ? exit_done : exit_failed;
+  }
+  record_reader reader{client, *options, std::ref(printer), warn};
   while (reader.has_more() && printer.wants_more() && !(interrupted && interrupted->has_come())) {
     reader.poll();
-    shown.show([&] {
-      return with_commas(printer.printed) + " records, " + bytes_for_people(static_cast<double>(printer.size_bytes));
-    });
+    shown.show([&] { return printer.summary(); });
   }
   if (auto closed = reader.close(); !closed)
     return report(to, closed.error());
@@ -148,6 +178,20 @@ void add_range_options(CLI::App& consume, consume_arguments& arguments) {
       ->type_name("LEVEL");
 }
 
+void add_queue_options(CLI::App& consume, consume_arguments& arguments) {
+  using type = client::acknowledge_type;
+  static const std::map<std::string, type> verdicts{
+      {"accept", type::accept}, {"release", type::release}, {"reject", type::reject}};
+  auto* queue =
+      consume.add_flag("--queue", arguments.is_queue,
+                       "Make --group a share group, in which each record goes to one member [console-share-consumer]");
+  for (const auto* other : {"--partition", "--until", "--isolation"})
+    queue->excludes(other);
+  add_choice(consume, "--acknowledge", arguments.verdict, verdicts, "What to do with each printed record [accept]")
+      ->needs(queue)
+      ->type_name("TYPE");
+}
+
 } // namespace
 
 void add_consume_command(CLI::App& app, invocation& chosen) {
@@ -166,6 +210,7 @@ void add_consume_command(CLI::App& app, invocation& chosen) {
                     ->type_name("NAME");
   add_partition_filter(*consume.app, arguments->consuming.partitions)->excludes(group);
   add_range_options(*consume.app, *arguments);
+  add_queue_options(*consume.app, *arguments);
   consume
       ->add_option("-f,--format", arguments->format,
                    "%t topic, %p partition, %o offset, %T timestamp, %k key, %K its size, %s value, %S its "

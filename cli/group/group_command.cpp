@@ -15,8 +15,8 @@ namespace {
 void add_reset(CLI::App& group, invocation& chosen) {
   auto reset = add_listing_command(
       group, chosen, "reset-offsets",
-      "Reset the committed offsets of consumer groups, for the given topics or all topics with committed\n"
-      "offsets. The groups must have no active members.",
+      "Reset the committed offsets of consumer groups or the start offsets of share groups, for the given\n"
+      "topics or all topics with offsets. The groups must have no active members.",
       "  troupe group reset-offsets billing --topic orders --to @2026-01-31T12:00:00Z --dry-run\n", reset_offsets);
   reset->add_option("GROUP", reset.arguments->groups, "Names of groups")->required();
   reset
@@ -30,6 +30,40 @@ void add_reset(CLI::App& group, invocation& chosen) {
       ->allow_extra_args(false);
   add_partition_filter(*reset.app, reset.arguments->only_partitions);
   reset->add_flag("--dry-run", reset.arguments->only_shows, "Show the new offsets without committing them");
+  reset->add_flag("--queue", reset.arguments->is_queue, "Create a missing group as a share group");
+}
+
+void add_group_changes(CLI::App& group, invocation& chosen) {
+  auto forget = add_listing_command(group, chosen, "delete-offsets", "Delete a group's offsets for some topics.",
+                                    "  troupe group delete-offsets billing --topic orders\n", delete_offsets);
+  auto config =
+      add_listing_command(group, chosen, "config", "Show or change the configs of a group, which need not exist yet.",
+                          "  troupe group config workers --config share.delivery.backoff.ms=5s\n", configure_group);
+  for (const auto& added : {forget, config})
+    added
+        ->add_option_function<std::string>(
+            "GROUP", [into = added.arguments](const std::string& name) { into->groups = {name}; },
+            "The name of the group")
+        ->required();
+  auto repeated = [](const auto& to, const char* flags, auto& values, const std::string& text, const char* type) {
+    return to->add_option(flags, values, text + "; may be repeated")->type_name(type)->allow_extra_args(false);
+  };
+  repeated(forget, "-t,--topic", forget.arguments->topics, "A topic", "TOPIC")->required();
+  repeated(config, "-c,--config", config.arguments->settings, "Set a config", "NAME=VALUE");
+  repeated(config, "--reset", config.arguments->resets, "Remove an override", "NAME");
+}
+
+result<void> delete_committed(admin_client& client, const std::string& group, const std::vector<std::string>& topics) {
+  return client.committed_offsets(group).and_then([&](const admin_client::topic_offsets& committed) -> result<void> {
+    admin_client::partitions_by_topic partitions;
+    for (const auto& topic : topics) {
+      if (!committed.contains(topic))
+        return fail(errc::not_found, "group '" + group + "' has no offsets for topic '" + topic + "'");
+      for (const auto& [partition, next] : committed.at(topic))
+        partitions[topic].push_back(partition);
+    }
+    return client.delete_offsets(group, partitions);
+  });
 }
 
 } // namespace
@@ -42,7 +76,10 @@ int show_groups(const group_arguments& arguments, const streams& to, admin_clien
     return summarize_groups(*groups, to, client);
   for (auto& group : *groups)
     if (arguments.is_json)
-      to.out << to_line({{"group", group.name}, {"state", group.state}, {"protocol_type", group.protocol_type}});
+      to.out << to_line({{"group", group.name},
+                         {"state", group.state},
+                         {"protocol_type", group.protocol_type},
+                         {"type", group.type}});
     else
       to.out << printable(group.name) << '\n';
   return exit_done;
@@ -51,7 +88,8 @@ int show_groups(const group_arguments& arguments, const streams& to, admin_clien
 int delete_groups(const group_arguments& arguments, const streams& to, admin_client& client) {
   int code = exit_done;
   for (auto& group : arguments.groups) {
-    auto deleted = arguments.only_shows ? check_without_members(client, group) : client.delete_group(group);
+    auto deleted = arguments.only_shows ? check_without_members(client, group).map([](const auto&) {})
+                                        : client.delete_group(group);
     if (!deleted)
       code = exit_failed;
     if (arguments.is_json) {
@@ -68,24 +106,38 @@ int delete_groups(const group_arguments& arguments, const streams& to, admin_cli
   return code;
 }
 
+int delete_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
+  const auto& group = arguments.groups.front();
+  auto deleted = client.describe_group(group).and_then([&](const admin_client::group_info& found) {
+    return found.is_share() ? client.delete_share_offsets(group, arguments.topics)
+                            : delete_committed(client, group, arguments.topics);
+  });
+  if (!deleted)
+    return report(to, deleted.error());
+  for (const auto& topic : arguments.topics)
+    to.out << (arguments.is_json ? to_line({{"group", group}, {"topic", topic}, {"ok", true}})
+                                 : "deleted the offsets for topic '" + topic + "'\n");
+  return exit_done;
+}
+
 void add_group_commands(CLI::App& app, invocation& chosen) {
-  auto* group = add_command(app, "group", "List, describe and delete consumer groups, and reset their offsets.",
+  auto* group = add_command(app, "group", "Manage consumer groups and share groups, their offsets and configs.",
                             "  troupe group describe billing\n");
   group->require_subcommand(1);
-  auto list = add_listing_command(*group, chosen, "list", "List the consumer groups of all nodes.",
+  auto list = add_listing_command(*group, chosen, "list", "List the groups of every type.",
                                   "  troupe group list --json\n", show_groups);
-  list->add_flag("-l,--detailed", list.arguments->is_detailed, "Also show state, members and total lag")
+  list->add_flag("-l,--detailed", list.arguments->is_detailed, "Also show state, members, total lag and type")
       ->excludes("--json");
   auto describe = add_listing_command(
       *group, chosen, "describe",
       "Show the members, committed offsets and lag of the given groups, or of all groups. LAG is the\n"
-      "partition's end offset minus the committed offset.",
+      "partition's end offset minus the committed offset, or in a share group its unfinished records.",
       "  troupe group describe billing\n", describe_groups);
   describe->add_option("GROUP", describe.arguments->groups, "Names of groups");
   add_reset(*group, chosen);
-  auto remove =
-      add_listing_command(*group, chosen, "delete", "Delete empty consumer groups and their committed offsets.",
-                          "  troupe group delete billing\n", delete_groups);
+  add_group_changes(*group, chosen);
+  auto remove = add_listing_command(*group, chosen, "delete", "Delete empty groups and their offsets.",
+                                    "  troupe group delete billing\n", delete_groups);
   remove->add_option("GROUP", remove.arguments->groups, "Names of the groups")->required();
   remove->add_flag("--dry-run", remove.arguments->only_shows, "Check the groups, but delete nothing");
 }

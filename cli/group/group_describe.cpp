@@ -20,9 +20,12 @@ struct group_row {
   partition_id partition{-1};
   offset committed = no_offset;
   offset end = no_offset; // not known where the topic is gone
-  const group_member* reader = nullptr;
+  std::vector<const group_member*> readers{};
+  std::optional<std::int64_t> share_lag{}; // set in a share group, where `committed` is the start offset; -1: unknown
 
   std::optional<std::int64_t> lag() const {
+    if (share_lag)
+      return *share_lag < 0 ? std::nullopt : share_lag;
     return committed == no_offset || end == no_offset ? std::nullopt
                                                       : std::optional{std::max<std::int64_t>(end - committed, 0)};
   }
@@ -54,25 +57,29 @@ result<group_picture> look_at(admin_client& client, const std::string& name) {
   auto group = client.describe_group(name);
   if (!group)
     return fail(std::move(group));
-  auto committed = client.committed_offsets(name);
-  if (!committed)
-    return fail(std::move(committed));
+  auto committed = group->is_share() ? admin_client::topic_offsets{} : client.committed_offsets(name);
+  auto shared = group->is_share() ? client.share_offsets(name) : admin_client::share_positions{};
+  if (!committed || !shared)
+    return tl::unexpected{committed ? shared.error() : committed.error()};
   group_picture seen{std::move(*group), {}};
   std::map<std::pair<std::string, partition_id>, group_row> by_partition;
   for (auto& [topic, offsets] : *committed)
     for (auto& [partition, at] : offsets)
-      by_partition[{topic, partition}] = {topic, partition, at, no_offset, nullptr};
+      by_partition[{topic, partition}] = {topic, partition, at};
+  for (auto& [topic, positions] : *shared)
+    for (auto& [partition, at] : positions)
+      by_partition[{topic, partition}] = {topic, partition, at.start, no_offset, {}, at.lag};
   std::vector<group_row> idle;
   for (auto& member : seen.group.members) {
     const auto& assigned = member.assignment;
     if (assigned.empty())
-      idle.push_back({{}, partition_id{-1}, no_offset, no_offset, &member});
+      idle.push_back({{}, partition_id{-1}, no_offset, no_offset, {&member}});
     for (auto& [topic, partitions] : assigned)
       for (auto partition : partitions) {
         auto& row = by_partition[{topic, partition}];
         row.topic = topic;
         row.partition = partition;
-        row.reader = &member;
+        row.readers.push_back(&member);
       }
   }
   for (auto& [where, row] : by_partition)
@@ -89,15 +96,18 @@ std::string to_text(const group_picture& seen) {
   auto text = about.name + "  " + about.state + "  members " + std::to_string(about.members.size());
   if (!about.assignor.empty())
     text += "  assignor " + about.assignor;
-  text = printable(text) + "  coordinator " + std::to_string(seen.group.coordinator) + '\n';
+  text = printable(text) + "  coordinator " + std::to_string(seen.group.coordinator) + "  type " + about.type + '\n';
   text_table table;
-  table.row({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER", "HOST", "CLIENT"});
+  table.row({"TOPIC", "PARTITION", about.is_share() ? "START" : "COMMITTED", "END", "LAG", "MEMBER", "HOST", "CLIENT"});
   for (auto& row : seen.rows) {
     auto lag = row.lag();
+    const auto* reader = row.readers.empty() ? nullptr : row.readers.front();
     table.row({row.topic.empty() ? "-" : row.topic, row.topic.empty() ? "-" : std::to_string(row.partition.value()),
                number_or_dash(row.committed), number_or_dash(row.end), lag ? std::to_string(*lag) : "-",
-               row.reader ? row.reader->member_id : "-", row.reader ? row.reader->host : "-",
-               row.reader ? row.reader->client_id : "-"});
+               reader ? reader->member_id : "-", reader ? reader->host : "-", reader ? reader->client_id : "-"});
+    for (const auto* other : row.readers)
+      if (other != reader)
+        table.row({"", "", "", "", "", other->member_id, other->host, other->client_id});
   }
   return seen.rows.empty() ? text : text + table.str("  ");
 }
@@ -105,13 +115,16 @@ std::string to_text(const group_picture& seen) {
 json row_as_json(const group_row& row) {
   json line{{"topic", row.topic}, {"partition", row.partition.value()}};
   if (row.committed != no_offset)
-    line["committed_offset"] = row.committed.value();
+    line[row.share_lag ? "start_offset" : "committed_offset"] = row.committed.value();
   if (row.end != no_offset)
     line["end_offset"] = row.end.value();
   if (auto lag = row.lag())
     line["lag"] = *lag;
-  if (row.reader)
-    line["member"] = row.reader->member_id;
+  for (const auto* reader : row.readers)
+    if (row.share_lag)
+      line["members"].push_back(reader->member_id);
+    else
+      line["member"] = reader->member_id;
   return line;
 }
 
@@ -130,7 +143,8 @@ json group_as_json(const group_picture& seen) {
           {"protocol", seen.group.assignor},
           {"coordinator", seen.group.coordinator},
           {"members", json_array(seen.group.members, member_as_json)},
-          {"partitions", json_array(rows, row_as_json)}};
+          {"partitions", json_array(rows, row_as_json)},
+          {"type", seen.group.type}};
 }
 
 } // namespace
@@ -138,7 +152,7 @@ json group_as_json(const group_picture& seen) {
 int summarize_groups(const std::vector<admin_client::group_listing>& groups, const streams& to, admin_client& client) {
   int code = exit_done;
   text_table table;
-  table.row({"GROUP", "STATE", "MEMBERS", "LAG", "COORDINATOR"});
+  table.row({"GROUP", "STATE", "MEMBERS", "LAG", "COORDINATOR", "TYPE"});
   for (const auto& group : groups) {
     auto seen = look_at(client, group.name);
     if (!seen) {
@@ -149,7 +163,7 @@ int summarize_groups(const std::vector<admin_client::group_listing>& groups, con
     for (const auto& row : seen->rows)
       lag += row.lag().value_or(0);
     table.row({group.name, seen->group.state, std::to_string(seen->group.members.size()), std::to_string(lag),
-               std::to_string(seen->group.coordinator)});
+               std::to_string(seen->group.coordinator), seen->group.type});
   }
   to.out << table.str();
   return code;

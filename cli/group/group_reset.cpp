@@ -77,18 +77,33 @@ void show(const group_arguments& arguments, const streams& to, const std::string
     to.out << table.str();
 }
 
+result<admin_client::topic_offsets> start_offsets(admin_client& client, const std::string& group) {
+  return client.share_offsets(group).map([](const admin_client::share_positions& positions) {
+    admin_client::topic_offsets starts;
+    for (const auto& [topic, partitions] : positions)
+      for (const auto& [partition, position] : partitions)
+        starts[topic][partition] = position.start;
+    return starts;
+  });
+}
+
 int reset_group(const group_arguments& arguments, const std::string& group, const start_point& where, const streams& to,
                 admin_client& client) {
-  if (auto free = check_without_members(client, group); !free && free.error() != errc::not_found)
-    return report(to, free.error());
-  auto committed = client.committed_offsets(group);
+  auto found = check_without_members(client, group);
+  if (!found && found.error() != errc::not_found)
+    return report(to, found.error());
+  auto is_share = found ? found->is_share() : arguments.is_queue;
+  if (arguments.is_queue && !is_share)
+    return report(to, "group '" + group + "' is not a share group: leave out --queue");
+  auto committed = is_share ? start_offsets(client, group) : client.committed_offsets(group);
   if (!committed)
     return report(to, committed.error());
   auto chosen = choose_offsets(client, arguments, *committed, where);
   if (!chosen)
     return report(to, chosen.error());
   if (!arguments.only_shows)
-    if (auto done = client.commit_offsets(group, *chosen); !done)
+    if (auto done = is_share ? client.alter_share_offsets(group, *chosen) : client.commit_offsets(group, *chosen);
+        !done)
       return report(to, done.error());
   show(arguments, to, group, *committed, *chosen);
   return exit_done;
@@ -96,14 +111,14 @@ int reset_group(const group_arguments& arguments, const std::string& group, cons
 
 } // namespace
 
-result<void> check_without_members(admin_client& client, const std::string& group) {
+result<admin_client::group_info> check_without_members(admin_client& client, const std::string& group) {
   auto found = client.describe_group(group);
   if (!found)
     return fail(std::move(found));
   if (auto count = found->members.size(); count > 0)
     return fail(errc::group_not_empty, "group '" + group + "' has " + std::to_string(count) + " member"
                                            + (count == 1 ? ": stop it first" : "s: stop them first"));
-  return {};
+  return found;
 }
 
 int reset_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {

@@ -75,7 +75,7 @@ def deletions_can_be_rehearsed(broker):
     for line in ("delete kept __consumer_offsets", "delete-records __consumer_offsets --before=end"):
         check("--force" in refused(broker, "topic", *line.split()), line)
     check_equal(troupe(broker, "consume", "kept", "-o", 0, "-e"), "a\nb\nc\n", "records")
-    check_equal(troupe(broker, "group", "list", "-l").splitlines()[1].split(), ["g", "Empty", "0", "2", "1"], "the group")
+    check_equal(troupe(broker, "group", "list", "-l").splitlines()[1].split(), ["g", "Empty", "0", "2", "1", "classic"], "the group")
 
 
 @cases.case

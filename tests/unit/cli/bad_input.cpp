@@ -56,6 +56,8 @@ const words no_acks{"", "2", "-2", "some"};
 
 const refusals client_refusals[] = {
     {{"consume", "x"}, "--until", {"yesterday", "@-soon"}},
+    {{"consume", "x", "--queue"}, "--acknowledge", {"", "renew"}},
+    {{"group", "config", "x"}, "--config", no_setting},
     {{"consume", "x"}, "--isolation", {"", "serializable"}},
     {{"produce", "x"}, "--input-format", {"", "xml"}},
     {{"topic", "list"}, "--command-config", {"/nonexistent.properties"}},
@@ -178,6 +180,8 @@ const std::vector<refusals>& free_options() {
       {{"config", "check"}, "--overlay", {}},
       {{"topic", "alter"}, "--reset", {}},
       {{"group", "reset-offsets"}, "--topic", {}},
+      {{"group", "delete-offsets"}, "--topic", {}},
+      {{"group", "config"}, "--reset", {}},
       {{"cluster", "config"}, "--reset", {}},
       {{"transaction"}, "--topic", {}},
       {{"consume"}, "--group", {}},
