@@ -195,13 +195,14 @@ private:
   }
 
   /// What follows a compacted segment. Of those that begin within it the ones that it was made from end there, too; one
-  /// that goes further was begun when the journal had taken the place of its end.
+  /// that goes further was begun when the journal had taken the place of its end. That cannot be a compacted one,
+  /// because compaction starts at the first segment: such a file is an input whose discarded end is still on disk.
   result<segment_name> find_next(segment_name compacted, const std::vector<segment_name>& names) {
     auto end = end_of(compacted);
     if (!end)
       return fail(std::move(end));
     for (auto& name : names) {
-      if (name.base <= compacted.base || name.base >= *end)
+      if (name.base <= compacted.base || name.base >= *end || name.revision > 0)
         continue;
       auto other = end_of(name);
       if (!other)
