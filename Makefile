@@ -95,6 +95,8 @@ simulate: ## simulate one cluster per seed in SEEDS, injecting faults for VIRTUA
 	@build/release/tests/simulation/cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
 	@build/release/tests/simulation/cluster/simulation-cluster --transactions --seeds $(SEEDS) -j $(JOBS)
 	@build/release/tests/simulation/cluster/simulation-cluster --queues --seeds $(SEEDS) -j $(JOBS)
+	@build/release/tests/simulation/cluster/simulation-cluster --memory 30000 --seeds $(SEEDS) --seconds 30 -j $(JOBS)
+	@build/release/tests/simulation/cluster/simulation-cluster --brokers 30 --seeds $(SEEDS) --seconds 20 --timeout 500 -j $(JOBS)
 
 FUZZ_SECONDS ?= 30
 fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each

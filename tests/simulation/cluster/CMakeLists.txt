@@ -14,7 +14,10 @@ foreach(target simulation-cluster simulation-cluster-checkers)
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
 add_test(NAME simulation_cluster/seeds COMMAND simulation-cluster --seeds 1-100 --seconds 60)
+add_test(NAME simulation_cluster/thirty-brokers COMMAND simulation-cluster --brokers 30 --seeds 1-2 --seconds 15 --timeout 500)
+add_test(NAME simulation_cluster/little-memory COMMAND simulation-cluster --memory 30000 --seeds 1-10 --seconds 20)
 add_test(NAME simulation_cluster/same-seed-same-run COMMAND simulation-cluster --seeds 1-5 --twice)
 add_test(NAME simulation_cluster/mutants-apply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mutants.sh --check)
 set_tests_properties(simulation_cluster/seeds simulation_cluster/same-seed-same-run simulation_cluster/mutants-apply
+  simulation_cluster/thirty-brokers simulation_cluster/little-memory
   PROPERTIES LABELS actors TIMEOUT 600)

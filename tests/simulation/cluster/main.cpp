@@ -28,12 +28,25 @@ int main(int argc, char** argv) {
   line.app()
       .add_flag("--queues", queues, "a share group with a dead-letter topic")
       ->excludes("--standalone", "--transactions");
+  int brokers = 0;
+  line.app()
+      .add_option("--brokers", brokers, "that many brokers instead of one to five")
+      ->check(CLI::Range(3, 100))
+      ->excludes("--standalone", "--transactions", "--queues");
+  std::int64_t memory_bytes = 0;
+  line.app()
+      .add_option("--memory", memory_bytes, "each node's memory budget in bytes; 30000 causes constant back-pressure")
+      ->check(CLI::Range(std::int64_t{1'000}, INT64_MAX));
   return line.run(argc, argv, [&](std::uint64_t seed, bool verbose) {
     auto draw = standalone     ? cluster::draw_standalone_plan
                 : transactions ? cluster::draw_transaction_plan
                 : queues       ? cluster::draw_queue_plan
                                : cluster::draw_plan;
-    auto done = cluster::world{draw(seed, fault_time_s * 1'000), verbose, verbose && messages}.run();
+    auto fault_time_ms = fault_time_s * 1'000;
+    auto drawn = brokers > 0 ? cluster::draw_large_plan(seed, fault_time_ms, brokers) : draw(seed, fault_time_ms);
+    for (auto& node : drawn.nodes)
+      node.memory_bytes = memory_bytes;
+    auto done = cluster::world{drawn, verbose, verbose && messages}.run();
     return seed_result{done.what, done.why, done.trace,
                        fmt::format("{} jobs, {} messages, {} records, {} lives, {} virtual seconds", done.jobs,
                                    done.messages, done.records, done.lives, done.virtual_ms / 1'000)};

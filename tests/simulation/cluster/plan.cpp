@@ -57,12 +57,12 @@ int draw_brokers(random_source& random) {
 int draw_controllers(int brokers, bool apart, random_source& random) {
   if (random.one_in(8) || (!apart && brokers < 3))
     return 1;
-  return !apart && brokers == 5 && random.one_in(2) ? 5 : 3;
+  return !apart && brokers >= 5 && random.one_in(2) ? 5 : 3;
 }
 
-void draw_nodes(plan& drawn, random_source& random) {
+void draw_nodes(plan& drawn, random_source& random, std::optional<int> brokers_wanted) {
   auto base = draw_node(drawn, random);
-  auto brokers = draw_brokers(random);
+  auto brokers = brokers_wanted ? *brokers_wanted : draw_brokers(random);
   auto apart = random.one_in(5);
   auto controllers = draw_controllers(brokers, apart, random);
   auto add = [&](int id, const char* roles) {
@@ -225,12 +225,12 @@ plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
 
 std::string rack_name(int number) { return "rack-" + std::to_string(number); }
 
-plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
+static plan draw_cluster_plan(std::uint64_t seed, std::int64_t fault_time_ms, std::optional<int> brokers) {
   random_source random{seed};
   plan drawn;
   drawn.seed = seed;
   drawn.fault_time_ms = fault_time_ms / 2 + between(random, 0, fault_time_ms);
-  draw_nodes(drawn, random);
+  draw_nodes(drawn, random, brokers);
   draw_topics(drawn, random);
   drawn.slow_links = random.one_in(2);
   drawn.slow_nodes = random.one_in(2);
@@ -243,6 +243,14 @@ plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
   draw_removal(drawn, random);
   draw_compaction(drawn, random);
   draw_disks(drawn, random);
+  return drawn;
+}
+
+plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms) { return draw_cluster_plan(seed, fault_time_ms, {}); }
+
+plan draw_large_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers) {
+  auto drawn = draw_cluster_plan(seed, fault_time_ms, brokers);
+  drawn.topics.push_back({"wide", brokers, 3, 2});
   return drawn;
 }
 

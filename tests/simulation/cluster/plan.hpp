@@ -75,6 +75,8 @@ constexpr int racks_count = 2;
 std::string rack_name(int number);
 
 plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+/// With that many brokers, at most 100, and a topic that has replicas on all of them.
+plan draw_large_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers);
 plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms);
 
 } // namespace troupe::simulation::cluster

@@ -13,6 +13,7 @@ import crash
 import damage
 import failing_disk
 import failover
+import memory
 import quorum
 import startup
 import whole_cluster
@@ -27,7 +28,7 @@ def main():
     options = parser.parse_args()
     rows = []
     clusters = (failover, whole_cluster, certificates, quorum)
-    for module in (startup, bad_input, damage, failing_disk, crash, *clusters):
+    for module in (startup, bad_input, damage, failing_disk, memory, crash, *clusters):
         cases = module.cases
         given = [vars(options)] if module in (crash, *clusters) else []
         chosen = [w for w in options.only if any(w in c.__name__ for c in cases.cases) or w == cases.title]

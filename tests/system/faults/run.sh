@@ -9,4 +9,5 @@ build=${TROUPE_BUILD:-build/release}
 [ -x "$build/tests/system/faults/faults-writer" ] || { echo "faults: $build is not built: run make build" >&2; exit 2; }
 command -v kcat > /dev/null || { echo "faults: kcat is missing: apt-get install kcat" >&2; exit 2; }
 export TROUPE_FAULTS_PROGRAMS="$PWD/$build/tests/system/faults" TROUPE_BIN="${TROUPE_BIN:-$PWD/$build/troupe}"
+export TROUPE_COMPARE_PROGRAMS="$PWD/$build/tests/bench"
 exec python3 tests/system/faults/faults.py "$@"

@@ -83,6 +83,7 @@ struct stored_partition : segment_disk, partition_workshop {
   std::string served(std::int64_t from, std::uint32_t max_bytes = 1 << 20) {
     fetch_request request{{}, offset{from}, no_leader_epoch, max_bytes, true, 1, client};
     request.is_memory_tight = [this] { return is_tight; };
+    request.response_room = [this] { return room_bytes; };
     box.fetched.clear();
     caf::anon_send(one, request);
     run();
@@ -98,6 +99,7 @@ struct stored_partition : segment_disk, partition_workshop {
   topic_partition which{topic_id{{1}}, partition_id{0}};
   offset end{0};
   bool is_tight = false;
+  std::size_t room_bytes = SIZE_MAX;
 };
 
 } // namespace
@@ -114,6 +116,17 @@ CAF_TEST(empty batches are left out and do not count against the size limit) {
     CAF_CHECK_EQUAL(served(2, max_bytes), "5 ");
     CAF_CHECK_EQUAL(served(8, max_bytes), "10 ");
   }
+}
+
+CAF_TEST(no more is loaded than responses have room for) {
+  plant({"111"});
+  recover();
+  room_bytes = 1;
+  CAF_CHECK_EQUAL(served(0), "0 ");
+  CAF_CHECK_LESS(box.fetched[0].batches.at(0).retained_bytes(), 1'000u);
+  room_bytes = 0;
+  CAF_CHECK_EQUAL(served(0), "");
+  CAF_CHECK(!box.fetched[0].has_more);
 }
 
 CAF_TEST(one fetch crosses any number of empty segments and continues in memory) {

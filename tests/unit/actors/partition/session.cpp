@@ -5,6 +5,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/metadata.hpp"
+#include "runtime/wire/produce.hpp"
 
 using namespace troupe;
 
@@ -38,6 +39,26 @@ struct fixture : test_coordinator_fixture<> {
     wire::append_request({wire::api_key::api_versions, version, correlation_id, "test"}, wire::api_versions_request{},
                          out);
     return {out.begin(), out.end()};
+  }
+
+  /// Likewise, because it has no partitions.
+  static std::string produce(std::int32_t correlation_id, std::size_t padding_bytes) {
+    wire::produce_request body;
+    body.acks = 1;
+    body.topic_data.emplace_back().name = std::string(padding_bytes, 't');
+    std::vector<char> out;
+    wire::append_request({wire::api_key::produce, 7, correlation_id, "test"}, body, out);
+    return {out.begin(), out.end()};
+  }
+
+  kafka::request_memory& limit_requests(std::size_t size_bytes) {
+    environment.self = caf::actor_cast<session_client>(self);
+    return *(environment.budget->requests = std::make_shared<kafka::request_memory>(size_bytes));
+  }
+
+  void deliver_wakeup(kafka::session& session) {
+    CAF_REQUIRE(!self->mailbox().empty());
+    self->receive([&](request_deadline& message) { session.on(message); });
   }
 
   /// The correlation ids of all answers that are ready.
@@ -209,6 +230,62 @@ CAF_TEST(who does not read has ten minutes and one where memory is short) {
   environment.budget->unsent = environment.budget->unsent_limit;
   CAF_CHECK_NOT_EQUAL(session->overdue(2 * minute_ns, true), "");
   environment.budget->unsent = 0;
+}
+
+CAF_TEST(a produce waits for memory wherever its bytes are split and other requests pass) {
+  auto& pool = limit_requests(100'000);
+  auto input = produce(1, 10) + request(2);
+  for (std::size_t split = 0; split < input.size(); ++split) {
+    auto producer = make();
+    auto other = make();
+    pool.set_paused(true);
+    producer->receive(input.substr(0, split));
+    producer->receive(input.substr(split));
+    other->receive(request(3));
+    CAF_CHECK(answers(*producer).empty() && !producer->wants_input());
+    CAF_CHECK_EQUAL(answers(*other), ids{3});
+    CAF_CHECK_EQUAL(other->read_limit(), 4'096u);
+    pool.set_paused(false);
+    deliver_wakeup(*producer);
+    CAF_CHECK_EQUAL(pool.used_bytes(), 0u);
+    CAF_CHECK_EQUAL(answers(*producer), (ids{1, 2}));
+  }
+}
+
+CAF_TEST(a request that does not arrive loses its reservation) {
+  auto& pool = limit_requests(40'000);
+  auto stalled = make();
+  auto next = make();
+  auto input = produce(1, 20'000);
+  stalled->receive(input.substr(0, 100));
+  next->receive(produce(2, 10));
+  CAF_CHECK_EQUAL(pool.waiting(), 1u);
+  for (int i = 0; i < 2; ++i, clock.now += 1'000 * ns_per_ms)
+    stalled->tick();
+  deliver_wakeup(*next);
+  CAF_CHECK_EQUAL(answers(*next), ids{2});
+  stalled->receive(input.substr(100));
+  CAF_CHECK_EQUAL(answers(*stalled), ids{1});
+  CAF_CHECK_EQUAL(pool.used_bytes(), 0u);
+}
+
+CAF_TEST(holding memory that others need and waiting for it both have deadlines) {
+  auto& pool = limit_requests(40'000);
+  auto stalled = make();
+  auto next = make();
+  stalled->receive(produce(1, 20'000).substr(0, 19'000));
+  clock.now += 11'000 * ns_per_ms;
+  CAF_CHECK_EQUAL(stalled->overdue(clock.now, false), "");
+  next->receive(produce(2, 10));
+  CAF_CHECK_NOT_EQUAL(stalled->overdue(clock.now, false), "");
+  CAF_CHECK_EQUAL(next->overdue(clock.now, true), "");
+  environment.budget->unsent = 2 * environment.budget->unsent_limit;
+  CAF_CHECK_NOT_EQUAL(next->overdue(clock.now, true), "");
+  clock.now += 61'000 * ns_per_ms;
+  CAF_CHECK_EQUAL(next->overdue(clock.now, false), "timed out waiting for memory");
+  next.reset();
+  stalled.reset();
+  CAF_CHECK_EQUAL(pool.used_bytes() + pool.waiting(), 0u);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -1,0 +1,2 @@
+troupe_test(memory
+  ROOMS runtime/memory runtime/base)
