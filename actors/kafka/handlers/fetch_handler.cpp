@@ -170,7 +170,8 @@ private:
                        part.nearest ? 0 : wake_below(), context.environment.self, says_rack(),
                        leader_epoch{part.wanted->last_fetched_epoch}, from_disk_, std::string{},
                        [memory = memory_] { return memory->is_tight(); }, request_.isolation_level == read_committed,
-                       [memory = memory_] { return memory->is_exhausted() ? 0 : memory->fetch_bytes(); }});
+                       [memory = memory_] { return memory->is_exhausted() ? 0 : memory->fetch_bytes(); },
+                       !context.environment.principal.is_console});
   }
 
   /// Only clients that say their rack know that a follower may answer.
