@@ -84,8 +84,7 @@ bool broker_registration_state::disk_stands_still() {
 
 /// Then others had better lead what they can: the rest can be read here.
 bool broker_registration_state::disk_is_full() {
-  return settings_.disk
-         && lasts(settings_.disk->full_since_ns.load(std::memory_order_relaxed), disk_full_ns_, "has been full");
+  return settings_.disk && lasts(settings_.disk->no_room_since_ns(), disk_full_ns_, "has been full");
 }
 
 /// `since_ns`: since when there has been that trouble with the disk, 0: there is none; `lasted_ns`: when it last was
