@@ -20,6 +20,7 @@ memory_governor::memory_governor(std::shared_ptr<node_memory> pools)
   auto kept_bytes = static_cast<int>(std::min<std::int64_t>(pools_->plan.budget_bytes / 48, limits::gib));
   ::mallopt(M_MMAP_THRESHOLD, std::min(kept_bytes, 32 << 20)); // glibc's maximum
   ::mallopt(M_TRIM_THRESHOLD, kept_bytes);
+  ::mallopt(M_TOP_PAD, std::min(kept_bytes, 64 << 20)); // or an arena calls mprotect() for each batch that it grows by
   if (auto limit = pools_->process.cgroup_bytes; limit && pools_->plan.budget_bytes > *limit)
     spdlog::warn("node: memory_bytes is {} MiB, but the cgroup allows only {} MiB: the kernel may kill the node",
                  pools_->plan.budget_bytes >> 20, *limit >> 20);
