@@ -13,7 +13,7 @@ namespace {
 constexpr std::int64_t look_around_ms = 2'000;
 
 peer_address own_address(const config::node_options& options) {
-  auto where = config::parse_address(options.peer_listener).value_or(config::address{});
+  auto where = config::parse_address(options.advertised_peer()).value_or(config::address{});
   return {node_id{options.node_id}, std::move(where.host), where.port};
 }
 
@@ -52,9 +52,9 @@ peer::peer_settings peer_settings_of(const config::node_options& options, peer_i
   settings.self = node_id{options.node_id};
   settings.incarnation = incarnation;
   settings.cluster_id = cluster_id;
-  auto own = own_address(options);
-  settings.host = std::move(own.host);
-  settings.port = own.port;
+  auto bound = config::parse_address(options.peer_listener).value_or(config::address{});
+  settings.host = bound.host.empty() ? "0.0.0.0" : bound.host;
+  settings.port = bound.port;
   settings.tls = {options.tls_certificate_file, options.tls_key_file, options.tls_ca_file};
   return settings;
 }

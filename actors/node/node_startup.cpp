@@ -1,6 +1,7 @@
 #include "actors/node/node_startup.hpp"
 
 #include "actors/admin/admin_listener.hpp"
+#include "actors/node/host_lookup.hpp"
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_watch.hpp"
 #include "config/host_checks.hpp"
@@ -90,6 +91,8 @@ result<node_parts> prepare_node(caf::actor_system& system, config::node_options 
     return fail(std::move(checked));
   if (auto divided = budget_descriptors(options, ports); !divided)
     return fail(std::move(divided));
+  if (auto resolved = await_listener_hosts(options); !resolved)
+    return fail(std::move(resolved));
   for (auto& listener : options.listeners)
     if (listener.port == 0)
       if (auto chosen = choose_port(listener, ports); !chosen)

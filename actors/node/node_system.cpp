@@ -2,6 +2,7 @@
 
 #include "actors/interface/threads.hpp"
 #include "actors/peer/peer_settings.hpp"
+#include "actors/peer/process_identity.hpp"
 #include "actors/scheduler/standby_sharing.hpp"
 
 #include <algorithm>
@@ -43,6 +44,7 @@ node_system_config::node_system_config(std::int32_t workers) {
   add_thread_hook<thread_namer>();
   load<caf::io::middleman>();
   peer::add_peer_messages(*this);
+  peer::use_random_identity(*this);
   // Sharing one queue costs less CPU and wakes faster than stealing on few cores; connections and disks have
   // threads of their own.
   load<standby_coordinator>();

@@ -181,6 +181,8 @@ void peer_link_state::dial_to(result<std::vector<socket_address>> addresses) {
   if (environment_->loopback_only)
     addresses = only_loopback(std::move(addresses), targets_[target_].host);
   if (!addresses) {
+    if (retry_ms_ == 0)
+      spdlog::warn("peer_gate: no connection with node {}: {}; retrying", peer_.value(), addresses.error().detail);
     dial_failed(false, addresses.error().message());
     return;
   }
