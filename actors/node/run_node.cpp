@@ -160,7 +160,7 @@ int run_node(const config::node_options& options, const application& types, cons
   signals.mask(SIG_UNBLOCK); // during recovery end_at_signals() applies
   auto parts = prepare_node(system, options, ports);
   if (!parts)
-    return refuse(parts.error().message());
+    return refuse(parts.error().message() + sandbox_hint(parts.error().detail));
   signals.mask(SIG_BLOCK);
   node_events events;
   events.ready = [&when_ready](const node_access&) {

@@ -1,5 +1,6 @@
 #include "actors/node/service_manager.hpp"
 
+#include <cerrno>
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
@@ -30,6 +31,12 @@ void notify_service_manager(std::string_view state) noexcept {
   [[maybe_unused]] auto sent = ::sendto(descriptor, state.data(), state.size(), MSG_NOSIGNAL | MSG_DONTWAIT,
                                         reinterpret_cast<const sockaddr*>(&address), size);
   ::close(descriptor);
+}
+
+std::string sandbox_hint(std::string_view problem) {
+  if (!std::getenv("INVOCATION_ID") || problem.find(std::strerror(EROFS)) == problem.npos)
+    return {};
+  return "; under systemd, add the directory to ReadWritePaths with `systemctl edit troupe`";
 }
 
 } // namespace troupe
