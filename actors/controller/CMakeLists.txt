@@ -1,3 +1,3 @@
 troupe_library(actors/controller
-  DEPENDS actors/interface runtime/base runtime/raft runtime/metadata runtime/storage
+  DEPENDS actors/interface runtime/base runtime/raft runtime/metadata runtime/metrics runtime/storage
   LINK spdlog::spdlog)

@@ -1,5 +1,6 @@
 #include "actors/controller/raft_driver.hpp"
 
+#include "actors/controller/quorum_metrics.hpp"
 #include "runtime/raft/codec.hpp"
 
 #include <algorithm>
@@ -25,6 +26,7 @@ constexpr auto retry_when_full = std::chrono::milliseconds{100};
 void raft_driver_state::start(raft_start from, peer_gate_actor gate) {
   log_ = std::move(from.log);
   gate_ = std::move(gate);
+  monitor_ = std::move(from.monitor);
   newest_ = from.restored.snap;
   saved_ = from.restored.state;
   disk_ = from.config.disk;
@@ -63,6 +65,8 @@ void raft_driver_state::tell_subscribers() {
 
 // Proposals that are queued by the time the round begins share its write.
 void raft_driver_state::arm() {
+  if (monitor_)
+    monitor_->update(*core_);
   if (controller_ && core_->has_ready() && !std::exchange(armed_, true))
     self_->send(self_, raft_round{});
 }

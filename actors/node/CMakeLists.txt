@@ -3,6 +3,6 @@ find_package(nlohmann_json REQUIRED)
 set_source_files_properties(broker_settings.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_library(actors/node
   DEPENDS runtime/memory runtime/security actors/security actors/admin actors/broker actors/controller actors/coordinator actors/interface actors/kafka actors/partition actors/peer actors/remote actors/scheduler actors/storage actors/supervision config runtime/base runtime/net runtime/metadata runtime/metrics runtime/raft
-          runtime/storage runtime/worker actors/worker actors/builtin
+          runtime/storage runtime/worker actors/worker actors/builtin actors/monitoring
   LINK CAF::io spdlog::spdlog nlohmann_json::nlohmann_json)
 target_compile_definitions(troupe_actors_node PRIVATE TROUPE_VERSION="${PROJECT_VERSION}")

@@ -2,6 +2,7 @@
 #include "actors/controller/controller.hpp"
 #include "actors/controller/controller_access.hpp"
 #include "actors/controller/metadata_cache.hpp"
+#include "actors/controller/quorum_metrics.hpp"
 #include "actors/kafka/native/native_listener.hpp"
 #include "actors/node/dynamic_configs.hpp"
 #include "actors/node/node_peers.hpp"
@@ -68,6 +69,8 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
   if (gate)
     root.adopt(tree::peer_directory,
                system.spawn(peer_directory, peer_directory_settings{gate, cache, book_of(parts.options)}));
+  parts.raft->monitor = std::make_shared<quorum_metrics>();
+  parts.watch.registry->add([quorum = parts.raft->monitor](metrics::sink& to) { quorum->collect(to); });
   auto driver = root.adopt(tree::raft_driver,
                            spawn_for_disk(system, parts.ports.own_threads, parts.lock, raft_driver, parts.raft, gate));
   controller_settings settings{controller_config_of(parts), driver, cache, parts.ports.clock, gate != nullptr};

@@ -2,6 +2,7 @@
 
 #include "actors/kafka/native/native_listener.hpp"
 #include "actors/node/node_memory.hpp"
+#include "actors/node/node_monitoring.hpp"
 #include "actors/node/node_watch.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/random.hpp"
@@ -48,6 +49,7 @@ void node_supervisor_state::start_children() {
   }
   native_listener_ = cluster->native_listener;
   worker_ = worker_child_of(system, *parts_, shared_, *cluster);
+  start_monitoring(system, children_, *parts_, shared_, *cluster);
   parts_->watch.has_quorum->store(!cluster->gate); // a single node is its own quorum
   if (cluster->gate)
     self_->send(cluster->driver, quorum_subscription{self_});

@@ -80,6 +80,7 @@ struct fixture {
     options.offsets_topic_num_partitions = 1;
     options.transaction_state_log_num_partitions = 1;
     options.group_consumer_session_timeout_ms = 3'600'000;
+    options.metrics_group_interval_ms = 3'600'000; // a sample would add short-lived connections to the census
     options.admin_listener = "127.0.0.1:" + std::to_string(admin_port);
     options.listeners[0].port = test::free_port();
     options.voters = {{1, "127.0.0.1", test::free_port()}};

@@ -1,0 +1,64 @@
+#include "runtime/monitoring/actor_metrics.hpp"
+
+#include "runtime/metadata/actor_definition.hpp"
+
+#include <utility>
+
+namespace troupe::monitoring {
+
+void actor_metrics::define(const metadata::actor_table& actors) {
+  std::lock_guard lock{mutex_};
+  std::erase_if(actors_, [&](const auto& entry) { return !actors.contains(entry.first); });
+  for (const auto& [name, configs] : actors) {
+    auto definition = metadata::parse_actor(name, configs);
+    actors_[name].paused = definition && definition->paused;
+  }
+}
+
+void actor_metrics::update(const std::vector<worker::instance_status>& instances) {
+  std::lock_guard lock{mutex_};
+  for (auto& [name, sum] : actors_) {
+    sum.store_bytes = 0;
+    sum.states = {{worker::instance_state::running, 0}};
+  }
+  auto previous = std::exchange(counted_, {});
+  for (const auto& now : instances) {
+    auto known = actors_.find(now.actor);
+    if (known == actors_.end())
+      continue;
+    auto& before = previous[{now.actor, now.instance}];
+    if (now.handled < before.handled || now.restarts < before.restarts || now.dead_letters < before.dead_letters)
+      before = {}; // it was placed here again
+    auto& sum = known->second;
+    sum.handled += now.handled - before.handled;
+    sum.restarts += now.restarts - before.restarts;
+    sum.dead_letters += now.dead_letters - before.dead_letters;
+    sum.store_bytes += now.store_bytes;
+    ++sum.states[now.state];
+    counted_[{now.actor, now.instance}] = now;
+  }
+}
+
+void actor_metrics::collect(metrics::sink& to) const {
+  using kind = metrics::family_kind;
+  std::lock_guard lock{mutex_};
+  if (actors_.empty())
+    return;
+  auto by_actor = [&](std::string_view family, kind type, std::string_view help, std::uint64_t totals::*value) {
+    if (to.family(family, type, help))
+      for (const auto& [actor, sum] : actors_)
+        to.sample({{"actor", actor}}, static_cast<double>(sum.*value));
+  };
+  by_actor("troupe_placed_actor_paused", kind::gauge, "Whether the actor is paused.", &totals::paused);
+  by_actor("troupe_placed_actor_handled_total", kind::counter, "Messages handled on this node.", &totals::handled);
+  by_actor("troupe_placed_actor_restarts_total", kind::counter, "Restarts on this node.", &totals::restarts);
+  by_actor("troupe_placed_actor_dead_letters_total", kind::counter, "Messages sent to the dead letter topic.",
+           &totals::dead_letters);
+  by_actor("troupe_placed_actor_store_bytes", kind::gauge, "Size of the stores on this node.", &totals::store_bytes);
+  if (to.family("troupe_placed_actor_instances", kind::gauge, "Instances on this node, by state."))
+    for (const auto& [actor, sum] : actors_)
+      for (auto [state, count] : sum.states)
+        to.sample({{"actor", actor}, {"state", worker::name(state)}}, static_cast<double>(count));
+}
+
+} // namespace troupe::monitoring

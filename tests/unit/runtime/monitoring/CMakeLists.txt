@@ -1,0 +1,1 @@
+troupe_test(monitoring ROOMS runtime/monitoring)
