@@ -101,12 +101,13 @@ void controller_state::replay(const raft::entry& entry) {
     die(records.error());
     return;
   }
+  auto before = core_->image();
   auto delta = core_->replay(*records, metadata::metadata_version{entry.at.index.value()});
   if (!delta) {
     die(delta.error());
     return;
   }
-  if (delta->cluster && !accept_levels())
+  if (delta->cluster && before->features() != core_->image()->features() && !accept_levels())
     return;
   self_->send(settings_.cache,
               metadata_update{core_->image(), std::make_shared<metadata::metadata_delta>(std::move(*delta))});

@@ -306,6 +306,9 @@ result<void> raft_driver_state::persist(const raft::ready& work) {
 
 void raft_driver_state::hand_over(raft::ready& work) {
   if (work.changed) {
+    if (gate_ && work.changed->leader != raft::no_node)
+      spdlog::info("raft_driver: node {} is the quorum leader in term {}", work.changed->leader.value(),
+                   work.changed->term.value());
     leading_since_ = work.changed->role == raft::role::leader ? work.changed->term : raft::term{};
     lead_again_at_ = {}; // an entry of a new term follows all that was accepted; and the log may be shorter by then
     tell_subscribers();
