@@ -1,0 +1,166 @@
+# Prometheus rules for Troupe. Give each cluster its own `job` label. See docs/monitoring.md.
+groups:
+  - name: troupe-nodes
+    rules:
+      - alert: TroupeNodeDown
+        expr: up == 0 and (up{job=~".*troupe.*"} or last_over_time(troupe_ready[1d]))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped."
+      - alert: TroupeNodeNotReady
+        expr: troupe_ready == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is not serving clients."
+      - alert: TroupeNodeRestarting
+        expr: changes(process_start_time_seconds[15m]) > 2 and troupe_ready
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps restarting. See its log."
+      - alert: TroupeInternalActorRestarting
+        expr: sum by (job, instance) (increase(troupe_actor_restarts_total[10m])) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Actors on {{ $labels.instance }} keep failing. See /v1/events."
+      - alert: TroupeMemoryOverBudget
+        expr: process_resident_memory_bytes > troupe_memory_budget_bytes
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses more memory than its budget."
+      - alert: TroupeDiskLow
+        expr: troupe_disk_available_bytes / troupe_disk_size_bytes < 0.15
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is over 85% full."
+      - alert: TroupeDiskFull
+        expr: max by (job) (troupe_cluster_full_brokers) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A broker rejects records because its disk is full."
+      - alert: TroupeCertificateExpiring
+        expr: (troupe_peer_certificate_expiry_seconds > 0) - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The peer certificate of {{ $labels.instance }} or its CA expires within 30 days."
+  - name: troupe-quorum
+    rules:
+      - alert: TroupeNoQuorum
+        expr: troupe_quorum_has_leader == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no active controller, so failover is unavailable."
+      - alert: TroupeVoterUnreachable
+        expr: max by (job, member) (troupe_quorum_member_silence_seconds{role="voter"}) > 30
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Controller {{ $labels.member }} does not respond to the quorum leader."
+      - alert: TroupeFrequentElections
+        expr: max by (job) (increase(troupe_quorum_elections_total[15m])) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The active controller keeps changing. Check the controllers' network and disks."
+  - name: troupe-partitions
+    rules:
+      - alert: TroupeBrokerFenced
+        expr: max by (job) (troupe_cluster_fenced_brokers) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A broker is down or unreachable. Run `troupe cluster status`."
+      - alert: TroupePartitionsOffline
+        expr: max by (job) (troupe_cluster_leaderless_partitions) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Partitions have no leader and cannot be read or written."
+      - alert: TroupeUnderMinIsr
+        expr: sum by (job) (troupe_under_min_isr_partitions) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Partitions have too few in-sync replicas and reject acks=all."
+      - alert: TroupeUnderReplicated
+        expr: max by (job) (troupe_cluster_under_replicated_partitions) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Replicas are offline or not catching up."
+      - alert: TroupeIsrFlapping
+        expr: sum by (job) (increase(troupe_isr_shrinks_total[5m])) > 0
+        for: 20m
+        labels: {severity: warning}
+        annotations:
+          summary: "Replicas keep falling out of sync."
+      - alert: TroupeTransactionStuck
+        expr: troupe_oldest_open_transaction_age_seconds > 1200
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An old transaction on {{ $labels.instance }} blocks read_committed consumers."
+  - name: troupe-groups
+    rules:
+      # One series, whichever node is the coordinator.
+      - record: group_topic:troupe_group_lag:max
+        expr: max by (job, group, topic) (troupe_group_lag)
+      - alert: TroupeConsumerLagGrowing
+        expr: group_topic:troupe_group_lag:max > 1000 and deriv(group_topic:troupe_group_lag:max[10m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} is falling behind on {{ $labels.topic }}."
+      - alert: TroupeConsumerStalled
+        expr: >-
+          max by (job, group, topic) (troupe_group_max_lag > 10 and changes(troupe_group_committed_offset[5m]) == 0)
+          and on (job, group) troupe_group_info{state!="Empty"}
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} has members and lag, but makes no progress on {{ $labels.topic }}."
+      - alert: TroupeFrequentRebalances
+        expr: sum by (job, group) (increase(troupe_group_rebalances_total{group!="_other"}[10m])) > 5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} keeps rebalancing."
+      - alert: TroupeLagNotMeasured
+        expr: time() - troupe_group_sample_timestamp_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The group metrics of {{ $labels.instance }} are stale."
+  - name: troupe-actors
+    rules:
+      - alert: TroupeActorNotRunning
+        expr: >-
+          sum by (job, actor) (troupe_placed_actor_instances{state="running"}) == 0
+          unless on (job, actor) troupe_placed_actor_paused == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Actor {{ $labels.actor }} is not paused, but no instance is running."
+      - alert: TroupeActorFailed
+        expr: sum by (job, actor) (troupe_placed_actor_instances{state="failed"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "An instance of {{ $labels.actor }} has failed and will not restart by itself."
+      - alert: TroupeActorRestarting
+        expr: sum by (job, actor) (increase(troupe_placed_actor_restarts_total[10m])) > 5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Actor {{ $labels.actor }} keeps restarting."
+      - alert: TroupeActorDeadLetters
+        expr: sum by (job, actor) (increase(troupe_placed_actor_dead_letters_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Actor {{ $labels.actor }} has sent records to its dead letter topic."

@@ -1,0 +1,268 @@
+# promtool test rules alerts_test.yaml. Each series has one value a minute and turns bad after about 30.
+rule_files: [alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="troupe",instance="n1"}', values: 1x30 0x60}
+      - {series: 'up{job="pods",instance="other"}', values: 0x90}
+      - {series: 'up{job="pods",instance="n2"}', values: 1x30 0x60}
+      - {series: 'troupe_ready{job="pods",instance="n2"}', values: 1x30 stale}
+    alert_rule_test:
+      - {alertname: TroupeNodeDown, eval_time: 30m}
+      - alertname: TroupeNodeDown
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 cannot be scraped."}
+          - exp_labels: {severity: critical, job: pods, instance: n2}
+            exp_annotations: {summary: "n2 cannot be scraped."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_ready{job="troupe",instance="n1"}', values: 1x30 0x60}
+    alert_rule_test:
+      - {alertname: TroupeNodeNotReady, eval_time: 30m}
+      - alertname: TroupeNodeNotReady
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 is not serving clients."}
+  - interval: 1m
+    input_series:
+      - {series: 'process_start_time_seconds{job="troupe",instance="n1"}', values: 0x20 1200x9 1860+60x60}
+      - {series: 'troupe_ready{job="troupe",instance="n1"}', values: 1x90}
+    alert_rule_test:
+      - {alertname: TroupeNodeRestarting, eval_time: 30m}
+      - alertname: TroupeNodeRestarting
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 keeps restarting. See its log."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_actor_restarts_total{job="troupe",instance="n1"}', values: 1x30 2+1x60}
+    alert_rule_test:
+      - {alertname: TroupeInternalActorRestarting, eval_time: 30m}
+      - alertname: TroupeInternalActorRestarting
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "Actors on n1 keep failing. See /v1/events."}
+  - interval: 1m
+    input_series:
+      - {series: 'process_resident_memory_bytes{job="troupe",instance="n1"}', values: 90x30 110x60}
+      - {series: 'troupe_memory_budget_bytes{job="troupe",instance="n1"}', values: 100x90}
+    alert_rule_test:
+      - {alertname: TroupeMemoryOverBudget, eval_time: 30m}
+      - alertname: TroupeMemoryOverBudget
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 uses more memory than its budget."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_disk_available_bytes{job="troupe",instance="n1"}', values: 16x30 14x60}
+      - {series: 'troupe_disk_size_bytes{job="troupe",instance="n1"}', values: 100x90}
+    alert_rule_test:
+      - {alertname: TroupeDiskLow, eval_time: 30m}
+      - alertname: TroupeDiskLow
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "The disk of n1 is over 85% full."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_cluster_full_brokers{job="troupe",instance="n1"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeDiskFull, eval_time: 30m}
+      - alertname: TroupeDiskFull
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe}
+            exp_annotations: {summary: "A broker rejects records because its disk is full."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_peer_certificate_expiry_seconds{job="troupe",instance="n1"}', values: 2594000x90}
+    alert_rule_test:
+      - {alertname: TroupeCertificateExpiring, eval_time: 30m}
+      - alertname: TroupeCertificateExpiring
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "The peer certificate of n1 or its CA expires within 30 days."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_quorum_has_leader{job="troupe",instance="n1"}', values: 1x30 0x60}
+    alert_rule_test:
+      - {alertname: TroupeNoQuorum, eval_time: 30m}
+      - alertname: TroupeNoQuorum
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 knows no active controller, so failover is unavailable."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_quorum_member_silence_seconds{job="troupe",instance="n1",member="2",role="voter"}', values: 0x30 60+60x60}
+      - {series: 'troupe_quorum_member_silence_seconds{job="troupe",instance="n1",member="4",role="observer"}', values: 60x90}
+    alert_rule_test:
+      - {alertname: TroupeVoterUnreachable, eval_time: 30m}
+      - alertname: TroupeVoterUnreachable
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, member: 2}
+            exp_annotations: {summary: "Controller 2 does not respond to the quorum leader."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_quorum_elections_total{job="troupe",instance="n1"}', values: 9x30 10+1x60}
+    alert_rule_test:
+      - {alertname: TroupeFrequentElections, eval_time: 30m}
+      - alertname: TroupeFrequentElections
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe}
+            exp_annotations: {summary: "The active controller keeps changing. Check the controllers' network and disks."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_cluster_fenced_brokers{job="troupe",instance="n1"}', values: 0x27 1x62}
+    alert_rule_test:
+      - {alertname: TroupeBrokerFenced, eval_time: 30m}
+      - alertname: TroupeBrokerFenced
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe}
+            exp_annotations: {summary: "A broker is down or unreachable. Run `troupe cluster status`."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_cluster_leaderless_partitions{job="troupe",instance="n1"}', values: 0x30 2x60}
+    alert_rule_test:
+      - {alertname: TroupePartitionsOffline, eval_time: 30m}
+      - alertname: TroupePartitionsOffline
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe}
+            exp_annotations: {summary: "Partitions have no leader and cannot be read or written."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_under_min_isr_partitions{job="troupe",instance="n1"}', values: 0x30 2x60}
+    alert_rule_test:
+      - {alertname: TroupeUnderMinIsr, eval_time: 30m}
+      - alertname: TroupeUnderMinIsr
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe}
+            exp_annotations: {summary: "Partitions have too few in-sync replicas and reject acks=all."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_cluster_under_replicated_partitions{job="troupe",instance="n1"}', values: 0x22 4x67}
+    alert_rule_test:
+      - {alertname: TroupeUnderReplicated, eval_time: 30m}
+      - alertname: TroupeUnderReplicated
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe}
+            exp_annotations: {summary: "Replicas are offline or not catching up."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_isr_shrinks_total{job="troupe",instance="n1"}', values: 0x20 50x9 51+1x60}
+    alert_rule_test:
+      - {alertname: TroupeIsrFlapping, eval_time: 30m}
+      - alertname: TroupeIsrFlapping
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe}
+            exp_annotations: {summary: "Replicas keep falling out of sync."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_oldest_open_transaction_age_seconds{job="troupe",instance="n1"}', values: 900x30 960+60x60}
+    alert_rule_test:
+      - {alertname: TroupeTransactionStuck, eval_time: 30m}
+      - alertname: TroupeTransactionStuck
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "An old transaction on n1 blocks read_committed consumers."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_group_lag{job="troupe",instance="n1",group="billing",topic="orders"}', values: 9000-100x30 6000+500x60}
+    alert_rule_test:
+      - {alertname: TroupeConsumerLagGrowing, eval_time: 30m}
+      - alertname: TroupeConsumerLagGrowing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, group: billing, topic: orders}
+            exp_annotations: {summary: "Group billing is falling behind on orders."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_group_max_lag{job="troupe",instance="n1",group="billing",topic="orders"}', values: 50x90}
+      - {series: 'troupe_group_committed_offset{job="troupe",instance="n1",group="billing",topic="orders"}', values: 0+10x30 300x60}
+      - {series: 'troupe_group_info{job="troupe",instance="n1",group="billing",state="Stable"}', values: 1x90}
+      - {series: 'troupe_group_max_lag{job="troupe",instance="n1",group="retired",topic="orders"}', values: 50x90}
+      - {series: 'troupe_group_committed_offset{job="troupe",instance="n1",group="retired",topic="orders"}', values: 7x90}
+      - {series: 'troupe_group_info{job="troupe",instance="n1",group="retired",state="Empty"}', values: 1x90}
+    alert_rule_test:
+      - {alertname: TroupeConsumerStalled, eval_time: 30m}
+      - alertname: TroupeConsumerStalled
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, group: billing, topic: orders}
+            exp_annotations: {summary: "Group billing has members and lag, but makes no progress on orders."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_group_rebalances_total{job="troupe",instance="n1",group="billing"}', values: 0x17 40x12 41+1x60}
+    alert_rule_test:
+      - {alertname: TroupeFrequentRebalances, eval_time: 30m}
+      - alertname: TroupeFrequentRebalances
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, group: billing}
+            exp_annotations: {summary: "Group billing keeps rebalancing."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_group_sample_timestamp_seconds{job="troupe",instance="n1"}', values: 0+60x30 1800x60}
+    alert_rule_test:
+      - {alertname: TroupeLagNotMeasured, eval_time: 30m}
+      - alertname: TroupeLagNotMeasured
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "The group metrics of n1 are stale."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_instances{job="troupe",instance="n1",actor="copier",state="running"}', values: 0x90}
+      - {series: 'troupe_placed_actor_paused{job="troupe",instance="n1",actor="copier"}', values: 1x30 0x60}
+    alert_rule_test:
+      - {alertname: TroupeActorNotRunning, eval_time: 30m}
+      - alertname: TroupeActorNotRunning
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, actor: copier}
+            exp_annotations: {summary: "Actor copier is not paused, but no instance is running."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_instances{job="troupe",instance="n1",actor="copier",state="failed"}', values: _x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeActorFailed, eval_time: 30m}
+      - alertname: TroupeActorFailed
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, actor: copier}
+            exp_annotations: {summary: "An instance of copier has failed and will not restart by itself."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_restarts_total{job="troupe",instance="n1",actor="copier"}', values: 3x30 4+1x60}
+    alert_rule_test:
+      - {alertname: TroupeActorRestarting, eval_time: 30m}
+      - alertname: TroupeActorRestarting
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, actor: copier}
+            exp_annotations: {summary: "Actor copier keeps restarting."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_dead_letters_total{job="troupe",instance="n1",actor="copier"}', values: 3x30 4+1x60}
+    alert_rule_test:
+      - {alertname: TroupeActorDeadLetters, eval_time: 30m}
+      - alertname: TroupeActorDeadLetters
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, actor: copier}
+            exp_annotations: {summary: "Actor copier has sent records to its dead letter topic."}

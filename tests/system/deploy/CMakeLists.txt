@@ -1,0 +1,1 @@
+troupe_system_tests(deploy)
