@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo tutorial-test deb deb-test clients dashboard faults failover simulate fuzz mutants compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test ecosystem clients dashboard faults failover simulate fuzz mutants compat compare sanitize tsan format format-check lint upgrade soak clean
 
 JOBS ?= $(shell nproc)
 install := scripts/install-dependencies.sh
@@ -58,6 +58,14 @@ deb: build ## build the Debian packages troupe, with a systemd service, and libt
 deb-test: deb ## install that package on this machine, use it, purge it
 	@tests/system/deb/run.sh
 	@tests/system/deb/dev.sh
+
+deploy-test: build ## test the image's files in namespaces (as root), the manifests, alert rules and Grafana queries
+	@$(install) deploy
+	@tests/system/deploy/run.sh
+
+ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafka Streams
+	@$(install) ecosystem
+	@PYTHONPATH=tests/support python3 -B tests/system/ecosystem/ecosystem.py $(CASES)
 
 # CASES selects cases of clients, dashboard, faults, failover and fuzz by name.
 clients: build ## test unmodified clients from PyPI, npm, Go and Maven; CASES=--sample for a short run

@@ -1,7 +1,7 @@
 #!/bin/bash
-# Installs what a job needs from Debian 12's own packages, and only what is missing.
+# Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb clients dashboard faults fuzz compat compare profile format lint upgrade
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb image deploy ecosystem clients dashboard faults fuzz compat compare profile format lint upgrade
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -21,6 +21,9 @@ packages_of() {
     demo) echo "${build[@]}" kcat ;;
     test) echo "${build[@]}" kcat patch openssl zsh ;;
     deb) echo "${build[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
+    image) echo "${build[@]}" busybox ca-certificates ;;
+    deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux ;;
+    ecosystem) echo "${build[@]}" kcat default-jdk-headless maven ;;
     clients-sample) echo "${build[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
     clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
     upgrade) echo "${build[@]}" git kcat python3-venv ;;

@@ -1,0 +1,22 @@
+# docker build -f Containerfile -t troupe .      See docs/containers.md.
+ARG DEBIAN=12
+FROM docker.io/library/debian:${DEBIAN}-slim AS build
+WORKDIR /source
+COPY scripts/install-dependencies.sh scripts/
+RUN scripts/install-dependencies.sh image
+COPY . .
+ARG JOBS=2
+RUN make build JOBS="${JOBS}" TROUPE_CCACHE=no && deploy/image/assemble.sh build/release/troupe /image
+
+FROM scratch
+LABEL org.opencontainers.image.title="Troupe" org.opencontainers.image.licenses="Apache-2.0"
+COPY --from=build /image /
+ENV PATH=/usr/bin TROUPE_KAFKA_VARIABLES=true
+USER 10001:10001
+WORKDIR /var/lib/troupe
+VOLUME /var/lib/troupe
+# Kafka clients, other nodes, HTTP
+EXPOSE 9092 9192 9644
+HEALTHCHECK --interval=5s --start-period=5m CMD ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:9644/health/ready"]
+ENTRYPOINT ["troupe"]
+CMD ["node", "/etc/troupe/troupe.toml"]
