@@ -128,6 +128,11 @@ def confluent_kafka_consumer_protocol(*_):
 
 
 @cases.case
+def confluent_kafka_share_groups(*_):
+    return judged_with_quick_groups([packages.confluent_python(), HERE / "confluent_queues.py"])
+
+
+@cases.case
 def java_consumer_protocol(*_):
     return judged_with_quick_groups([*LIBRARIES["java"]("check")[:-1], HERE / "JavaGroups.java"])
 

@@ -209,6 +209,17 @@ def features():
     holds(tool("features", "describe"), r"metadata\.version\s.*SupportedMaxVersion: (\S+)\s+FinalizedVersionLevel: \1\s")
 
 
+def client_metrics():
+    entity = ("--entity-type", "client-metrics", "--entity-name", "producers")
+    tool("client-metrics", "--alter", "--name", "producers", "--metrics", "org.apache.kafka.producer.", "--match", "client_id=app-.*")
+    refused(["InvalidRequest", "3600000"], "client-metrics", "--alter", "--name", "producers", "--interval", 5)
+    tool("configs", "--alter", *entity, "--add-config", "interval.ms=60000")
+    holds(tool("client-metrics", "--describe"), "producers", "interval.ms=60000", "match=client_id=app-")
+    holds(tool("configs", "--describe", *entity), "DYNAMIC_CLIENT_METRICS_CONFIG:metrics=org.apache.kafka.producer.")
+    tool("client-metrics", "--delete", "--name", "producers")
+    same(tool("client-metrics", "--list").strip(), "", "the subscriptions")
+
+
 def deleted():
     tool("topics", "--delete", "--topic", "tools")
     tool("topics", "--delete", "--topic", "console")
@@ -218,6 +229,6 @@ def deleted():
 
 print("Apache Kafka's console tools 4.3.1")
 for check in (versions, features, topics, partitions, topic_configs, broker_configs, producer_performance, offsets, console, consumed_by_partition, groups, consumer_performance,
-              delete_records, log_dirs, quorum, elections, reassignments, deleted):
+              delete_records, log_dirs, quorum, elections, reassignments, client_metrics, deleted):
     checks.run(check.__name__, check)
 checks.end()
