@@ -39,8 +39,8 @@ void shard_log::begin(partition_client self) {
   ++attempt_;
   next_ = offset{0};
   end_ = no_offset;
-  // What an earlier coordinator of this node has appended lies below the end, as it was sent before this.
-  caf::anon_send(partition_, epoch_end_request{{0, attempt_}, epoch_, epoch_, self_});
+  // What an earlier coordinator of this node has sent either lies below the end or is refused.
+  caf::anon_send(partition_, epoch_end_request{{0, attempt_}, epoch_, epoch_, self_, true});
 }
 
 shard_log::progress shard_log::on(const epoch_end_reply& reply) {

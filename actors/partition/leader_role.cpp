@@ -148,6 +148,17 @@ void leader_role::append_admitted(append_request& request) {
     replica_.flush_if_due();
 }
 
+void leader_role::fence_coordinator() {
+  std::vector<append_request> waiting;
+  verifier_.resign(waiting);
+  std::ranges::move(std::exchange(held_, {}), std::back_inserter(waiting));
+  for (auto& request : waiting)
+    if (request.from_coordinator && !marker_in(request))
+      appends_.refuse_unverified(request, {errc::not_coordinator, {}});
+    else
+      append(request);
+}
+
 /// After whatever may have changed who is in sync.
 void leader_role::append_held() {
   if (core_.may_admit_soon())

@@ -33,6 +33,8 @@ public:
   void on_verified(const transaction_reply& reply) {
     verifier_.on_reply(reply, [this](append_request& request) { append_admitted(request); });
   }
+  /// Refuses the held writes of the partition's coordinator: its successor loads only what is in the log by now.
+  void fence_coordinator();
   void expire_verifications() { verifier_.expire(); }
   void fetch(const fetch_request& request) { reads_.fetch_as_leader(request, core_); }
   void forget_client(const caf::actor_addr& client) { reads_.forget(client, &core_); }

@@ -43,7 +43,11 @@ public:
   void append(append_request& request);
   void fetch(const fetch_request& request);
   void list_offset(const list_offset_request& request) { lookup().list_offset(request); }
-  void epoch_end(const epoch_end_request& request) { lookup().epoch_end(request); }
+  void epoch_end(const epoch_end_request& request) {
+    if (leader_ && request.starts_coordinator)
+      leader_->fence_coordinator();
+    lookup().epoch_end(request);
+  }
   void delete_records(const delete_records_request& request);
   void tell_size(const partition_size_request& request);
   void tell_producers(const active_producers_request& request);

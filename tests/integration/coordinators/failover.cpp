@@ -185,6 +185,22 @@ CAF_TEST(a coordinator that dies is started anew and tells those who wait) {
   CAF_CHECK_EQUAL(w.committed(), 7);
 }
 
+CAF_TEST(a write that the partition still holds does not land after a reload) {
+  group_workshop w{3};
+  w.make_groups();
+  CAF_CHECK_EQUAL(w.commit(1, 7), "none");
+  for (int follower : {2, 3})
+    w.fence(follower);
+  auto held = w.ask(1, group_workshop::commit_of(8));
+  CAF_REQUIRE_EQUAL(w.code(held), "waits");
+  w.kill_coordinator(1);
+  CAF_CHECK_EQUAL(w.committed(), 7);
+  w.unfence(2);
+  w.pass(2s);
+  w.kill_coordinator(1);
+  CAF_CHECK_EQUAL(w.committed(), 7);
+}
+
 CAF_TEST(what is acknowledged never goes back) {
   auto last = test::seeds_wanted(10);
   for (std::uint64_t seed = 1; seed <= last; ++seed) {
