@@ -48,7 +48,7 @@ void membership::begin(const group_context& context) {
 bool membership::defers(const group_command& what) {
   if (!changes() || std::holds_alternative<commit_offsets>(what) || std::holds_alternative<fetch_offsets>(what))
     return false;
-  if (is_ending_)
+  if (is_ending_ || changes()->is_full())
     return true;
   if (!is_deserted())
     return false;

@@ -4,12 +4,25 @@
 
 namespace troupe::coordinator {
 
+namespace {
+
+std::size_t stored_size_bytes(const group_record& record) {
+  const auto [key, value] = encode(record);
+  return key.size() + (value ? value->size() : 0);
+}
+
+} // namespace
+
 void change_queue::add(consumer_record change) {
+  if (change.kind == consumer_key::profile)
+    next_.member_bytes += stored_size_bytes(change);
   auto& slot = next_.records[{change.kind, change.name}];
   slot = std::move(change);
 }
 
 void change_queue::add(share_record change) {
+  if (std::holds_alternative<share_member>(change.value))
+    next_.member_bytes += stored_size_bytes(change);
   auto& slot = next_.records[{{}, change.key}];
   slot = std::move(change);
 }

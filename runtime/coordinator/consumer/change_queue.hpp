@@ -25,6 +25,10 @@ public:
   void written(errc code, std::int64_t now_ms, std::vector<given_answer>& ready);
 
   bool empty() const noexcept { return next_.records.empty() && in_flight_.records.empty(); }
+  /// Requests should wait for the write in flight, or the next one could outgrow a batch.
+  bool is_full() const noexcept {
+    return !in_flight_.records.empty() && next_.member_bytes >= member_metadata_max_bytes;
+  }
   /// When a refused write is retried.
   std::int64_t due_ms() const noexcept { return retry_ms_.value_or(no_deadline_ms); }
 
@@ -32,6 +36,7 @@ private:
   struct batch {
     std::map<std::pair<consumer_key, share_key>, group_record> records;
     std::vector<given_answer> replies;
+    std::size_t member_bytes = 0; ///< of the records with subscriptions, whose size clients choose
   };
 
   batch next_;

@@ -10,6 +10,23 @@ namespace {
 /// A member that waits for partitions asks this often, rather than leave them unread for a whole heartbeat interval.
 constexpr std::int64_t waiting_interval_ms = 500;
 
+/// The clients' default max.poll.interval.ms.
+constexpr std::int32_t default_rebalance_timeout_ms = 300'000;
+
+/// librdkafka joins like this after it has unsubscribed during a revocation, and treats Kafka's refusal as fatal.
+bool is_bare_join(const consumer_heartbeat& what) {
+  return what.epoch == consumer_heartbeat::join_epoch && what.rebalance_timeout_ms < 0 && !what.owned
+         && (what.topics || what.regex);
+}
+
+void complete_bare_join(const consumer_state& group, consumer_heartbeat& what) {
+  const auto* known = group.find(what.who.member);
+  what.owned.emplace();
+  what.rebalance_timeout_ms = known ? known->rebalance_timeout_ms : default_rebalance_timeout_ms;
+  if (known && !what.who.instance)
+    what.who.instance = known->instance;
+}
+
 /// Empty if there is nothing wrong.
 std::string_view heartbeat_defect(const consumer_heartbeat& what) {
   if (what.who.instance == "" || what.rack == "")
@@ -28,7 +45,7 @@ std::string_view heartbeat_defect(const consumer_heartbeat& what) {
       topics_bytes += topic.size() + 1;
   if (topics_bytes > member_metadata_max_bytes)
     return "SubscribedTopicNames is limited to 1 MiB";
-  if (what.epoch != consumer_heartbeat::join_epoch)
+  if (what.epoch != consumer_heartbeat::join_epoch || is_bare_join(what))
     return what.who.member.empty() ? "MemberId must not be empty" : "";
   if (what.rebalance_timeout_ms < 0)
     return "joining requires RebalanceTimeoutMs";
@@ -144,6 +161,8 @@ result<void> validate(const consumer_heartbeat& what, const group_settings& sett
 result<consumer_heartbeat_reply> serve(consumer_group& group, const group_context& context, consumer_heartbeat& what) {
   if (what.who.member.empty())
     what.who.member = new_member_id(what.who, what.client_id, context.ids);
+  if (is_bare_join(what))
+    complete_bare_join(group.state(), what);
   if (what.owned)
     sort_unique(*what.owned);
   auto joins = what.epoch == consumer_heartbeat::join_epoch;

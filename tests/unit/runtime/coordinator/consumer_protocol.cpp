@@ -183,6 +183,39 @@ CAF_TEST(a refused write is repeated and one that is too large is reported) {
   CAF_CHECK(s.shard().written(s.shard().ask(0, "g", second, s.now()).writes.at(0), errc::too_large, s.now()).is_stuck);
 }
 
+CAF_TEST(a join with only a subscription gets the default rebalance timeout) {
+  consumer_story s;
+  auto what = s.first_heartbeat({"a", {}});
+  what.rebalance_timeout_ms = -1;
+  CAF_CHECK_EQUAL(s.outcome(s.ask(what)), "invalid_request");
+  what.owned.reset();
+  CAF_CHECK_EQUAL(s.outcome(s.ask(what)), "1: t0 t1 t2 t3");
+  s.enter("b");
+  s.pulse("a", 1);
+  s.pass(30'000);
+  CAF_CHECK_EQUAL(s.pulse("a", 1, of_t({0, 1})), "2: t0 t1");
+}
+
+CAF_TEST(a wave of large subscriptions is spread over several writes) {
+  consumer_story s;
+  s.hold(true);
+  std::vector<ticket> joins;
+  for (int i = 0; i < 20; ++i) {
+    auto what = s.first_heartbeat({std::to_string(i), {}});
+    for (char letter = 'a'; letter <= 'z'; ++letter)
+      what.topics->emplace_back(20'000, letter);
+    joins.push_back(s.ask(what));
+  }
+  for (std::size_t seen = 0; s.waiting_writes() > 0;) {
+    std::size_t size_bytes = 0;
+    for (s.settle(); seen < s.log().size(); ++seen)
+      size_bytes += encode(s.log()[seen]).value.value_or(std::vector<char>{}).size();
+    CAF_CHECK_LESS(size_bytes, 3 * member_metadata_max_bytes);
+  }
+  for (auto join : joins)
+    CAF_CHECK_EQUAL(s.code(join), "none");
+}
+
 CAF_TEST(a wave of joins shares one run of the assignor) {
   consumer_story s;
   for (int i = 0; i < 70; ++i)
