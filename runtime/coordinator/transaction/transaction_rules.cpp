@@ -50,13 +50,9 @@ transition apply_init(std::optional<transaction_state>& known, const init_produc
 }
 
 transition apply_add(transaction_state& state, const add_to_transaction& command, timestamp_ms now) {
-  if (auto code = check_identity(state, command.producer); code != errc::none)
-    return {code};
+  if (auto code = outcome_without_change(state, command))
+    return {*code};
   auto& all = state.partitions;
-  if (std::ranges::all_of(command.partitions, [&](auto& one) { return std::ranges::binary_search(all, one); }))
-    return {};
-  if (command.verify_only)
-    return {errc::transaction_abortable};
   auto added = all.insert(all.end(), command.partitions.begin(), command.partitions.end());
   std::sort(added, all.end());
   std::inplace_merge(all.begin(), added, all.end());
@@ -95,6 +91,17 @@ transition apply_end(transaction_state& state, const end_transaction& command, t
 }
 
 } // namespace
+
+std::optional<errc> outcome_without_change(const transaction_state& state, const add_to_transaction& command) {
+  if (auto code = check_identity(state, command.producer); code != errc::none)
+    return code;
+  const auto& all = state.partitions;
+  if (std::ranges::all_of(command.partitions, [&](auto& one) { return std::ranges::binary_search(all, one); }))
+    return errc::none;
+  if (command.verify_only)
+    return errc::transaction_abortable;
+  return std::nullopt;
+}
 
 transition apply_command(std::optional<transaction_state>& state, const transaction_command& command,
                          timestamp_ms now) {

@@ -40,6 +40,9 @@ struct transition {
   bool repeats = false;   ///< no response yet: apply the command again once the transaction is complete
 };
 
+/// Nothing if the command would change the state, which must not be prepared.
+std::optional<errc> outcome_without_change(const transaction_state& state, const add_to_transaction& command);
+
 /// Applies init_producer, add_to_transaction or end_transaction to a draft of the state, which must not be prepared.
 transition apply_command(std::optional<transaction_state>& state, const transaction_command& command, timestamp_ms now);
 

@@ -111,21 +111,56 @@ void transaction_shard::advance(const std::string& id, moment now, transaction_o
   schedule(id, work);
 }
 
+/// Takes the first command off the queue. `state` may be null after an error.
+transaction_output::answer transaction_shard::answer_first(activity& work, errc code,
+                                                           const transaction_state* state) const {
+  transaction_output::answer answer{work.queue.front().who, code};
+  if (code == errc::none)
+    answer.what = {next_identity(*state), coordinator_epoch_};
+  work.queue.pop_front();
+  return answer;
+}
+
+/// Moves the partitions of consecutive additions by one producer into the first command, since they succeed or fail
+/// together. Returns how many commands that one now stands for.
+std::size_t transaction_shard::merge_additions(activity& work) {
+  auto* first = std::get_if<add_to_transaction>(&work.queue.front().command);
+  std::size_t count = 1;
+  if (!first || first->verify_only)
+    return count;
+  for (auto next = std::next(work.queue.begin()); next != work.queue.end(); ++next, ++count) {
+    auto* more = std::get_if<add_to_transaction>(&next->command);
+    if (!more || more->verify_only || more->producer != first->producer)
+      break;
+    std::ranges::move(more->partitions, std::back_inserter(first->partitions));
+  }
+  return count;
+}
+
+// Each partition of a transaction sends a command of its own (KIP-890), so a command must not cost a pass over all of
+// them: verifications do not copy the state, and additions are merged.
 void transaction_shard::run_commands(const std::string& id, activity& work, moment now, transaction_output& out) {
+  const auto* stored = find(id);
+  while (stored && !work.queue.empty()) {
+    const auto* add = std::get_if<add_to_transaction>(&work.queue.front().command);
+    auto code = add ? outcome_without_change(*stored, *add) : std::nullopt;
+    if (!code)
+      break;
+    out.answers.push_back(answer_first(work, *code, stored));
+  }
   pending_write draft;
-  if (auto* state = find(id))
-    draft.state = *state;
+  if (stored && !work.queue.empty())
+    draft.state = *stored;
   auto writes = false;
   while (!work.queue.empty() && !(draft.state && is_prepared(draft.state->status))) {
+    auto count = merge_additions(work);
     auto done = apply_command(draft.state, work.queue.front().command, now.wall);
     writes |= done.writes;
     if (done.repeats)
       break;
-    transaction_output::answer answer{work.queue.front().who, done.code};
-    if (done.code == errc::none)
-      answer.what = {next_identity(*draft.state), coordinator_epoch_};
-    (writes ? draft.answers : out.answers).push_back(std::move(answer));
-    work.queue.pop_front();
+    for (; count > 0; --count)
+      (writes ? draft.answers : out.answers)
+          .push_back(answer_first(work, done.code, draft.state ? &*draft.state : nullptr));
   }
   if (writes)
     start_write(id, std::move(draft), now, out);

@@ -110,6 +110,8 @@ private:
   transaction_result list() const;
   void advance(const std::string& id, moment now, transaction_output& out);
   void drive_markers(const std::string& id, activity& work, moment now, transaction_output& out);
+  transaction_output::answer answer_first(activity& work, errc code, const transaction_state* state) const;
+  static std::size_t merge_additions(activity& work);
   void run_commands(const std::string& id, activity& work, moment now, transaction_output& out);
   void start_write(const std::string& id, pending_write write, moment now, transaction_output& out);
   void schedule(const std::string& id, activity& work);

@@ -260,4 +260,21 @@ CAF_TEST(peer messages round trip and truncated ones are refused) {
   }
 }
 
+CAF_TEST(additions that share a write keep their own outcomes) {
+  init();
+  holds_writes = true;
+  for (auto index : {5, 3, 1, 3})
+    add(first, index);
+  add(identity(1, 1), 7);
+  ask(add_to_transaction{first, {orders(8)}, true});
+  add(first, 2);
+  holds_writes = false;
+  finish_write(errc::none);
+  for (auto who = last - 6; const std::string expected :
+                            {"none", "none", "none", "none", "producer_fenced", "transaction_abortable", "none"})
+    CAF_CHECK_EQUAL(outcome(who++), expected);
+  CAF_CHECK_EQUAL(log.size(), 3u);
+  CAF_CHECK((log.back().state->partitions == std::vector{orders(1), orders(2), orders(3), orders(5)}));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
