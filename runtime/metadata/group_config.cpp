@@ -16,6 +16,8 @@ struct group_option {
 };
 
 constexpr group_option group_options[] = {
+    {{"consumer.assignment.interval.ms", option_type::int32, "1000", 0, INT32_MAX, "", option_effect::none,
+      "No effect: assignments are computed at once, or every 200 ms in a large group."}},
     {{consumer_heartbeat_interval_config, option_type::int32, "5000", 1, INT32_MAX, "", option_effect::full,
       "Heartbeat interval of the group's members."},
      "group.consumer.heartbeat.interval.ms",
@@ -58,7 +60,7 @@ constexpr group_option group_options[] = {
      "group.share.record.lock.duration.ms",
      "group.share.min.record.lock.duration.ms",
      "group.share.max.record.lock.duration.ms"},
-    {{"share.renew.acknowledge.enable", option_type::boolean, "true", 0, 0, "", option_effect::full,
+    {{"share.renew.acknowledge.enable", option_type::boolean, "true", 0, 0, "true,false", option_effect::full,
       "Whether members may renew their locks."}},
     {{share_session_timeout_config, option_type::int32, "45000", 1, INT32_MAX, "", option_effect::full,
       "A share group member that sends no heartbeat for this long is removed."},
@@ -139,9 +141,12 @@ result<void> validate_group_configs(const config_overrides& configs, const broke
     auto bounded = option.is;
     bounded.least = node_number(node, option.least_from).value_or(bounded.least);
     bounded.most = node_number(node, option.most_from).value_or(bounded.most);
-    if (auto valid = validate_value(bounded, config.value); !valid && config.source == config_source::group)
-      return fail(errc::invalid_config, valid.error().detail + " (see " + std::string{option.least_from} + " and "
-                                            + std::string{option.most_from} + ")");
+    if (auto valid = validate_value(bounded, config.value); !valid && config.source == config_source::group) {
+      if (!option.least_from.empty())
+        valid.error().detail +=
+            " (see " + std::string{option.least_from} + " and " + std::string{option.most_from} + ")";
+      return valid;
+    }
     if (auto valid = validate_share_text(option.is.name, trimmed(config.value)); !valid)
       return valid;
     values[option.is.name] = to_int64(config.value).value_or(0);

@@ -107,7 +107,10 @@ public:
     auto turn = static_cast<std::size_t>(std::max(request.share_session_epoch, 0));
     for (std::size_t i = 0; i < parts_.size(); ++i)
       ask(context, (i + turn) % parts_.size());
-    if (std::ranges::any_of(parts_, &part::has_news))
+    // Other errors repeat until the client forgets the partition, and would turn its long polls into a busy loop.
+    if (std::ranges::any_of(parts_, [](const part& one) {
+          return one.has_news() && (one.is_named || one.got.code == errc::not_leader);
+        }))
       stop_waiting(context);
     settle(context);
   }

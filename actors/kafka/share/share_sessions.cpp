@@ -2,6 +2,29 @@
 
 namespace troupe::kafka {
 
+namespace {
+
+result<share_sessions::partition_map> after_step(share_sessions::partition_map partitions,
+                                                 const share_sessions::step& asked) {
+  using usage = share_sessions::usage;
+  // A member keeps its locks on the partitions that it forgets, and when it replaces its session.
+  for (auto& [partition, use] : partitions)
+    use = asked.epoch == opening_share_epoch || use == usage::forgotten ? usage::forgotten : usage::fetched;
+  for (const auto& partition : asked.added)
+    if (auto& use = partitions[partition]; use == usage::forgotten)
+      use = usage::added;
+  for (const auto& partition : asked.forgotten)
+    partitions[partition] = usage::forgotten;
+  auto is_unknown = [&](const auto& one) { return !asked.exists(one.first); };
+  std::erase_if(partitions, [&](const auto& one) { return one.second == usage::forgotten && is_unknown(one); });
+  if (!asked.added.empty() && std::ranges::count_if(partitions, is_unknown) > unknown_share_partitions_max)
+    return fail(errc::invalid_request, "a share session can have at most "
+                                           + std::to_string(unknown_share_partitions_max) + " unknown partitions");
+  return partitions;
+}
+
+} // namespace
+
 result<share_sessions::partition_map> share_sessions::advance(const step& asked, const share_client& connection) {
   auto opens = asked.epoch == opening_share_epoch;
   if (opens)
@@ -10,23 +33,18 @@ result<share_sessions::partition_map> share_sessions::advance(const step& asked,
   const std::lock_guard lock{mutex_};
   if (!sessions_.contains(key) && (!opens || sessions_.size() >= sessions_max_))
     return fail(opens ? errc::share_session_limit_reached : errc::share_session_not_found);
-  auto& known = sessions_[key];
-  if (!opens && asked.epoch != closing_share_epoch && asked.epoch != known.next_epoch)
+  const auto found = sessions_.find(key);
+  if (!opens && asked.epoch != closing_share_epoch && asked.epoch != found->second.next_epoch)
     return fail(errc::invalid_share_session_epoch,
-                "got " + std::to_string(asked.epoch) + ", expected " + std::to_string(known.next_epoch));
+                "got " + std::to_string(asked.epoch) + ", expected " + std::to_string(found->second.next_epoch));
+  auto partitions = after_step(found == sessions_.end() ? partition_map{} : found->second.partitions, asked);
+  if (!partitions)
+    return partitions;
+  auto& known = sessions_[key];
+  known.partitions = *partitions;
   known.next_epoch = asked.epoch == INT32_MAX ? 1 : asked.epoch + 1;
   if (opens)
     known.connection = connection.id();
-  // A member keeps its locks on the partitions that it forgets, and when it replaces its session.
-  for (auto& [partition, use] : known.partitions)
-    use = opens || use == usage::forgotten ? usage::forgotten : usage::fetched;
-  for (const auto& partition : asked.added)
-    if (auto& use = known.partitions[partition]; use == usage::forgotten)
-      use = usage::added;
-  for (const auto& partition : asked.forgotten)
-    known.partitions[partition] = usage::forgotten;
-  auto partitions = known.partitions;
-  std::erase_if(known.partitions, [&](const auto& one) { return !asked.exists(one.first); });
   if (asked.epoch == closing_share_epoch)
     sessions_.erase(key);
   count_->set(std::ssize(sessions_));

@@ -13,6 +13,8 @@ namespace troupe::kafka {
 
 constexpr std::int32_t opening_share_epoch = 0;
 constexpr std::int32_t closing_share_epoch = -1;
+/// A session keeps the partitions that the broker does not know, since its client may have newer metadata.
+constexpr std::ptrdiff_t unknown_share_partitions_max = 20'000;
 
 class share_sessions : public std::enable_shared_from_this<share_sessions> {
 public:
@@ -22,7 +24,7 @@ public:
     std::int32_t epoch = 0;
     std::vector<topic_partition> added = {};
     std::vector<topic_partition> forgotten = {};
-    std::function<bool(const topic_partition&)> exists = {}; ///< the others are dropped, which bounds a session
+    std::function<bool(const topic_partition&)> exists = {};
   };
   enum class usage : std::uint8_t { added, fetched, forgotten };
   using partition_map = std::map<topic_partition, usage>;
@@ -33,7 +35,7 @@ public:
   const share_actor& manager() const { return manager_; }
 
   /// Opens, continues or closes a session, and returns its partitions. After closing, the caller releases the records.
-  /// Errors: share_session_not_found, invalid_share_session_epoch, share_session_limit_reached.
+  /// Errors: share_session_not_found, invalid_share_session_epoch, share_session_limit_reached, invalid_request.
   result<partition_map> advance(const step& asked, const share_client& connection);
 
 private:

@@ -90,6 +90,33 @@ def accept_release_reject_and_renew(broker, c):
 
 
 @cases.case
+def renewal_can_be_disabled(broker, c):
+    m = queue(broker, "fixed", 1, configs={"share.renew.acknowledge.enable": "false", "consumer.assignment.interval.ms": 0})
+    check_equal((m.take(), m.acknowledge((0, 0, [RENEW]), renews=True)), (run(0, 1), 121), "renewing")
+    error, message = c.set_config(group_wire.GROUP_RESOURCE, "fixed", "share.renew.acknowledge.enable", "no")
+    check(error == 40 and message.endswith("true or false"), message)
+
+
+@cases.case
+def a_session_keeps_a_partition_that_the_broker_learns_of_later(broker, c):
+    """A client may have newer metadata than the broker, and names a partition only once."""
+    needs_troupe()
+    m = queue(broker, "late")
+    m.partitions = [0, 1]
+    check_equal([one.error for one in m.fetch()[1]], [0, 3], "before it exists")
+    m.partitions = []
+    broker.command("topic", "alter", "late", "--partitions", 2)
+    process.wait_until(lambda: len(heartbeat(c, "late", m.id, 0, ["late"]).assignment[0][1]) == 2, 20, "the assignment")
+    c.await_leadership("late", 1)
+    c.produce("late", 1, wire.batch([b"job"]))
+    check_equal(m.take(), run(0, 1), "its record")
+    m.partitions = range(20_003)
+    check_equal(m.fetch()[0], 42, "too many unknown partitions")
+    m.partitions = []
+    check_equal(m.fetch()[0], 0, "the session after that")
+
+
+@cases.case
 def locks_end_with_the_session_the_connection_or_their_timeout(broker, _):
     a, b, c = queue(broker, "ends", 1), Member(broker, "ends"), Member(broker, "ends")
     check_equal((a.take(), b.poll()), ([(0, 1)], []), "locked")
