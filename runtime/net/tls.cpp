@@ -77,8 +77,13 @@ result<void> set_authorities(SSL_CTX* context, const tls_settings& settings) {
   auto store = read_certificates(settings, "CA", settings.ca);
   if (!store)
     return fail(std::move(store));
-  for (const auto& one : store->certificates)
+  // A client chooses its certificate by these names. Those of a large bundle would exceed Java's handshake limit.
+  constexpr std::size_t announced_authorities_max = 64;
+  for (const auto& one : store->certificates) {
     X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get());
+    if (store->certificates.size() <= announced_authorities_max)
+      SSL_CTX_add_client_CA(context, one.get());
+  }
   return {};
 }
 

@@ -102,6 +102,8 @@ def client_certificates_name_the_principal():
             errors = [one.connect_to("SSL", context).metadata(["t"])[1]["t"][0] for context in contexts[:2]]
             check_equal(errors, [0, TOPIC_AUTHORIZATION_FAILED], "bob and eve")
         check_logged_once(one, "certificate has expired")
+        handshake = process.run(["openssl", "s_client", "-connect", f"127.0.0.1:{one.ports['SSL']}"]).stdout.decode()
+        check(re.search(rf"Acceptable client certificate CA names\n.*{trusted.folder.name}", handshake), handshake)
         check_equal([https_status(one, "/v1/topics/t/records", context=context) for context in contexts[:3]], [200, 403, 401], "HTTPS")
 
 
