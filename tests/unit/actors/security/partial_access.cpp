@@ -136,6 +136,13 @@ CAF_TEST(defining an actor needs Alter on the cluster) {
   CAF_CHECK_EQUAL(first_code(call<wire::alter_configs_response>(request, 2).responses), 0);
 }
 
+CAF_TEST(subscribing to client metrics needs AlterConfigs on the cluster) {
+  wire::alter_configs_request request{{{16, "all", {{"metrics", "*"}}}}};
+  CAF_CHECK_EQUAL(first_code(call<wire::alter_configs_response>(request, 2).responses), 31);
+  add_acl(op::alter_configs, on::cluster);
+  CAF_CHECK_EQUAL(first_code(call<wire::alter_configs_response>(request, 2).responses), 0);
+}
+
 CAF_TEST(mutations over the quota are rejected or for old clients throttled) {
   add_acl(op::create, on::cluster);
   decide(metadata::alter_security{.quotas = {{{"alice"}, metadata::quota_type::controller_mutation_rate, 1}}});
