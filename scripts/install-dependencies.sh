@@ -31,7 +31,7 @@ packages_of() {
     dashboard) echo "${build[@]}" chromium ;;
     faults) echo "${build[@]}" gcc kcat iproute2 openssl ;;
     fuzz) echo "${build[@]}" clang-19 libclang-rt-19-dev ;;
-    compat) echo "${build[@]}" dpkg-dev rapidjson-dev npm ;;
+    compat) echo "${build[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
     compare) echo "${build[@]}" default-jdk-headless maven gnuplot-nox ;;
     profile) echo "${build[@]}" linux-perf ;;
     format) echo clang-format ;;
