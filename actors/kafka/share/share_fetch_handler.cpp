@@ -57,8 +57,7 @@ std::shared_ptr<share::fetch_budget> budget_of(const wire::share_fetch_request& 
   if (request.max_records <= 0 || request.max_bytes <= 0 || request.share_session_epoch == closing_share_epoch)
     return nullptr;
   auto max_bytes = std::min<std::int64_t>({request.max_bytes, node.options->fetch_max_bytes, node.fetch_quota_bytes});
-  if (node.budget->is_tight())
-    max_bytes = std::min<std::int64_t>(max_bytes, fetch_tight_bytes);
+  max_bytes = std::min(max_bytes, static_cast<std::int64_t>(node.budget->fetch_bytes()));
   auto budget = std::make_shared<share::fetch_budget>();
   budget->records = request.max_records;
   budget->size_bytes = max_bytes;
