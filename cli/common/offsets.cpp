@@ -69,30 +69,4 @@ result<topic_info> select_partitions(admin_client& client, const std::string& to
   return client.describe_topic(topic).and_then([&](const topic_info& whole) { return whole.only(wanted); });
 }
 
-result<offsets_by_partition> resolve_start(admin_client& client, const topic_info& topic, const start_point& start,
-                                           bool read_committed) {
-  using enum start_point::kind;
-  if (start.where == at_offset) {
-    offsets_by_partition same;
-    for (auto& partition : topic.partitions)
-      same[partition.partition] = offset{start.number};
-    return same;
-  }
-  if (start.where == beginning)
-    return client.list_offsets(topic, admin_client::earliest);
-  auto ends = client.list_offsets(topic, admin_client::latest, read_committed);
-  if (!ends || start.where == end)
-    return ends;
-  auto found = client.list_offsets(topic, start.where == at_time ? timestamp_ms{start.number} : admin_client::earliest);
-  if (!found)
-    return found;
-  for (auto& [partition, first] : *found) {
-    if (start.where == before_end)
-      first = std::max(first, (*ends)[partition] - start.number);
-    else if (first == no_offset)
-      first = (*ends)[partition];
-  }
-  return found;
-}
-
 } // namespace troupe::command

@@ -11,21 +11,6 @@ namespace troupe::command {
 
 namespace {
 
-/// Within what there is: a group that stands outside would begin anew wherever its members' options say.
-result<offsets_by_partition> new_offsets(admin_client& client, const topic_info& topic, const start_point& where) {
-  auto wanted = resolve_start(client, topic, where);
-  if (!wanted || where.where != start_point::kind::at_offset)
-    return wanted;
-  auto first = client.list_offsets(topic, admin_client::earliest);
-  auto end =
-      first ? client.list_offsets(topic, admin_client::latest) : result<offsets_by_partition>{fail(std::move(first))};
-  if (!end)
-    return end;
-  for (auto& [partition, at] : *wanted)
-    at = std::clamp(at, first->at(partition), end->at(partition));
-  return wanted;
-}
-
 result<admin_client::topic_offsets> choose_offsets(admin_client& client, const group_arguments& arguments,
                                                    const admin_client::topic_offsets& committed,
                                                    const start_point& where) {

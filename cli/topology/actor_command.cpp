@@ -1,12 +1,12 @@
 // troupe actor list|describe|pause|resume|restart
+#include "actors/admin_client/actor_admin.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
-#include "cli/topology/actor_admin.hpp"
+#include "runtime/topology/actor_status.hpp"
 
 #include <ostream>
-#include <set>
 
 namespace troupe::command {
 
@@ -39,74 +39,9 @@ result<std::map<std::int32_t, std::int64_t>> instance_lags(admin_client& admin,
   return lags;
 }
 
-struct placed_instance {
-  std::string node = {}; ///< empty: no node runs it
-  worker::instance_status status = {};
-
-  std::string state() const { return std::string{node.empty() ? "unassigned" : name(status.state)}; }
-};
-
-std::multimap<std::int32_t, placed_instance> instances_of(const std::string& actor,
-                                                          const std::vector<worker::node_report>& workers) {
-  std::multimap<std::int32_t, placed_instance> all;
-  for (auto& host : workers)
-    for (auto& status : host.instances)
-      if (status.actor == actor)
-        all.emplace(status.instance, placed_instance{host.name, status});
-  return all;
-}
-
-std::string missing_host(const metadata::actor_definition& actor, const std::vector<worker::node_report>& workers) {
-  auto can_host = [&](auto& host) {
-    return std::ranges::count(host.types, actor.type) > 0
-           && (actor.nodes.empty() || std::ranges::count(actor.nodes, host.name) > 0);
-  };
-  return std::ranges::any_of(workers, can_host) ? "" : "none of its nodes is running with the type " + actor.type;
-}
-
 json actor_status(admin_client& admin, const metadata::actor_definition& actor,
                   const std::vector<worker::node_report>& workers) {
-  auto instances = instances_of(actor.name, workers);
-  auto lags = instance_lags(admin, actor);
-  auto last_error = lags ? missing_host(actor, workers) : "cannot read the lag: " + sentence_of(lags.error());
-  std::int64_t total_lag = 0;
-  if (lags)
-    for (auto [number, lag] : *lags) {
-      total_lag += lag;
-      if (!instances.contains(number) && !instances.contains(worker::no_instance))
-        instances.emplace(number, placed_instance{});
-    }
-  auto rows = json::array();
-  std::set<std::string> nodes;
-  std::set<std::string> states;
-  std::uint64_t restarts = 0;
-  for (auto& [number, one] : instances) {
-    auto& status = one.status;
-    rows.push_back({{"instance", number == worker::no_instance ? json() : json(number)},
-                    {"node", one.node},
-                    {"state", one.state()},
-                    {"lag", lags && lags->contains(number) ? json(lags->at(number)) : json()},
-                    {"handled", status.handled},
-                    {"dead_letters", status.dead_letters},
-                    {"store_bytes", status.store_bytes},
-                    {"restarts", status.restarts},
-                    {"last_error", status.last_error}});
-    nodes.insert(one.node);
-    states.insert(one.state());
-    restarts += status.restarts;
-    if (!status.last_error.empty())
-      last_error = status.last_error;
-  }
-  nodes.erase("");
-  return {{"name", actor.name},
-          {"type", actor.type},
-          {"state", CLI::detail::join(states)},
-          {"nodes", nodes},
-          {"lag", lags ? json(total_lag) : json()},
-          {"restarts", restarts},
-          {"last_error", last_error},
-          {"configs", to_configs(actor)},
-          {"instances", rows}};
+  return topology::actor_status(actor, workers, instance_lags(admin, actor));
 }
 
 std::string status_cell(const json& value) {
@@ -132,15 +67,6 @@ std::string status_table(const json& objects) {
     table.row(std::move(cells));
   }
   return table.str();
-}
-
-result<metadata::actor_definition> find_actor(admin_client& admin, const std::string& name) {
-  auto actors = list_actors(admin);
-  if (!actors)
-    return fail(std::move(actors));
-  if (!actors->contains(name))
-    return fail(errc::not_found, "there is no actor '" + name + "'; `troupe actor list` shows all");
-  return actors->at(name);
 }
 
 int show_actors(const actor_arguments& arguments, const streams& to, admin_client& admin) {
@@ -174,18 +100,9 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   return exit_done;
 }
 
-enum class actor_control : std::uint8_t { pause, resume, restart };
-
 template <actor_control Control>
-int control_actor(const actor_arguments& arguments, const streams& to, admin_client& admin) {
-  auto done = find_actor(admin, arguments.name).and_then([&](const metadata::actor_definition& actor) {
-    if (Control == actor_control::restart)
-      return alter_actor(
-          admin, actor.name,
-          {{std::string{metadata::actor_restart_epoch_key}, std::to_string(actor.restart_epoch % INT64_MAX + 1)}});
-    return alter_actor(admin, actor.name,
-                       {{std::string{metadata::actor_paused_key}, Control == actor_control::pause ? "true" : "false"}});
-  });
+int request_control(const actor_arguments& arguments, const streams& to, admin_client& admin) {
+  auto done = control_actor(admin, arguments.name, Control);
   if (!done)
     return report(to, done.error());
   std::string verb = std::array{"pause", "resume", "restart"}[static_cast<std::size_t>(Control)];
@@ -209,10 +126,10 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
   };
   add("describe", "Show an actor's definition and each of its instances.", show_actor);
   add("pause", "Make an actor commit and stop handling records until it is resumed.",
-      control_actor<actor_control::pause>);
-  add("resume", "Continue a paused actor from its commits.", control_actor<actor_control::resume>);
+      request_control<actor_control::pause>);
+  add("resume", "Continue a paused actor from its commits.", request_control<actor_control::resume>);
   add("restart", "Restart every instance of an actor from its commits, failed ones too.",
-      control_actor<actor_control::restart>);
+      request_control<actor_control::restart>);
 }
 
 } // namespace troupe::command

@@ -1,7 +1,7 @@
 #include "cli/topology/reconcile.hpp"
 
+#include "actors/admin_client/actor_admin.hpp"
 #include "cli/security/security_plan.hpp"
-#include "cli/topology/actor_admin.hpp"
 #include "cli/topology/states.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/unregister_broker.hpp"

@@ -1,10 +1,11 @@
-#include "cli/topology/actor_admin.hpp"
+#include "actors/admin_client/actor_admin.hpp"
 
-#include "cli/common/moment.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
 #include "runtime/wire/list_config_resources.hpp"
+
+#include <troupe/blocking.hpp>
 
 namespace troupe::command {
 
@@ -71,6 +72,26 @@ result<std::vector<worker::node_report>> list_workers(admin_client& admin) {
   return reports;
 }
 
+result<metadata::actor_definition> find_actor(admin_client& admin, const std::string& name) {
+  auto actors = list_actors(admin);
+  if (!actors)
+    return fail(std::move(actors));
+  if (!actors->contains(name))
+    return fail(errc::not_found, "there is no actor '" + name + "'; `troupe actor list` shows all");
+  return actors->at(name);
+}
+
+result<void> control_actor(admin_client& admin, const std::string& name, actor_control control) {
+  return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
+    if (control == actor_control::restart)
+      return alter_actor(
+          admin, actor.name,
+          {{std::string{metadata::actor_restart_epoch_key}, std::to_string(actor.restart_epoch % INT64_MAX + 1)}});
+    return alter_actor(admin, actor.name,
+                       {{std::string{metadata::actor_paused_key}, control == actor_control::pause ? "true" : "false"}});
+  });
+}
+
 result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes) {
   return admin.alter_configs({admin_client::resource_type{actor_resource}, name}, changes).and_then([](auto&& verdict) {
     return verdict.to_result();
@@ -81,11 +102,12 @@ result<void> delete_actor(admin_client& admin, const std::string& name) {
   // A paused actor leaves its group.
   if (auto paused = alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, "true"}}); !paused)
     return paused;
-  auto deadline_ms = monotonic_ms() + admin.options().timeout_ms;
+  auto deadline_ms = client::monotonic_ms(admin.access().system()) + admin.options().timeout_ms;
   auto deleted = admin.delete_group(name);
-  for (; !deleted && deleted.error() == errc::group_not_empty && monotonic_ms() < deadline_ms;
+  for (; !deleted && deleted.error() == errc::group_not_empty
+         && client::monotonic_ms(admin.access().system()) < deadline_ms;
        deleted = admin.delete_group(name))
-    sleep_ms(admin.options().retry_backoff_ms);
+    client::sleep_for(admin.access(), std::chrono::milliseconds{admin.options().retry_backoff_ms});
   if (!deleted && deleted.error() != errc::not_found && deleted.error() != errc::group_not_found)
     return deleted;
   auto response =

@@ -14,6 +14,12 @@ using actors_by_name = std::map<std::string, metadata::actor_definition>;
 result<actors_by_name> list_actors(admin_client& admin);
 result<std::vector<worker::node_report>> list_workers(admin_client& admin);
 
+result<metadata::actor_definition> find_actor(admin_client& admin, const std::string& name);
+
+enum class actor_control : std::uint8_t { pause, resume, restart };
+
+result<void> control_actor(admin_client& admin, const std::string& name, actor_control control);
+
 /// Creates the actor if it does not exist.
 result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes);
 /// Deletes its consumer group, then its definition, so that an interrupted deletion can be repeated.

@@ -1,0 +1,48 @@
+#include "actors/admin_client/start_point.hpp"
+
+#include <algorithm>
+
+namespace troupe::command {
+
+result<offsets_by_partition> resolve_start(admin_client& client, const admin_client::topic_info& topic,
+                                           const start_point& start, bool read_committed) {
+  using enum start_point::kind;
+  if (start.where == at_offset) {
+    offsets_by_partition same;
+    for (auto& partition : topic.partitions)
+      same[partition.partition] = offset{start.number};
+    return same;
+  }
+  if (start.where == beginning)
+    return client.list_offsets(topic, admin_client::earliest);
+  auto ends = client.list_offsets(topic, admin_client::latest, read_committed);
+  if (!ends || start.where == end)
+    return ends;
+  auto found = client.list_offsets(topic, start.where == at_time ? timestamp_ms{start.number} : admin_client::earliest);
+  if (!found)
+    return found;
+  for (auto& [partition, first] : *found) {
+    if (start.where == before_end)
+      first = std::max(first, (*ends)[partition] - start.number);
+    else if (first == no_offset)
+      first = (*ends)[partition];
+  }
+  return found;
+}
+
+result<offsets_by_partition> new_offsets(admin_client& client, const admin_client::topic_info& topic,
+                                         const start_point& where) {
+  auto wanted = resolve_start(client, topic, where);
+  if (!wanted || where.where != start_point::kind::at_offset)
+    return wanted;
+  auto first = client.list_offsets(topic, admin_client::earliest);
+  auto end =
+      first ? client.list_offsets(topic, admin_client::latest) : result<offsets_by_partition>{fail(std::move(first))};
+  if (!end)
+    return end;
+  for (auto& [partition, at] : *wanted)
+    at = std::clamp(at, first->at(partition), end->at(partition));
+  return wanted;
+}
+
+} // namespace troupe::command

@@ -1,0 +1,93 @@
+#include "runtime/topology/actor_status.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include <nlohmann/json.hpp>
+
+namespace troupe::topology {
+
+namespace {
+
+struct placed_instance {
+  std::string node = {}; ///< empty: no node runs it
+  worker::instance_status status = {};
+
+  std::string state() const { return std::string{node.empty() ? "unassigned" : name(status.state)}; }
+};
+
+std::multimap<std::int32_t, placed_instance> instances_of(const std::string& actor,
+                                                          const std::vector<worker::node_report>& workers) {
+  std::multimap<std::int32_t, placed_instance> all;
+  for (auto& host : workers)
+    for (auto& status : host.instances)
+      if (status.actor == actor)
+        all.emplace(status.instance, placed_instance{host.name, status});
+  return all;
+}
+
+std::string missing_host(const metadata::actor_definition& actor, const std::vector<worker::node_report>& workers) {
+  auto can_host = [&](auto& host) {
+    return std::ranges::count(host.types, actor.type) > 0
+           && (actor.nodes.empty() || std::ranges::count(actor.nodes, host.name) > 0);
+  };
+  return std::ranges::any_of(workers, can_host) ? "" : "none of its nodes is running with the type " + actor.type;
+}
+
+} // namespace
+
+nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
+                                    const std::vector<worker::node_report>& workers,
+                                    const result<lag_by_instance>& lags) {
+  using json = nlohmann::ordered_json;
+  auto instances = instances_of(actor.name, workers);
+  auto last_error = lags ? missing_host(actor, workers) : "cannot read the lag: " + lags.error().detail;
+  auto expect = [&](std::int32_t number) {
+    if (number != worker::no_instance && !instances.contains(number) && !instances.contains(worker::no_instance))
+      instances.emplace(number, placed_instance{});
+  };
+  for (std::int32_t number = 0; actor.is_queue() && number < actor.instances; ++number)
+    expect(number);
+  std::int64_t total_lag = 0;
+  if (lags)
+    for (auto [number, lag] : *lags) {
+      total_lag += lag;
+      expect(number);
+    }
+  auto rows = json::array();
+  std::set<std::string> nodes;
+  std::set<std::string> states;
+  std::uint64_t restarts = 0;
+  for (auto& [number, one] : instances) {
+    auto& status = one.status;
+    rows.push_back({{"instance", number == worker::no_instance ? json() : json(number)},
+                    {"node", one.node},
+                    {"state", one.state()},
+                    {"lag", lags && lags->contains(number) ? json(lags->at(number)) : json()},
+                    {"handled", status.handled},
+                    {"dead_letters", status.dead_letters},
+                    {"store_bytes", status.store_bytes},
+                    {"restarts", status.restarts},
+                    {"last_error", status.last_error}});
+    nodes.insert(one.node);
+    states.insert(one.state());
+    restarts += status.restarts;
+    if (!status.last_error.empty())
+      last_error = status.last_error;
+  }
+  nodes.erase("");
+  std::string state;
+  for (auto& one : states)
+    state += (state.empty() ? "" : ",") + one;
+  return {{"name", actor.name},
+          {"type", actor.type},
+          {"state", state},
+          {"nodes", nodes},
+          {"lag", lags ? json(total_lag) : json()},
+          {"restarts", restarts},
+          {"last_error", last_error},
+          {"configs", to_configs(actor)},
+          {"instances", rows}};
+}
+
+} // namespace troupe::topology

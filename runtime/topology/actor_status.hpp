@@ -1,0 +1,18 @@
+// A placed actor's state, as the command line and the console show it.
+#pragma once
+
+#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/report.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace troupe::topology {
+
+/// A queue's instances share one lag, which is under worker::no_instance.
+using lag_by_instance = std::map<std::int32_t, std::int64_t>;
+
+nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
+                                    const std::vector<worker::node_report>& workers,
+                                    const result<lag_by_instance>& lags);
+
+} // namespace troupe::topology
