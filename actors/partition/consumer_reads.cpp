@@ -29,7 +29,8 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
     context_.self->send(request.reply_to, std::move(reply));
     return;
   }
-  context_.counters->fetches.add_alone();
+  if (request.is_counted)
+    context_.counters->fetches.add_alone();
   if (diverges(request, reply)) {
     context_.self->send(request.reply_to, std::move(reply));
     return;
@@ -44,9 +45,9 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
   }
   if (plan->segment) {
     context_.self->send(context_.environment.reader,
-                        read_order{std::move(*plan->segment), std::move(reply), request.reply_to, context_.counters,
-                                   context_.self, request.from_disk, request,
-                                   request.read_committed ? aborted : storage::finished_transactions{}});
+                        read_order{std::move(*plan->segment), std::move(reply), request.reply_to,
+                                   request.is_counted ? context_.counters : nullptr, context_.self, request.from_disk,
+                                   request, request.read_committed ? aborted : storage::finished_transactions{}});
     return;
   }
   reply.batches = std::move(plan->batches);
@@ -55,7 +56,8 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
     reply.aborted =
         aborted.overlapping(request.from, record::batch_view::parse(reply.batches.back().view())->next_offset());
   reply.has_more = plan->is_cut;
-  context_.counters->fetched_bytes.add(reply.size_bytes);
+  if (request.is_counted)
+    context_.counters->fetched_bytes.add(reply.size_bytes);
   auto more_wanted = reply.size_bytes < request.wake_below_bytes && !plan->is_cut;
   context_.self->send(request.reply_to, std::move(reply));
   if (more_wanted)

@@ -14,6 +14,7 @@ bytes write_stream_head(const stream_head& head) {
   out.number(head.sequence);
   out.number(head.credit_bytes);
   out.number<std::uint8_t>(head.is_internal);
+  out.number<std::uint8_t>(head.is_console);
   out.number(static_cast<std::uint8_t>(host.size()));
   out.put(host);
   out.put(head.principal);
@@ -29,6 +30,7 @@ std::optional<stream_head> read_stream_head(std::string_view data) {
   head.sequence = in.number<std::uint64_t>();
   head.credit_bytes = in.number<std::uint32_t>();
   head.is_internal = in.number<std::uint8_t>() != 0;
+  head.is_console = in.number<std::uint8_t>() != 0;
   head.host = in.take(in.number<std::uint8_t>());
   head.principal = in.take(in.remaining());
   return in.ok() ? std::optional{std::move(head)} : std::nullopt;

@@ -1,6 +1,7 @@
 // The head of a peer message that carries part of a native client's Kafka connection.
 //
-//   kind:u8 to_broker:u8 stream:u64 sequence:u64 credit_bytes:u32 is_internal:u8 host_size:u8 host principal
+//   kind:u8 to_broker:u8 stream:u64 sequence:u64 credit_bytes:u32 is_internal:u8 is_console:u8 host_size:u8 host
+//   principal
 #pragma once
 
 #include "runtime/base/bytes.hpp"
@@ -19,6 +20,7 @@ struct stream_head {
   bool is_internal = false; ///< this and the following identify the client in its first message
   std::string host{};
   std::string principal{};
+  bool is_console = false;
 
   bool operator==(const stream_head&) const = default;
 };

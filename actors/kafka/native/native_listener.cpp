@@ -84,6 +84,8 @@ private:
     auto environment = broker_->sessions;
     environment.principal = who;
     environment.client_address = who.host;
+    if (who.is_console)
+      environment.metrics = kafka_metrics::unwatched();
     auto connection = spawn_native_connection(self_->system(), std::move(environment), broker_->view, client);
     self_->monitor(connection);
     return connections_[connection.id()] = connection;
@@ -134,7 +136,7 @@ private:
   void send(const stream_key& key, std::uint64_t sequence, stream_frame frame,
             const security::principal& who = {"", "", false}) {
     auto head = client::write_stream_head({static_cast<std::uint8_t>(frame.what), !key.is_served, key.stream, sequence,
-                                           frame.credit_bytes, who.is_internal, who.host, who.name});
+                                           frame.credit_bytes, who.is_internal, who.host, who.name, who.is_console});
     self_->send(gate_, peer_send{key.peer, peer_service::client, std::move(head), {std::move(frame.data)}});
   }
 
@@ -158,7 +160,7 @@ private:
     if (end == ends_.end()) {
       result<caf::actor> accepted = fail(errc::not_found, "the connection was reset");
       if (what == kind::open && key.is_served)
-        accepted = accept({head->principal, head->host, head->is_internal}, self_);
+        accepted = accept({head->principal, head->host, head->is_internal, head->is_console}, self_);
       if (accepted)
         add(key, {*accepted, 0, 1});
       else if (what != kind::closed)
