@@ -81,6 +81,22 @@ result<metadata::actor_definition> find_actor(admin_client& admin, const std::st
   return actors->at(name);
 }
 
+result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name) {
+  auto all = admin.share_offsets(name);
+  if (!all)
+    return fail(std::move(all));
+  if (all->empty())
+    return fail(errc::busy, "no worker has started yet");
+  std::map<std::int32_t, std::int64_t> lags;
+  for (const auto& [topic, partitions] : *all)
+    for (const auto& [partition, at] : partitions) {
+      if (at.lag < 0)
+        return fail(errc::busy, "it is not known for " + topic + "-" + std::to_string(partition.value()));
+      lags[worker::no_instance] += at.lag;
+    }
+  return lags;
+}
+
 result<void> control_actor(admin_client& admin, const std::string& name, actor_control control) {
   return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
     if (control == actor_control::restart)

@@ -16,6 +16,9 @@ result<std::vector<worker::node_report>> list_workers(admin_client& admin);
 
 result<metadata::actor_definition> find_actor(admin_client& admin, const std::string& name);
 
+/// A queue actor's unfinished records, under worker::no_instance.
+result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name);
+
 enum class actor_control : std::uint8_t { pause, resume, restart };
 
 result<void> control_actor(admin_client& admin, const std::string& name, actor_control control);

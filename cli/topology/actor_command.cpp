@@ -21,6 +21,8 @@ struct actor_arguments {
 /// Records behind the committed offsets, by instance.
 result<std::map<std::int32_t, std::int64_t>> instance_lags(admin_client& admin,
                                                            const metadata::actor_definition& actor) {
+  if (actor.is_queue())
+    return queue_lag(admin, actor.name);
   auto committed = admin.committed_offsets(actor.name);
   if (!committed)
     return fail(std::move(committed));
