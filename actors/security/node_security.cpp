@@ -110,7 +110,12 @@ result<std::string> node_security::user_of_certificate(std::string_view subject)
 sasl_step node_security::authenticate_http(std::string_view authorization, const security_image& image) const {
   auto scheme = authorization.substr(0, authorization.find(' '));
   auto now = state_->clock->wall();
-  if (is_same_name(scheme, "Bearer")) {
+  auto mechanism = is_same_name(scheme, "Bearer") ? sasl_mechanism::oauthbearer : sasl_mechanism::plain;
+  if (std::ranges::count(state_->mechanisms, mechanism) == 0) {
+    auto why = "this HTTP login needs " + std::string{name(mechanism)} + " in sasl_enabled_mechanisms";
+    return {sasl_step::status::failure, "Authentication failed: " + why, {}, why};
+  }
+  if (mechanism == sasl_mechanism::oauthbearer) {
     auto exchange = begin_sasl(sasl_mechanism::oauthbearer);
     auto first = exchange.step("n,,\1auth=" + std::string{authorization} + "\1\1", image, now);
     return first.outcome == sasl_step::status::challenge ? exchange.step("\1", image, now) : first;
