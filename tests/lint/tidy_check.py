@@ -16,7 +16,7 @@ FILE_WARN, FILE_FAIL, FUNCTION_FAIL = 500, 800, 70
 CODE = (".cpp", ".hpp")
 TEXT = CODE + (".py", ".sh", ".cmake", ".txt", ".md", ".toml", ".json", ".yml", ".js", ".xml", ".java")
 # Files of data: as long as they need to be, and byte for byte what a client sent.
-DATA = re.compile(r"^tests/.+/(data|golden|corpus)/|\.(lock|pcap)$|package-lock\.json$|^LICENSE$")
+DATA = re.compile(r"^tests/.+/(data|golden|corpus)/|\.(lock|pcap)$|package-lock\.json$|^LICENSE$|^third_party/")
 
 # The rooms that decide: no clock, no thread, no randomness of their own, no order that a pointer or a hash gives.
 PURE = tuple(f"runtime/{room}/" for room in
