@@ -12,7 +12,7 @@ compiler=(make g++ cmake ninja-build ccache)
 libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libisal-dev liblz4-dev libzstd-dev libsnappy-dev
   zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
   libcurl4-openssl-dev libcpp-jwt-dev libre2-dev)
-build=("${compiler[@]}" "${libraries[@]}" pkg-config librdkafka-dev python3) # the last three: configuring includes the tests
+build=("${compiler[@]}" "${libraries[@]}" libjs-chart.js pkg-config librdkafka-dev python3) # the last three: configuring includes the tests
 
 packages_of() {
   case $1 in
@@ -27,7 +27,7 @@ packages_of() {
     clients-sample) echo "${build[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
     clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
     upgrade) echo "${build[@]}" git kcat python3-venv ;;
-    lint) echo "${build[@]}" git clang-tidy-22 shellcheck python3-venv golang-go ;;
+    lint) echo "${build[@]}" git clang-tidy-22 shellcheck python3-venv golang-go nodejs npm ;;
     dashboard) echo "${build[@]}" chromium ;;
     faults) echo "${build[@]}" gcc kcat iproute2 openssl ;;
     fuzz) echo "${build[@]}" clang-19 libclang-rt-19-dev ;;

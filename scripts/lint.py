@@ -1,4 +1,4 @@
-"""`make lint`: clang-tidy, ruff, mypy, shellcheck and go vet on the files that the first release did not have.
+"""`make lint`: clang-tidy, ruff, mypy, shellcheck, go vet, tsc and eslint on the files that the first release did not have.
 
 Needs the git history and a configured build/release. clang-tidy's results are cached by content.
 """
@@ -19,6 +19,8 @@ FLAGS = ["-std=c++20", "-w", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPD
          '-DTROUPE_VERSION=""', '-DTROUPE_SOURCE_DIR=""', '-DTROUPE_BUILD_DIR=""']
 WORK = Path("build/lint")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "troupe-lint"
+WEB_TOOLS = Path("scripts/web_lint")
+THIRD_PARTY = ["preact/dist/preact.umd.js", "preact/hooks/dist/hooks.umd.js", "@dagrejs/dagre/dist/dagre.min.js"]
 INCLUDE = re.compile(r'^#include ["<](.+?)[">].*$', re.M)
 
 
@@ -98,6 +100,17 @@ def passes(command: list[str], files: list[str]) -> bool:
     return not files or subprocess.run([*command, *files]).returncode == 0
 
 
+def lint_console() -> dict[str, bool]:
+    """Checks the console's JavaScript, and that the libraries in third_party are the pinned releases."""
+    output("npm", "ci", "--prefix", str(WEB_TOOLS), "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund")
+    modules = WEB_TOOLS / "node_modules"
+    return {
+        "tsc": passes([str(modules / ".bin/tsc"), "--project"], [str(WEB_TOOLS)]),
+        "eslint": passes([str(modules / ".bin/eslint"), "--config", str(WEB_TOOLS / "eslint.config.js")], ["actors/admin/web"]),
+        "third_party": all(passes(["cmp"], [str(modules / path), f"third_party/{Path(path).name}"]) for path in THIRD_PARTY),
+    }
+
+
 def main() -> int:
     os.chdir(Path(__file__).resolve().parents[1])
     if not passes(["git", "cat-file", "-e"], [FIRST_RELEASE]):
@@ -116,6 +129,7 @@ def main() -> int:
         "shellcheck": passes(["shellcheck", "--external-sources"], shell),
         "go vet": all(subprocess.run(["go", "vet", "./..."], cwd=Path(path).parent).returncode == 0
                       for path in new if path.endswith("/go.mod")),
+        **lint_console(),
     }
     with ThreadPoolExecutor(int(os.environ.get("JOBS", "2"))) as pool:
         results["clang-tidy"] = all(list(pool.map(lambda unit: tidy(unit, cpp), translation_units(cpp))))

@@ -1,12 +1,26 @@
 find_package(nlohmann_json REQUIRED)
-set(page ${CMAKE_CURRENT_SOURCE_DIR}/dashboard/index.html)
-set(embedded ${CMAKE_CURRENT_BINARY_DIR}/dashboard_page.cpp)
+find_file(TROUPE_CHART_JS chart.min.js PATHS /usr/share/javascript/chart.js DOC "Chart.js 3 or 4, as one script")
+if(NOT TROUPE_CHART_JS)
+  message(FATAL_ERROR "Chart.js was not found: install libjs-chart.js, or set TROUPE_CHART_JS to the path of chart.min.js")
+endif()
+
+file(GLOB_RECURSE names RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/web CONFIGURE_DEPENDS web/*.html web/*.css web/*.js web/*.svg)
+list(TRANSFORM names PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/web/ OUTPUT_VARIABLE files)
+list(APPEND names lib/chart.min.js)
+list(APPEND files ${TROUPE_CHART_JS})
+foreach(name dagre.min.js preact.umd.js hooks.umd.js licenses.txt)
+  list(APPEND names lib/${name})
+  list(APPEND files ${PROJECT_SOURCE_DIR}/third_party/${name})
+endforeach()
+set(embedded ${CMAKE_CURRENT_BINARY_DIR}/embedded_assets.cpp)
 add_custom_command(OUTPUT ${embedded}
-  COMMAND ${CMAKE_COMMAND} -D PAGE=${page} -D OUT=${embedded} -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
-  DEPENDS ${page} embed.cmake VERBATIM)
-# Boost.Beast from headers, without the library Boost.System, is heavy and warns: it gets a file of its own.
-set_source_files_properties(http_session.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  COMMAND ${CMAKE_COMMAND} -D "NAMES=${names}" -D "FILES=${files}" -D OUT=${embedded} -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
+  DEPENDS ${files} embed.cmake VERBATIM)
+
+# Compiled alone: Boost.Beast is heavy and warns, and a change in web/ should rebuild nothing else.
+set_source_files_properties(http_session.cpp ${embedded} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_library(actors/admin
   SOURCES ${embedded}
-  DEPENDS actors/security actors/interface actors/supervision runtime/base runtime/net runtime/metadata runtime/metrics runtime/record
-  LINK CAF::io spdlog::spdlog nlohmann_json::nlohmann_json)
+  DEPENDS actors/admin_client actors/interface actors/remote actors/security actors/supervision runtime/base runtime/client
+          runtime/metadata runtime/metrics runtime/net runtime/record runtime/security runtime/topology runtime/wire runtime/worker
+  LINK CAF::io spdlog::spdlog nlohmann_json::nlohmann_json re2)

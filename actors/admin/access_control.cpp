@@ -1,5 +1,7 @@
 #include "actors/admin/access_control.hpp"
 
+#include "actors/admin/assets.hpp"
+#include "actors/admin/console/api.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/net/address.hpp"
 
@@ -27,7 +29,7 @@ result<security::principal> identify(const admin_environment& environment, const
     if (step.outcome == security::sasl_step::status::success)
       return accept(step.session.user, "HTTP");
     report_failed_login(environment, client.host, step.session.user, "HTTP", step.reason);
-    return fail(errc::authentication_failed, "authentication failed: invalid credentials");
+    return fail(errc::authentication_failed, step.response);
   }
   if (client.certificate_subject) {
     auto user = environment.security->user_of_certificate(*client.certificate_subject);
@@ -36,38 +38,79 @@ result<security::principal> identify(const admin_environment& environment, const
     report_failed_login(environment, client.host, {}, "SSL", user.error().detail);
     return fail(std::move(user));
   }
-  if (environment.requires_login)
+  if (environment.requires_login || request.path == login_path)
     return fail(errc::authentication_failed, "authentication required");
   return security::principal{.host = client.host};
 }
 
-} // namespace
-
-std::optional<http_response> check_access(const admin_environment& environment, const metadata::metadata_image& image,
-                                          const http_request& request) {
+std::optional<http_response> check_acls(const admin_environment& environment, const metadata::metadata_image& image,
+                                        const http_request& request, const security::principal& client) {
   using metadata::acl_operation;
   using metadata::acl_resource;
-  if (!environment.requires_login && !environment.enforces_acls)
-    return std::nullopt;
-  if (!environment.security || environment.phase->load() == node_phase::starting || image.cluster_id().empty())
-    return refusal(503, "the node has not loaded its users and ACLs yet");
-  auto client = identify(environment, image, request);
-  if (!client)
-    return refusal(401, client.error().detail);
   auto require = [&](acl_operation operation, acl_resource resource, std::string_view name,
                      const char* needed) -> std::optional<http_response> {
-    if (environment.security->authorize(image.security(), *client, operation, resource, name, "GET " + request.path))
+    if (environment.security->authorize(image.security(), client, operation, resource, name, "GET " + request.path))
       return std::nullopt;
     // An anonymous client is asked to log in.
-    auto is_anonymous = request.authorization.empty() && !request.client.certificate_subject;
-    return refusal(is_anonymous ? 401 : 403, client->name + " is not authorized: this page needs " + needed);
+    return refusal(has_credentials(request) ? 403 : 401, client.name + " is not authorized: this page needs " + needed);
   };
+  if (const auto* route = find_route(request.path); route && route->kind != route_kind::cluster_read)
+    return std::nullopt; // the brokers authorize its Kafka requests
+  if (find_asset(request.path) && has_credentials(request))
+    return std::nullopt;
   if (auto topic = topic_of_records(request.path); !topic.empty())
     return require(acl_operation::read, acl_resource::topic, topic, "Read on the topic");
   if (request.path.starts_with(topic_path_prefix))
     return require(acl_operation::describe, acl_resource::topic, request.path.substr(topic_path_prefix.size()),
                    "Describe on the topic");
   return require(acl_operation::describe, acl_resource::cluster, {}, "Describe on the cluster");
+}
+
+std::optional<http_response> check_method(const admin_environment& environment, const http_request& request,
+                                          route_kind kind) {
+  if (auto takes_post = kind == route_kind::query || kind == route_kind::write; takes_post != request.is_post) {
+    auto refused = refusal(405, takes_post ? "this route needs POST" : "this route needs GET");
+    if (takes_post)
+      refused.allow = "POST";
+    return refused;
+  }
+  auto reason = kind == route_kind::write ? read_only_reason(environment, request) : std::nullopt;
+  return reason ? std::optional{refusal(403, *reason)} : std::nullopt;
+}
+
+} // namespace
+
+tl::expected<security::principal, http_response>
+admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request) {
+  const auto* route = find_route(request.path);
+  security::principal client{.host = request.client.host};
+  if (environment.requires_login || environment.enforces_acls || request.path == login_path
+      || (route && has_credentials(request))) {
+    if (!environment.security || environment.phase->load() == node_phase::starting || image.cluster_id().empty())
+      return tl::unexpected{refusal(503, "the node has not loaded its users and ACLs yet")};
+    auto identified = identify(environment, image, request);
+    if (!identified)
+      return tl::unexpected{refusal(401, identified.error().detail)};
+    client = std::move(*identified);
+    if (auto refused = check_acls(environment, image, request, client))
+      return tl::unexpected{std::move(*refused)};
+  }
+  if (auto refused = route ? check_method(environment, request, route->kind) : std::nullopt)
+    return tl::unexpected{std::move(*refused)};
+  return client;
+}
+
+bool has_credentials(const http_request& request) {
+  return !request.authorization.empty() || request.client.certificate_subject;
+}
+
+std::optional<std::string> read_only_reason(const admin_environment& environment, const http_request& request) {
+  if (environment.writes == write_access::none)
+    return "changes are disabled by admin_read_only";
+  if (has_credentials(request)
+      || (environment.writes == write_access::authenticated_or_local && request.is_addressed_locally))
+    return std::nullopt;
+  return "changes need a login, or a direct connection to an admin listener on loopback that is not marked insecure";
 }
 
 void report_failed_login(const admin_environment& environment, const std::string& host, const std::string& user,

@@ -4,12 +4,19 @@
 #include "actors/admin/admin_environment.hpp"
 #include "actors/admin/http.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/security/principal.hpp"
 
 namespace troupe::admin {
 
-/// The response that refuses the request, or nothing if it may be served. Checking a password takes milliseconds.
-std::optional<http_response> check_access(const admin_environment& environment, const metadata::metadata_image& image,
-                                          const http_request& request);
+/// The request's principal, or the response that refuses it. Checking a password takes milliseconds.
+tl::expected<security::principal, http_response>
+admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request);
+
+/// admit() has verified them on every request to the console's API.
+bool has_credentials(const http_request& request);
+
+/// Why this client may change nothing, whatever its ACLs.
+std::optional<std::string> read_only_reason(const admin_environment& environment, const http_request& request);
 
 /// Writes to the audit log and, rate-limited, to the node's log.
 void report_failed_login(const admin_environment& environment, const std::string& host, const std::string& user,

@@ -29,7 +29,7 @@ caf::result<std::uint16_t> open(admin_listener_actor* self) {
     return caf::make_error(caf::sec::cannot_open_port, socket.error().detail);
   settings.port = net::port_of(socket->get());
   self->state.doorman = self->add_doorman(socket->release());
-  spdlog::info("admin_listener: health, metrics and the dashboard are at {}://{}/", settings.tls ? "https" : "http",
+  spdlog::info("admin_listener: health, metrics and the console are at {}://{}/", settings.tls ? "https" : "http",
                net::written_address(settings.host, settings.port));
   return settings.port;
 }

@@ -1,4 +1,4 @@
-// Serves health, metrics, JSON and the dashboard over HTTP on one address.
+// Serves health, metrics, JSON and the console over HTTP on one address.
 #pragma once
 
 #include "actors/admin/admin_connection.hpp"

@@ -1,4 +1,4 @@
-// The dashboard, as it was when the program was built: dashboard/index.html.
+// The console's page, web/index.html. It loads the other files of assets.hpp.
 #pragma once
 
 #include <string_view>

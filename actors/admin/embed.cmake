@@ -1,17 +1,24 @@
-# cmake -D PAGE=index.html -D OUT=dashboard.cpp -P embed.cmake: the page as the bytes of a C++ array.
-file(READ ${PAGE} bytes HEX)
-string(REGEX REPLACE "([0-9a-f][0-9a-f])" "'\\\\x\\1'," bytes "${bytes}")
-file(WRITE ${OUT} "#include \"actors/admin/dashboard.hpp\"
+# cmake -D "NAMES=index.html;..." -D "FILES=web/index.html;..." -D OUT=assets.cpp -P embed.cmake: defines embedded_assets().
+set(arrays "")
+set(rows "")
+foreach(name path IN ZIP_LISTS NAMES FILES)
+  string(MAKE_C_IDENTIFIER "asset_${name}" array)
+  file(READ ${path} content)
+  string(APPEND arrays "const char ${array}[] = R\"end_of_asset(${content})end_of_asset\";\n")
+  string(APPEND rows "  {\"${name}\", {${array}, sizeof ${array} - 1}},\n")
+endforeach()
+file(WRITE ${OUT} "#include \"actors/admin/assets.hpp\"
+#include \"actors/admin/dashboard.hpp\"
+#pragma GCC diagnostic ignored \"-Woverlength-strings\"
 
 namespace troupe::admin {
 
-namespace {
+${arrays}
+const asset all_assets[] = {
+${rows}};
 
-const char dashboard_page[] = {${bytes}};
-
-} // namespace
-
-const std::string_view dashboard_html{dashboard_page, sizeof dashboard_page};
+std::span<const asset> embedded_assets() { return all_assets; }
+const std::string_view dashboard_html{asset_index_html, sizeof asset_index_html - 1};
 
 } // namespace troupe::admin
 ")

@@ -37,8 +37,14 @@ std::string_view reason_of(unsigned status) {
     return "Method Not Allowed";
   case 408:
     return "Request Timeout";
+  case 409:
+    return "Conflict";
+  case 411:
+    return "Length Required";
   case 413:
     return "Content Too Large";
+  case 415:
+    return "Unsupported Media Type";
   case 431:
     return "Request Header Fields Too Large";
   case 503:
@@ -92,10 +98,11 @@ std::string_view http_request::text(const std::string& name) const {
   return found == query.end() ? std::string_view{} : std::string_view{found->second};
 }
 
-http_response refusal(unsigned status, std::string_view why) {
-  return {status, "application/json",
-          nlohmann::json{{"error", why}}.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
+http_response json_response(const nlohmann::json& body, unsigned status) {
+  return {status, "application/json", body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
 }
+
+http_response refusal(unsigned status, std::string_view why) { return json_response({{"error", why}}, status); }
 
 bool decode_percent(std::string_view text, std::string& out) {
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -146,6 +153,22 @@ bool is_own_host(std::string_view host, std::string_view allowed) {
   return net::canonical_ip(name) || names.find(',' + name + ',') != names.npos || names.find(",*,") != names.npos;
 }
 
+bool is_loopback_host(std::string_view host) {
+  auto name = host_name(host);
+  return name == "localhost" || (net::canonical_ip(name) && net::is_loopback(name));
+}
+
+bool is_cross_origin(std::string_view host, std::string_view origin, std::string_view fetch_site) {
+  if (!fetch_site.empty() && fetch_site != "same-origin" && fetch_site != "none")
+    return true;
+  // Either scheme, because a proxy may terminate TLS.
+  return !origin.empty() && lower(origin) != "http://" + lower(host) && lower(origin) != "https://" + lower(host);
+}
+
+bool is_json_type(std::string_view content_type) {
+  return lower(content_type.substr(0, content_type.find_first_of("; "))) == "application/json";
+}
+
 bool is_monitoring_path(std::string_view path) {
   return path == "/metrics" || path == "/health" || path == "/health/live" || path == "/health/ready";
 }
@@ -169,12 +192,13 @@ std::string to_bytes(const http_response& response, bool head, bool keep_alive, 
   if (response.status == 401)
     out.append("\r\nWWW-Authenticate: Basic realm=\"troupe\", charset=\"UTF-8\"");
   if (response.status == 405)
-    out.append("\r\nAllow: GET, HEAD");
+    out.append("\r\nAllow: ").append(response.allow);
   // The page brings all that it needs with it, shows what strangers have written, and is nobody else's to embed.
   out.append("\r\nCache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\nReferrer-Policy: no-referrer"
              "\r\nCross-Origin-Resource-Policy: same-origin"
-             "\r\nContent-Security-Policy: default-src 'none'; connect-src 'self'; script-src 'unsafe-inline'; "
-             "style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+             "\r\nContent-Security-Policy: default-src 'none'; connect-src 'self'; script-src 'self'; "
+             "style-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+             "require-trusted-types-for 'script'"
              "\r\n\r\n");
   if (!head)
     out.append(response.body);

@@ -30,6 +30,8 @@ void http_session::receive(std::string_view data) {
     enter(phase::header);
   if (phase_ == phase::header)
     parse();
+  else if (phase_ == phase::body)
+    take_body();
   else if (in_.size() > limits_.ahead_max_bytes)
     over_ = true;
 }
@@ -38,6 +40,7 @@ void http_session::receive(std::string_view data) {
 void http_session::parse() {
   request_parser parser;
   parser.header_limit(static_cast<std::uint32_t>(limits_.header_max_bytes));
+  parser.body_limit(UINT64_MAX); // checked by expect_body
   boost::system::error_code wrong;
   auto used = parser.put(boost::asio::buffer(in_), wrong);
   if (wrong == http::error::need_more) {
@@ -60,12 +63,13 @@ void http_session::take_header(const Parser& parser) {
   auto& header = parser.get();
   head_ = header.method() == http::verb::head;
   keep_alive_ = header.keep_alive();
-  if (!head_ && header.method() != http::verb::get) {
-    refuse(405, "only GET and HEAD are supported");
+  auto is_post = header.method() == http::verb::post && to_std(header.target()).starts_with(api_path_prefix);
+  if (!head_ && !is_post && header.method() != http::verb::get) {
+    refuse(405, "only GET and HEAD are supported, and POST below /v2/");
     return;
   }
-  if (!parser.is_done()) {
-    refuse(413, "request bodies are not supported");
+  if (!is_post && !parser.is_done()) {
+    refuse(413, "only a POST may have a body");
     return;
   }
   auto hosts = header.count(http::field::host);
@@ -80,16 +84,51 @@ void http_session::take_header(const Parser& parser) {
     refuse(400, "malformed request path");
     return;
   }
-  if (hosts == 1 && !is_monitoring_path(request.path)
-      && !is_own_host(to_std(header[http::field::host]), listener_host_)) {
+  auto host = to_std(header[http::field::host]);
+  if (hosts == 1 && !is_monitoring_path(request.path) && !is_own_host(host, listener_host_)) {
     refuse(403, "host name not allowed: add it to admin_allowed_hosts, or use an IP address or localhost");
     return;
   }
+  if (request.path.starts_with(api_path_prefix)
+      && is_cross_origin(host, to_std(header[http::field::origin]), to_std(header["Sec-Fetch-Site"]))) {
+    refuse(403, "cross-origin requests are not allowed; a proxy must pass the Host header unchanged");
+    return;
+  }
+  request.is_post = is_post;
+  request.is_addressed_locally =
+      is_loopback_host(host) && header.count("Forwarded") + header.count("X-Forwarded-For") == 0;
   request_ = std::move(request);
+  if (is_post)
+    expect_body(parser);
+  else
+    enter(phase::page);
+}
+
+template <class Parser>
+void http_session::expect_body(const Parser& parser) {
+  auto length = parser.content_length();
+  if (!is_json_type(to_std(parser.get()[http::field::content_type])))
+    return refuse(415, "a POST needs the header Content-Type: application/json");
+  if (!length || parser.get().count(http::field::transfer_encoding) > 0)
+    return refuse(411, "a POST needs a Content-Length header and no Transfer-Encoding");
+  if (*length > limits_.body_max_bytes)
+    return refuse(413, "the body is larger than " + std::to_string(limits_.body_max_bytes) + " bytes");
+  body_bytes_ = *length;
+  enter(phase::body);
+  take_body();
+}
+
+void http_session::take_body() {
+  if (in_.size() < body_bytes_)
+    return;
+  request_->body = std::exchange(in_, in_.substr(body_bytes_));
+  request_->body.resize(body_bytes_);
   enter(phase::page);
 }
 
-std::optional<http_request> http_session::take_request() { return std::exchange(request_, std::nullopt); }
+std::optional<http_request> http_session::take_request() {
+  return phase_ == phase::page ? std::exchange(request_, std::nullopt) : std::nullopt;
+}
 
 void http_session::answer(const http_response& response) {
   if (phase_ == phase::page)
@@ -130,6 +169,7 @@ void http_session::tick() {
     over_ = over_ || lasts(last_ ? limits_.stall_ms : limits_.idle_ms, since_ns_);
     break;
   case phase::header:
+  case phase::body:
     if (lasts(limits_.header_ms, since_ns_))
       refuse(408, "timed out reading the request");
     break;

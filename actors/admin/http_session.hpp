@@ -21,6 +21,7 @@ struct http_limits {
   std::int64_t page_ms = 15'000;   ///< for the node to make a page
   std::int64_t stall_ms = 10'000;  ///< without a byte of the answer being taken
   std::int64_t answer_ms = 60'000; ///< for the client to take all of it
+  std::size_t body_max_bytes = limits::mib;
 };
 
 class http_session {
@@ -47,12 +48,15 @@ public:
   bool is_over() const noexcept { return over_; }
 
 private:
-  /// idle -> header -> page -> sending -> idle; a refusal goes to sending from anywhere.
-  enum class phase : std::uint8_t { idle, header, page, sending };
+  /// idle -> header -> body (of a POST) -> page -> sending -> idle; a refusal goes to sending from anywhere.
+  enum class phase : std::uint8_t { idle, header, body, page, sending };
 
   void parse();
   template <class Parser>
   void take_header(const Parser& parser);
+  template <class Parser>
+  void expect_body(const Parser& parser);
+  void take_body();
   void refuse(unsigned status, std::string_view why);
   void send(const http_response& response);
   void enter(phase next);
@@ -67,6 +71,7 @@ private:
   std::string in_;
   std::string out_;
   std::optional<http_request> request_;
+  std::size_t body_bytes_ = 0;
   bool head_ = false;
   bool keep_alive_ = true;
   bool last_ = false;

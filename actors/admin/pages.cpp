@@ -1,7 +1,8 @@
 #include "actors/admin/pages.hpp"
 
 #include "actors/admin/access_control.hpp"
-#include "actors/admin/dashboard.hpp"
+#include "actors/admin/assets.hpp"
+#include "actors/admin/console/api.hpp"
 #include "actors/admin/v1_cluster.hpp"
 #include "actors/admin/v1_pages.hpp"
 #include "actors/interface/threads.hpp"
@@ -48,20 +49,26 @@ http_response pages_state::page(const http_request& request) const {
       environment_.partitions->collect_partitions(sink);
     return response;
   }
-  if (request.path == "/" || request.path == "/index.html")
-    return {200, "text/html; charset=utf-8", std::string{dashboard_html}};
+  if (const auto* file = find_asset(request.path))
+    return asset_response(*file);
   if (auto found = v1_page(environment_, *view_, request))
     return std::move(*found);
   return refusal(404, "there is no such page");
 }
 
 void pages_state::request(page_request& request) {
-  if (auto refused = check_access(environment_, *view_->image, request.what))
-    self_->send(request.reply_to, page_reply{request.number, std::move(*refused)});
+  auto respond = [to = request.reply_to, number = request.number](http_response response) {
+    caf::anon_send(to, page_reply{number, std::move(response)});
+  };
+  auto user = admit(environment_, *view_->image, request.what);
+  if (!user)
+    respond(std::move(user.error()));
+  else if (const auto* route = find_route(request.what.path))
+    console_.submit({route, std::move(request.what), std::move(*user), environment_, view_, respond});
   else if (auto topic = topic_of_records(request.what.path); !topic.empty())
     start_search(request, topic);
   else
-    self_->send(request.reply_to, page_reply{request.number, page(request.what)});
+    respond(page(request.what));
 }
 
 void pages_state::start_search(page_request& request, const std::string& topic) {
@@ -96,13 +103,13 @@ void pages_state::advance(std::uint64_t number, search& of) {
     order.from = read->from;
     order.max_bytes = recent_records::read_max_bytes;
     order.at_least_one = true;
+    order.is_counted = false;
     order.reply_to = self_;
     self_->send(*partition, std::move(order));
   }
   if (!of.core.done())
     return;
-  auto body = of.core.to_json().dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
-  self_->send(of.asked.reply_to, page_reply{of.asked.number, {200, "application/json", std::move(body)}});
+  self_->send(of.asked.reply_to, page_reply{of.asked.number, json_response(of.core.to_json())});
   searches_.erase(number);
 }
 

@@ -1,8 +1,9 @@
-// Makes the pages: metrics, JSON, the dashboard. An actor with a thread of its own, so that a page of thousands of
+// Makes the pages: metrics, JSON, the console. An actor with a thread of its own, so that a page of thousands of
 // lines holds up neither connections nor partitions.
 #pragma once
 
 #include "actors/admin/admin_environment.hpp"
+#include "actors/admin/console/service.hpp"
 #include "actors/admin/http.hpp"
 #include "actors/admin/recent_records.hpp"
 #include "actors/interface/broker_view.hpp"
@@ -67,6 +68,7 @@ private:
   view_ptr view_ = std::make_shared<broker_view>();
   std::map<std::uint64_t, search> searches_;
   std::uint64_t last_search_ = 0;
+  console_service console_;
 };
 
 pages_actor::behavior_type pages(pages_actor::stateful_pointer<pages_state> self, admin_environment environment);

@@ -14,24 +14,6 @@ namespace {
 
 using nlohmann::json;
 
-shown_bytes shown(std::string_view data) {
-  return {std::string{data.substr(0, recent_records::shown_max_bytes)}, data.size()};
-}
-
-std::optional<shown_bytes> shown(const std::optional<std::string_view>& data) {
-  return data ? std::optional{shown(*data)} : std::nullopt;
-}
-
-shown_record shown(std::int32_t partition, const record::batch_records& batch, const record::record_view& one) {
-  shown_record out{partition, batch.offset_of(one), batch.timestamp_of(one), shown(one.key), shown(one.value), {}};
-  for (auto& header : one.headers()) {
-    if (out.headers.size() == recent_records::headers_max)
-      break;
-    out.headers.emplace_back(shown(header.key), shown(header.value));
-  }
-  return out;
-}
-
 /// Where a text that was cut ends without half a character.
 std::size_t whole_characters(std::string_view text) {
   auto end = text.size();
@@ -60,10 +42,10 @@ bool is_text(std::string_view data) {
   return true;
 }
 
-std::string hex(std::string_view data) {
+std::string hex(std::string_view data, std::size_t max_bytes) {
   constexpr std::string_view digits = "0123456789abcdef";
   std::string out;
-  for (auto c : data.substr(0, recent_records::shown_max_bytes / 4)) {
+  for (auto c : data.substr(0, max_bytes / 4)) {
     out += digits[static_cast<unsigned char>(c) >> 4];
     out += digits[static_cast<unsigned char>(c) & 15];
   }
@@ -81,11 +63,36 @@ json to_json(const std::optional<shown_bytes>& data) {
   if (is_text(content))
     out["text"] = content;
   else
-    out["hex"] = hex(content);
+    out["hex"] = hex(content, data->max_bytes);
   return out;
 }
 
 } // namespace
+
+shown_record show_record(std::int32_t partition, offset at, timestamp_ms when, const record::record_view& record,
+                         std::size_t max_bytes, std::size_t headers_max) {
+  auto shown = [&](std::string_view data) {
+    return shown_bytes{std::string{data.substr(0, max_bytes)}, data.size(), max_bytes};
+  };
+  auto nullable = [&](const std::optional<std::string_view>& data) {
+    return data ? std::optional{shown(*data)} : std::nullopt;
+  };
+  shown_record out{partition, at, when, nullable(record.key), nullable(record.value), {}};
+  for (auto& header : record.headers()) {
+    if (out.headers.size() == headers_max)
+      break;
+    out.headers.emplace_back(shown(header.key), nullable(header.value));
+  }
+  return out;
+}
+
+json record_json(const shown_record& record) {
+  auto headers = json::array();
+  for (auto& [key, value] : record.headers)
+    headers.push_back({{"key", to_json(std::optional{key})}, {"value", to_json(value)}});
+  return {{"partition", record.partition}, {"offset", record.at.value()},    {"timestamp_ms", record.when.value()},
+          {"key", to_json(record.key)},    {"value", to_json(record.value)}, {"headers", std::move(headers)}};
+}
 
 recent_records::recent_records(std::string topic, const std::vector<search_start>& partitions, std::size_t limit)
     : topic_(std::move(topic)), limit_(std::clamp<std::size_t>(limit, 1, records_max)) {
@@ -138,7 +145,8 @@ void recent_records::add(part& to, std::string_view batches) {
         continue;
       if (to.found.size() >= 2 * limit_)
         to.found.erase(to.found.begin(), to.found.end() - static_cast<std::ptrdiff_t>(limit_));
-      to.found.push_back(shown(to.start.partition, *records, *one));
+      to.found.push_back(show_record(to.start.partition, records->offset_of(*one), records->timestamp_of(*one), *one,
+                                     shown_max_bytes, headers_max));
     }
   }
 }
@@ -157,17 +165,8 @@ json recent_records::to_json() const {
   });
   all.resize(std::min(all.size(), limit_));
   auto records = json::array();
-  for (auto* one : all) {
-    auto headers = json::array();
-    for (auto& [key, value] : one->headers)
-      headers.push_back({{"key", admin::to_json(std::optional{key})}, {"value", admin::to_json(value)}});
-    records.push_back({{"partition", one->partition},
-                       {"offset", one->at.value()},
-                       {"timestamp_ms", one->when.value()},
-                       {"key", admin::to_json(one->key)},
-                       {"value", admin::to_json(one->value)},
-                       {"headers", std::move(headers)}});
-  }
+  for (auto* one : all)
+    records.push_back(record_json(*one));
   return {{"topic", topic_}, {"records", std::move(records)}};
 }
 

@@ -8,6 +8,7 @@
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include "runtime/record/record_view.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -22,7 +23,8 @@ namespace troupe::admin {
 /// Bytes as far as they are shown.
 struct shown_bytes {
   std::string content;
-  std::size_t size_bytes = 0; ///< of the whole
+  std::size_t size_bytes = 0;    ///< of the whole
+  std::size_t max_bytes = 1'024; ///< shown of text; a quarter of it of binary data
 };
 
 struct shown_record {
@@ -33,6 +35,11 @@ struct shown_record {
   std::optional<shown_bytes> value;
   std::vector<std::pair<shown_bytes, std::optional<shown_bytes>>> headers;
 };
+
+/// Copies up to `max_bytes` of the key, the value and each header.
+shown_record show_record(std::int32_t partition, offset at, timestamp_ms when, const record::record_view& record,
+                         std::size_t max_bytes, std::size_t headers_max);
+nlohmann::json record_json(const shown_record& record);
 
 /// Where a partition stands before the search.
 struct search_start {

@@ -18,7 +18,7 @@ using nlohmann::json;
 constexpr std::uint64_t list_default = 100;
 constexpr std::uint64_t list_max = 1'000;
 
-/// The families that the dashboard draws.
+/// The families that the console draws.
 std::vector<std::string_view> drawn_families() {
   return {"troupe_kafka_requests_total",
           "troupe_kafka_request_duration_seconds",
@@ -250,21 +250,28 @@ json events(const admin_environment& environment, const broker_view&, const http
                                  request.number("after", 0, UINT64_MAX))}};
 }
 
+json node_page(const admin_environment& environment, const broker_view& view, const http_request&) {
+  return {{"node", node_json(environment)},
+          {"disk", disk_json(environment)},
+          {"clients", connections(environment, view, {{}, {{"limit", std::to_string(list_max)}}})},
+          {"supervision", supervision_json(environment, list_max)},
+          {"events", events_json(environment, list_default, 0)},
+          {"duration_bounds_ns", metrics::duration_bounds_ns},
+          {"metrics", metrics_of(*environment.registry, drawn_families())}};
+}
+
 using page_maker = json (*)(const admin_environment&, const broker_view&, const http_request&);
 
-constexpr std::array<std::pair<std::string_view, page_maker>, 9> pages_by_path{{{"/v1/overview", overview},
-                                                                                {"/v1/cluster", cluster},
-                                                                                {"/v1/topics", topics},
-                                                                                {"/v1/partitions", partitions},
-                                                                                {"/v1/replicas", replicas},
-                                                                                {"/v1/connections", connections},
-                                                                                {"/v1/disk", disk},
-                                                                                {"/v1/supervision", supervision},
-                                                                                {"/v1/events", events}}};
-
-http_response as_response(const json& body) {
-  return {200, "application/json", body.dump(-1, ' ', false, json::error_handler_t::replace) + "\n"};
-}
+constexpr std::array<std::pair<std::string_view, page_maker>, 10> pages_by_path{{{"/v1/node", node_page},
+                                                                                 {"/v1/overview", overview},
+                                                                                 {"/v1/cluster", cluster},
+                                                                                 {"/v1/topics", topics},
+                                                                                 {"/v1/partitions", partitions},
+                                                                                 {"/v1/replicas", replicas},
+                                                                                 {"/v1/connections", connections},
+                                                                                 {"/v1/disk", disk},
+                                                                                 {"/v1/supervision", supervision},
+                                                                                 {"/v1/events", events}}};
 
 std::optional<http_response> topic_page(const admin_environment& environment, const http_request& request) {
   constexpr std::string_view prefix = "/v1/topics/";
@@ -285,7 +292,7 @@ std::optional<http_response> topic_page(const admin_environment& environment, co
   auto body = to_json(totals);
   body["name"] = name;
   body["list"] = std::move(list);
-  return as_response(body);
+  return json_response(body);
 }
 
 } // namespace
@@ -294,7 +301,7 @@ std::optional<http_response> v1_page(const admin_environment& environment, const
                                      const http_request& request) {
   for (auto& [path, make] : pages_by_path)
     if (path == request.path)
-      return as_response(make(environment, view, request));
+      return json_response(make(environment, view, request));
   return topic_page(environment, request);
 }
 

@@ -1,6 +1,7 @@
-// The JSON below /v1/: what the dashboard draws, and what scripts ask for. Lists are bounded: `limit` and `after`.
+// The JSON below /v1/: what one node knows. Lists are bounded: `limit` and `after`.
 //
-//   /v1/overview?events_after=N         all that the dashboard needs each second
+//   /v1/overview?events_after=N         a summary of the pages below
+//   /v1/node                            metrics, disk, connections, supervision and events
 //   /v1/cluster                         brokers, what each leads and holds, and what is without a leader or lacks a
 //   replica /v1/topics?limit=100&after=NAME     topics with their sums /v1/topics/NAME                     one topic
 //   with its partitions (limit, after: a partition) /v1/topics/NAME/records?limit=20    its newest records (partition:

@@ -1,7 +1,9 @@
 #include "actors/node/node_admin.hpp"
 
 #include "actors/admin/admin_listener.hpp"
+#include "actors/admin/console/relay.hpp"
 #include "actors/node/node_startup.hpp"
+#include "actors/node/node_wiring.hpp"
 #include "actors/supervision/tree.hpp"
 
 #include <spdlog/spdlog.h>
@@ -17,7 +19,26 @@ void node_admin::start() {
   if (id_ == 0)
     id_ = children_.add(supervision::tree::admin_listener, {.start = [this, where = **where] { return open(where); }},
                         listener_);
-  caf::anon_send(listener_, admin::environment_update{parts_->watch});
+  publish();
+}
+
+void node_admin::connect(const metadata_actors& cluster) {
+  if (!parts_->ports.open_listeners)
+    return;
+  auto start_relay = [this, gate = cluster.gate, cache = cluster.cache, native = cluster.native_listener] {
+    auto relay = admin::spawn_admin_relay(root_->system(), parts_->watch, gate, cache);
+    console_ = std::make_shared<admin::console_backend>(admin::console_backend{native, relay});
+    publish();
+    return relay;
+  };
+  children_.add(supervision::tree::admin_relay, {.start = start_relay});
+}
+
+void node_admin::publish() {
+  auto environment = parts_->watch;
+  environment.console = console_;
+  if (listener_)
+    caf::anon_send(listener_, admin::environment_update{std::move(environment)});
 }
 
 void node_admin::show(view_ptr view) {
@@ -28,6 +49,7 @@ void node_admin::show(view_ptr view) {
 
 caf::actor node_admin::open(const config::admin_address& where) {
   listener_ = spawn_admin_listener(root_->system(), *parts_, where);
+  publish();
   show(view_);
   root_->request(listener_, caf::infinite, admin::open_admin_listener{})
       .then([](std::uint16_t) {},

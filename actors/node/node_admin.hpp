@@ -8,6 +8,8 @@
 
 namespace troupe {
 
+struct metadata_actors;
+
 class node_admin {
 public:
   /// The references are to the state of `root`. `fail` is called if a configured address cannot be opened.
@@ -18,9 +20,12 @@ public:
   /// Shows the current parts, and first starts the listener or takes it over if necessary.
   void start();
   void show(view_ptr view);
+  /// Starts the relay, and gives the console its way to the cluster.
+  void connect(const metadata_actors& cluster);
 
 private:
   caf::actor open(const config::admin_address& where);
+  void publish();
 
   node_supervisor_actor::pointer root_;
   supervision::supervisor& children_;
@@ -28,6 +33,7 @@ private:
   std::function<void(const std::string&)> fail_;
   supervision::child_id id_ = 0;
   caf::actor listener_;
+  std::shared_ptr<const admin::console_backend> console_;
   view_ptr view_ = std::make_shared<broker_view>();
 };
 

@@ -89,8 +89,13 @@ admin::admin_environment watch_of(const node_parts& parts) {
   watch.supervision = std::make_shared<supervision_log>(*parts.ports.clock);
   watch.security = parts.ports.security;
   watch.enforces_acls = parts.options.authorizer_enable;
-  if (auto admin = config::parse_admin_listener(parts.options.admin_listener, {}); admin && *admin)
+  if (auto admin = config::parse_admin_listener(parts.options.admin_listener, {}); admin && *admin) {
     watch.requires_login = config::admin_requires_login(**admin, parts.options);
+    // A listener beyond loopback is either insecure or requires a login.
+    if (!parts.options.admin_read_only)
+      watch.writes = (*admin)->insecure || watch.requires_login ? admin::write_access::authenticated
+                                                                : admin::write_access::authenticated_or_local;
+  }
   return watch;
 }
 

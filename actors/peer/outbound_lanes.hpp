@@ -14,7 +14,9 @@ enum class lane : std::uint8_t { urgent = 0, bulk = 1 };
 constexpr std::size_t lane_count = 2;
 
 constexpr lane lane_of(peer_service service) noexcept {
-  return service == peer_service::replication || service == peer_service::client ? lane::bulk : lane::urgent;
+  return service == peer_service::replication || service == peer_service::client || service == peer_service::admin
+             ? lane::bulk
+             : lane::urgent;
 }
 
 /// A message: head and body.

@@ -68,7 +68,7 @@ inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_inst
 
 /// Every other row below the root.
 inline constexpr std::array all{
-  &native_listener, &native_connection, &metrics_sampler, &worker,
+  &native_listener, &native_connection, &metrics_sampler, &worker, &admin_relay,
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,

@@ -1,0 +1,118 @@
+// The session, the nodes and the metadata quorum.
+#include "actors/admin/access_control.hpp"
+#include "actors/admin/console/api.hpp"
+#include "actors/admin/console/relay.hpp"
+#include "actors/admin/v1_cluster.hpp"
+
+namespace troupe::admin {
+
+namespace {
+
+result<json> get_session(api_call& call) {
+  const auto& environment = call.request.environment;
+  return json{{"principal", call.request.user.name},
+              {"can_log_in",
+               !has_credentials(call.request.http) && (environment.enforces_acls || call.request.http.client.uses_tls)},
+              {"read_only", or_null(read_only_reason(environment, call.request.http))},
+              {"describes_cluster", call.allows(metadata::acl_operation::describe, metadata::acl_resource::cluster)},
+              {"node", environment.self.value()},
+              {"cluster_id", environment.cluster->get()},
+              {"version", environment.version}};
+}
+
+json quorum_json(const result<admin_client::quorum_info>& quorum) {
+  if (!quorum)
+    return {{"error", quorum.error().detail}, {"members", json::array()}};
+  auto members = json::array();
+  auto add = [&](const admin_client::quorum_member& member, const char* role) {
+    members.push_back(
+        {{"node", member.id},
+         {"role", member.id == quorum->leader ? "leader" : role},
+         {"lag",
+          member.end_offset < 0 ? json() : json(std::max<std::int64_t>(quorum->committed - member.end_offset, 0))},
+         {"caught_up_ms_ago", member.caught_up_ms_ago < 0 ? json() : json(member.caught_up_ms_ago)}});
+  };
+  for (const auto& member : quorum->voters)
+    add(member, "voter");
+  for (const auto& member : quorum->observers)
+    add(member, "observer");
+  return {{"leader", quorum->leader},
+          {"epoch", quorum->term},
+          {"high_watermark", quorum->committed},
+          {"members", std::move(members)}};
+}
+
+result<json> get_cluster(api_call& call) {
+  const auto& environment = call.request.environment;
+  auto out = cluster_json(environment, *call.request.view);
+  out["rates"] = traffic_json(call.stats().per_second);
+  auto& nodes = out["nodes"] = json::array();
+  for (const auto& [id, node] : call.stats().nodes)
+    if (node.problem.empty())
+      nodes.push_back({{"node", id.value()},
+                       {"version", node.version},
+                       {"size_bytes", node.size_bytes},
+                       {"connections", node.connections},
+                       {"restarts", node.restarts},
+                       {"rates", traffic_json(node.per_second)}});
+    else
+      nodes.push_back({{"node", id.value()}, {"error", node.problem}});
+  out["quorum"] = environment.has_quorum->load()
+                      ? quorum_json(call.admin.describe_quorum())
+                      : quorum_json(fail(errc::not_leader, "the metadata quorum has no leader"));
+  return out;
+}
+
+result<json> get_node(api_call& call) {
+  const node_id node{call.arguments.integer("id")};
+  auto pages = fetch_pages(call.request.environment.console->relay, "/v1/node", node);
+  auto page = pages.contains(node) ? pages.at(node) : fail(errc::timed_out, "this node's admin_relay did not respond");
+  if (!page)
+    return fail(errc::io_error, "node " + std::to_string(node.value()) + ": " + page.error().detail);
+  return json::parse(*page);
+}
+
+admin_client::resource config_resource_of(const api_arguments& arguments) {
+  using enum admin_client::resource_type;
+  auto type = arguments.text("type");
+  return {type == "topic" ? topic : type == "broker" ? broker : group, arguments.text("name")};
+}
+
+result<json> get_configs(api_call& call) {
+  constexpr std::array sources{"unknown", "topic", "broker", "cluster", "file", "default"};
+  auto entries = call.admin.describe_configs(config_resource_of(call.arguments), true);
+  if (!entries)
+    return fail(std::move(entries));
+  auto rows = json::array();
+  for (const auto& entry : *entries) {
+    auto source = entry.source == admin_client::config_source::group
+                      ? "group"
+                      : sources.at(static_cast<std::size_t>(entry.source));
+    rows.push_back({{"name", entry.name},
+                    {"value", or_null(entry.value)},
+                    {"source", source},
+                    {"read_only", entry.is_read_only},
+                    {"documentation", or_null(entry.documentation)}});
+  }
+  return json{{"configs", std::move(rows)}};
+}
+
+result<json> post_configs(api_call& call) {
+  return call.admin.alter_configs(config_resource_of(call.arguments), call.arguments.pairs("configs"))
+      .and_then(&admin_client::outcome::to_result)
+      .map(acknowledged);
+}
+
+} // namespace
+
+route_list cluster_api() {
+  auto type = parameter::choice("type", {"topic", "broker", "group"}).required();
+  auto name = parameter::text("name").required();
+  return {{"session", route_kind::read, get_session},
+          {"cluster", route_kind::cluster_read, get_cluster},
+          {"node", route_kind::cluster_read, get_node, {parameter::integer("id").required()}},
+          {"configs", route_kind::read, get_configs, {type, name}},
+          {"configs/alter", route_kind::write, post_configs, {type, name, parameter::pairs("configs").required()}}};
+}
+
+} // namespace troupe::admin

@@ -1,0 +1,213 @@
+// Consumer groups and share groups.
+#include "actors/admin/console/api.hpp"
+#include "actors/admin_client/start_point.hpp"
+
+namespace troupe::admin {
+
+namespace {
+
+constexpr std::size_t group_rows_max = 200;
+
+struct group_position {
+  std::optional<std::int64_t> next; ///< the committed offset, or a share group's start offset
+  std::optional<std::int64_t> lag;
+};
+
+using group_positions = std::map<std::string, std::map<partition_id, group_position>>;
+
+std::optional<std::int64_t> unless_negative(std::int64_t number) {
+  return number < 0 ? std::nullopt : std::optional{number};
+}
+
+result<group_positions> positions_of(api_call& call, const admin_client::group_listing& group) {
+  group_positions all;
+  if (group.is_share())
+    return call.admin.share_offsets(group.name).map([&](const admin_client::share_positions& found) {
+      for (const auto& [topic, partitions] : found)
+        for (const auto& [partition, position] : partitions)
+          all[topic][partition] = {unless_negative(position.start.value()), unless_negative(position.lag)};
+      return all;
+    });
+  return call.admin.committed_offsets(group.name).map([&](const admin_client::topic_offsets& found) {
+    for (const auto& [topic, partitions] : found)
+      for (const auto& [partition, next] : partitions) {
+        const auto* log = call.stats().find(topic, partition.value());
+        all[topic][partition] = {next.value(), log ? std::optional{log->lag_of(next)} : std::nullopt};
+      }
+    return all;
+  });
+}
+
+/// Partitions without an offset add nothing. One with an unknown lag makes the sum unknown.
+class lag_sum {
+public:
+  void add(const group_position& position) {
+    is_incomplete_ |= position.next && !position.lag;
+    if (position.lag)
+      total_ = total_.value_or(0) + *position.lag;
+  }
+  json to_json() const { return is_incomplete_ ? json() : or_null(total_); }
+
+private:
+  std::optional<std::int64_t> total_;
+  bool is_incomplete_ = false;
+};
+
+struct group_snapshot {
+  admin_client::group_info info;
+  group_positions positions; ///< also of assigned partitions without an offset
+};
+
+result<group_snapshot> snapshot_of(api_call& call, const std::string& name) {
+  auto info = call.admin.describe_group(name);
+  auto positions = info.and_then([&](const auto& found) { return positions_of(call, found); });
+  if (!positions)
+    return fail(std::move(positions));
+  for (const auto& member : info->members)
+    for (const auto& [topic, partitions] : member.assignment)
+      if (call.image().find_topic(topic) && call.may_describe(topic))
+        for (auto partition : partitions)
+          (*positions)[topic].try_emplace(partition);
+  return group_snapshot{std::move(*info), std::move(*positions)};
+}
+
+json group_summary(const admin_client::group_listing& group, const group_positions& positions, json member_count) {
+  lag_sum total;
+  auto topics = json::array();
+  for (const auto& [topic, partitions] : positions) {
+    lag_sum of_topic;
+    for (const auto& entry : partitions) {
+      of_topic.add(entry.second);
+      total.add(entry.second);
+    }
+    topics.push_back({{"name", topic}, {"lag", of_topic.to_json()}});
+  }
+  return {{"name", group.name},     {"type", group.type},
+          {"state", group.state},   {"member_count", std::move(member_count)},
+          {"lag", total.to_json()}, {"topics", std::move(topics)}};
+}
+
+result<json> get_group(api_call& call) {
+  auto group = snapshot_of(call, call.arguments.text("name"));
+  if (!group)
+    return fail(std::move(group));
+  auto out = group_summary(group->info, group->positions, group->info.members.size());
+  out.update({{"assignor", group->info.assignor},
+              {"coordinator", group->info.coordinator},
+              {"members", json::array()},
+              {"offsets", json::array()}});
+  for (const auto& member : group->info.members)
+    out["members"].push_back({{"id", member.member_id},
+                              {"instance_id", or_null(member.instance_id)},
+                              {"client_id", member.client_id},
+                              {"host", member.host},
+                              {"assignment", partitions_json(member.assignment)}});
+  for (const auto& [topic, partitions] : group->positions)
+    for (const auto& [partition, position] : partitions) {
+      const auto* log = call.stats().find(topic, partition.value());
+      out["offsets"].push_back({{"topic", topic},
+                                {"partition", partition.value()},
+                                {"offset", or_null(position.next)},
+                                {"end", log ? json(log->end) : json()},
+                                {"lag", or_null(position.lag)}});
+    }
+  return out;
+}
+
+result<command::start_point> reset_target(const api_arguments& arguments) {
+  using enum command::start_point::kind;
+  auto to = arguments.text("to");
+  auto takes_value = to == "offset" || to == "time";
+  if (takes_value != arguments.has("value"))
+    return fail(errc::invalid_argument,
+                "a reset to '" + to + (takes_value ? "' needs a 'value'" : "' takes no 'value'"));
+  if (takes_value)
+    return command::start_point{to == "offset" ? at_offset : at_time, arguments.integer<std::int64_t>("value")};
+  return command::start_point{to == "earliest" ? beginning : end};
+}
+
+result<json> post_reset(api_call& call) {
+  const auto& arguments = call.arguments;
+  auto name = arguments.text("name");
+  auto target = reset_target(arguments);
+  auto group = target.and_then([&](const auto&) { return snapshot_of(call, name); });
+  if (!group)
+    return fail(std::move(group));
+  if (!group->info.members.empty())
+    return fail(errc::group_not_empty, "group '" + name + "' has active members: stop them, or pause its actor, first");
+  auto& before = group->positions;
+  if (arguments.has("topic"))
+    before = group_positions{{arguments.text("topic"), before[arguments.text("topic")]}};
+  if (before.empty())
+    return fail(errc::invalid_argument, "group '" + name + "' has no offsets: specify a topic");
+  admin_client::topic_offsets after;
+  auto rows = json::array();
+  for (auto& [topic, positions] : before) {
+    auto offsets = chosen_partitions(call, topic).and_then([&](const auto& chosen) {
+      return command::new_offsets(call.admin, chosen, *target);
+    });
+    if (!offsets)
+      return fail(std::move(offsets));
+    if (!call.has_time())
+      return fail(errc::timed_out, "timed out looking up offsets, and changed nothing: reset one topic at a time");
+    for (auto [partition, next] : after[topic] = *offsets)
+      rows.push_back({{"topic", topic},
+                      {"partition", partition.value()},
+                      {"before", or_null(positions[partition].next)},
+                      {"offset", next.value()}});
+  }
+  result<void> done;
+  if (!arguments.flag("dry_run"))
+    done =
+        group->info.is_share() ? call.admin.alter_share_offsets(name, after) : call.admin.commit_offsets(name, after);
+  return done.map([&] { return json{{"offsets", std::move(rows)}}; });
+}
+
+result<json> post_group_deletion(api_call& call) {
+  return call.admin.delete_group(call.arguments.text("name")).map(acknowledged);
+}
+
+} // namespace
+
+result<json> group_summaries(api_call& call) {
+  auto all = call.admin.list_groups();
+  if (!all)
+    return fail(std::move(all));
+  const auto& arguments = call.arguments;
+  auto rows = json::array();
+  std::size_t omitted = 0;
+  for (const auto& listed : *all) {
+    if (!call.matches_filter(listed.name) || (arguments.has("share") && arguments.flag("share") != listed.is_share()))
+      continue;
+    if (rows.size() == group_rows_max || !call.has_time()) {
+      ++omitted;
+      continue;
+    }
+    auto group = snapshot_of(call, listed.name);
+    if (arguments.has("topic") && !(group && group->positions.contains(arguments.text("topic"))))
+      continue;
+    rows.push_back(group ? group_summary(group->info, group->positions, group->info.members.size())
+                         : group_summary(listed, {}, nullptr));
+    if (!group)
+      rows.back()["error"] = group.error().detail;
+  }
+  return json{{"groups", std::move(rows)}, {"omitted", omitted}};
+}
+
+route_list group_api() {
+  auto name = parameter::text("name").required();
+  return {{"groups",
+           route_kind::read,
+           group_summaries,
+           {parameter::text("filter"), parameter::text("topic"), parameter::flag("share")}},
+          {"group", route_kind::read, get_group, {name}},
+          {"groups/reset",
+           route_kind::write,
+           post_reset,
+           {name, parameter::text("topic"), parameter::integer("partition"),
+            parameter::choice("to", {"earliest", "latest", "offset", "time"}).required(),
+            parameter::integer("value", 0, INT64_MAX), parameter::flag("dry_run")}},
+          {"groups/delete", route_kind::write, post_group_deletion, {name}}};
+}
+
+} // namespace troupe::admin

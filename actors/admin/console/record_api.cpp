@@ -1,0 +1,200 @@
+// Reading and producing records.
+#include "actors/admin/console/api.hpp"
+#include "actors/admin/console/record_search.hpp"
+#include "actors/admin_client/start_point.hpp"
+#include "runtime/client/open_batches.hpp"
+#include "runtime/record/builder.hpp"
+#include "runtime/record/partitioner.hpp"
+#include "runtime/wire/fetch.hpp"
+#include "runtime/wire/produce.hpp"
+
+#include <re2/re2.h>
+
+namespace troupe::admin {
+
+namespace {
+
+constexpr std::chrono::duration<double> search_budget{2};
+constexpr std::size_t whole_record_max_bytes = 4 * limits::mib;
+constexpr std::size_t whole_record_headers_max = 1'000;
+
+result<std::vector<client::record_batch>> fetch_batches(api_call& call, const admin_client::topic_info& topic,
+                                                        partition_id partition, offset from) {
+  wire::fetch_request::fetch_partition wanted;
+  wanted.partition = partition.value();
+  wanted.fetch_offset = from.value();
+  wanted.partition_max_bytes = recent_records::read_max_bytes;
+  wire::fetch_request request;
+  request.isolation_level = !call.arguments.flag("uncommitted");
+  request.topics.push_back({topic.name, topic.id, {wanted}});
+  auto leader = std::ranges::find(topic.partitions, partition, &admin_client::partition_info::partition)->leader;
+  auto response = call.admin.call_broker<wire::fetch_response>(leader, request);
+  if (!response)
+    return fail(std::move(response));
+  if (response->responses.empty())
+    return kafka_result(response->error_code).map([] { return std::vector<client::record_batch>{}; });
+  const auto& data = response->responses.front().partitions.at(0);
+  if (auto fetched = kafka_result(data.error_code); !fetched)
+    return fail(std::move(fetched));
+  std::vector<record::aborted_transaction> aborted;
+  if (data.aborted_transactions)
+    for (const auto& one : *data.aborted_transactions)
+      aborted.push_back({producer_id{one.producer_id}, offset{one.first_offset}});
+  auto opened = client::open_batches(topic.name, partition, from, data.records.value_or(wire::record_slices{}).slices,
+                                     true, std::move(aborted));
+  if (opened.batches.empty() && opened.why.code != errc::none)
+    return fail(opened.why.code, opened.why.message());
+  return std::move(opened.batches);
+}
+
+/// What the log has, narrowed by the arguments.
+result<partition_ranges> requested_ranges(api_call& call, const admin_client::topic_info& topic) {
+  using kind = command::start_point::kind;
+  const auto& arguments = call.arguments;
+  auto starts = command::resolve_start(
+      call.admin, topic,
+      {arguments.has("time_ms") ? kind::at_time : kind::beginning, arguments.integer<std::int64_t>("time_ms")});
+  auto ends = starts ? call.admin.list_offsets(topic, admin_client::latest, !arguments.flag("uncommitted")) : starts;
+  if (!ends)
+    return fail(std::move(ends));
+  auto from = arguments.offsets("from");
+  auto to = arguments.offsets("to");
+  partition_ranges ranges;
+  for (auto [partition, end] : *ends)
+    ranges[partition] = {
+        std::max({starts->at(partition), from[partition], offset{arguments.integer<std::int64_t>("offset")}}),
+        to.contains(partition) ? std::min(end, to[partition]) : end};
+  return ranges;
+}
+
+bool record_contains(const client::received_record& record, const RE2& pattern, std::string_view field) {
+  auto found_in = [&](std::string_view name, const std::optional<std::string_view>& text) {
+    return text && (field.empty() || field == name) && RE2::PartialMatch({text->data(), text->size()}, pattern);
+  };
+  auto in_header = [&](const record::header_view& header) {
+    return found_in("headers", header.key) || found_in("headers", header.value);
+  };
+  return pattern.pattern().empty() || found_in("key", record.key) || found_in("value", record.value)
+         || std::ranges::any_of(record.headers(), in_header);
+}
+
+json range_bounds(const partition_ranges& ranges, offset offset_range::*bound) {
+  auto out = json::object();
+  for (const auto& [partition, range] : ranges)
+    out[std::to_string(partition.value())] = (range.*bound).value();
+  return out;
+}
+
+result<json> record_page_json(const record_page& page, const partition_ranges& searched) {
+  auto records = json::array();
+  for (const auto& record : page.records)
+    records.push_back(record_json(record));
+  auto errors = json::array();
+  for (const auto& [partition, problem] : page.errors) {
+    if (problem == errc::topic_authorization_failed || problem == errc::permission_denied)
+      return fail(problem.code, problem.detail + ": reading records needs Read on the topic");
+    errors.push_back("partition " + std::to_string(partition.value()) + ": " + problem.detail);
+  }
+  std::int64_t remaining = 0;
+  for (const auto& [partition, range] : page.remaining)
+    remaining += range.empty() ? 0 : range.to - range.from;
+  return json{{"records", std::move(records)},
+              {"errors", std::move(errors)},
+              {"remaining", remaining},
+              {"from", range_bounds(page.remaining, &offset_range::from)},
+              {"to", range_bounds(page.remaining, &offset_range::to)},
+              {"ends", range_bounds(searched, &offset_range::to)}};
+}
+
+result<json> post_search(api_call& call) {
+  const auto& arguments = call.arguments;
+  RE2::Options options{RE2::Quiet};
+  options.set_literal(!arguments.flag("regex"));
+  options.set_case_sensitive(arguments.flag("regex"));
+  const RE2 pattern{arguments.text("filter"), options};
+  if (!pattern.ok())
+    return fail(errc::invalid_argument, "'filter' is not a valid RE2 expression: " + pattern.error());
+  auto topic = chosen_partitions(call, arguments.text("topic"));
+  if (!topic)
+    return fail(std::move(topic));
+  std::map<partition_id, error> offline;
+  for (const auto& one : topic->partitions)
+    if (one.leader < 0)
+      offline[one.partition] = {errc::not_leader, "it has no leader"};
+  std::erase_if(topic->partitions, [](const auto& one) { return one.leader < 0; });
+  auto ranges = requested_ranges(call, *topic);
+  if (!ranges)
+    return fail(std::move(ranges));
+  record_query query;
+  query.fetch = [&](partition_id partition, offset from) { return fetch_batches(call, *topic, partition, from); };
+  query.matches = [&, field = arguments.text("field")](const client::received_record& record) {
+    return record_contains(record, pattern, field);
+  };
+  query.time_used = [began = std::chrono::steady_clock::now()] {
+    return (std::chrono::steady_clock::now() - began) / search_budget;
+  };
+  query.newest_first = arguments.flag("newest_first");
+  query.limit = arguments.integer<std::size_t>("limit", query.limit);
+  if (query.limit == 1) {
+    query.shown_max_bytes = whole_record_max_bytes;
+    query.headers_max = whole_record_headers_max;
+  }
+  auto page = search_records(query, *ranges);
+  page.errors.merge(offline);
+  return record_page_json(page, *ranges);
+}
+
+/// Sent once: without a producer id, a retry could write the record twice.
+result<json> post_record(api_call& call) {
+  const auto& arguments = call.arguments;
+  auto topic = chosen_partitions(call, arguments.text("topic"));
+  if (!topic)
+    return fail(std::move(topic));
+  auto nullable = [&](std::string_view name) {
+    return arguments.has(name) ? std::optional{arguments.text(name)} : std::nullopt;
+  };
+  auto key = nullable("key");
+  auto now = system_clock{}.wall();
+  auto count = static_cast<std::int32_t>(topic->partitions.size());
+  const auto& target = topic->partitions.at(
+      static_cast<std::size_t>(key ? record::partition_of_key(*key, count).value() : now.value() % count));
+  if (target.leader < 0)
+    return fail(errc::not_leader, "partition " + std::to_string(target.partition.value()) + " has no leader");
+  const auto pairs = arguments.pairs("headers");
+  std::vector<record::header_view> headers;
+  for (const auto& [name, value] : pairs)
+    headers.push_back({name, value});
+  record::batch_builder batch;
+  if (auto added = batch.add(now, key, nullable("value"), headers); !added)
+    return fail(std::move(added));
+  wire::produce_request request{std::nullopt, -1, call.admin.options().wire_timeout_ms(), {}};
+  request.topic_data.push_back({topic->name, topic->id, {{target.partition.value(), batch.build()}}});
+  auto response = call.admin.call_broker<wire::produce_response>(target.leader, request);
+  if (!response)
+    return fail(std::move(response));
+  const auto& outcome = response->responses.at(0).partition_responses.at(0);
+  return kafka_result(outcome.error_code, outcome.error_message).map([&] {
+    return json{{"partition", outcome.index}, {"offset", outcome.base_offset}};
+  });
+}
+
+} // namespace
+
+route_list record_api() {
+  auto topic = parameter::text("topic").required();
+  auto partition = parameter::integer("partition");
+  return {{"records/search",
+           route_kind::query,
+           post_search,
+           {topic, partition, parameter::integer("offset", 0, INT64_MAX), parameter::integer("time_ms", 0, INT64_MAX),
+            parameter::offsets("from"), parameter::offsets("to"), parameter::flag("newest_first"),
+            parameter::flag("uncommitted"), parameter::text("filter", 1'000), parameter::flag("regex"),
+            parameter::choice("field", {"key", "value", "headers"}), parameter::integer("limit", 1, 500)}},
+          {"records/produce",
+           route_kind::write,
+           post_record,
+           {topic, partition, parameter::text("key", limits::mib), parameter::text("value", limits::mib),
+            parameter::pairs("headers")}}};
+}
+
+} // namespace troupe::admin

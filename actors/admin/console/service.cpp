@@ -1,0 +1,143 @@
+#include "actors/admin/console/service.hpp"
+
+#include "actors/admin/console/api.hpp"
+#include "actors/admin/console/relay.hpp"
+#include "actors/interface/threads.hpp"
+#include "actors/remote/native_link.hpp"
+#include "actors/remote/request_router.hpp"
+#include "runtime/client/broker_errors.hpp"
+
+namespace troupe::admin {
+
+namespace {
+
+constexpr std::size_t console_threads_max = 4;
+constexpr std::size_t console_queue_max = 64;
+/// With a write's timeout, less than http_limits::page_ms: a change does not start after its client was given up.
+constexpr std::chrono::seconds console_queue_timeout{4};
+constexpr admin_client_options console_write_options{.timeout_ms = 8'000};
+/// No retries: the browser polls, and should see the cause at once.
+constexpr admin_client_options console_read_options{.timeout_ms = 4'000, .retry_backoff_ms = 4'000};
+
+/// In-process Kafka connections of one user, for one request. Unlike connect_in_node(), it polls no metadata.
+class user_connection {
+public:
+  user_connection(const console_backend& backend, security::principal user) {
+    user.is_console = true;
+    access_.views = caf::actor_cast<view_source>(backend.relay);
+    access_.requests =
+        remote::spawn_request_router(access_.system(), {{.client_id = "troupe-console"},
+                                                        {remote::any_native_broker()},
+                                                        remote::native_links(backend.native_listener, std::move(user)),
+                                                        access_.views});
+  }
+  ~user_connection() { caf::anon_send_exit(access_.requests, caf::exit_reason::user_shutdown); }
+  user_connection(const user_connection&) = delete;
+  user_connection& operator=(const user_connection&) = delete;
+
+  const cluster_access& access() const { return access_; }
+
+private:
+  cluster_access access_;
+};
+
+unsigned http_status_of(errc code) {
+  switch (code) {
+  case errc::permission_denied:
+  case errc::topic_authorization_failed:
+    return 403;
+  case errc::not_found:
+  case errc::group_not_found:
+  case errc::unknown_topic_or_partition:
+    return 404;
+  case errc::topic_already_exists:
+  case errc::group_not_empty:
+    return 409;
+  default:
+    return client::is_transient(code) ? 503 : 400;
+  }
+}
+
+http_response console_overloaded() { return refusal(503, "too many console requests are waiting; retry later"); }
+
+} // namespace
+
+console_service::~console_service() {
+  {
+    std::lock_guard lock{queue_mutex_};
+    is_stopping_ = true;
+  }
+  queue_changed_.notify_all();
+  for (auto& thread : threads_)
+    thread.join();
+}
+
+void console_service::submit(console_request request) {
+  if (!request.environment.console || request.environment.phase->load() != node_phase::ready)
+    return request.respond(refusal(503, "this node is starting or stopping"));
+  std::lock_guard lock{queue_mutex_};
+  if (queue_.size() >= console_queue_max)
+    return request.respond(console_overloaded());
+  queue_.push_back(std::move(request));
+  if (threads_.size() < std::min(busy_ + queue_.size(), console_threads_max))
+    threads_.emplace_back([this] { work(); });
+  queue_changed_.notify_one();
+}
+
+void console_service::work() {
+  name_thread("console");
+  std::unique_lock lock{queue_mutex_};
+  while (true) {
+    queue_changed_.wait(lock, [this] { return is_stopping_ || !queue_.empty(); });
+    if (is_stopping_)
+      return;
+    auto request = std::move(queue_.front());
+    queue_.pop_front();
+    ++busy_;
+    lock.unlock();
+    try {
+      request.respond(serve(request));
+    } catch (const std::exception& problem) { // from the JSON library, about another node's page
+      request.respond(refusal(500, problem.what()));
+    }
+    lock.lock();
+    --busy_;
+  }
+}
+
+http_response console_service::serve(const console_request& request) {
+  if (std::chrono::steady_clock::now() > request.received + console_queue_timeout)
+    return console_overloaded();
+  auto arguments = api_arguments::parse(request.http, request.route->parameters);
+  if (!arguments)
+    return refusal(400, arguments.error().detail);
+  const auto& backend = *request.environment.console;
+  const user_connection connection{backend, request.user};
+  admin_client admin{connection.access(),
+                     request.route->kind == route_kind::write ? console_write_options : console_read_options};
+  std::shared_ptr<const cluster_stats> stats;
+  auto get_stats = [&]() -> const cluster_stats& {
+    if (!stats)
+      stats = current_stats(backend.relay);
+    return *stats;
+  };
+  api_call call{request, *arguments, admin, get_stats};
+  auto body = request.route->handle(call);
+  if (body)
+    return json_response(*body);
+  const auto& problem = body.error();
+  return refusal(http_status_of(problem.code), problem.detail.empty() ? problem.message() : problem.detail);
+}
+
+std::shared_ptr<const cluster_stats> console_service::current_stats(const caf::actor& relay) {
+  std::lock_guard lock{stats_mutex_};
+  if (stats_ && std::chrono::steady_clock::now() < stats_expiry_)
+    return stats_;
+  const cluster_stats none;
+  stats_ = std::make_shared<cluster_stats>(
+      merge_stats(fetch_pages(relay, std::string{node_stats_target}), stats_ ? *stats_ : none));
+  stats_expiry_ = std::chrono::steady_clock::now() + std::chrono::seconds{1};
+  return stats_;
+}
+
+} // namespace troupe::admin

@@ -1,0 +1,58 @@
+// Runs /v2/ requests. The admin client blocks, so they get a few threads of their own, which start on demand; a slow
+// request delays neither /metrics nor any actor.
+#pragma once
+
+#include "actors/admin/admin_environment.hpp"
+#include "actors/admin/http.hpp"
+#include "actors/interface/broker_view.hpp"
+#include "runtime/security/principal.hpp"
+
+#include <chrono>
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <thread>
+
+namespace troupe::admin {
+
+struct api_route;
+struct cluster_stats;
+
+/// A request that has passed admit().
+struct console_request {
+  const api_route* route = nullptr;
+  http_request http;
+  security::principal user;
+  admin_environment environment;
+  view_ptr view;
+  std::function<void(http_response)> respond; ///< called on any thread
+  std::chrono::steady_clock::time_point received = std::chrono::steady_clock::now();
+};
+
+class console_service {
+public:
+  console_service() = default;
+  /// Drops the queued requests and waits for the running ones.
+  ~console_service();
+
+  void submit(console_request request);
+
+private:
+  void work();
+  http_response serve(const console_request& request);
+  /// Shared by all users, and collected at most once a second.
+  std::shared_ptr<const cluster_stats> current_stats(const caf::actor& relay);
+
+  std::mutex queue_mutex_;
+  std::condition_variable queue_changed_;
+  std::deque<console_request> queue_;
+  std::vector<std::thread> threads_;
+  std::size_t busy_ = 0;
+  bool is_stopping_ = false;
+
+  std::mutex stats_mutex_;
+  std::shared_ptr<const cluster_stats> stats_;
+  std::chrono::steady_clock::time_point stats_expiry_;
+};
+
+} // namespace troupe::admin

@@ -1,0 +1,183 @@
+// Topics and their partitions.
+#include "actors/admin/console/api.hpp"
+#include "actors/admin/console/relay.hpp"
+#include "actors/admin/v1_cluster.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+namespace troupe::admin {
+
+namespace {
+
+constexpr std::size_t topic_rows_default = 50;
+
+struct topic_row {
+  topic_row(const metadata::topic& of, const cluster_stats& stats) : topic(&of) {
+    for (const auto& partition : of.partitions) {
+      offline += partition.leader == metadata::no_leader;
+      under_replicated += partition.isr.size() < partition.replicas.size();
+    }
+    auto found = stats.topics.find(of.name);
+    if (found == stats.topics.end())
+      return;
+    per_second = found->second.per_second;
+    is_complete = found->second.partitions.size() == of.partitions.size();
+    for (const auto& [number, partition] : found->second.partitions) {
+      records += std::max<std::int64_t>(partition.end - partition.start, 0);
+      size_bytes += partition.size_bytes;
+    }
+  }
+
+  const metadata::topic* topic;
+  std::int64_t offline = 0;
+  std::int64_t under_replicated = 0;
+  std::int64_t records = 0;
+  std::int64_t size_bytes = 0;
+  bool is_complete = false;
+  std::optional<traffic> per_second;
+};
+
+using topic_sort_key = double (*)(const topic_row&);
+
+const std::map<std::string_view, topic_sort_key>& topic_sort_keys() {
+  static const std::map<std::string_view, topic_sort_key> keys{
+      {"partitions", [](const topic_row& row) { return static_cast<double>(row.topic->partitions.size()); }},
+      {"health",
+       [](const topic_row& row) { return static_cast<double>(row.offline * INT32_MAX + row.under_replicated); }},
+      {"records", [](const topic_row& row) { return static_cast<double>(row.records); }},
+      {"size_bytes", [](const topic_row& row) { return static_cast<double>(row.size_bytes); }},
+      {"bytes_in", [](const topic_row& row) { return row.per_second.value_or(traffic{})[1]; }},
+      {"bytes_out", [](const topic_row& row) { return row.per_second.value_or(traffic{})[2]; }}};
+  return keys;
+}
+
+result<json> get_topics(api_call& call) {
+  const auto& arguments = call.arguments;
+  std::vector<topic_row> rows;
+  call.image().for_each_topic([&](const metadata::topic& topic) {
+    if ((arguments.flag("internal") || !metadata::is_internal_topic(topic.name)) && call.matches_filter(topic.name)
+        && call.may_describe(topic.name))
+      rows.emplace_back(topic, call.stats());
+  });
+  auto is_descending = arguments.flag("descending");
+  if (auto key = topic_sort_keys().find(arguments.text("sort")); key != topic_sort_keys().end())
+    std::ranges::stable_sort(rows, {},
+                             [&](const topic_row& row) { return key->second(row) * (is_descending ? -1 : 1); });
+  else if (is_descending)
+    std::ranges::reverse(rows);
+  auto page = json::array();
+  auto limit = arguments.integer<std::size_t>("limit", topic_rows_default);
+  for (auto i = arguments.integer<std::size_t>("skip"); i < rows.size() && page.size() < limit; ++i)
+    page.push_back(topic_summary(*rows[i].topic, call.stats()));
+  return json{{"topics", std::move(page)}, {"count", rows.size()}};
+}
+
+/// Only a partition's leader knows the lag of its followers, so its row replaces this node's.
+json partition_rows(api_call& call, const replicas_wanted& wanted) {
+  const auto& environment = call.request.environment;
+  const std::string topic{wanted.topic};
+  json rows = replicas_json(environment, *call.request.view, wanted).at("partitions");
+  auto target = "/v1/replicas?topic=" + topic + "&after=" + std::to_string(wanted.after)
+                + "&limit=" + std::to_string(wanted.limit);
+  for (const auto& [node, page] : fetch_pages(environment.console->relay, target)) {
+    const json theirs = page ? json::parse(*page).at("partitions") : json::array();
+    for (std::size_t i = 0; i < std::min(rows.size(), theirs.size()); ++i)
+      if (rows[i].at("leader") == node.value())
+        rows[i] = theirs[i];
+  }
+  for (auto& row : rows)
+    if (const auto* stats = call.stats().find(topic, row.at("partition").get<std::int32_t>()))
+      row.update({{"start", stats->start}, {"end", stats->end}, {"size_bytes", stats->size_bytes}});
+  return rows;
+}
+
+result<json> get_topic(api_call& call) {
+  auto name = call.arguments.text("name");
+  if (auto authorized = call.admin.describe_topic(name); !authorized)
+    return fail(std::move(authorized));
+  const auto* topic = call.image().find_topic(name);
+  if (!topic)
+    return fail(errc::busy, "topic '" + name + "' is not in this node's metadata yet");
+  auto out = topic_summary(*topic, call.stats());
+  out["list"] = partition_rows(call, {name, false, call.arguments.integer<std::uint64_t>("skip"),
+                                      call.arguments.integer<std::uint64_t>("limit", topic_rows_default)});
+  return out;
+}
+
+result<json> post_topic(api_call& call) {
+  const auto& arguments = call.arguments;
+  admin_client::new_topic topic{arguments.text("name"), arguments.integer("partitions", -1),
+                                arguments.integer<std::int16_t>("replication_factor", -1)};
+  for (const auto& [key, value] : arguments.pairs("configs"))
+    if (value)
+      topic.configs[key] = *value;
+  return call.admin.create_topic(topic).map(acknowledged);
+}
+
+result<std::string> changeable_topic(const api_call& call) {
+  auto name = call.arguments.text("name");
+  if (metadata::is_internal_topic(name))
+    return fail(errc::invalid_topic, "'" + name + "' is an internal topic, which the console does not change");
+  return name;
+}
+
+result<json> post_topic_deletion(api_call& call) {
+  return changeable_topic(call)
+      .and_then([&](const std::string& name) { return call.admin.delete_topic(name); })
+      .map(acknowledged);
+}
+
+result<json> post_partitions(api_call& call) {
+  return changeable_topic(call)
+      .and_then([&](const std::string& name) {
+        return call.admin.create_partitions({{name, call.arguments.integer("partitions")}});
+      })
+      .and_then([](const admin_client::outcomes& all) { return all.at(0).to_result(); })
+      .map(acknowledged);
+}
+
+} // namespace
+
+json topic_summary(const metadata::topic& topic, const cluster_stats& stats) {
+  const topic_row row{topic, stats};
+  return {{"name", topic.name},
+          {"internal", metadata::is_internal_topic(topic.name)},
+          {"partitions", topic.partitions.size()},
+          {"replication_factor", topic.partitions.empty() ? 0 : topic.partitions.front().replication_factor()},
+          {"offline", row.offline},
+          {"under_replicated", row.under_replicated},
+          {"records", row.is_complete ? json(row.records) : json()},
+          {"size_bytes", row.is_complete ? json(row.size_bytes) : json()},
+          {"rates", traffic_json(row.per_second)}};
+}
+
+result<admin_client::topic_info> chosen_partitions(api_call& call, const std::string& topic) {
+  auto whole = call.admin.describe_topic(topic);
+  return whole && call.arguments.has("partition") ? whole->only({partition_id{call.arguments.integer("partition")}})
+                                                  : whole;
+}
+
+route_list topic_api() {
+  auto name = parameter::text("name").required();
+  auto skip = parameter::integer("skip");
+  auto limit = parameter::integer("limit", 1, 1'000);
+  auto sort = parameter::choice("sort", {"name"});
+  for (const auto& entry : topic_sort_keys())
+    sort.choices.push_back(entry.first);
+  return {{"topics",
+           route_kind::read,
+           get_topics,
+           {parameter::text("filter"), parameter::flag("internal"), sort, parameter::flag("descending"), skip, limit}},
+          {"topic", route_kind::read, get_topic, {name, skip, limit}},
+          {"topics/create",
+           route_kind::write,
+           post_topic,
+           {name, parameter::integer("partitions", 1), parameter::integer("replication_factor", 1, INT16_MAX),
+            parameter::pairs("configs")}},
+          {"topics/delete", route_kind::write, post_topic_deletion, {name}},
+          {"topics/partitions",
+           route_kind::write,
+           post_partitions,
+           {name, parameter::integer("partitions", 1).required()}}};
+}
+
+} // namespace troupe::admin

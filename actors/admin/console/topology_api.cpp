@@ -1,0 +1,99 @@
+// Placed actors, and the graph of actors, groups and topics.
+#include "actors/admin/console/api.hpp"
+#include "actors/admin_client/actor_admin.hpp"
+#include "runtime/topology/actor_status.hpp"
+
+#include <set>
+
+namespace troupe::admin {
+
+namespace {
+
+result<topology::lag_by_instance> actor_lags(api_call& call, const metadata::actor_definition& actor) {
+  if (!call.has_time())
+    return fail(errc::timed_out, "the request ran out of time");
+  if (actor.is_queue())
+    return command::queue_lag(call.admin, actor.name);
+  auto committed = call.admin.committed_offsets(actor.name);
+  if (!committed)
+    return fail(std::move(committed));
+  topology::lag_by_instance lags{{0, 0}};
+  for (const auto& name : actor.inputs) {
+    const auto* topic = call.image().find_topic(name);
+    if (!topic || !call.may_describe(name))
+      return fail(errc::not_found, "topic '" + name + "' does not exist, or needs the Describe permission");
+    for (std::int32_t partition = 0; partition < std::ssize(topic->partitions); ++partition) {
+      const auto* log = call.stats().find(name, partition);
+      if (!log)
+        return fail(errc::not_leader, "the leader of " + name + "-" + std::to_string(partition) + " has not reported");
+      lags[actor.placement == metadata::actor_placement::singleton ? 0 : partition] +=
+          log->lag_of((*committed)[name][partition_id{partition}]);
+    }
+  }
+  return lags;
+}
+
+json actor_json(api_call& call, const metadata::actor_definition& actor,
+                const std::vector<worker::node_report>& workers) {
+  json out(topology::actor_status(actor, workers, actor_lags(call, actor)));
+  out.update({{"inputs", actor.inputs},
+              {"outputs", actor.outputs},
+              {"dead_letter_topic", actor.dead_letter_topic},
+              {"paused", actor.paused}});
+  return out;
+}
+
+result<json> get_actor(api_call& call) {
+  return command::find_actor(call.admin, call.arguments.text("name")).and_then([&](const auto& actor) {
+    return command::list_workers(call.admin).map([&](const auto& workers) { return actor_json(call, actor, workers); });
+  });
+}
+
+result<json> get_topology(api_call& call) {
+  json out{{"actors", json::array()},
+           {"groups", json::array()},
+           {"topics", json::array()},
+           {"errors", json::array()},
+           {"omitted", 0}};
+  std::set<std::string> topics;
+  auto actors = command::list_actors(call.admin);
+  if (auto workers = actors.and_then([&](const auto&) { return command::list_workers(call.admin); }); !workers)
+    out["errors"].push_back("cannot list the actors: " + workers.error().detail);
+  else
+    for (const auto& [name, actor] : *actors) {
+      out["actors"].push_back(actor_json(call, actor, *workers));
+      topics.insert(actor.inputs.begin(), actor.inputs.end());
+      topics.insert(actor.outputs.begin(), actor.outputs.end());
+      topics.insert(actor.dead_letter_topic);
+    }
+  if (auto groups = group_summaries(call))
+    out.update(*groups);
+  else
+    out["errors"].push_back("cannot list the groups: " + groups.error().detail);
+  for (const auto& group : out["groups"])
+    for (const auto& topic : group.at("topics"))
+      topics.insert(topic.at("name").get<std::string>());
+  for (const auto& name : topics)
+    if (const auto* topic = call.image().find_topic(name); topic && call.may_describe(name))
+      out["topics"].push_back(topic_summary(*topic, call.stats()));
+  return out;
+}
+
+template <command::actor_control Control>
+result<json> post_actor_control(api_call& call) {
+  return command::control_actor(call.admin, call.arguments.text("name"), Control).map(acknowledged);
+}
+
+} // namespace
+
+route_list topology_api() {
+  using command::actor_control;
+  auto name = parameter::text("name").required();
+  return {{"topology", route_kind::read, get_topology},
+          {"actor", route_kind::read, get_actor, {name}},
+          {"actors/pause", route_kind::write, post_actor_control<actor_control::pause>, {name}},
+          {"actors/resume", route_kind::write, post_actor_control<actor_control::resume>, {name}},
+          {"actors/restart", route_kind::write, post_actor_control<actor_control::restart>, {name}}};
+}
+
+} // namespace troupe::admin

@@ -1,0 +1,106 @@
+// Inputs, dialogs, and the buttons that change the cluster.
+import { messageOf } from "../core/api.js";
+import { Fragment, h, useLayoutEffect, useRef, useSession, useState } from "../core/preact.js";
+import { button, problem, toolbar } from "./basics.js";
+
+/** @param {string} label @param {Content} control */
+const labelled = (label, control) => h("label", { class: "field" }, h("span", null, label), control);
+
+/** @param {Event} event */
+export const valueOf = event => /** @type {HTMLInputElement} */ (event.target).value;
+
+/** @param {string} label @param {string} name @param {object} [attributes] */
+export const input = (label, name, attributes) => labelled(label, h("input", { name, autocomplete: "off", spellcheck: false, ...attributes }));
+
+/** @param {string} label @param {string} name @param {object} [attributes] */
+export const numberInput = (label, name, attributes) => input(label, name, { type: "number", min: 0, ...attributes });
+
+export const timeInput = () => input("Local time", "time", { type: "datetime-local", step: 1, required: true });
+
+/** @param {string} label @param {string} name @param {object} [attributes] */
+export const textArea = (label, name, attributes) => labelled(label, h("textarea", { name, rows: 3, spellcheck: false, ...attributes }));
+
+/** @param {string} label @param {string} name @param {string[][]} options as [value, text] @param {object} [attributes] */
+export const select = (label, name, options, attributes) =>
+  labelled(label, h("select", { name, ...attributes }, options.map(([value, text]) => h("option", { key: value, value }, text))));
+
+/** @param {string} label @param {string} name @param {object} [attributes] */
+export const checkbox = (label, name, attributes) => h("label", { class: "check" }, h("input", { type: "checkbox", name, ...attributes }), label);
+
+/** @param {string} label @returns {[string, Content]} the text and its search box */
+export function useFilter(label) {
+  const [text, setText] = useState("");
+  const onInput = (/** @type {Event} */ event) => setText(valueOf(event).trim());
+  return [text, h("input", { type: "search", name: "filter", placeholder: label, "aria-label": label, autocomplete: "off", onInput })];
+}
+
+/** The fields of a submitted form, without the empty ones. @param {Event} event @returns {Fields} */
+export function submitted(event) {
+  event.preventDefault();
+  const entries = [...new FormData(/** @type {HTMLFormElement} */ (event.currentTarget))];
+  return Object.fromEntries(entries.filter(([, value]) => value !== "").map(([name, value]) => [name, String(value)]));
+}
+
+/** Lines of name=value as pairs. */
+export function parsePairs(text = "") {
+  return text.split("\n").filter(line => line.trim()).map(line => {
+    const at = line.indexOf("=");
+    if (at < 0) throw new Error(`"${line}" is not of the form name=value`);
+    return [line.slice(0, at).trim(), line.slice(at + 1).trim()];
+  });
+}
+
+/** @param {{title: string, onClose: () => void, wide?: boolean, children?: Content}} props */
+export function Dialog({ title, onClose, wide, children }) {
+  const ref = useRef(/** @type {HTMLDialogElement | null} */ (null));
+  useLayoutEffect(() => {
+    const dialog = ref.current;
+    dialog?.showModal();
+    return () => dialog?.close(); // returns the focus
+  }, []);
+  return h("dialog", { ref, onClose, "aria-label": title, class: wide ? "wide" : "" }, h("div", { class: "stack" }, h("h2", null, title), children));
+}
+
+/**
+ * @typedef {object} ActionProps
+ * @property {string} label
+ * @property {(fields: Fields) => Promise<string | null>} run returns a confirmation, or null to keep the dialog open
+ * @property {string} [title]
+ * @property {string} [submit] the dialog's button; by default the label
+ * @property {"primary" | "danger" | "small"} [look]
+ * @property {() => void} [onOpen]
+ * @property {() => void} [onInput]
+ * @property {Content} [children]
+ */
+
+/** @param {ActionProps & {close: () => void}} props */
+function ActionForm({ label, submit = label, look, run, onInput, close, children }) {
+  const [state, setState] = useState({ isBusy: false, error: "" });
+  async function onSubmit(/** @type {Event} */ event) {
+    setState({ isBusy: true, error: "" });
+    try {
+      const confirmation = await run(submitted(event));
+      setState({ isBusy: false, error: "" });
+      if (confirmation === null) return;
+      dispatchEvent(new CustomEvent("toast", { detail: confirmation }));
+      close();
+    } catch (error) {
+      setState({ isBusy: false, error: messageOf(error) });
+    }
+  }
+  return h("form", { class: "stack", onSubmit, onInput }, children, problem(state.error),
+    toolbar(button("Cancel", close), h("button", { class: look === "danger" ? look : "primary", disabled: state.isBusy }, submit)));
+}
+
+/** A button that asks for its arguments, or for confirmation, in a dialog. @param {ActionProps} props */
+export function Action(props) {
+  const [isOpen, setOpen] = useState(false);
+  const readOnly = useSession()?.read_only;
+  const close = () => setOpen(false);
+  function open() {
+    props.onOpen?.();
+    setOpen(true);
+  }
+  return h(Fragment, null, button(props.label, open, { class: props.look, disabled: readOnly !== null, title: readOnly }),
+    isOpen && h(Dialog, { title: props.title ?? props.label, onClose: close }, h(ActionForm, { ...props, close })));
+}

@@ -1,0 +1,43 @@
+// A node's supervision tree, and its failures.
+import { duration, plural, timestamp } from "../core/format.js";
+import { h } from "../core/preact.js";
+import { badge, name, note } from "./basics.js";
+import { table } from "./table.js";
+
+const ROOT = "node_supervisor";
+
+/** @param {NodeDetails} details */
+export function supervisionTree({ supervision }) {
+  const { actors } = supervision;
+  // Supervisors that exist by the thousand are listed only if they have failed themselves.
+  const listed = new Set([ROOT, ...actors.map(one => one.actor)]);
+  const unlisted = [...new Set(actors.map(one => one.supervisor))].filter(supervisor => !listed.has(supervisor));
+  const all = [...actors, ...unlisted.map(actor => ({ actor, supervisor: ROOT, state: "running", restarts: 0, why: "" }))];
+
+  /** @param {string} supervisor @returns {Content} */
+  const childrenOf = supervisor => h("ul", null,
+    supervisor === "partition_manager" && h("li", { class: "note" }, plural(supervision.partitions, "partition")),
+    all.filter(one => one.supervisor === supervisor && one.actor !== supervisor).map(one => h("li", null, name(one.actor),
+      one.state === "waiting" ? badge("waiting to be restarted", "bad") : one.restarts > 0 && badge(plural(one.restarts, "restart"), "warn"),
+      one.why && note(one.why), childrenOf(one.actor))));
+  return h("div", { class: "tree", tabIndex: 0, role: "group", "aria-label": "Supervision tree" }, ROOT, childrenOf(ROOT));
+}
+
+/** @param {SupervisionEvent} event */
+function eventCell({ what, why, restart_in_ms: delay }) {
+  if (what !== "ended") return badge("restarted", "good");
+  return [badge("exited", "bad"), note(why), note(delay === null ? "will not be restarted" : `restart in ${duration(delay)}`)];
+}
+
+/** @param {NodeDetails} details */
+export function supervisionEvents({ events }) {
+  const last = events.at(-1);
+  return [
+    h("p", { id: "announcement", class: "hidden", "aria-live": "polite" }, last && `${last.actor} ${last.what === "ended" ? "exited" : "restarted"}`),
+    table("Failures and restarts", events.toReversed(), [
+      { title: "Time", width: 8, cell: event => timestamp(event.when_ms) },
+      { title: "Actor", cell: event => name(event.actor) },
+      { title: "Event", cell: eventCell },
+    ], { empty: "Nothing has failed since the node started." }),
+  ];
+}

@@ -1,0 +1,18 @@
+// Pages are addressed as #/PAGE?name=value, so any name can be linked and bookmarked.
+import { queryString } from "./api.js";
+import { useLayoutEffect, useState } from "./preact.js";
+
+/** @param {string} page @param {Query} [query] */
+export const pageUrl = (page, query) => `#/${page}${query ? `?${queryString(query)}` : ""}`;
+
+/** @param {string} page @param {Query} [query] */
+export function navigate(page, query) {
+  location.hash = pageUrl(page, query);
+}
+
+export function useRoute() {
+  const [hash, setHash] = useState(location.hash);
+  useLayoutEffect(() => addEventListener("hashchange", () => setHash(location.hash)), []);
+  const [page, query] = hash.slice(2).split("?");
+  return { page: page || "overview", query: Object.fromEntries(new URLSearchParams(query)) };
+}

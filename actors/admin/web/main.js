@@ -1,0 +1,92 @@
+// The frame around every page: navigation, the node's health and the user.
+import { badge, button, note, page, problem } from "./components/basics.js";
+import { repeat, send, usePoll } from "./core/api.js";
+import { sampleRates } from "./core/history.js";
+import { h, render, SessionContext, useEffect, useState } from "./core/preact.js";
+import { pageUrl, useRoute } from "./core/router.js";
+import { ActorPage } from "./pages/actor.js";
+import { GroupPage } from "./pages/group.js";
+import { GroupList } from "./pages/groups.js";
+import { NodePage } from "./pages/node.js";
+import { overviewPage } from "./pages/overview.js";
+import { securityPage } from "./pages/security.js";
+import { TopicPage } from "./pages/topic.js";
+import { TopicsPage } from "./pages/topics.js";
+import { TopologyPage } from "./pages/topology.js";
+import { TransactionsPage } from "./pages/transactions.js";
+
+const TOAST_MS = 8000;
+const SECTIONS = ["Overview", "Topics", "Groups", "Queues", "Topology", "Transactions", "Security"];
+/** @type {Fields} */
+const PARENTS = { node: "overview", topic: "topics", group: "groups", queue: "queues", actor: "topology" };
+
+/** @param {string} name @param {Fields} query @param {Session} session @param {Poll<Cluster>} cluster */
+function content(name, query, session, cluster) {
+  switch (name) {
+    case "overview": return session.describes_cluster ? overviewPage(cluster)
+      : page("Overview", null, note("The overview needs Describe on the cluster. Topics, Groups and Queues show what you may access."));
+    case "node": return h(NodePage, { query });
+    case "topics": return h(TopicsPage, null);
+    case "topic": return h(TopicPage, { query });
+    case "groups": return page("Groups", null, h(GroupList, { title: "Consumer groups", query: { share: false } }));
+    case "queues": return page("Queues", null, h(GroupList, { title: "Share groups", query: { share: true } }));
+    case "group":
+    case "queue": return h(GroupPage, { kind: name, query });
+    case "topology": return h(TopologyPage, { cluster: cluster.data });
+    case "actor": return h(ActorPage, { name: query.name });
+    case "transactions": return h(TransactionsPage, null);
+    case "security": return securityPage(query);
+    default: return page("Not found", null, note("The console has no such page."));
+  }
+}
+
+function Health() {
+  const [state, setState] = useState("connecting");
+  useEffect(() => repeat(async () => (await send("/health")).json(), ({ data }) => setState(data?.status ?? "unreachable")), []);
+  return h("span", { id: "state", role: "status" }, badge(state.replace("_", " "), state === "ready" ? "good" : "bad"));
+}
+
+function Toast() {
+  const [event, setEvent] = useState(/** @type {Event | null} */ (null));
+  useEffect(() => addEventListener("toast", setEvent), []);
+  useEffect(() => {
+    const timer = setTimeout(() => setEvent(null), TOAST_MS);
+    return () => clearTimeout(timer);
+  }, [event]);
+  return h("p", { id: "toast", role: "status" }, event instanceof CustomEvent && event.detail);
+}
+
+/** @param {string} section @param {Maybe<Session>} session */
+const header = (section, session) => h("header", null,
+  button("Skip to the content", () => document.querySelector("main")?.focus(), { class: "skip" }),
+  h("span", { class: "brand" }, h("img", { src: "/ui/icon.svg", alt: "" }), "Troupe"),
+  h("nav", { "aria-label": "Pages" }, SECTIONS.map(title =>
+    h("a", { href: pageUrl(title.toLowerCase()), "aria-current": title.toLowerCase() === section }, title))),
+  h("div", { class: "toolbar", id: "who" },
+    session?.read_only && h("span", { title: session.read_only }, badge("read-only", "warn")),
+    session?.can_log_in && h("a", { href: `/login${location.hash}` }, "Log in"),
+    session && note(`${session.principal} on node ${session.node}`), h(Health, null)));
+
+/** @param {Cluster} cluster */
+function sampleCluster(cluster) {
+  sampleRates("cluster", cluster.rates);
+  for (const node of cluster.nodes) sampleRates(`node ${node.node}`, node.rates);
+}
+
+function App() {
+  const { page: name, query } = useRoute();
+  const { data: session, error } = usePoll("session");
+  const cluster = usePoll("cluster", session?.describes_cluster ? {} : null, sampleCluster);
+  const subject = query.name ?? SECTIONS.find(title => title.toLowerCase() === name) ?? "Not found";
+  useEffect(() => {
+    document.title = `${subject} · Troupe`;
+    scrollTo(0, 0);
+  }, [name, subject]);
+  return h(SessionContext.Provider, { value: session }, header(PARENTS[name] ?? name, session),
+    h("main", { key: `${name} ${subject}`, class: "stack", tabIndex: -1 }, session ? content(name, query, session, cluster) : problem(error)),
+    h("footer", { class: "toolbar" }, session && note(`Troupe ${session.version} · cluster ${session.cluster_id}`),
+      h("a", { href: "/metrics" }, "Metrics"), h("a", { href: "/ui/lib/licenses.txt" }, "Licences")),
+    h(Toast, null));
+}
+
+render(h(App, null), /** @type {HTMLElement} */ (document.getElementById("app")));

@@ -1,0 +1,56 @@
+// One placed actor and its instances.
+import { card, columns, facts, link, loaded, name, note, page, problem, stateBadge, tiles } from "../components/basics.js";
+import { lagChart } from "../components/chart.js";
+import { Action } from "../components/forms.js";
+import { numberColumn, table } from "../components/table.js";
+import { change, usePoll } from "../core/api.js";
+import { bytes, count, plain, rate, sum } from "../core/format.js";
+import { counterRate, sample } from "../core/history.js";
+import { h } from "../core/preact.js";
+
+const CONTROLS = {
+  Pause: "Its instances commit and stop handling records until it is resumed.",
+  Resume: "Its instances continue from their commits.",
+  Restart: "Every instance restarts from its commits, including failed ones.",
+};
+
+/** @param {Actor} actor */
+export function sampleActor(actor) {
+  sample(`lag actor ${actor.name}`, actor.lag);
+  sample(`handled ${actor.name}`, sum(actor.instances.map(instance => instance.handled)));
+}
+
+/** @param {Actor} actor */
+export const handledRate = actor => counterRate(`handled ${actor.name}`);
+
+/** @param {Actor} actor @param {keyof CONTROLS} label */
+function control(actor, label) {
+  const run = () => change(`actors/${label.toLowerCase()}`, { name: actor.name }).then(() => `${label} requested for ${actor.name}.`);
+  return h(Action, { key: label, label, title: `${label} ${actor.name}`, run }, note(CONTROLS[label]));
+}
+
+/** @param {string[]} topics */
+const topicLinks = topics => (topics.length > 0 ? topics.map(topic => link("topic", topic)) : "–");
+
+/** @param {{name: string}} props */
+export function ActorPage(props) {
+  const poll = usePoll("actor", props, sampleActor);
+  const actions = poll.data && [control(poll.data, poll.data.paused ? "Resume" : "Pause"), control(poll.data, "Restart")];
+  return page(props.name, actions, loaded(poll, actor => [
+    problem(actor.last_error && `Last error: ${actor.last_error}`),
+    tiles({
+      "State": stateBadge(actor.state), "Handled": rate(handledRate(actor)), "Lag": count(actor.lag), "Restarts": count(actor.restarts),
+      "Dead letters": count(sum(actor.instances.map(instance => instance.dead_letters))),
+    }),
+    columns(lagChart(`lag actor ${actor.name}`), card("Definition",
+      facts({ ...actor.configs, inputs: topicLinks(actor.inputs), outputs: topicLinks(actor.outputs), group: link("group", actor.name) }))),
+    card("Instances", table("Instances", actor.instances, [
+      { title: "Instance", width: 6, sort: "instance", cell: one => plain(one.instance) },
+      { title: "Node", width: 8, sort: "node", cell: one => name(one.node || "–") },
+      { title: "State", width: 8, sort: "state", cell: one => stateBadge(one.state) },
+      numberColumn("Lag", "lag"), numberColumn("Handled", "handled", count, 9), numberColumn("Dead letters", "dead_letters", count, 8),
+      numberColumn("Store", "store_bytes", bytes), numberColumn("Restarts", "restarts"),
+      { title: "Last error", cell: one => one.last_error },
+    ])),
+  ]));
+}

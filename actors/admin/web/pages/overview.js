@@ -1,0 +1,71 @@
+// The cluster's health, traffic, brokers and metadata quorum.
+import { badge, card, columns, link, loaded, name, nodeLink, note, page, problem, tiles } from "../components/basics.js";
+import { trafficCharts } from "../components/chart.js";
+import { numberColumn, table } from "../components/table.js";
+import { usePoll } from "../core/api.js";
+import { byteRate, bytes, count, duration, rate, sum } from "../core/format.js";
+import { h } from "../core/preact.js";
+
+/** @param {Broker} broker */
+function brokerState({ fenced, full }) {
+  if (fenced) return badge("down", "bad");
+  return full ? badge("disk full", "bad") : badge("alive", "good");
+}
+
+/** @param {Cluster} cluster */
+function brokerTable(cluster) {
+  const rows = cluster.brokers.map(broker => {
+    const stats = cluster.nodes.find(node => node.node === broker.node);
+    return { ...stats, ...stats?.rates, ...broker };
+  });
+  return table("Brokers", rows, [
+    { title: "Broker", width: 7.5, sort: "node", cell: ({ node }) => [nodeLink(node), node === cluster.self && h("span", { class: "note" }, " (this node)")] },
+    { title: "State", width: 6, cell: brokerState },
+    { title: "Rack", width: 7, cell: ({ rack }) => name(rack ?? "–") },
+    { title: "Address", cell: ({ endpoints: [first] }) => name(first ? `${first.host}:${first.port}` : "–") },
+    numberColumn("Leaders", "leads", count, 6), numberColumn("Replicas", "replicas", count, 6), numberColumn("Out of sync", "out_of_sync"),
+    numberColumn("Size", "size_bytes", bytes), numberColumn("In", "bytes_in", byteRate), numberColumn("Out", "bytes_out", byteRate),
+    numberColumn("Clients", "connections", count, 5.5), numberColumn("Restarts", "restarts", count, 6),
+  ], { rowKey: row => row.node });
+}
+
+/** @param {Cluster} cluster */
+const quorumCard = ({ quorum }) => card("Metadata quorum", problem(quorum.error) ?? [
+  table("Metadata quorum", quorum.members, [
+    { title: "Node", width: 5, cell: member => nodeLink(member.node) },
+    { title: "Role", cell: ({ role }) => badge(role, role === "leader" ? "good" : "plain") },
+    numberColumn("Lag", "lag"), numberColumn("Last caught up", "caught_up_ms_ago", ms => (ms == null ? "–" : `${duration(ms)} ago`), 9),
+  ]),
+  note(`Epoch ${quorum.epoch} · high watermark ${quorum.high_watermark}`)]);
+
+function BusiestTopics() {
+  return card("Busiest topics", loaded(usePoll("topics", { sort: "bytes_in", descending: true, limit: 5 }), ({ topics }) =>
+    table("Busiest topics", topics.filter(topic => topic.rates?.bytes_in), [
+      { title: "Topic", cell: topic => link("topic", topic.name) },
+      { title: "Records", width: 7, numeric: true, cell: topic => rate(topic.rates?.records_in) },
+      { title: "In", width: 7, numeric: true, cell: topic => byteRate(topic.rates?.bytes_in) },
+    ], { rowKey: topic => topic.name, empty: "No records are being produced." })));
+}
+
+/** @param {string} text @param {boolean} isBad */
+const flagged = (text, isBad) => h("span", { class: isBad ? "flagged" : "" }, text);
+
+/** @param {Poll<Cluster>} poll */
+export const overviewPage = poll => page("Overview", null, loaded(poll, cluster => {
+  const live = cluster.brokers.filter(broker => !broker.fenced);
+  const unreported = live.map(({ node }) => cluster.nodes.find(one => one.node === node) ?? { node, error: "it is not connected to this node" });
+  return [
+    unreported.map(({ node, error }) => problem(error && `Sizes and rates leave out broker ${node}: ${error}`)),
+    tiles({
+      "Live brokers": flagged(`${live.length} of ${cluster.brokers.length}`, live.length < cluster.brokers.length),
+      "Topics": count(cluster.topics),
+      "Partitions": count(cluster.partitions),
+      "Offline partitions": flagged(count(cluster.leaderless), cluster.leaderless > 0),
+      "Under-replicated": flagged(count(cluster.under_replicated), cluster.under_replicated > 0),
+      "Size of all replicas": bytes(sum(cluster.nodes.map(node => node.size_bytes))),
+    }),
+    trafficCharts("cluster"),
+    card("Brokers", brokerTable(cluster)),
+    columns(quorumCard(cluster), h(BusiestTopics, null)),
+  ];
+}));

@@ -1,0 +1,79 @@
+// One topic: its records, partitions, consumers and configs.
+import { badge, card, loaded, nodeLink, note, page, tabs, tiles } from "../components/basics.js";
+import { trafficCharts } from "../components/chart.js";
+import { Configs } from "../components/configs.js";
+import { Action, checkbox, input, numberInput, parsePairs, textArea } from "../components/forms.js";
+import { table } from "../components/table.js";
+import { change, usePoll } from "../core/api.js";
+import { byteRate, bytes, count, plain } from "../core/format.js";
+import { sampleRates } from "../core/history.js";
+import { h, useState } from "../core/preact.js";
+import { navigate } from "../core/router.js";
+import { RecordBrowser } from "../records/browser.js";
+import { GroupList } from "./groups.js";
+import { topicHealth } from "./topics.js";
+
+/** @param {Topic} topic */
+function topicActions({ name, partitions }) {
+  async function produce(/** @type {Fields} */ { tombstone, value = "", headers, ...fields }) {
+    const written = await change("records/produce", { ...fields, topic: name, value: tombstone ? null : value, headers: parsePairs(headers) });
+    return `Produced to partition ${written.partition} at offset ${written.offset}.`;
+  }
+  async function grow(/** @type {Fields} */ fields) {
+    await change("topics/partitions", { ...fields, name });
+    return `The topic now has ${fields.partitions} partitions.`;
+  }
+  async function remove(/** @type {Fields} */ fields) {
+    if (fields.name.trim() !== name) throw new Error("The name does not match.");
+    await change("topics/delete", { name });
+    navigate("topics");
+    return `Deleted topic ${name}.`;
+  }
+  return [
+    h(Action, { label: "Produce", title: "Produce a record", look: "primary", run: produce },
+      input("Key", "key", { placeholder: "null" }), textArea("Value", "value", { rows: 7 }), checkbox("Send a null value (tombstone)", "tombstone"),
+      textArea("Headers, one name=value per line", "headers"), numberInput("Partition", "partition", { max: partitions - 1, placeholder: "By key" })),
+    h(Action, { label: "Add partitions", run: grow }, note("Keys will map to different partitions. This cannot be undone."),
+      numberInput("New total", "partitions", { min: partitions + 1, required: true })),
+    h(Action, { label: "Delete", title: `Delete ${name}`, look: "danger", run: remove }, note("This deletes all of its records and cannot be undone."),
+      input("Type the topic's name to confirm", "name", { required: true })),
+  ];
+}
+
+/** @param {Replica} replica @param {number} leader */
+function replicaBadge({ node, alive, in_sync: inSync, lag }, leader) {
+  if (!alive) return badge(`${node}: down`, "bad");
+  if (node === leader) return badge(`${node}: leader`, "good");
+  return inSync ? badge(`${node}: lag ${count(lag)}`) : badge(`${node}: out of sync, lag ${count(lag)}`, "warn");
+}
+
+/** @type {import("../components/table.js").Column<Partition>[]} */
+const PARTITION_COLUMNS = [
+  { title: "Partition", width: 6, cell: one => one.partition },
+  { title: "Leader", width: 6, cell: ({ leader }) => (leader < 0 ? badge("none", "bad") : nodeLink(leader)) },
+  { title: "Replicas", cell: one => one.replicas.map(replica => replicaBadge(replica, one.leader)) },
+  { title: "Leader epoch", width: 8, numeric: true, cell: one => one.leader_epoch },
+  { title: "Start offset", width: 9, numeric: true, cell: one => plain(one.start) },
+  { title: "End offset", width: 9, numeric: true, cell: one => plain(one.end) },
+  { title: "Size", width: 7, numeric: true, cell: one => bytes(one.size_bytes) },
+];
+
+/** @param {{query: Fields}} props */
+export function TopicPage({ query }) {
+  const { name } = query;
+  const [view, setView] = useState({ skip: 0 });
+  const poll = usePoll("topic", { name, ...view }, topic => sampleRates(`topic ${name}`, topic.rates));
+  return page(name, poll.data && !poll.data.internal && topicActions(poll.data), loaded(poll, topic => [
+    tiles({
+      Partitions: count(topic.partitions), Replicas: topic.replication_factor, Records: count(topic.records), Size: bytes(topic.size_bytes),
+      In: byteRate(topic.rates?.bytes_in), Out: byteRate(topic.rates?.bytes_out), Health: badge(...topicHealth(topic)),
+    }),
+    tabs("topic", query, {
+      Records: h(RecordBrowser, { topic }),
+      Partitions: [trafficCharts(`topic ${name}`),
+        card("Partitions", table("Partitions", topic.list, PARTITION_COLUMNS, { remote: { view, setView, total: topic.partitions } }))],
+      Consumers: h(GroupList, { title: "Groups", query: { topic: name } }),
+      Configuration: h(Configs, { type: "topic", name }),
+    }),
+  ]));
+}

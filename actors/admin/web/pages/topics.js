@@ -1,0 +1,44 @@
+// All topics. The server filters, sorts and pages them.
+import { badge, card, link, loaded, page, toolbar } from "../components/basics.js";
+import { Action, checkbox, input, numberInput, parsePairs, textArea, useFilter } from "../components/forms.js";
+import { numberColumn, table } from "../components/table.js";
+import { change, usePoll } from "../core/api.js";
+import { byteRate, bytes, count } from "../core/format.js";
+import { h, useState } from "../core/preact.js";
+import { navigate } from "../core/router.js";
+
+/** @param {Topic} topic @returns {[string, Tone]} */
+export function topicHealth(topic) {
+  if (topic.offline > 0) return [`${count(topic.offline)} offline`, "bad"];
+  return topic.under_replicated > 0 ? [`${count(topic.under_replicated)} under-replicated`, "warn"] : ["in sync", "good"];
+}
+
+/** @param {Fields} fields */
+async function createTopic(fields) {
+  const name = fields.name.trim();
+  await change("topics/create", { ...fields, name, configs: parsePairs(fields.configs) });
+  navigate("topic", { name });
+  return `Created topic ${name}.`;
+}
+
+export function TopicsPage() {
+  const [filter, filterBox] = useFilter("Filter topics");
+  const [internal, setInternal] = useState(false);
+  const [view, setView] = useState(/** @type {import("../components/table.js").View} */ ({ skip: 0, sort: "name" }));
+  const poll = usePoll("topics", { filter, internal, ...view });
+  const create = h(Action, { label: "Create topic", look: "primary", run: createTopic },
+    input("Name", "name", { required: true }),
+    numberInput("Partitions", "partitions", { min: 1, placeholder: "Cluster default" }),
+    numberInput("Replication factor", "replication_factor", { min: 1, placeholder: "Cluster default" }),
+    textArea("Configs, one name=value per line", "configs", { placeholder: "cleanup.policy=compact" }));
+  return page("Topics", create, card("All topics",
+    toolbar(filterBox, checkbox("Show internal topics", "internal", { onChange: () => setInternal(!internal) })),
+    loaded(poll, ({ topics, count: total }) => table("Topics", topics.map(topic => ({ ...topic, ...topic.rates })), [
+      { title: "Topic", sort: "name", cell: topic => link("topic", topic.name) },
+      numberColumn("Partitions", "partitions"),
+      { title: "Replicas", width: 6, numeric: true, cell: topic => topic.replication_factor },
+      numberColumn("Records", "records", count, 9), numberColumn("Size", "size_bytes", bytes),
+      numberColumn("In", "bytes_in", byteRate), numberColumn("Out", "bytes_out", byteRate),
+      { title: "Health", sort: "health", width: 11, numeric: true, cell: topic => badge(...topicHealth(topic)) },
+    ], { remote: { view, setView, total }, rowKey: topic => topic.name, empty: filter ? "No topic matches." : "There are no topics." }))));
+}

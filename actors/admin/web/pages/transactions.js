@@ -1,0 +1,29 @@
+// Transactional ids, those with an open transaction first.
+import { assignment, card, loaded, name, nodeLink, note, page, stateBadge, toolbar } from "../components/basics.js";
+import { Action, useFilter } from "../components/forms.js";
+import { numberColumn, table } from "../components/table.js";
+import { change, usePoll } from "../core/api.js";
+import { count, duration, plain } from "../core/format.js";
+import { h } from "../core/preact.js";
+
+/** @param {Transaction} transaction */
+function abortAction({ id }) {
+  const run = () => change("transactions/abort", { id }).then(() => `Fenced the producer of ${id}.`);
+  return h(Action, { label: "Abort", title: `Abort ${id}`, look: "small", run },
+    note("This aborts the open transaction and fences its producer, which then has to be restarted."));
+}
+
+export function TransactionsPage() {
+  const [filter, filterBox] = useFilter("Filter transactional ids");
+  return page("Transactions", null, card("Transactional ids", toolbar(filterBox), loaded(usePoll("transactions", { filter }), data => [
+    data.count > data.transactions.length && note(`Showing ${count(data.transactions.length)} of ${count(data.count)}. Narrow the filter.`),
+    table("Transactions", data.transactions, [
+      { title: "Transactional id", sort: "id", cell: one => name(one.id) },
+      { title: "State", sort: "state", width: 10, cell: one => stateBadge(one.state) },
+      { title: "Partitions", cell: one => assignment(one.partitions ?? {}) },
+      numberColumn("Open for", "open_ms", duration), numberColumn("Timeout", "timeout_ms", duration), numberColumn("Producer id", "producer_id", plain, 8),
+      { title: "Coordinator", width: 7.5, numeric: true, cell: one => nodeLink(one.coordinator) },
+      { title: "Action", width: 6, cell: one => one.state === "Ongoing" && abortAction(one) },
+    ], { rowKey: one => one.id, empty: "No transactional ids found." }),
+  ])));
+}

@@ -1,0 +1,98 @@
+// The libraries that index.html loads, and the responses of the /v2/ routes.
+
+declare const preact: typeof import("preact");
+declare const preactHooks: typeof import("preact/hooks");
+declare const Chart: typeof import("chart.js").Chart;
+declare const dagre: typeof import("@dagrejs/dagre");
+
+type Content = import("preact").ComponentChildren;
+type Maybe<T> = T | null | undefined;
+type Query = Record<string, Maybe<string | number | boolean>>;
+type Fields = Record<string, string>;
+type Tone = "good" | "warn" | "bad" | "plain";
+type Assignment = Record<string, number[]>;
+type Offsets = Record<string, number>;
+
+interface Poll<T> { data?: T; error?: string }
+interface Rates { records_in: number; bytes_in: number; bytes_out: number }
+interface Session {
+  principal: string; can_log_in: boolean; read_only: string | null; describes_cluster: boolean;
+  node: number; cluster_id: string; version: string;
+}
+
+interface Broker {
+  node: number; fenced: boolean; full: boolean; rack: string | null; leads: number; replicas: number; out_of_sync: number;
+  endpoints: { listener: string; host: string; port: number }[];
+}
+interface NodeStats { node: number; error?: string; version?: string; size_bytes?: number; connections?: number; restarts?: number; rates?: Rates | null }
+interface QuorumMember { node: number; role: string; lag: number | null; caught_up_ms_ago: number | null }
+interface Cluster {
+  self: number; brokers: Broker[]; nodes: NodeStats[]; rates: Rates | null;
+  topics: number; partitions: number; leaderless: number; under_replicated: number;
+  quorum: { error?: string; epoch?: number; high_watermark?: number; members: QuorumMember[] };
+}
+
+interface Supervised { actor: string; supervisor: string; state: string; restarts: number; why: string }
+interface SupervisionEvent { number: number; when_ms: number; what: string; actor: string; why?: string; restart_in_ms?: number | null }
+interface Connection { number: number; peer: string; client: string; requests: number; received_bytes: number; sent_bytes: number; waiting_requests: number }
+interface NodeDetails {
+  node: { node: number; version: string; now_ms: number };
+  disk: { data_directory: string; total_bytes?: number; available_bytes?: number; logs_bytes: number; unflushed_bytes: number; segments: number };
+  clients: { connections: Connection[]; count: number };
+  supervision: { actors: Supervised[]; partitions: number };
+  events: SupervisionEvent[];
+  duration_bounds_ns: number[];
+  metrics: Record<string, { labels?: Fields; value?: number; counts?: number[] }[] | undefined>;
+}
+
+interface Topic {
+  name: string; internal: boolean; partitions: number; replication_factor: number; offline: number; under_replicated: number;
+  records: number | null; size_bytes: number | null; rates: Rates | null;
+}
+interface Replica { node: number; in_sync: boolean; alive: boolean; lag: number | null }
+interface Partition { partition: number; leader: number; leader_epoch: number; replicas: Replica[]; start?: number; end?: number; size_bytes?: number }
+interface Config { name: string; value: string | null; source: string; read_only: boolean; documentation: string | null }
+
+type Bytes = { size_bytes: number; text?: string; hex?: string } | null;
+interface LogRecord { partition: number; offset: number; timestamp_ms: number; key: Bytes; value: Bytes; headers: { key: Bytes; value: Bytes }[] }
+interface RecordPage { records: LogRecord[]; errors: string[]; remaining: number; from: Offsets; to: Offsets; ends: Offsets }
+
+interface Group {
+  name: string; type: string; state: string; member_count: number | null; lag: number | null; error?: string;
+  topics: { name: string; lag: number | null }[];
+}
+interface GroupDetails extends Group {
+  assignor: string; coordinator: number;
+  members: { id: string; instance_id: string | null; client_id: string; host: string; assignment: Assignment }[];
+  offsets: { topic: string; partition: number; offset: number | null; end: number | null; lag: number | null }[];
+}
+interface OffsetChange { topic: string; partition: number; before: number | null; offset: number }
+interface Transaction { id: string; state: string; producer_id: number; coordinator: number; timeout_ms?: number; open_ms?: number; partitions?: Assignment }
+
+interface Instance {
+  instance: number | null; node: string; state: string; lag: number | null; handled: number; dead_letters: number;
+  store_bytes: number; restarts: number; last_error: string;
+}
+interface Actor {
+  name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;
+  inputs: string[]; outputs: string[]; dead_letter_topic: string; configs: Fields; instances: Instance[];
+}
+interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; errors: string[]; omitted: number }
+
+/** What each GET route returns. */
+interface Routes {
+  session: Session;
+  cluster: Cluster;
+  node: NodeDetails;
+  configs: { configs: Config[] };
+  topics: { topics: Topic[]; count: number };
+  topic: Topic & { list: Partition[] };
+  groups: { groups: Group[]; omitted: number };
+  group: GroupDetails;
+  transactions: { transactions: Transaction[]; count: number };
+  topology: Topology;
+  actor: Actor;
+  users: { users: Query[] };
+  acls: { acls: Query[] };
+  quotas: { quotas: Query[] };
+}
