@@ -1,8 +1,9 @@
-"""The dashboard in a real browser: it loads, shows a record within two seconds, survives a restart of the node, and can be
-used with a keyboard and a screen reader.
+"""The console in a real browser, on one node and on three with 1,000 topics.
 
-Run alone: TROUPE_BIN=build/release/troupe tests/system/dashboard/dashboard_test.py [part of a case's name ...]
+Run alone: TROUPE_BIN=build/release/troupe tests/system/dashboard/run.sh [part of a case's name ...]
+SCREENSHOTS=DIRECTORY saves a picture of each page.
 """
+import functools
 import pathlib
 import re
 import sys
@@ -10,13 +11,18 @@ import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import browser  # noqa: E402
-import cluster  # noqa: E402
+import console_api  # noqa: E402
+import group_wire  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
+import shop  # noqa: E402
+import transaction_wire  # noqa: E402
 import wire  # noqa: E402
+from console_page import ConsolePage  # noqa: E402
 from report import Cases, check, check_equal, main  # noqa: E402
 
 cases = Cases("dashboard")
+MARKUP = "<img src=x onerror=alert(1)> &amp; #/?%+é"
 CONTRAST = """(() => {
   const rgb = text => text.match(/[0-9.]+/g).map(Number);
   const part = c => (c /= 255) <= 0.03928 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4;
@@ -35,55 +41,131 @@ CONTRAST = """(() => {
 
 
 class Bench:
-    """A node, a browser, and the dashboard in it."""
+    """A node with the topic orders, a browser, and the console in it."""
 
     def __init__(self, folder):
         self.admin = process.free_port()
-        self.node = node.Node(folder / "node", settings={"admin_listener": f"127.0.0.1:{self.admin}"})
+        self.node = node.Node(folder / "node", settings={"admin_listener": f"127.0.0.1:{self.admin}", **console_api.SMALL_INTERNAL_TOPICS})
         self.node.start()
+        self.node.create_topic("orders")
         self.browser = browser.Browser(folder)
-        self.page = self.browser.open(f"http://127.0.0.1:{self.admin}/")
+        self.pages = []
 
-    def state(self, wanted, deadline_s):
-        self.page.wait(f"document.getElementById('state').dataset.state === '{wanted}'", deadline_s, f"the state {wanted}")
+    def open(self, port):
+        self.pages.append(ConsolePage(self.browser, port))
+        return self.pages[-1]
 
+    @functools.cached_property
+    def page(self):
+        return self.open(self.admin)
 
-def produce(bench, topic, text):
-    with bench.node.connect() as c:
-        error, _ = c.produce(topic, 0, wire.batch([text.encode()], first_time=int(time.time() * 1000)))
-        check_equal(error, 0, "produce")
+    def tail(self):
+        page = self.page.go("topic", name="orders")
+        page.fill(start="live")
+        page.shows("Following new records")
+        return page
+
+    def seconds_until_shown(self, text):
+        began = time.monotonic()
+        console_api.produce(self.node, "orders", [text])
+        self.page.shows(text)
+        return time.monotonic() - began
 
 
 @cases.case
 def it_loads(bench):
-    bench.state("ready", 20)
-    check_equal(bench.page.value("document.title"), "Troupe", "title")
-    check("node 1" in bench.page.value("document.getElementById('who').textContent"), "who it is")
-    bench.page.wait("document.querySelectorAll('#tree li').length > 5", 5, "the supervision tree")
-    check("disk" in bench.page.value("document.getElementById('tree').textContent"), "disk is in the tree")
-    outside = bench.page.value("performance.getEntriesByType('resource').map(e => new URL(e.name).host)"
-                               ".filter(h => h !== location.host).join()")
+    page = bench.page.go("topology")
+    page.shows("ready", "#state")
+    page.until("document.title === 'Topology · Troupe'")
+    page.shows("node 1", "#who")
+    page.until("document.querySelectorAll('.tree li').length > 5")
+    page.shows("disk", ".tree")
+    outside = page.value("performance.getEntriesByType('resource').map(e => new URL(e.name).host).filter(h => h !== location.host).join()")
     check_equal(outside, "", "hosts beside the node")
 
 
 @cases.case
 def a_record_is_there_within_two_seconds(bench):
-    bench.node.create_topic("orders")
-    produce(bench, "orders", "the first")
-    bench.page.wait("[...document.querySelectorAll('#topics button')].some(b => b.textContent === 'orders')", 10, "the topic")
-    bench.page.value("[...document.querySelectorAll('#topics button')].find(b => b.textContent === 'orders').click()")
-    bench.page.wait("document.getElementById('records').textContent.includes('the first')", 10, "the first record")
-    slowest = 0
-    for i in range(5):
-        text = f"record <b>{i}</b> {time.monotonic_ns()}"
-        began = time.monotonic()
-        produce(bench, "orders", text)
-        bench.page.wait(f"document.getElementById('records').textContent.includes({text!r})", 5, "the record")
-        slowest = max(slowest, time.monotonic() - began)
-        time.sleep(0.3)
+    console_api.produce(bench.node, "orders", ["the first"])
+    bench.page.go("topics").click("orders")
+    bench.page.shows("the first")
+    page = bench.tail()
+    slowest = max(bench.seconds_until_shown(f"record <b>{i}</b>") for i in range(5))
     check(slowest <= 2, f"{slowest:.2f} s")
-    check_equal(bench.page.value("document.querySelectorAll('#records b').length"), 0, "markup from a record")
+    check_equal([row[4] for row in page.rows("Records")[:6]], [f"record <b>{i}</b>" for i in range(4, -1, -1)] + ["the first"], "each once")
+    check_equal(page.value("document.querySelectorAll('table b').length"), 0, "markup from a record")
     return f"{slowest:.2f} s at the most"
+
+
+@cases.case
+def a_topic_is_created_used_and_deleted(bench):
+    page = bench.page.go("topics")
+    page.act("Create topic", name="bad name")
+    page.shows("INVALID_TOPIC", "dialog")
+    page.submit(name="made", configs="retention.ms = 86400000\n")
+    page.act("Produce", key=MARKUP, value='{"id":9007199254740993,"2":[],"1":"a,\\"b"}', headers=f"trace={MARKUP}")
+    page.click(page.rows("Records", lambda rows: rows[0][3] == MARKUP)[0][0])
+    page.shows('{\n  "id": 9007199254740993,\n  "2": [],\n  "1": "a,\\"b"\n}', "dialog")
+    check_equal(page.rows("Headers"), [["trace", MARKUP]], "headers")
+    page.screenshot("record")
+    page.click("Close")
+    page.act("Add partitions", partitions=3)
+    page.tile("Partitions", "3")
+    page.click("Configuration")
+    page.rows("Configuration", lambda rows: ["retention.ms", "86400000 1 d", "topic", "Edit"] in rows)
+    page.fill(filter="max.message.bytes")
+    page.rows("Configuration", lambda rows: len(rows) == 1)
+    page.act("Edit", value=2048)
+    page.rows("Configuration", lambda rows: rows[0][1:3] == ["2048 2.0 KiB", "topic"])
+    page.act("Delete", name="another")
+    page.shows("does not match", "dialog")
+    page.submit(name="made")
+    page.rows("Topics", lambda rows: "made" not in [row[0] for row in rows])
+
+
+@cases.case
+def records_are_paged_and_searched(bench):
+    bench.node.create_topic("log")
+    console_api.produce(bench.node, "log", [f"line {i}" for i in range(100)], time_ms=int(time.time() - 7200) * 1000)
+    console_api.produce(bench.node, "log", [f"line {i}" for i in range(100, 120)])
+    page = bench.page.go("topic", name="log")
+
+    def await_offsets(wanted):
+        page.rows("Records", lambda rows: [int(row[2]) for row in rows] == list(wanted))
+    await_offsets(range(119, 69, -1))
+    page.click("Next")
+    await_offsets(range(69, 19, -1))
+    page.click("Previous")
+    await_offsets(range(119, 69, -1))
+    page.submit(start="time", time=time.strftime("%Y-%m-%dT%H:%M", time.localtime(time.time() - 1800)))
+    await_offsets(range(100, 120))
+    page.submit(start="offset", offset=20, filter="LINE 11")
+    await_offsets(range(110, 120))
+    page.fill(start="oldest")
+    await_offsets([11, *range(110, 120)])
+
+
+@cases.case
+def offsets_are_reset_and_a_transaction_aborted(bench):
+    console_api.produce(bench.node, bench.node.create_topic("jobs"), ["x"] * 10)
+    console_api.commit(bench.node, MARKUP, "jobs", 3)
+    page = bench.page.go("groups")
+    page.click(MARKUP)
+    page.tile("Lag", "7")
+    page.act("Reset offsets", to="offset", value=8)
+    check_equal(page.rows("New offsets"), [["jobs", "0", "3", "8"]], "the preview")
+    page.screenshot("reset")
+    page.click("Apply")
+    page.until("[7, 2].every(lag => Chart.getChart(document.querySelector('canvas')).data.datasets[0].data.some(point => point.y === lag))")
+    with bench.node.connect() as c:
+        group_wire.heartbeat(c, MARKUP, "member-1", 0, **group_wire.joining("jobs"))
+    page.click("Members")
+    check_equal(page.rows("Members")[0][:2], ["member-1", "outside"], "the member")
+    page.go("topology").shows(MARKUP, ".graph")
+    check_equal(page.value("document.querySelectorAll('main img').length"), 0, "markup from a name")
+    transaction_wire.Producer(bench.node, "jobs").run(None)
+    page.go("transactions").act("Abort")
+    page.rows("Transactions", lambda rows: rows[0][:2] == ["jobs-writer", "Empty"])
 
 
 def seconds(text):
@@ -94,184 +176,197 @@ def seconds(text):
 
 @cases.case
 def numbers_move(bench):
-    end = time.monotonic() + 4
-    while time.monotonic() < end:
-        produce(bench, "orders", "x" * 10_000)
-    bench.page.wait("/[1-9].*iB\\/s/.test(document.getElementById('in-rate').textContent)", 5, "throughput")
-    cells = "[...document.getElementById('latency').rows].map(r => [...r.cells].map(c => c.textContent))"
-    bench.page.wait(cells + ".every(r => !['Produce', 'Journal write'].includes(r[0]) || !r.includes('–'))", 5, "latency")
-    latency = {row[0]: row[1:] for row in bench.page.value(cells)}
+    page = bench.page.go("node", name=1)
+    with shop.repeating(lambda: console_api.produce(bench.node, "orders", ["x" * 10_000])):
+        page.until("/In [1-9][0-9.]* .iB.s/.test(document.querySelector('.legend').textContent)")
+        latency = {row[0]: row[1:] for row in page.rows("Latency", lambda rows: "–" not in rows[0] + rows[3])}
     check_equal(list(latency), ["Produce", "Fetch", "Metadata", "Journal write"], "what is measured")
     for what in ("Produce", "Journal write"):
         times = [seconds(text) for text in latency[what]]
         check(len(times) == 3 and 0 < times[0] <= times[1] <= times[2] < 10, f"p50, p95, p99 of {what}: {latency[what]}")
-    check(bench.page.value("document.querySelector('#chart .in').getAttribute('d').length") > 10, "the chart")
-    bench.page.wait("/Logs.*[1-9].*iB/.test(document.getElementById('disk').textContent)", 5, "disk")
-    with bench.node.connect() as c:  # calls itself "outside"
+    check(page.value("Chart.getChart(document.querySelector('canvas')).scales.y.max") > 1024, "the chart")
+    page.until("/Logs[1-9][0-9.]* .iB/.test(document.querySelector('[aria-label=Disk]').textContent)")
+    with bench.node.connect() as c:
         c.api_versions()
-        peer = "{}:{}".format(*c.socket.getsockname())
-        client = "[...document.getElementById('clients').rows].map(r => [...r.cells].map(c => c.textContent))"
-        bench.page.wait(client + f".some(r => r[0] === 'outside' && r[1] === '{peer}' && r[2] === '1')", 5, "the client")
+        page.click("Connections")
+        page.rows("Connections", lambda rows: ["outside", "{}:{}".format(*c.socket.getsockname()), "1"] in [row[:3] for row in rows])
 
 
 @cases.case
 def it_survives_a_restart(bench):
-    bench.page.value("window.sameDocument = true")
-    bench.node.kill()
-    bench.state("gone", 15)
-    bench.node.start()
-    bench.state("ready", 15)
-    check(bench.page.value("window.sameDocument"), "the page was not loaded anew")
-    text = f"after the restart {time.monotonic_ns()}"
-    began = time.monotonic()
-    produce(bench, "orders", text)
-    bench.page.wait(f"document.getElementById('records').textContent.includes({text!r})", 5, "a record after it")
-    took = time.monotonic() - began
-    check(took <= 2, f"{took:.2f} s")
-    bench.node.stop()
-    bench.state("gone", 15)
-    bench.node.start()
-    bench.state("ready", 15)
+    page = bench.tail()
+    page.value("window.sameDocument = true")
+    for end in (bench.node.kill, bench.node.stop):
+        end()
+        page.shows("unreachable", "#state")
+        bench.node.start()
+        page.shows("ready", "#state")
+        took = bench.seconds_until_shown(f"after {end.__name__}")
+        check(took <= 2, f"{took:.2f} s")
+    check(page.value("window.sameDocument"), "the page was reloaded")
 
 
 @cases.case
 def restarts_are_shown_and_said(bench):
-    """No test can make an actor of a sound node fail from outside: the answer is given an event that says so."""
-    bench.page.value("""(() => {
-      const real = window.fetch;
-      window.fetch = async (path, options) => {
-        const answer = await real(path, options);
-        if (!path.startsWith('/v1/overview')) return answer;
-        const data = await answer.json();
-        const why = 'out of <i>memory</i>';
-        const disk = data.supervision.actors.find(a => a.actor === 'reader_keeper');
-        Object.assign(disk, {state: 'waiting', restarts: 2, why});
-        data.supervision.waiting = 1;
-        const event = {what: 'ended', actor: 'reader_keeper', supervisor: 'node_supervisor', why, restart_in_ms: 250};
-        const now_ms = data.node.now_ms;
-        if (/=0$/.test(path)) data.events.push({...event, number: 1, when_ms: now_ms - 3 * 86400 * 1000},
-                                               {...event, number: 2, when_ms: now_ms});
-        return new Response(JSON.stringify(data), {status: 200});
+    """No test can make an actor of a sound node fail from outside, so the responses are edited."""
+    page = bench.page.go("node", name=1, tab="supervision")
+    page.value("""(() => {
+      const real = window.realFetch = window.fetch;
+      window.fetch = async (url, options) => {
+        const data = await (await real(url, options)).json();
+        if (data.status) data.status = 'degraded';
+        if (data.supervision) {
+          const why = 'out of <i>memory</i>';
+          Object.assign(data.supervision.actors.find(a => a.actor === 'reader_keeper'), {state: 'waiting', restarts: 2, why});
+          const event = {what: 'ended', actor: 'reader_keeper', why, restart_in_ms: 250};
+          data.events = [{...event, when_ms: data.node.now_ms - 3 * 86400 * 1000}, {...event, when_ms: data.node.now_ms}];
+        }
+        return Response.json(data);
       };
-      window.realFetch = real;
     })()""")
-    bench.state("degraded", 10)
-    bench.page.wait("document.getElementById('events').rows.length === 2", 10, "the events")
-    newest, oldest = bench.page.value("[...document.getElementById('events').rows].map(r => [...r.cells].map(c => c.textContent))")
+    page.shows("degraded", "#state")
+    newest, oldest = page.rows("Failures and restarts")
     for row in (newest, oldest):
         check_equal(row[1:], ["reader_keeper", "exitedout of <i>memory</i>restart in 250 ms"], "who and why")
     check(re.fullmatch(r"\d\d:\d\d:\d\d\.\d{3}", newest[0]), f"a time of today: {newest[0]}")
     days = [time.strftime("%Y-%m-%d", time.localtime(time.time() - 3 * 86400 - late)) for late in (0, 60)]
     check(re.fullmatch(rf"({'|'.join(days)}) \d\d:\d\d:\d\d\.\d{{3}}", oldest[0]), f"a time three days ago: {oldest[0]}")
-    check("waiting to be restarted" in bench.page.value("document.getElementById('tree').textContent"), "the tree")
-    check("reader_keeper exited" in bench.page.value("document.getElementById('announcement').textContent"), "announcement")
-    bench.page.value("window.fetch = window.realFetch")
-    bench.state("ready", 10)
+    page.shows("waiting to be restarted", ".tree")
+    page.shows("reader_keeper exited", "#announcement[aria-live=polite]")
+    page.value("window.fetch = window.realFetch")
+    page.shows("ready", "#state")
 
 
 @cases.case
 def the_cluster_is_shown(bench):
-    """Three nodes, one of which dies: who leads, who is down, what the others lack."""
-    made = cluster.Cluster(process.workdir("dashboard_cluster"))
-    admins = {m.node_id: made.fresh_port() for m in made.members}
-    for member in made.members:
-        member.lines, member.admin = [f'rack = "r{member.node_id}"'], f"127.0.0.1:{admins[member.node_id]}"
-    made.write()
-    cell = "[...document.getElementById('{}').rows].map(r => [...r.cells].map(c => c.textContent))"
+    """Three nodes, one of which dies."""
+    made, port = console_api.three_nodes()
     with made:
         made.create_topic("spread", 3, 3)
-        leader = made.leaders("spread")[0]
-        page = bench.browser.open(f"http://127.0.0.1:{admins[leader]}/")
-        page.wait(cell.format("nodes") + ".length === 3", 20, "three nodes")
-        nodes = page.value(cell.format("nodes"))
-        check_equal([row[1:3] for row in nodes], [["alive", "r1"], ["alive", "r2"], ["alive", "r3"]], "state and rack")
-        check_equal(sum(int(row[3]) for row in nodes), 3, "leaderships")
-        check(nodes[leader - 1][0] == f"{leader} (this node)", nodes)
-        page.wait(cell.format("replicas") + ".length === 3", 10, "the topic's partitions")
-        # This node knows what its followers lack: nothing, once they have it.
-        with made.member(leader).connect() as c:
-            check_equal(c.produce("spread", 0, wire.batch([b"x"] * 10))[0], 0, "produce")
-        lags = ", ".join(f"{n}: {'leader' if n == leader else 0}" for n in page.value(
-            "(async () => (await (await fetch('/v1/replicas?topic=spread')).json()).partitions[0].replicas.map(r => r.node))()"))
-        page.wait(cell.format("replicas") + f"[0][3] === '{lags}'", 10, f"the lags {lags}")
-        # Of what others lead it knows that of its own replica.
-        elsewhere, other = next((number, node) for number, node in made.leaders("spread").items() if node != leader)
-        page.wait(cell.format("replicas") + f"[{elsewhere}][3] === '{leader}: 0, led by node {other}'", 10, "what is led elsewhere")
-        victim = next(n for n in admins if n != leader)
-        made.member(victim).kill()
-        page.wait(cell.format("nodes") + f"[{victim - 1}][1] === 'down'", 20, "the dead node")
-        page.wait(cell.format("nodes") + f"[{victim - 1}][5] === '3'", 20, "its replicas are not in sync")
-        page.wait(cell.format("replicas") + f"[0][2].includes('{victim} (down)')", 10, "the dead replica")
-        page.wait("document.getElementById('cluster-totals').children[5].textContent === '0'", 10, "nothing is leaderless")
-        check_equal(page.value("document.getElementById('cluster-totals').children[1].textContent"), "2 of 3", "alive")
-        check_equal(page.value("document.getElementById('cluster-totals').children[7].textContent"), "3", "under-replicated")
-        made.member(victim).launch()
-        page.wait("document.getElementById('cluster-totals').children[7].textContent === '0'", 30, "all are back")
+        page = bench.open(port)
+        brokers = page.rows("Brokers", lambda rows: sum(int(row[4]) for row in rows) == 3)
+        check_equal([row[:3] for row in brokers], [["1 (this node)", "alive", "r1"], ["2", "alive", "r2"], ["3", "alive", "r3"]], "brokers")
+        page.rows("Metadata quorum", lambda rows: sorted(row[1] for row in rows) == ["leader", "voter", "voter"])
+        for partition in range(3):
+            console_api.produce(made, "spread", ["x"] * 10, partition)
+        page.go("topic", name="spread", tab="partitions").tile("Records", "30")
+        page.rows("Partitions", lambda rows: [(row[2].count("lag 0"), f"{row[1]}: leader" in row[2]) for row in rows] == [(2, True)] * 3)
+        made.member(2).kill()
+        page.rows("Partitions", lambda rows: all("2: down" in row[2] for row in rows))
+        page.go("overview").rows("Brokers", lambda rows: (rows[1][1], rows[1][6]) == ("down", "3"))
+        for title, value in (("Live brokers", "2 of 3"), ("Offline partitions", "0"), ("Under-replicated", "3")):
+            page.tile(title, value)
+        page.screenshot("broker-down")
+        made.member(2).launch()
+        page.tile("Under-replicated", "0")
+
+
+@cases.case
+def a_thousand_topics_and_long_names(bench):
+    with shop.running() as port:
+        page = bench.open(port).go("topics")
+        page.fill(filter="tenant")
+        page.shows("1–50 of 1,000")
+        page.click("Next")
+        page.rows("Topics", lambda rows: rows[0][0] == shop.TENANTS[50])
+        page.click("Topic")
+        page.rows("Topics", lambda rows: rows[0][0] == shop.TENANTS[-1])
+        page.go("actor", name="refund-filter").tile("State", "running")
+        for action, state in (("Pause", "paused"), ("Resume", "running"), ("Restart", "running")):
+            page.act(action)
+            page.shows(f"{action} requested", "#toast")
+            page.tile("State", state)
+        page.tile("restart.epoch", "1")
+        page.go("topology").until("/actor refund-filter: running[^,]*, [1-9]/.test(document.querySelector('.graph').textContent)")
+        for number, (name, query, text) in enumerate(shop.PAGES):
+            page.go(name, **query).shows(text)
+            page.until("!document.querySelector('.problem')")
+            page.screenshot(f"{number}-{name}")
+            clipped = "[...document.querySelectorAll('html, .scroll, td, th')].filter(e => e.scrollWidth > e.clientWidth + 1).map(e => e.textContent)"
+            check_equal(page.value(clipped), [], f"too wide on {name}")
+            check_themes_and_phone(page)
 
 
 @cases.case
 def a_keyboard_is_enough(bench):
-    page = bench.page
-    page.value("document.activeElement.blur()")
+    page = bench.open(bench.admin).go("topics")
     seen = []
-    for _ in range(40):
+    while "orders" not in seen and len(seen) < 60:
         page.key("Tab", 9)
-        where = page.value("(e => e.id || e.getAttribute('aria-label') || e.getAttribute('aria-labelledby') || e.textContent.trim())"
-                           "(document.activeElement)")
-        visible = page.value("(e => e === document.body || e.matches('.skip') || "
-                             "parseFloat(getComputedStyle(e).outlineWidth) >= 2)(document.activeElement)")
-        check(visible, f"the focus on {where} cannot be seen")
-        seen.append(where)
-    check("Skip to the metrics" in seen[0], f"the first stop is {seen[0]}")
-    for stop in ("filter", "orders", "topic", "pause", "h-topics", "h-records", "Supervision tree"):
-        check(stop in seen, f"{stop} cannot be reached: {seen}")
-    page.value("document.getElementById('pause').focus()")
+        seen.append(page.value("(e => e.name || e.textContent)(document.activeElement)"))
+        check(page.value("parseFloat(getComputedStyle(document.activeElement).outlineWidth) >= 2"), f"the focus on {seen[-1]} cannot be seen")
+    check_equal(seen[0], "Skip to the content", "the first stop")
+    check({"Topology", "Create topic", "filter", "Size", "orders"} <= set(seen), f"stops: {seen}")
+    page.shows(bench.node.create_topic("added-above"))
+    check_equal(page.value("document.activeElement.textContent"), "orders", "the focus after an update")
     page.key("Enter", 13)
-    check_equal(page.value("document.getElementById('pause').getAttribute('aria-pressed')"), "true", "pause")
+    page.fill(start="live")
+    page.click("Pause", method="focus")
+    for pressed in ("true", "false"):
+        page.key("Enter", 13)
+        page.until(f"document.activeElement.getAttribute('aria-pressed') === '{pressed}'")
+    page.click("Produce", method="focus")
     page.key("Enter", 13)
-    check_equal(page.value("document.getElementById('pause').getAttribute('aria-pressed')"), "false", "go on")
-    # What is updated each second does not take the focus away.
-    page.value("[...document.querySelectorAll('#topics button')][0].focus()")
-    time.sleep(2.5)
-    check_equal(page.value("document.activeElement.textContent"), "orders", "focus after two updates")
+    page.until("document.activeElement.name === 'key'")
+    page.key("Escape", 27)
+    page.until("!document.querySelector('dialog') && document.activeElement.textContent === 'Produce'")
 
 
 @cases.case
 def a_screen_reader_finds_its_way(bench):
-    nodes = bench.page.call("Accessibility.getFullAXTree")["nodes"]
-    named = [(n["role"]["value"], n.get("name", {}).get("value", "")) for n in nodes if not n.get("ignored")]
-    roles = {role for role, _ in named}
+    roles = set()
+    for name, query, regions in (("overview", {}, ["Throughput", "Brokers"]), ("node", {"name": 1}, ["Latency", "Disk"]),
+                                 ("node", {"name": 1, "tab": "connections"}, ["Connections"]), ("topics", {}, ["All topics"]),
+                                 ("topology", {}, ["Data flow", "Supervision"]), ("topic", {"name": "orders"}, ["Records"])):
+        page = bench.page.go(name, **query)
+        page.shows(regions[-1])
+        nodes = page.call("Accessibility.getFullAXTree")["nodes"]
+        named = [(n["role"]["value"], n.get("name", {}).get("value", "")) for n in nodes if not n.get("ignored")]
+        roles |= {role for role, _ in named}
+        check(all((role, title) in named for title in regions for role in ("heading", "region")), f"the regions of {name}")
+        nameless = {role for role, text in named if not text} & {"button", "combobox", "searchbox", "spinbutton", "checkbox", "link", "image"}
+        check_equal(nameless, set(), "controls without a name")
+        levels = page.value("[...document.querySelectorAll('h1,h2,h3')].map(h => +h.tagName[1])")
+        check(levels[0] == 1 and all(b - a <= 1 for a, b in zip(levels, levels[1:])), f"levels of headings: {levels}")
     check({"banner", "main", "contentinfo", "heading", "table", "status", "columnheader", "rowheader"} <= roles, f"roles: {roles}")
-    for heading in ("Throughput", "Latency", "Disk", "Connections", "Cluster", "Topics and partitions", "Supervision",
-                    "Recent records"):
-        check(("heading", heading) in named, f"no heading {heading}")
-        check(("region", heading) in named, f"no region {heading}")
-    nameless = [role for role, name in named if role in ("button", "combobox", "searchbox", "link", "image", "img", "meter") and not name]
-    check_equal(nameless, [], "controls without a name")
-    check_equal(bench.page.value("document.querySelectorAll('tr[aria-selected]').length"), 0, "rows that no grid can select")
-    pressed = "[...document.querySelectorAll('#topics button[aria-pressed=true]')].map(b => b.textContent)"
-    check_equal(bench.page.value(pressed), [bench.page.value("document.getElementById('topic').value")], "the topic that is shown")
-    check_equal(bench.page.value("document.documentElement.lang"), "en", "language")
-    check_equal(bench.page.value("document.getElementById('announcement').getAttribute('aria-live')"), "polite", "live region")
-    levels = bench.page.value("[...document.querySelectorAll('h1,h2,h3')].map(h => +h.tagName[1])")
-    check(levels[0] == 1 and all(b - a <= 1 for a, b in zip(levels, levels[1:])), f"levels of headings: {levels}")
+    check_equal(page.value("[...document.querySelectorAll('[aria-current=true]')].map(a => a.text)"), ["Topics", "Records"], "the current page")
+    check_equal(page.value("document.documentElement.lang"), "en", "language")
+
+
+def check_themes_and_phone(page):
+    where = page.value("location.hash")
+    for scheme in ("dark", "light"):
+        page.call("Emulation.setEmulatedMedia", features=[{"name": "prefers-color-scheme", "value": scheme}])
+        check_equal(page.value(CONTRAST), "", f"contrast below 4.5 in {scheme} on {where}")
+        check_equal(page.value("document.getAnimations().length"), 0, "animations")
+    page.resize(360, 740)
+    check(page.value("document.documentElement.scrollWidth") <= 360, f"{where} is wider than a phone")
+    page.resize()
 
 
 @cases.case
 def light_dark_small_and_calm(bench):
-    for scheme in ("light", "dark"):
-        bench.page.call("Emulation.setEmulatedMedia", features=[{"name": "prefers-color-scheme", "value": scheme},
-                                                                {"name": "prefers-reduced-motion", "value": "reduce"}])
-        check_equal(bench.page.value(CONTRAST), "", f"contrast below 4.5 in {scheme}")
-        check_equal(bench.page.value("document.getAnimations().length"), 0, "animations")
-    bench.page.call("Emulation.setDeviceMetricsOverride", width=360, height=740, deviceScaleFactor=1, mobile=True)
-    check(bench.page.value("document.documentElement.scrollWidth") <= 360, "it is wider than a telephone")
-    bench.page.call("Emulation.clearDeviceMetricsOverride")
+    check_themes_and_phone(bench.page.go("overview"))
+
+
+@cases.case
+def another_origin_changes_nothing(bench):
+    """A page of a second node's listener, without its CSP, posts to the first."""
+    port = process.free_port()
+    with node.Node(process.workdir("origin"), settings={"admin_listener": f"127.0.0.1:{port}"}):
+        other = bench.browser.open("about:blank")
+        other.call("Page.setBypassCSP", enabled=True)
+        other.call("Page.navigate", url=f"http://127.0.0.1:{port}/health")
+        other.wait(f"location.port === '{port}'", 30, "the other origin")
+        other.value(f"""Promise.allSettled(['cors', 'no-cors'].map(mode => fetch('http://127.0.0.1:{bench.admin}/v2/topics/delete',
+            {{mode, method: 'POST', headers: {{'Content-Type': 'application/json'}}, body: '{{"name": "orders"}}'}})))""")
+    with wire.Connection(bench.node.port) as c:
+        check("orders" in c.metadata()[1], "the topic was deleted")
 
 
 @cases.case
 def nothing_was_complained_about(bench):
-    check_equal([e for e in bench.page.errors], [], "errors of the page")
+    check_equal([error for page in bench.pages for error in page.errors()], [], "errors of the pages")
 
 
 if __name__ == "__main__":

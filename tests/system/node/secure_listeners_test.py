@@ -215,7 +215,7 @@ def the_admin_listener_checks_users_and_acls():
         one.create_topic("t")
         await_statuses(None, [200] + [401] * 6)
         await_statuses("wrong", [200] + [401] * 6)
-        await_statuses(PASSWORD, [200] + [403] * 6)
+        await_statuses(PASSWORD, [200, 403, 200] + [403] * 4)  # the console's page holds no data
         one.allow(USER, secure_node.DESCRIBE, secure_node.CLUSTER, "kafka-cluster")
         one.allow(USER, secure_node.DESCRIBE, secure_node.TOPIC, "t")
         await_statuses(PASSWORD, [200] * 5 + [403] * 2)

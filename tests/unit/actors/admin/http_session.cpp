@@ -244,3 +244,36 @@ CAF_TEST(random bytes never do more than end the connection) {
     CAF_CHECK(status == 0 || one.closes());
   }
 }
+
+namespace {
+
+const std::string post_start = "POST /v2/topics/create HTTP/1.1\r\nHost: localhost:9644\r\n";
+const std::string json_post = post_start + "Content-Type: Application/JSON; charset=utf-8\r\n";
+
+} // namespace
+
+CAF_TEST(a post is taken once its body is complete) {
+  client one;
+  CAF_CHECK_EQUAL(one.send(json_post + "Origin: http://localhost:9644\r\nContent-Length: 4\r\n\r\n{ "), 0u);
+  CAF_CHECK(!one.session.take_request());
+  one.send(" }" + simple);
+  auto request = one.session.take_request().value();
+  CAF_CHECK(request.is_post && request.is_addressed_locally);
+  CAF_CHECK_EQUAL(request.body, "{  }");
+  one.session.answer({});
+  CAF_CHECK_EQUAL(one.status(), 200u);
+  CAF_CHECK_EQUAL(one.session.take_request().value().path, "/health");
+}
+
+CAF_TEST(a post must be small and prompt JSON from the same origin) {
+  CAF_CHECK_EQUAL(answer_to(post_start + "Content-Type: text/plain; application/json\r\nContent-Length: 2\r\n\r\n{}"),
+                  415u);
+  CAF_CHECK_EQUAL(answer_to(json_post + "Transfer-Encoding: chunked\r\n\r\n"), 411u);
+  CAF_CHECK_EQUAL(answer_to(json_post + "Content-Length: 1048577\r\n\r\n"), 413u);
+  for (auto header : {"Origin: null", "Origin: http://localhost:3000", "Sec-Fetch-Site: same-site"})
+    CAF_CHECK_EQUAL(answer_to(json_post + header + "\r\nContent-Length: 2\r\n\r\n{}"), 403u);
+  client slow;
+  slow.send(json_post + "Content-Length: 2\r\n\r\n{");
+  CAF_CHECK_EQUAL(slow.tick(10'001), 408u);
+  CAF_CHECK(!slow.session.take_request());
+}

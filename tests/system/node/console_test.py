@@ -1,0 +1,179 @@
+"""The console's JSON API: the whole cluster from one node, changes, ACLs and bad input."""
+import contextlib
+import pathlib
+import time
+
+import admin_http
+import group_wire
+import node
+import process
+import secure_node
+import share_wire
+import transaction_wire
+from console_api import SMALL_INTERNAL_TOPICS, Console, commit, produce, three_nodes
+from identity_provider import IdentityProvider
+from report import Cases, check, check_equal, main
+from secure_node import PASSWORD, USER, SecureNode
+
+cases = Cases("console")
+LOGIN = f"{USER}:{PASSWORD}"
+WRITES = {"topics/create": {"name": "new"}, "topics/delete": {"name": "t"}, "topics/partitions": {"name": "t", "partitions": 2},
+          "configs/alter": {"type": "topic", "name": "t", "configs": {"retention.ms": "1"}}, "records/produce": {"topic": "t"},
+          "groups/reset": {"name": "g", "to": "latest"}, "groups/delete": {"name": "g"}, "transactions/abort": {"id": "x"},
+          **{f"actors/{verb}": {"name": "a"} for verb in ("pause", "resume", "restart")}}
+
+
+@contextlib.contextmanager
+def serving(is_secure=False, flags="", **settings):
+    """(a node with the topic t, its console)"""
+    port = process.free_port()
+    settings = {"admin_listener": f"127.0.0.1:{port}{flags}", **SMALL_INTERNAL_TOPICS, "offsets_topic_num_partitions": 1, **settings}
+    with SecureNode(**settings) if is_secure else node.Node(process.workdir("console"), settings=settings) as one:
+        one.create_topic("t")
+        yield one, Console(port)
+        check_equal(one.stop(), 0, "exit code")
+
+
+def values(page):
+    return [record["value"] and record["value"]["text"] for record in page["records"]]
+
+
+@cases.case
+def one_node_shows_the_cluster_without_adding_traffic():
+    made, port = three_nodes(broker_session_timeout_ms=30_000)
+    console = Console(port)
+    with made:
+        console("topics/create", name="t", partitions=3, replication_factor=1)
+        now_ms = int(time.time() * 1000)
+        for i in range(6):
+            produce(made, "t", [str(i)], i % 3, time_ms=now_ms + i)
+        topic = console.until(lambda body: body["records"] == 6, "topic", name="t")
+        check_equal(sorted((row["leader"], row["end"]) for row in topic["list"]), [(1, 2), (2, 2), (3, 2)], "partitions")
+        first = console("records/search", topic="t", newest_first=True, limit=4)
+        rest = console("records/search", topic="t", newest_first=True, **{key: first[key] for key in ("from", "to")})
+        check_equal((values(first), values(rest), rest["remaining"]), (list("5432"), list("10"), 0), "two pages")
+        check_equal(values(console("records/search", topic="t", time_ms=first["records"][1]["timestamp_ms"])), list("45"), "from a time")
+        for number in (1, 2, 3):
+            details = console("node", id=number)
+            counted = {one["labels"]["api"] for one in details["metrics"]["troupe_kafka_requests_total"] if one["value"]}
+            check_equal((details["node"]["node"], counted & {"Produce", "Fetch"}), (number, {"Produce"}), "counted requests")
+        admin_http.get(port, "/v1/topics/t/records")
+        check(b'"fetched_bytes":0,"fetches":0' in admin_http.get(port, "/v1/topics")[2], "the topic counted the console's reads")
+        made.member(3).kill()
+        partial = console.until(lambda body: body["errors"], "records/search", topic="t")
+        check(len(partial["records"]) == 4 and "no leader" in partial["errors"][0], partial)
+        console.until(lambda body: [(one["offline"], one["records"]) for one in body["topics"]] == [(1, None)], "topics")
+        check_equal(console.send("GET", "node?id=3"), (503, {"error": "node 3: it is not connected to this node"}), "a dead node")
+
+
+@cases.case
+def records_and_transactions():
+    with serving() as (one, console):
+        large = "x" + "é" * 100_000 + "needle"
+        console("records/produce", topic="t", key="k", value=large)
+        check_equal(console("records/produce", topic="t", headers=[["h", "Needle"], ["h", None]]), {"partition": 0, "offset": 1}, "written")
+        check_equal(values(console("records/search", topic="t", filter="NEEDLE")), [large[:512], None], "matches")
+        check_equal(values(console("records/search", topic="t", filter="needle", field="headers")), [None], "in headers")
+        check_equal(values(console("records/search", topic="t", filter="^k$", regex=True, limit=1)), [large], "a whole record")
+        transaction_wire.Producer(one, "t").run(True, False, None)
+        for uncommitted, offsets in ((False, [2]), (True, [6, 4, 2])):
+            page = console("records/search", topic="t", offset=2, newest_first=True, uncommitted=uncommitted)
+            check_equal(([record["offset"] for record in page["records"]], page["errors"]), (offsets, []), f"uncommitted={uncommitted}")
+        check_equal([(row["state"], row["partitions"]) for row in console("transactions")["transactions"]], [("Ongoing", {"t": [0]})], "open")
+        console.refuses(404, "no such transactional id", "transactions/abort", id="other")
+        console("transactions/abort", id="t-writer")
+        check_equal(values(console.until(lambda body: body["ends"] == {"0": 8}, "records/search", topic="t", offset=3)), [], "aborted")
+
+
+@cases.case
+def groups_and_queues_are_reset():
+    with serving() as (one, console), one.connect() as connection:
+        produce(one, "t", ["x"] * 10)
+        commit(one, "g", "t", 3)
+        check_equal(share_wire.alter_offset(connection, "q", "t", 3), 0, "a share group")
+        for name, share in (("g", "false"), ("q", "true")):
+            planned = console("groups/reset", name=name, to="offset", value=99, dry_run=True)
+            check_equal(planned["offsets"], [{"topic": "t", "partition": 0, "before": 3, "offset": 10}], "clamped")
+            console.until(lambda body: [group["lag"] for group in body["groups"]] == [7], "groups", share=share, topic="t")
+            console("groups/reset", name=name, to="earliest")
+            console.until(lambda body: body["lag"] == 10, "group", name=name)
+        group_wire.heartbeat(connection, "g", "m", 0, **group_wire.joining("t"))
+        console.refuses(409, "active members", "groups/reset", name="g", to="latest")
+        console("groups/delete", name="q")
+        console.refuses(404, "no such group", "group", name="q")
+
+
+@cases.case
+def bad_input_is_named():
+    with serving() as (_, console):
+        console.refuses(400, "'name' is required", "topics/create")
+        console.refuses(400, "unknown parameter 'partition'", "topics/create", name="n", partition=3)
+        for wrong in (0, 1.5, "x", 2**64 - 1, [1]):
+            console.refuses(400, "'partitions' must be an integer from 1", "topics/create", name="n", partitions=wrong)
+        for wrong in ("a=b", {"a": 1}, [["a"]]):
+            console.refuses(400, "'configs' must be", "topics/create", name="n", configs=wrong)
+        console.refuses(400, "at most 32767 bytes", "groups/delete", name="g" * 40_000)
+        console.refuses(400, "needs a 'value'", "groups/reset", name="g", to="offset")
+        console.refuses(400, "internal topic", "topics/delete", name="__consumer_offsets")
+        console.refuses(400, "RE2", "records/search", topic="t", filter="(", regex=True)
+        console.refuses(404, "no partition 7", "records/produce", topic="t", partition=7)
+        console.refuses(404, "no topic 'n'", "records/produce", topic="n")
+        console.refuses(409, "ALREADY_EXISTS", "topics/create", name="t")
+        for body in ("", "[]", b'{"name": "\xff"}', '{"configs":' + "[" * 50_000 + "]" * 50_000 + "}"):
+            check_equal(console.send("POST", "topics/create", body)[0], 400, body[:20])
+        check_equal(console.send("GET", "topics/delete?name=t")[0], 405, "a change by GET")
+        check_equal([topic["name"] for topic in console("topics")["topics"]], ["t"], "topics")
+
+
+@cases.case
+def anonymous_changes_need_loopback():
+    with serving(admin_allowed_hosts="*") as (_, console):
+        for headers in ({"Host": "rebound.example"}, {"X-Forwarded-For": "192.0.2.1"}):
+            Console(console.port, headers=headers).refuses(403, "need a login", "topics/delete", name="t")
+        Console(console.port, "nobody:x", {"Host": "rebound.example"}).refuses(401, "invalid credentials", "topics/delete", name="t")
+    for settings, words in (({"flags": ",insecure"}, "need a login"), ({"admin_read_only": "true"}, "admin_read_only")):
+        with serving(**settings) as (_, console):
+            for route, arguments in WRITES.items():
+                console.refuses(403, words, route, **arguments)
+            check(words in console("session")["read_only"], "the session")
+            check_equal(values(console("records/search", topic="t")), [], "reading")
+
+
+@cases.case
+def the_users_acls_apply():
+    audit = pathlib.Path(process.workdir("audit")) / "audit.log"
+    with serving(True, ",insecure", authorizer_enable="true", super_users="User:ANONYMOUS", audit_log_file=audit) as (one, root):
+        produce(one, "t", ["secret"])
+        commit(one, "g", one.create_topic("hidden"), 0)
+        one.allow(USER, secure_node.DESCRIBE, secure_node.TOPIC, "t")
+        console = Console(root.port, LOGIN)
+        console.until(lambda body: [topic["name"] for topic in body["topics"]] == ["t"], "topics", internal="true")
+        reads = {"records/search": {"topic": "t"}, "topic": {"name": "hidden"}, "group": {"name": "g"}, "acls": {}, "users": {}, "quotas": {},
+                 "configs": {"type": "topic", "name": "t"}, "actor": {"name": "a"}}
+        for route, arguments in {**reads, **WRITES}.items():
+            console.refuses(403, "AUTHORIZATION_FAILED", route, **arguments)
+        for route in ("cluster", "node"):
+            console.refuses(403, "Describe on the cluster", route)
+        check_equal(["hidden" in str(who("topology")) for who in (root, console)], [True, False], "who sees the topic")
+        check_equal(([acl["name"] for acl in root("acls")["acls"]], root("users")["users"][0]["user"]), (["t"], USER), "ACLs and users")
+        all_operations = 2
+        one.allow(USER, all_operations, secure_node.TOPIC, "t")
+        console.until(lambda page: values(page) == ["secret"], "records/search", topic="t")
+        console("topics/delete", name="t")
+    check(any("DeleteTopics" in line and USER in line and "denied" not in line for line in audit.read_text().splitlines()), "the audit log")
+
+
+@cases.case
+def logins_need_an_enabled_mechanism():
+    provider = IdentityProvider()
+    for mechanisms, wanted in (("PLAIN", [200, 401]), ("SCRAM-SHA-256,OAUTHBEARER", [401, 200])):
+        settings = {**provider.node_settings(), "sasl_enabled_mechanisms": mechanisms}
+        with serving(True, authorizer_enable="true", allow_everyone_if_no_acl_found="true", **settings) as (_, console):
+            logins = Console(console.port, LOGIN).headers, {"Authorization": "Bearer " + provider.token(USER)}
+            responses = [admin_http.get(console.port, "/v1/cluster", headers=headers) for headers in logins]
+            check_equal([status for status, _, _ in responses], wanted, f"Basic and Bearer with {mechanisms}")
+            check(b"sasl_enabled_mechanisms" in responses[wanted.index(401)][2], "the cause")
+
+
+if __name__ == "__main__":
+    main(cases)
