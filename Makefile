@@ -72,7 +72,7 @@ clients: build ## test unmodified clients from PyPI, npm, Go and Maven; CASES=--
 	@$(install) $(if $(filter --sample,$(CASES)),clients-sample,clients)
 	@tests/system/clients/run.sh $(CASES)
 
-dashboard: build ## test the dashboard in headless Chromium
+dashboard: build ## test the console in headless Chromium
 	@$(install) dashboard
 	@tests/system/dashboard/run.sh $(CASES)
 
