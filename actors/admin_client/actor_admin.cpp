@@ -32,6 +32,18 @@ result<std::map<std::string, metadata::actor_configs>> describe_actor_resources(
   return all;
 }
 
+result<void> delete_group_once_empty(admin_client& admin, const std::string& name) {
+  auto deadline_ms = client::monotonic_ms(admin.access().system()) + admin.options().timeout_ms;
+  auto deleted = admin.delete_group(name);
+  for (; !deleted && deleted.error() == errc::group_not_empty
+         && client::monotonic_ms(admin.access().system()) < deadline_ms;
+       deleted = admin.delete_group(name))
+    client::sleep_for(admin.access(), std::chrono::milliseconds{admin.options().retry_backoff_ms});
+  if (!deleted && deleted.error() != errc::not_found && deleted.error() != errc::group_not_found)
+    return deleted;
+  return {};
+}
+
 } // namespace
 
 result<actors_by_name> list_actors(admin_client& admin) {
@@ -118,13 +130,13 @@ result<void> delete_actor(admin_client& admin, const std::string& name) {
   // A paused actor leaves its group.
   if (auto paused = alter_actor(admin, name, {{std::string{metadata::actor_paused_key}, "true"}}); !paused)
     return paused;
-  auto deadline_ms = client::monotonic_ms(admin.access().system()) + admin.options().timeout_ms;
-  auto deleted = admin.delete_group(name);
-  for (; !deleted && deleted.error() == errc::group_not_empty
-         && client::monotonic_ms(admin.access().system()) < deadline_ms;
-       deleted = admin.delete_group(name))
-    client::sleep_for(admin.access(), std::chrono::milliseconds{admin.options().retry_backoff_ms});
-  if (!deleted && deleted.error() != errc::not_found && deleted.error() != errc::group_not_found)
+  auto actor = find_actor(admin, name);
+  if (!actor)
+    return fail(std::move(actor));
+  if (actor->is_queue())
+    if (auto deleted = delete_group_once_empty(admin, worker::instances_group(name)); !deleted)
+      return deleted;
+  if (auto deleted = delete_group_once_empty(admin, name); !deleted)
     return deleted;
   auto response =
       admin.call_any<wire::alter_configs_response>(wire::alter_configs_request{{{actor_resource, name, {}}}, false});
