@@ -1,6 +1,7 @@
 #include "actors/partition/partition.hpp"
 
 #include "actors/partition/late_answer.hpp"
+#include "actors/scheduler/migrating_actor.hpp"
 
 #include <utility>
 
@@ -396,6 +397,38 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const late_append_answered& m) { state->on_late_answer(m.answer); },
       [state](late_append_overdue m) { state->on_late_overdue(m); },
   };
+}
+
+namespace {
+
+/// Up to these sizes, checking the batches takes about as long as waking a worker. A follower never decompresses.
+constexpr std::size_t small_append_bytes = 32 * limits::kib;
+constexpr std::size_t small_replicated_bytes = 128 * limits::kib;
+
+struct partition_wake_policy {
+  static wake_on of(const caf::type_erased_tuple& content) {
+    if (content.match_elements<journal_durable>())
+      return wake_on::home_loop;
+    return is_small_request(content) ? wake_on::sending_loop : wake_on::scheduler;
+  }
+
+  static bool is_small_request(const caf::type_erased_tuple& content) {
+    if (content.match_elements<append_request>())
+      return content.get_as<append_request>(0).batch.size() <= small_append_bytes;
+    if (content.match_elements<replica_answered>())
+      return content.get_as<replica_answered>(0).body.size() <= small_replicated_bytes;
+    return content.match_elements<fetch_request>() || content.match_elements<replica_asked>();
+  }
+};
+
+} // namespace
+
+partition_internal spawn_partition(caf::actor_system& system, partition_environment environment,
+                                   std::shared_ptr<partition_start> from) {
+  using actor = migrating_actor<partition_internal::stateful_base<partition_state>, partition_wake_policy>;
+  return system.spawn([environment = std::move(environment), from = std::move(from)](actor* self) {
+    return partition(self, environment, from);
+  });
 }
 
 } // namespace troupe

@@ -112,4 +112,8 @@ private:
 partition_internal::behavior_type partition(partition_internal::stateful_pointer<partition_state> self,
                                             partition_environment environment, std::shared_ptr<partition_start> from);
 
+/// The same actor, which handles small requests on the network thread that has read them.
+partition_internal spawn_partition(caf::actor_system& system, partition_environment environment,
+                                   std::shared_ptr<partition_start> from);
+
 } // namespace troupe

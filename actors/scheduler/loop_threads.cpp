@@ -1,6 +1,7 @@
 #include "actors/scheduler/loop_threads.hpp"
 
 #include "actors/interface/threads.hpp"
+#include "actors/scheduler/loop_jobs.hpp"
 
 #include <algorithm>
 #include <thread>
@@ -13,13 +14,14 @@ namespace troupe {
 namespace {
 
 // Detached like CAF's own threads, because the last connection may release a thread while running on it.
-result<void> start_thread(caf::actor_system& system, std::shared_ptr<net::event_loop> loop, const std::string& name) {
+result<void> start_thread(caf::actor_system& system, std::shared_ptr<net::event_loop> loop,
+                          const std::weak_ptr<net::event_loop>& lease, const std::string& name) {
   system.inc_detached_threads();
   try {
-    std::thread{[&system, loop = std::move(loop), name]() mutable {
+    std::thread{[&system, loop = std::move(loop), lease, name]() mutable {
       name_thread(name);
       system.thread_started();
-      std::exchange(loop, nullptr)->run();
+      run_loop(*std::exchange(loop, nullptr), lease);
       system.thread_terminates();
       system.dec_detached_threads();
     }}.detach();
@@ -38,12 +40,10 @@ result<void> loop_threads::resize(std::size_t count) {
     auto loop = net::event_loop::create();
     if (!loop)
       return fail(std::move(loop));
-    if (auto started = start_thread(system_, *loop, name_ + "-" + std::to_string(threads_.size())); !started)
+    lease first{loop->get(), [owner = *loop](net::event_loop*) mutable { std::exchange(owner, nullptr)->finish(); }};
+    if (auto started = start_thread(system_, *loop, first, name_ + "-" + std::to_string(threads_.size())); !started)
       return started;
-    threads_.emplace_back(new std::shared_ptr<net::event_loop>{*loop}, [](const auto* unused) {
-      (*unused)->finish();
-      delete unused;
-    });
+    threads_.push_back(std::move(first));
   }
   threads_.resize(count);
   return {};

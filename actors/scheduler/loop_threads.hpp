@@ -13,8 +13,8 @@ namespace troupe {
 
 class loop_threads {
 public:
-  /// The loop of a thread, which runs until its last lease is destroyed. A copy of the inner pointer is no lease.
-  using lease = std::shared_ptr<const std::shared_ptr<net::event_loop>>;
+  /// The loop of a thread, which runs until its last lease is destroyed and its jobs are done.
+  using lease = std::shared_ptr<net::event_loop>;
 
   /// Threads are called `name`-N. `system` waits for them when it is destroyed.
   loop_threads(caf::actor_system& system, std::string name) : system_(system), name_(std::move(name)) {}

@@ -2,12 +2,14 @@
 
 #include "actors/interface/threads.hpp"
 #include "actors/scheduler/blocking_section.hpp"
+#include "actors/scheduler/loop_jobs.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/log/partition_recovery.hpp"
 
 #include <algorithm>
 #include <chrono>
 
+#include <caf/detail/private_thread.hpp>
 #include <spdlog/spdlog.h>
 
 namespace troupe {
@@ -228,6 +230,7 @@ void disk_state::say_full(member& to) {
 }
 
 void disk_state::acknowledge() {
+  const wakeup_batch together;
   for (auto& to : group_)
     self_->send(to.partition, journal_durable{to.end});
   group_.clear();
@@ -429,13 +432,17 @@ bool threaded_disk::is_written_by_sender(const caf::mailbox_element& what, caf::
 }
 
 void threaded_disk::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) {
-  if (!what || !is_written_by_sender(*what, context)) {
+  if (!what || !what->mid.is_async() || !getf(is_detached_flag)) {
     super::enqueue(std::move(what), context);
     return;
   }
+  auto by_sender = is_written_by_sender(*what, context);
   if (mailbox().push_back(std::move(what)) == caf::intrusive::inbox_result::unblocked_reader) {
     caf::intrusive_ptr_add_ref(ctrl());
-    context->exec_later(this);
+    if (by_sender)
+      context->exec_later(this);
+    else // the batches of a network thread's round share one sync
+      after_round([this] { private_thread_->resume(); });
   }
 }
 

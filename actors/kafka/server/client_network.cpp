@@ -24,7 +24,7 @@ client_network::client_network(caf::actor_system& system, std::size_t network_th
 result<std::shared_ptr<client_network>> client_network::start(caf::actor_system& system, thread_counts counts) {
   std::shared_ptr<client_network> network{new client_network{system, counts.network}};
   return network->resize(0).and_then([&] { return network->login_.resize(counts.login); }).map([&] {
-    network->accept_loop_ = *network->network_.assign();
+    network->accept_loop_ = network->network_.assign();
     return network;
   });
 }
@@ -44,8 +44,8 @@ result<client_network::ticket> client_network::admit(const std::string& host, st
   ++open_by_host_[host];
   auto network = network_.assign();
   auto login = login_.assign();
-  return ticket{new connection_threads{*network, login ? *login : *network},
-                [self = shared_from_this(), host, network, login](const connection_threads* threads) {
+  return ticket{new connection_threads{network, login ? login : network},
+                [self = shared_from_this(), host](const connection_threads* threads) {
                   self->release(host);
                   delete threads;
                 }};

@@ -1,5 +1,5 @@
 // An actor that runs on the thread that watches its socket instead of on the scheduler, which saves two thread hops for
-// each request. The actors that it sends to stay on the scheduler.
+// each request.
 #pragma once
 
 #include "actors/kafka/server/client_network.hpp"
@@ -12,7 +12,7 @@ namespace troupe::kafka {
 
 class pinned_actor : public caf::event_based_actor {
 public:
-  pinned_actor(caf::actor_config& config, connection_threads threads);
+  pinned_actor(caf::actor_config& config, const connection_threads& threads);
 
   using caf::event_based_actor::enqueue;
   void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* sender) override;
@@ -39,7 +39,9 @@ private:
   void schedule();
   void run();
 
-  const connection_threads threads_;
+  // Weak, because a timer may keep the object long after the actor has terminated. Until then its ticket holds them.
+  const std::weak_ptr<net::event_loop> network_;
+  const std::weak_ptr<net::event_loop> login_;
   std::atomic<bool> on_login_thread_{false};
 };
 

@@ -210,6 +210,6 @@ CAF_TEST(a surplus loop thread serves its leases and gets no new ones) {
   CAF_CHECK(first != second);
   CAF_REQUIRE(pool.resize(1));
   CAF_CHECK(pool.assign() == first);
-  (*second)->post([&] { ran.set_value(); });
+  second->post([&] { ran.set_value(); });
   CAF_CHECK(comes(ran_future, forever));
 }
