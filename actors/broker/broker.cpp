@@ -80,8 +80,8 @@ private:
                                     self_->spawn(reader_pool, plan_.spawn_reader, plan_.supervision, plan_.readers));
     shared.flusher = children_.adopt(tree::flusher, plan_.spawn_flusher(shared.disk, shared.reader));
     settings.plays_from = stored_.version;
-    manager_ =
-        children_.adopt(tree::partition_manager, self_->spawn(partition_manager, std::move(settings), plan_.recovered));
+    manager_ = children_.adopt(tree::partition_manager,
+                               spawn_partition_manager(self_->system(), std::move(settings), plan_.recovered));
     self_->send(plan_.registration.cache, metadata_subscription{manager_});
     self_->send(manager_, view_subscription{self_});
   }

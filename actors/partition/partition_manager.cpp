@@ -144,7 +144,7 @@ partition_internal partition_manager_state::launch(const metadata::topic& topic,
     recovered_->erase(found);
   }
   from->counters = settings_.table->add(topic.id, topic.name, id);
-  auto child = self_->spawn(partition, settings_.environment, std::move(from));
+  auto child = spawn_partition(self_->system(), settings_.environment, std::move(from));
   if (revived)
     supervisor_.restarted(child_ids_.at({topic.id, id}), supervision::untyped(child));
   else
@@ -208,6 +208,8 @@ void partition_manager_state::remove_leftovers() {
 
 void partition_manager_state::publish() {
   view_ = std::make_shared<broker_view>(next_);
+  if (routes_)
+    routes_->set(view_);
   for (auto& subscriber : subscribers_)
     self_->send(subscriber, view_update{view_});
 }

@@ -5,6 +5,7 @@
 #include "actors/partition/partition.hpp"
 #include "actors/partition/proposal_desk.hpp"
 #include "actors/storage/log_cleaner.hpp"
+#include "actors/supervision/latest_value.hpp"
 #include "actors/supervision/supervisor.hpp"
 
 #include <map>
@@ -37,6 +38,7 @@ public:
   explicit partition_manager_state(partition_manager_actor::pointer self) : self_(self) {}
 
   void start(partition_manager_settings settings, std::shared_ptr<recovered_partitions> recovered);
+  void publish_routes_to(supervision::latest_value<broker_view>& routes) { routes_ = &routes; }
   void update(const metadata_update& update);
   void subscribe(const view_subscription& subscription);
   void tick();
@@ -84,6 +86,7 @@ private:
   std::unordered_map<caf::actor_id, std::shared_ptr<departure>> leaving_;
   std::shared_ptr<const broker_view> view_ = std::make_shared<broker_view>();
   broker_view next_;
+  supervision::latest_value<broker_view>* routes_ = nullptr;
   std::vector<view_subscriber> subscribers_;
   std::int64_t last_expiry_ns_ = 0;
   bool plays_ = false; ///< an image that counts has come
@@ -96,5 +99,9 @@ private:
 partition_manager_actor::behavior_type
 partition_manager(partition_manager_actor::stateful_pointer<partition_manager_state> self,
                   partition_manager_settings settings, std::shared_ptr<recovered_partitions> recovered);
+
+/// The same as a routing_actor: replica fetches and their responses go from the peer link straight to the partition.
+partition_manager_actor spawn_partition_manager(caf::actor_system& system, partition_manager_settings settings,
+                                                std::shared_ptr<recovered_partitions> recovered);
 
 } // namespace troupe

@@ -1,6 +1,7 @@
 // The partition manager's part in replication: it tells partitions their roles, takes what other nodes send to the one
 // that it is for, and carries leaders' proposals to the controller.
 #include "actors/partition/partition_manager.hpp"
+#include "actors/supervision/routing_actor.hpp"
 
 #include <algorithm>
 
@@ -16,7 +17,43 @@ bool holds_any(const metadata::partition& partition, const std::vector<node_id>&
   });
 }
 
+struct replica_router {
+  using routes = broker_view;
+
+  static bool forward(const broker_view& view, const caf::type_erased_tuple& content) {
+    if (!content.match_elements<peer_received>())
+      return false;
+    const auto& message = content.get_as<peer_received>(0);
+    auto decoded = replication::decode(message.head.view(), message.body.size());
+    if (!decoded)
+      return false;
+    if (auto* fetch = std::get_if<replication::replica_fetch>(&*decoded); fetch && fetch->follower == message.from)
+      return send(view.find(fetch->partition.topic, fetch->partition.partition.value()), replica_asked{*fetch});
+    auto* records = std::get_if<replication::replica_records>(&*decoded);
+    return records
+           && send(view.find_follower(records->partition.topic, records->partition.partition.value()),
+                   replica_answered{*records, message.body});
+  }
+
+  template <class Message>
+  static bool send(const partition_actor* to, Message message) {
+    if (to)
+      caf::anon_send(caf::actor_cast<partition_internal>(*to), std::move(message));
+    return to != nullptr;
+  }
+};
+
 } // namespace
+
+partition_manager_actor spawn_partition_manager(caf::actor_system& system, partition_manager_settings settings,
+                                                std::shared_ptr<recovered_partitions> recovered) {
+  using actor =
+      supervision::routing_actor<partition_manager_actor::stateful_base<partition_manager_state>, replica_router>;
+  return system.spawn([settings = std::move(settings), recovered = std::move(recovered)](actor* self) {
+    self->state.publish_routes_to(self->routes);
+    return partition_manager(self, settings, recovered);
+  });
+}
 
 partition_role partition_manager_state::role_of(const metadata::partition& state) const {
   partition_role role{state, {}, replication::no_broker_epoch};

@@ -288,7 +288,7 @@ void replica_workshop::start(int id) {
       of(settings.controller), of(environment.disk), of(environment.reader), of(environment.flusher), of(n.client),
       of(n.administrator),     of(n.viewer)};
   auto recovered = std::make_shared<recovered_partitions>(std::move(n.directory.partitions));
-  n.manager = system.spawn(partition_manager, std::move(settings), recovered);
+  n.manager = spawn_partition_manager(system, std::move(settings), recovered);
   caf::anon_send(n.manager, view_subscription{n.viewer});
   publish(n);
   run();
