@@ -1,5 +1,6 @@
-// What two links say to each other through BASP. These four types are all that a node lets CAF build from what comes
-// over the network; how much one may claim is checked before memory is taken for it.
+// What two links say to each other: through BASP in protocol 4, later as link_frames.hpp describes. These four types
+// are all that a node lets CAF build from what comes over the network; how much one may claim is checked before memory
+// is taken for it.
 #pragma once
 
 #include "actors/interface/peer_messages.hpp"

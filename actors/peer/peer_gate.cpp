@@ -1,5 +1,7 @@
 #include "actors/peer/peer_gate.hpp"
 
+#include "actors/scheduler/migrating_actor.hpp"
+#include "actors/supervision/routing_actor.hpp"
 #include "actors/supervision/tree.hpp"
 
 #include <chrono>
@@ -11,7 +13,39 @@ namespace {
 /// Links with nodes that nobody has asked for, only dialed in: more ids than this are no cluster.
 constexpr std::size_t links_max = 1'000;
 
+struct link_router {
+  using routes = link_routes;
+
+  static bool forward(const link_routes& links, caf::type_erased_tuple& content) {
+    auto link = content.match_elements<peer_send>() ? links.find(content.get_as<peer_send>(0).to) : links.end();
+    if (link != links.end())
+      caf::anon_send(link->second, content.move_if_unshared<peer_send>(0));
+    return link != links.end();
+  }
+};
+
+struct link_wake_policy {
+  static wake_on of(const caf::type_erased_tuple&) { return wake_on::home_loop_always; }
+};
+
+peer_link_actor::behavior_type
+link_on_peer_thread(migrating_actor<peer_link_actor::stateful_base<peer_link_state>, link_wake_policy>* self,
+                    node_id peer, std::shared_ptr<const link_environment> environment, peer_clients subscribers,
+                    const caf::actor_addr& gate) {
+  auto behavior = peer_link(self, peer, std::move(environment), std::move(subscribers), gate);
+  self->set_home(self->state.loop());
+  return behavior;
+}
+
 } // namespace
+
+gate_internal_actor spawn_peer_gate(caf::actor_system& system, std::shared_ptr<const link_environment> environment) {
+  using actor = supervision::routing_actor<gate_internal_actor::stateful_base<peer_gate_state>, link_router>;
+  return system.spawn([environment = std::move(environment)](actor* self) {
+    self->state.publish_routes_to(self->routes);
+    return peer_gate(self, environment);
+  });
+}
 
 void peer_gate_state::start(std::shared_ptr<const link_environment> environment) {
   environment_ = std::move(environment);
@@ -35,14 +69,24 @@ peer_gate_state::link_slot& peer_gate_state::link_with(node_id node) {
     return link;
   supervision::child_options options{std::to_string(node.value())};
   options.start = [this, node, &link] {
-    link.actor = self_->spawn(peer_link, node, environment_, subscribers_, self_->address());
+    set_actor(link, self_->spawn(link_on_peer_thread, node, environment_, subscribers_, self_->address()));
     self_->send(link.actor, link.target);
     return supervision::untyped(link.actor);
   };
-  options.on_failure = [&link](const std::string&) { link.actor = nullptr; };
+  options.on_failure = [this, &link](const std::string&) { set_actor(link, {}); };
   options.stop = [](const caf::actor& child) { caf::anon_send(child, link_stop{}); };
   supervisor_.add(supervision::tree::peer_link, std::move(options));
   return link;
+}
+
+void peer_gate_state::set_actor(link_slot& link, peer_link_actor actor) {
+  link.actor = std::move(actor);
+  auto running = std::make_shared<link_routes>();
+  for (const auto& [node, one] : links_)
+    if (one.actor)
+      running->emplace(node, one.actor);
+  if (routes_)
+    routes_->set(std::move(running));
 }
 
 caf::actor peer_gate_state::start_seed_dialer() {

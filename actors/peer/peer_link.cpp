@@ -43,6 +43,7 @@ void peer_link_state::start(node_id peer, std::shared_ptr<const link_environment
                             peer_clients subscribers) {
   peer_ = peer;
   environment_ = std::move(environment);
+  loop_ = environment_->threads ? environment_->threads->assign() : nullptr;
   subscribers_ = std::move(subscribers);
   counters_ = environment_->metrics->of(peer);
   random_ = random_source{environment_->self.incarnation.value() ^ static_cast<std::uint64_t>(monotonic_ns())
@@ -118,7 +119,7 @@ void peer_link_state::end_if_drained() {
   if (!stopping_ || !is_up() || drain_mark_ns_ != 0 || connection_->out.queued_messages() > 0)
     return;
   drain_mark_ns_ = monotonic_ns();
-  caf::anon_send(connection_->remote, heartbeat{connection_->who.session, drain_mark_ns_, false});
+  transmit(heartbeat{connection_->who.session, drain_mark_ns_, false});
 }
 
 void peer_link_state::announce(bool connected, bool refused, std::string why, std::int64_t silent_ms) {
@@ -312,7 +313,9 @@ void peer_link_state::establish(door_event& event) {
   auto dialed = event.what == door_event::kind::ready;
   connection_ = std::make_unique<connection>(connection{std::move(event.connection), std::move(event.who), dialed,
                                                         monotonic_ns(), machine.value_or(caf::node_id{})});
-  if (dialed)
+  if (environment_->self.versions.shared_protocol(connection_->who.versions) > peer_protocol::initial)
+    open_socket();
+  else if (dialed)
     ask();
   else
     serve();
@@ -362,8 +365,10 @@ void peer_link_state::on_hello(const hello& message) {
 
 void peer_link_state::up(caf::strong_actor_ptr remote) {
   connection_->remote = caf::actor_cast<remote_link_actor>(std::move(remote));
+  connection_->is_up = true;
   connection_->heard_ns = monotonic_ns();
-  self_->monitor(connection_->remote);
+  if (connection_->remote)
+    self_->monitor(connection_->remote);
   ++retry_;
   counters_->connections.add();
   counters_->connected.set(1);
@@ -373,7 +378,7 @@ void peer_link_state::up(caf::strong_actor_ptr remote) {
 }
 
 void peer_link_state::on_down(const caf::down_msg& down) {
-  if (is_up() && down.source == connection_->remote)
+  if (is_up() && connection_->remote && down.source == connection_->remote)
     lose(down.reason == caf::exit_reason::remote_link_unreachable ? "the connection was lost"
                                                                   : "the peer closed the link");
 }
@@ -395,7 +400,7 @@ void peer_link_state::lose(const std::string& why) {
   counters_->connected.set(0);
   counters_->queued_bytes.set(0);
   counters_->dropped_messages.add(connection_->out.queued_messages());
-  auto unheard = connection_->over->received_bytes() == connection_->heard_bytes;
+  auto unheard = connection_->received_bytes() == connection_->heard_bytes;
   announce(false, false, why, unheard ? (monotonic_ns() - connection_->heard_ns) / ns_per_ms : 0);
   connection_.reset();
   if (stopping_)
@@ -437,11 +442,13 @@ peer_link_actor::behavior_type peer_link(peer_link_actor::stateful_pointer<peer_
   });
   state->start(peer, std::move(environment), std::move(subscribers));
   return {
+      [state](peer_send& m) { state->send(m); },
+      [state](link_pump m) { state->on_pump(m); },
+      [state](link_ready m) { state->on_ready(m); },
       [state](const hello& m) { state->on_hello(m); },
       [state](piece& m) { state->on_piece(m); },
       [state](const credit& m) { state->on_credit(m); },
       [state](const heartbeat& m) { state->on_heartbeat(m); },
-      [state](peer_send& m) { state->send(m); },
       [state](const peer_subscription& m) { state->subscribe(m); },
       [state](door_event& m) { state->on_door(m); },
       [state](const link_target& m) { state->aim(m); },
@@ -459,7 +466,6 @@ peer_link_actor::behavior_type peer_link(peer_link_actor::stateful_pointer<peer_
       [state](link_retry m) { state->on_retry(m); },
       [state](link_resolved& m) { state->on_resolved(m); },
       [state](link_look_again) { state->look_again(); },
-      [state](link_pump m) { state->on_pump(m); },
   };
 }
 

@@ -1,7 +1,7 @@
 // One other node: connects with it, holds the one handle of its link, watches over the connection, and passes messages
 // both ways within bounds. Lives as long as the gate, through any number of connections.
 //
-//   idle --dial--> greeting --> establishing (CAF's handshake) --hello--> up
+//   idle --dial--> greeting --> establishing (in protocol 4, CAF's handshake) --hello--> up
 //   up --down, silence, a newer connection--> closing (until CAF has forgotten it) --> idle, and at once dials again
 //
 // The other side may dial, too: at most one dial and one incoming attempt are under way, and door.hpp's rule says which
@@ -10,9 +10,10 @@
 
 #include "actors/peer/door.hpp"
 #include "actors/peer/inbound_lanes.hpp"
-#include "actors/peer/link_messages.hpp"
+#include "actors/peer/link_socket.hpp"
 #include "actors/peer/peer_settings.hpp"
 #include "actors/peer/welcome.hpp"
+#include "actors/scheduler/loop_threads.hpp"
 #include "runtime/base/random.hpp"
 
 #include <array>
@@ -33,6 +34,7 @@ struct link_environment {
   peer_metrics_ptr metrics;
   welcome_ptr welcome;
   supervision_log_ptr supervision{};
+  std::shared_ptr<loop_threads> threads{}; ///< may be null if `self` speaks only protocol 4
 };
 
 /// Where to dial, one address after the other; none: not at all.
@@ -61,12 +63,17 @@ struct link_pump {
 };
 /// INTERNAL: see whether CAF has forgotten the last connection.
 struct link_look_again {};
+/// INTERNAL: the socket of that connection is ready.
+struct link_ready {
+  std::uint64_t session = 0;
+  net::socket_event event = net::socket_event::readable;
+};
 
 using peer_link_actor =
     remote_link_actor::extend<caf::reacts_to<peer_send>, caf::reacts_to<peer_subscription>, caf::reacts_to<door_event>,
                               caf::reacts_to<link_target>, caf::reacts_to<cluster_known>, caf::reacts_to<link_stop>,
                               caf::reacts_to<link_tick>, caf::reacts_to<link_retry>, caf::reacts_to<link_resolved>,
-                              caf::reacts_to<link_look_again>, caf::reacts_to<link_pump>>;
+                              caf::reacts_to<link_look_again>, caf::reacts_to<link_pump>, caf::reacts_to<link_ready>>;
 
 /// What can wait.
 struct held_message {
@@ -99,6 +106,8 @@ public:
   void on_pump(link_pump what);
   void stop();
   bool is_stopping() const { return stopping_; }
+  const loop_threads::lease& loop() const { return loop_; }
+  void on_ready(link_ready ready);
 
   void on_hello(const hello& message);
   void on_piece(piece& message);
@@ -114,16 +123,20 @@ private:
     bool dialed;
     std::int64_t since_ns;
     caf::node_id machine;
-    remote_link_actor remote{}; ///< empty until CAF's handshake is over
+    remote_link_actor remote{};            ///< protocol 4, once CAF's handshake is over
+    std::unique_ptr<link_socket> socket{}; ///< from protocol 5, instead of `over` and `remote`
+    bool is_up = false;
     std::uint64_t heard_bytes = 0;
     std::int64_t heard_ns = 0;
     outbound_lanes out{};
     inbound_lanes in{};
     std::array<std::uint64_t, lane_count> owed_bytes{}; ///< credit that was not sent yet
     std::map<topic_partition, held_message> held{};     ///< what can wait, by what it is about
+
+    std::uint64_t received_bytes() const { return socket ? socket->received_bytes() : over->received_bytes(); }
   };
 
-  bool is_up() const { return connection_ && connection_->remote; }
+  bool is_up() const { return connection_ && connection_->is_up; }
   bool is_current(std::uint64_t session) const { return is_up() && connection_->who.session == session; }
   void on_greeted(const door_event& event);
   void on_welcomed(const door_event& event);
@@ -136,12 +149,15 @@ private:
   void dial_to(result<std::vector<socket_address>> addresses);
   void drop_attempts();
   void establish(door_event& event);
+  void open_socket();
   void serve();
   void ask();
   void up(caf::strong_actor_ptr remote);
   void lose(const std::string& why);
   void look_for_silence(std::int64_t now_ns);
   void pump();
+  void pump_after_mailbox();
+  void transmit(link_frame frame);
   bool hold(peer_send& message);
   void hold_on();
   void let_go();
@@ -157,6 +173,7 @@ private:
   peer_link_actor::pointer self_;
   node_id peer_;
   std::shared_ptr<const link_environment> environment_;
+  loop_threads::lease loop_;
   std::shared_ptr<peer_counters> counters_;
   peer_clients subscribers_;
   random_source random_{0};
@@ -200,3 +217,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_retry)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_resolved)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_look_again)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_pump)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_ready)

@@ -18,6 +18,55 @@ std::int64_t traffic_now_ns() { return system_clock{}.monotonic_ns(); }
 
 } // namespace
 
+// --- frames ---
+
+void peer_link_state::open_socket() {
+  auto session = connection_->who.session;
+  connection_->socket = std::make_unique<link_socket>(*connection_->over);
+  auto watched = connection_->socket->watch(loop_, [address = self_->address(), session](net::socket_event event) {
+    if (auto link = caf::actor_cast<peer_link_actor>(address))
+      caf::anon_send(link, link_ready{session, event});
+  });
+  if (watched)
+    transmit(hello{session});
+  else
+    lose(watched.error().detail);
+}
+
+/// Never loses the connection: the write comes later.
+void peer_link_state::transmit(link_frame frame) {
+  if (connection_->socket) {
+    connection_->socket->push(std::move(frame));
+    pump_after_mailbox();
+  } else {
+    std::visit([this](auto& message) { caf::anon_send(connection_->remote, std::move(message)); }, frame);
+  }
+}
+
+void peer_link_state::on_ready(link_ready ready) {
+  if (!connection_ || !connection_->socket || connection_->who.session != ready.session)
+    return;
+  if (ready.event == net::socket_event::writable) {
+    connection_->socket->on_writable();
+    pump_after_mailbox();
+    return;
+  }
+  auto frames = connection_->socket->read();
+  if (!frames) {
+    lose(frames.error().detail);
+    return;
+  }
+  for (auto& frame : *frames) // any of them may end the connection
+    if (auto* part = std::get_if<piece>(&frame))
+      on_piece(*part);
+    else if (auto* granted = std::get_if<credit>(&frame))
+      on_credit(*granted);
+    else if (auto* beat = std::get_if<heartbeat>(&frame))
+      on_heartbeat(*beat);
+    else if (connection_ && !is_up() && std::get<hello>(frame).session == ready.session)
+      up(nullptr);
+}
+
 // --- messages ---
 
 void peer_link_state::send(peer_send& message) {
@@ -35,17 +84,27 @@ void peer_link_state::send(peer_send& message) {
   // Whatever else is in the mailbox by now comes first: what is small and waits together goes together.
   if (connection_->out.queued_bytes() >= shared_piece_max_bytes || self_->mailbox().empty())
     pump();
-  else if (!std::exchange(pump_is_due_, true))
+  else
+    pump_after_mailbox();
+}
+
+void peer_link_state::pump_after_mailbox() {
+  if (!std::exchange(pump_is_due_, true))
     self_->send(self_, link_pump{});
 }
 
 void peer_link_state::on_pump(link_pump what) {
-  (what.of_held ? clock_is_set_ : pump_is_due_) = false;
-  if (!is_up())
-    return;
   if (what.of_held)
+    clock_is_set_ = false;
+  if (is_up() && what.of_held)
     let_go();
-  pump();
+  if (is_up())
+    pump();
+  if (!what.of_held)
+    pump_is_due_ = false;
+  if (connection_ && connection_->socket)
+    if (auto flushed = connection_->socket->flush(); !flushed)
+      lose(flushed.error().detail);
 }
 
 /// Whether it waits. Followers of a partition that is written to all the time hear with the next records what is
@@ -84,7 +143,7 @@ void peer_link_state::pump() {
   while (auto next = out.next()) {
     next->session = connection_->who.session;
     counters_->sent_bytes.add_alone(next->content.size());
-    caf::anon_send(connection_->remote, std::move(*next));
+    transmit(std::move(*next));
   }
   counters_->sent_messages.add_alone(waiting - out.queued_messages());
   counters_->queued_bytes.set(static_cast<std::int64_t>(out.queued_bytes()));
@@ -145,7 +204,7 @@ void peer_link_state::give_back(std::uint64_t session, lane which, std::uint64_t
   if (owed[i] < default_lane_limits[i].window_bytes / credit_share && !now)
     return;
   if (owed[0] + owed[1] > 0)
-    caf::anon_send(connection_->remote, credit{session, owed[0], owed[1]});
+    transmit(credit{session, owed[0], owed[1]});
   owed = {};
 }
 
@@ -156,7 +215,7 @@ void peer_link_state::on_heartbeat(const heartbeat& message) {
     return;
   if (!message.is_answer) {
     give_back(message.session, lane::urgent, 0, true);
-    caf::anon_send(connection_->remote, heartbeat{message.session, message.sent_ns, true});
+    transmit(heartbeat{message.session, message.sent_ns, true});
     return;
   }
   counters_->round_trips.observe(traffic_now_ns() - message.sent_ns);
@@ -167,10 +226,10 @@ void peer_link_state::on_heartbeat(const heartbeat& message) {
 void peer_link_state::on_tick() {
   auto now = traffic_now_ns();
   if (is_up()) {
-    caf::anon_send(connection_->remote, heartbeat{connection_->who.session, now, false});
+    transmit(heartbeat{connection_->who.session, now, false});
     look_for_silence(now);
   } else if (connection_ && now - connection_->since_ns > environment_->timeouts.greeting_ms * ns_per_ms) {
-    lose("CAF's handshake timed out");
+    lose("the handshake timed out");
   }
   ticked_ns_ = now;
   self_->delayed_send(self_, std::chrono::milliseconds{environment_->timeouts.heartbeat_ms}, link_tick{});
@@ -179,7 +238,7 @@ void peer_link_state::on_tick() {
 // Any byte is a sign of life. While this process itself did not run it could not hear.
 void peer_link_state::look_for_silence(std::int64_t now) {
   auto& timeouts = environment_->timeouts;
-  auto received = connection_->over->received_bytes();
+  auto received = connection_->received_bytes();
   auto slept = now - ticked_ns_ > 3 * timeouts.heartbeat_ms * ns_per_ms;
   if (received != connection_->heard_bytes || slept) {
     connection_->heard_bytes = received;

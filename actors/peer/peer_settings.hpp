@@ -34,6 +34,7 @@ struct peer_settings {
   welcome_ptr welcome = std::make_shared<peer::welcome>(); ///< filled in
   std::size_t handshakes_max = SIZE_MAX; ///< file descriptors for incoming connections that have not been identified
   supervision_log_ptr supervision{};     ///< records the restarts of links; may be null
+  peer_versions versions = peer_versions::of_this_release();
 };
 
 /// INTERNAL to whoever starts the gate: this node has learnt which cluster it belongs to. Those of others are cut off.

@@ -1,3 +1,4 @@
+#include "actors/interface/threads.hpp"
 #include "actors/peer/peer_gate.hpp"
 
 #include <algorithm>
@@ -14,6 +15,7 @@ namespace {
 
 // They travel with each message, so they are short.
 constexpr auto piece_name = "tP";
+constexpr std::size_t peer_threads_max = 8;
 
 result<void> check_system(caf::actor_system& system) {
   if (!system.has_middleman())
@@ -103,7 +105,11 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   auto environment = std::make_shared<link_environment>();
   environment->self = {
       settings.self, node_id{-1}, settings.incarnation, 0, settings.cluster_id, machine_id_of(system, system.node())};
-  environment->self.versions = peer_versions::of_this_release();
+  environment->self.versions = settings.versions;
+  environment->threads = std::make_shared<loop_threads>(system, "peer");
+  if (auto started = environment->threads->resize(std::clamp<std::size_t>(available_cpus() / 2, 1, peer_threads_max));
+      !started)
+    return fail(std::move(started));
   environment->timeouts = settings.timeouts;
   environment->metrics = settings.metrics;
   environment->welcome = settings.welcome;
@@ -126,7 +132,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
     watch_certificate(**tls, *settings.metrics);
   environment->entrance = std::move(*opened);
   auto port = environment->entrance->port();
-  return started_peers{system.spawn(peer_gate, std::shared_ptr<const link_environment>{std::move(environment)}), port};
+  return started_peers{spawn_peer_gate(system, std::move(environment)), port};
 }
 
 } // namespace troupe::peer

@@ -43,7 +43,8 @@ tls_channel::tls_channel(ssl_ptr session) : session_(std::move(session)) {
   BIO_set_data(bio, this);
   BIO_set_init(bio, 1);
   SSL_set_bio(session_.get(), bio, bio);
-  if (SSL_is_server(session_.get()) == 0)
+  established_ = SSL_is_init_finished(session_.get()) == 1;
+  if (!established_ && SSL_is_server(session_.get()) == 0)
     SSL_do_handshake(session_.get());
 }
 

@@ -126,6 +126,11 @@ void transport::cut() noexcept {
     ::shutdown(descriptor_, SHUT_RDWR);
 }
 
+unique_socket transport::release_socket() noexcept {
+  std::lock_guard lock{mutex_};
+  return unique_socket{std::exchange(descriptor_, -1)};
+}
+
 void transport::forget_descriptor() noexcept {
   std::lock_guard lock{mutex_};
   descriptor_ = -1;

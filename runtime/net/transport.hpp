@@ -1,8 +1,9 @@
 // One connected socket to another node, plain or with TLS. First the door greets over it, on its own thread; then it
-// belongs to CAF's event loop (peer_scribe). Whoever has it may cut it, from any thread.
+// belongs to CAF's event loop (peer_scribe) or becomes a stream. Whoever has it may cut it, from any thread.
 #pragma once
 
 #include "runtime/base/error.hpp"
+#include "runtime/net/socket.hpp"
 #include "runtime/net/tls.hpp"
 
 #include <atomic>
@@ -49,6 +50,9 @@ public:
   /// more are taken from the socket than were asked for.
   void leave_to_handler();
   void forget_descriptor() noexcept;
+  /// For a stream, instead of leave_to_handler(). Only address() is of use afterwards.
+  unique_socket release_socket() noexcept;
+  ssl_ptr release_session() noexcept { return std::move(ssl_); }
 
   std::uint64_t received_bytes() const noexcept { return received_bytes_.load(std::memory_order_relaxed); }
 
