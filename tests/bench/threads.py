@@ -4,6 +4,7 @@
 
 A pool grows with the cores. Any other thread is a serial stage: with a share s of its node's CPU time it is fully busy when the
 node uses 1/s cores. That is a projection, and a low one for a thread that batches, which wakes less often per byte as load rises.
+Each load gets new nodes, so the figures include the page faults of a growing cache. MB/s are those of the whole cluster.
 Needs TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless build/release exists.
 """
 import argparse
@@ -24,7 +25,7 @@ import process
 import rows
 
 TARGET_CORES = 16
-POOLS = ("network", "login", "worker", "reader")
+POOLS = ("network", "login", "worker", "reader", "flusher-io")
 
 
 def live_fan_out(broker, topic, options):
