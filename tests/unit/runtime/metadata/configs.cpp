@@ -22,6 +22,9 @@ struct configured_cluster : controller_fixture {
     controller_config config;
     config.defaults = topic_defaults::make({{{"log.cleanup.policy", "compact"}}, {}}).value();
     config.self = node_id{1};
+    config.check_broker_config = [](const std::string& key, const std::string& value) {
+      return key.ends_with(".overrides") && value != "5" ? error{errc::invalid_config, key} : error{};
+    };
     return config;
   }
 
@@ -35,6 +38,10 @@ struct configured_cluster : controller_fixture {
   error topic(std::vector<config_change> changes) { return alter(resource_kind::topic, "t", std::move(changes)); }
   error broker(std::string name, std::vector<config_change> changes) {
     return alter(resource_kind::broker, std::move(name), std::move(changes));
+  }
+
+  std::string finalize_upgrade() {
+    return run<update_features_reply>(update_features{{{"metadata.version", 8, upgrade_kind::upgrade}}}).what.detail;
   }
 
   const config_overrides& of_topic(std::string_view name = "t") const { return image().find_topic(name)->configs; }
@@ -176,6 +183,9 @@ CAF_TEST(brokers refuse what they cannot change while they run) {
 }
 
 CAF_TEST(every option of a broker can be set or says that it cannot) {
+  for (auto node : {1, 2})
+    core.features().connected(node_id{node}, supported_features());
+  CAF_REQUIRE_EQUAL(finalize_upgrade(), "");
   for (auto& option : broker_options_table()) {
     std::string name{option.is.name};
     if (!option.dynamic) {
@@ -185,6 +195,8 @@ CAF_TEST(every option of a broker can be set or says that it cannot) {
     }
     auto has_no_default = option.is.default_value.empty() || name == "min.insync.replicas";
     std::string value{has_no_default ? std::string_view{"5"} : option.is.default_value};
+    if (has_no_default && !option.is.choices.empty())
+      value = split_list(option.is.choices).front();
     if (name == "min.insync.replicas") { // the controller goes by it, too
       CAF_CHECK(broker("1", {set(name, value)}).detail.find("cannot be set for one broker") != std::string::npos);
       CAF_CHECK(broker("", {set(name, value)}).code == errc::none);
