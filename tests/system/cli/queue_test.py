@@ -35,11 +35,12 @@ def released_records_return_and_offsets_are_managed(broker):
     check_equal(take(broker, topic, "-c", 2, "--acknowledge", "release"), [1, 2], "released")
     check_equal(take(broker, topic, "-c", 1, "--acknowledge", "reject"), [1], "rejected")
     group = described(broker, topic)
+    start = 1 if node.PEER == "kafka" else 2  # Kafka stores a new start offset only with its next write
     check_equal((group["type"], group["partitions"]),
-                ("share", [{"topic": topic, "partition": 0, "start_offset": 2, "end_offset": 5, "lag": 3}]), "the group")
+                ("share", [{"topic": topic, "partition": 0, "start_offset": start, "end_offset": 5, "lag": 3}]), "the group")
     check([topic, "Empty", "0", "3", "1", "share"] in map(str.split, troupe(broker, "group", "list", "-l").splitlines()), "the list")
     moved, = rows(troupe(broker, "group", "reset-offsets", topic, "--to=-1", "--json"))
-    check_equal((moved["before"], moved["offset"], take(broker, topic, "-e")), (2, 4, [4]), "after a reset")
+    check_equal((moved["before"], moved["offset"], take(broker, topic, "-e")), (start, 4, [4]), "after a reset")
     troupe(broker, "group", "delete-offsets", topic, "-t", topic)
     check_equal(described(broker, topic)["partitions"], [], "deleted offsets")
     troupe(broker, "group", "delete", topic)
@@ -107,7 +108,7 @@ def a_queue_actor_is_applied_scaled_and_pruned(broker):
             said = refused(site, "plan", file, code=None)
             check(error in said and f"line {8 if keys else 3}" in said and file.name in said, said)
         file.write_text(topics)
-        troupe(site, "apply", file, "--prune")
+        troupe(site, "apply", file, "--prune", "--yes")
         check_equal(site.command("group", "list"), [], "the groups")
 
 
