@@ -67,7 +67,7 @@ def a_failover_shows_in_the_quorum_and_isr_metrics(brokers):
 @cases.case
 def all_group_types_are_measured_within_the_label_limit(_):
     admin = f"127.0.0.1:{process.free_port()}"
-    settings = {**SETTINGS, "admin_listener": admin, "metrics_groups_max": 3, **node.Node.open_authorizer}
+    settings = {**SETTINGS, "admin_listener": admin, "metrics_groups_max": 3}
     with node.Node(process.workdir("groups"), settings=settings) as broker, broker.connect(120) as connection:
         broker.admin = admin
         broker.create_topic("jobs")

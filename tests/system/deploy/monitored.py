@@ -56,6 +56,7 @@ class MonitoredCluster(cluster.Cluster):
         super().__init__(process.workdir("monitored"), settings={**SETTINGS, "broker_session_timeout_ms": 10000})
         issue_certificates(self.folder / "certs", (1, 2, 3))
         self.settings["tls_directory"] = f'"{self.folder}/certs"'
+        self.settings.update(authorizer_enable="true", super_users='"User:ANONYMOUS;User:native"')  # the sampler needs no ACL
         for member in self.members:
             member.admin = f"127.0.0.1:{self.fresh_port()}"
         self.write()
