@@ -89,7 +89,7 @@ const name_unit* find_name_unit(std::string_view word, bool allows_typo) {
 struct split_name {
   split_name(std::string_view name, bool allows_typo) : whole(name), stem(name) {
     auto separator = name.find_last_of("._-");
-    if (separator == name.npos)
+    if (separator == name.npos || name.substr(0, separator).ends_with("per")) // a rate is not a time
       return;
     last_word = name.substr(separator + 1);
     unit = find_name_unit(last_word, allows_typo);
