@@ -66,13 +66,19 @@ def a_throttled_cleaner_resumes_with_several_threads(broker):
         return troupe(broker, "consume", "compacted", "--from-beginning", "-e").split()
 
     alter(broker, "-clog.cleaner.io.max.bytes.per.second=1", "-clog.cleaner.dedupe.buffer.size=8M")
-    broker.create_topic("compacted", 4, {"cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.dirty.ratio": "0"})
+    broker.create_topic("compacted", 4, {"segment.ms": "100", "min.cleanable.dirty.ratio": "0"})
     for partition in range(4):
         troupe(broker, "produce", "compacted", "-k:", "-p", partition, input=b"k:old\n" * 1000 + b"k:new\n")
+    time.sleep(0.2)  # after segment.ms, the next record rolls the segment
+    for partition in range(4):
+        troupe(broker, "produce", "compacted", "-k:", "-p", partition, input=b"other:new\n")
+    check_equal(broker.stop(), 0, "exit code")  # writes the segments, which otherwise takes seconds
+    broker.start()
+    troupe(broker, "topic", "alter", "compacted", "-ccleanup.policy=compact")
     time.sleep(1.5)  # an unthrottled cleaner finishes meanwhile
     check(values().count("old") >= 3000, "the throttle had no effect")
     alter(broker, "--reset=log.cleaner.io.max.bytes.per.second", "-clog.cleaner.threads=3")
-    process.wait_until(lambda: values() == ["new"] * 4, 60, "compaction", 0.1)
+    process.wait_until(lambda: values() == ["new"] * 8, 60, "compaction", 0.1)
 
 
 @cases.case
