@@ -1,9 +1,11 @@
 #include "actors/admin/v1_pages.hpp"
 
 #include "actors/admin/v1_cluster.hpp"
+#include "actors/supervision/tree.hpp"
 #include "runtime/metrics/process.hpp"
 #include "runtime/metrics/snapshot.hpp"
 
+#include <algorithm>
 #include <array>
 
 #include <nlohmann/json.hpp>
@@ -250,11 +252,21 @@ json events(const admin_environment& environment, const broker_view&, const http
                                  request.number("after", 0, UINT64_MAX))}};
 }
 
+/// The supervision log names the root as the supervisor of the broker's children. This has the declared parents.
+json declared_parents() {
+  auto parents = json::object();
+  auto add = [&](const auto* spec) { parents[std::string{spec->name}] = spec->parent->name; };
+  std::ranges::for_each(troupe::supervision::tree::all, add);
+  std::ranges::for_each(troupe::supervision::tree::placed, add);
+  return parents;
+}
+
 json node_page(const admin_environment& environment, const broker_view& view, const http_request&) {
   return {{"node", node_json(environment)},
           {"disk", disk_json(environment)},
           {"clients", connections(environment, view, {{}, {{"limit", std::to_string(list_max)}}})},
           {"supervision", supervision_json(environment, list_max)},
+          {"parents", declared_parents()},
           {"events", events_json(environment, list_default, 0)},
           {"duration_bounds_ns", metrics::duration_bounds_ns},
           {"metrics", metrics_of(*environment.registry, drawn_families())}};

@@ -78,10 +78,14 @@ json partition_rows(api_call& call, const replicas_wanted& wanted) {
   json rows = replicas_json(environment, *call.request.view, wanted).at("partitions");
   auto target = "/v1/replicas?topic=" + topic + "&after=" + std::to_string(wanted.after)
                 + "&limit=" + std::to_string(wanted.limit);
-  for (const auto& [node, page] : fetch_pages(environment.console->relay, target)) {
-    const json theirs = page ? json::parse(*page).at("partitions") : json::array();
+  for (const auto& [node, stats] : call.stats().nodes) {
+    auto is_led_there = [id = node.value()](const json& row) { return row.at("leader") == id; };
+    if (!stats.problem.empty() || std::none_of(rows.begin(), rows.end(), is_led_there) || !call.has_time())
+      continue;
+    auto page = json::parse(fetch_pages(environment.console->relay, target, node)[node].value_or(""), nullptr, false);
+    const json theirs = page.contains("partitions") ? page.at("partitions") : json::array();
     for (std::size_t i = 0; i < std::min(rows.size(), theirs.size()); ++i)
-      if (rows[i].at("leader") == node.value())
+      if (is_led_there(rows[i]))
         rows[i] = theirs[i];
   }
   for (auto& row : rows)

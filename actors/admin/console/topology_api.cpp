@@ -57,7 +57,12 @@ result<json> get_topology(api_call& call) {
            {"omitted", 0}};
   std::set<std::string> topics;
   auto actors = command::list_actors(call.admin);
-  if (auto workers = actors.and_then([&](const auto&) { return command::list_workers(call.admin); }); !workers)
+  auto workers = actors.and_then([&](const auto&) { return command::list_workers(call.admin); });
+  out["node_names"] = json::object();
+  if (workers)
+    for (const auto& host : *workers)
+      out["node_names"][std::to_string(host.node)] = host.name;
+  if (!workers)
     out["errors"].push_back("cannot list the actors: " + workers.error().detail);
   else
     for (const auto& [name, actor] : *actors) {

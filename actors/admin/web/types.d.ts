@@ -40,6 +40,7 @@ interface NodeDetails {
   disk: { data_directory: string; total_bytes?: number; available_bytes?: number; logs_bytes: number; unflushed_bytes: number; segments: number };
   clients: { connections: Connection[]; count: number };
   supervision: { actors: Supervised[]; partitions: number };
+  parents: Fields;
   events: SupervisionEvent[];
   duration_bounds_ns: number[];
   metrics: Record<string, { labels?: Fields; value?: number; counts?: number[] }[] | undefined>;
@@ -77,7 +78,7 @@ interface Actor {
   name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;
   inputs: string[]; outputs: string[]; dead_letter_topic: string; configs: Fields; instances: Instance[];
 }
-interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; errors: string[]; omitted: number }
+interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; node_names: Fields; errors: string[]; omitted: number }
 
 /** What each GET route returns. */
 interface Routes {

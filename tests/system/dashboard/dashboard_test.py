@@ -15,6 +15,7 @@ import console_api  # noqa: E402
 import group_wire  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
+import secure_node  # noqa: E402
 import shop  # noqa: E402
 import transaction_wire  # noqa: E402
 import wire  # noqa: E402
@@ -79,7 +80,7 @@ def it_loads(bench):
     page.until("document.title === 'Topology · Troupe'")
     page.shows("node 1", "#who")
     page.until("document.querySelectorAll('.tree li').length > 5")
-    page.shows("disk", ".tree")
+    page.shows("disk", ".tree li:has(> [title=broker])")
     outside = page.value("performance.getEntriesByType('resource').map(e => new URL(e.name).host).filter(h => h !== location.host).join()")
     check_equal(outside, "", "hosts beside the node")
 
@@ -347,6 +348,24 @@ def check_themes_and_phone(page):
 @cases.case
 def light_dark_small_and_calm(bench):
     check_themes_and_phone(bench.page.go("overview"))
+
+
+@cases.case
+def a_login_enables_what_the_acls_allow(bench):
+    port = process.free_port()
+    with secure_node.SecureNode(admin_listener=f"127.0.0.1:{port},insecure", authorizer_enable="true", super_users="User:ANONYMOUS") as one:
+        one.allow(secure_node.USER, secure_node.READ, secure_node.TOPIC, one.create_topic("mine"))
+        one.create_topic("theirs")
+        page = bench.open(port).go("topics")
+        page.shows("read-onlyLog in", "#who")
+        check(page.value("document.querySelector('.page-title button').disabled"), "an anonymous user is offered Create topic")
+        page.go("security", tab="acls").rows("ACLs", lambda rows: rows[0][0] == "User:alice" and "mine" in rows[0])
+        page.call("Page.navigate", url=f"http://{secure_node.USER}:{secure_node.PASSWORD}@127.0.0.1:{port}/login")
+        page.shows("needs Describe on the cluster")
+        check_equal([row[0] for row in page.go("topics").rows("Topics")], ["mine"], "topics")
+        page.click("mine")
+        page.act("Produce", value="x")
+        page.shows("TOPIC_AUTHORIZATION_FAILED", "dialog")
 
 
 @cases.case

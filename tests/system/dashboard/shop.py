@@ -8,14 +8,13 @@ import console_api
 import process
 import share_wire
 import transaction_wire
-from report import check_equal
 
 TENANTS = [f"tenant-{i:04}.events" if i % 7 else f"tenant-{i:04}.{'change-data-capture.' * 12}"[:242] + ".v2.raw" for i in range(1000)]
 LONG_GROUP = "warehouse-" + "replication-" * 40 + "eu-west"
 FLOWS = [("refund-filter", "orders", "refunds", "refund"), ("paid-orders", "orders", "shipments", "paid"),
          ("error-filter", "app-logs", "alerts", "ERROR")]
 # A page, its query, and a text that it shows.
-PAGES = [("topology", {}, "partition_manager"), ("overview", {}, "app-logs"), ("topics", {}, TENANTS[0]),
+PAGES = [("topology", {}, "1 instance"), ("overview", {}, "app-logs"), ("topics", {}, TENANTS[0]),
          ("topic", {"name": "orders"}, "customer"), ("topic", {"name": TENANTS[0], "tab": "partitions"}, ": leader"),
          ("topic", {"name": "orders", "tab": "configuration"}, "cleanup.policy"), ("topic", {"name": "orders", "tab": "consumers"}, "analytics"),
          ("groups", {}, LONG_GROUP), ("group", {"name": LONG_GROUP}, TENANTS[0]), ("group", {"name": "paid-orders", "tab": "members"}, "Assignment"),
@@ -64,9 +63,10 @@ def running():
         console_api.produce(made, "app-logs", ["INFO request served"] * 70 + ["ERROR upstream timed out"])
 
     with made:
+        made.create_topic(TENANTS[0])
+        for first in range(0, len(TENANTS), 100):
+            made.members[0].command("topic", "create", *TENANTS[first:first + 100], "--replication-factor", 1, "--if-not-exists")
         apply_pipeline(made)
-        with made.members[0].connect(60) as connection:
-            check_equal({connection.create_topic(name, replicas=3 if name == TENANTS[0] else 1) for name in TENANTS}, {0}, "CreateTopics")
         for group, topic in (("analytics", "orders"), ("accounting", "refunds"), (LONG_GROUP, TENANTS[0])):
             console_api.commit(made, group, topic, 0)
         process.wait_until(lambda: any(made.ask(lambda c: share_wire.alter_offset(c, "packers", "shipments", 0), of=[member]) == 0

@@ -2,7 +2,8 @@
 import { Fragment, h } from "../core/preact.js";
 import { pageUrl } from "../core/router.js";
 
-const SUFFIX_LENGTH = 12;
+const SUFFIX_LENGTH = 8;
+const LONG_TITLE_LENGTH = 80;
 
 /** One line that loses its middle when it does not fit. @param {string} text */
 export function name(text) {
@@ -50,7 +51,7 @@ export const card = (title, ...content) => h("section", { class: "card", "aria-l
 
 /** @param {string} title @param {Content} actions @param {Content[]} content */
 export const page = (title, actions, ...content) =>
-  h(Fragment, null, h("div", { class: "page-title" }, h("h1", null, title), toolbar(actions)), ...content);
+  h(Fragment, null, h("div", { class: "page-title" }, h("h1", { class: title?.length > LONG_TITLE_LENGTH ? "long" : "" }, title), toolbar(actions)), ...content);
 
 /** @param {Record<string, Content>} entries */
 export const facts = (entries, style = "facts") => h("dl", { class: style },

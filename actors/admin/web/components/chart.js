@@ -14,8 +14,11 @@ const clock = ms => new Date(Number(ms)).toLocaleTimeString("en-GB");
 /** @param {string} name */
 const themeColor = name => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
-/** @param {Format} format @param {number} since @returns {import("chart.js").ChartOptions<"line">} */
-function chartOptions(format, since) {
+/** @param {Format} format @param {import("../core/history.js").Point[]} points @returns {import("chart.js").ChartOptions<"line">} */
+function chartOptions(format, points) {
+  const since = points[0]?.x ?? Infinity;
+  const peak = Math.max(4, ...points.map(point => point.y || 0));
+  const stepSize = format === byteRate ? 2 ** Math.ceil(Math.log2(peak / 4)) : undefined;
   const color = themeColor("muted");
   const now = Date.now();
   return {
@@ -29,7 +32,7 @@ function chartOptions(format, since) {
       },
       y: {
         min: 0, suggestedMax: 4, grid: { color: themeColor("line") },
-        ticks: { color, callback: value => format(Number(value)), maxTicksLimit: 5, precision: 0 },
+        ticks: { color, callback: value => format(Number(value)), maxTicksLimit: 5, precision: 0, stepSize },
       },
     },
     plugins: {
@@ -47,10 +50,11 @@ function TimeChart({ title, lines, format }) {
   useLayoutEffect(() => {
     if (!canvas.current) return;
     const datasets = Object.entries(lines).map(([label, key], i) => ({
-      label, data: [...series(key)], borderWidth: 2, pointRadius: 0, fill: i === 0, borderDash: i === 0 ? [] : [5, 3],
+      label, data: [...series(key)], borderWidth: 2, fill: i === 0, borderDash: i === 0 ? [] : [5, 3],
+      pointRadius: series(key).map((_, at, all) => (at === all.length - 1 ? 2 : 0)),
       borderColor: themeColor(`series-${i}`), backgroundColor: `${themeColor(`series-${i}`)}22`,
     }));
-    const options = chartOptions(format, datasets[0].data[0]?.x ?? Infinity);
+    const options = chartOptions(format, datasets.flatMap(dataset => dataset.data));
     chart.current ??= new Chart(canvas.current, { type: "line", data: { datasets }, options });
     Object.assign(chart.current, { data: { datasets }, options }).update();
   });

@@ -1,9 +1,8 @@
 // A directed graph, laid out by dagre. The layout changes only when vertices or edges do.
-import { shorten } from "../core/format.js";
 import { h, useMemo, useState } from "../core/preact.js";
-import { button, toolbar } from "./basics.js";
+import { button, name as shortened, toolbar } from "./basics.js";
 
-const WIDTH = 176;
+const WIDTH = 208;
 const HEIGHT = 68;
 const SCALE_MIN = 0.6;
 
@@ -12,7 +11,7 @@ const SCALE_MIN = 0.6;
 
 /** @param {Vertex[]} vertices @param {Edge[]} edges */
 function layOut(vertices, edges) {
-  const graph = new dagre.graphlib.Graph().setGraph({ rankdir: "LR", nodesep: 20, ranksep: 40, marginx: 6, marginy: 6 });
+  const graph = new dagre.graphlib.Graph().setGraph({ rankdir: "LR", nodesep: 20, ranksep: 56, marginx: 6, marginy: 6 });
   for (const vertex of vertices) graph.setNode(vertex.url, { width: WIDTH, height: HEIGHT });
   for (const edge of edges) graph.setEdge(edge.from, edge.to, {});
   dagre.layout(graph);
@@ -37,9 +36,8 @@ const vertexBox = ({ url, kind, name, status, detail, tone }, { x, y }) =>
   h("a", { key: url, href: url, class: `vertex ${kind} ${tone}`, transform: `translate(${x - WIDTH / 2} ${y - HEIGHT / 2})` },
     h("title", null, `${kind} ${name}: ${status}, ${detail}`),
     h("rect", { width: WIDTH, height: HEIGHT, rx: kind === "topic" ? 3 : 14 }),
-    h("text", { x: 11, y: 19, class: "status" }, shorten(`${kind} · ${status}`, 27)),
-    h("text", { x: 11, y: 38, class: "label" }, shorten(name, 19)),
-    h("text", { x: 11, y: 56 }, detail));
+    h("foreignObject", { x: 11, y: 7, width: WIDTH - 22, height: HEIGHT - 10 },
+      h("p", { class: "line status" }, `${kind} · ${status}`), shortened(name), h("p", { class: "line" }, detail)));
 
 /** @param {{vertices: Vertex[], edges: Edge[], children?: Content}} props */
 export function Graph({ vertices, edges, children }) {

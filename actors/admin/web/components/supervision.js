@@ -6,18 +6,19 @@ import { table } from "./table.js";
 
 const ROOT = "node_supervisor";
 
-/** @param {NodeDetails} details */
-export function supervisionTree({ supervision }) {
-  const { actors } = supervision;
-  // Supervisors that exist by the thousand are listed only if they have failed themselves.
-  const listed = new Set([ROOT, ...actors.map(one => one.actor)]);
-  const unlisted = [...new Set(actors.map(one => one.supervisor))].filter(supervisor => !listed.has(supervisor));
-  const all = [...actors, ...unlisted.map(actor => ({ actor, supervisor: ROOT, state: "running", restarts: 0, why: "" }))];
+/** @param {NodeDetails} details @param {Content[]} placed list items for the node's worker */
+export function supervisionTree({ supervision, parents }, placed = []) {
+  // Actors that exist by the thousand are listed only after a failure, so a parent may be missing.
+  const listed = new Set([ROOT, ...supervision.actors.map(one => one.actor)]);
+  /** @param {string} kind @returns {string} */
+  const listedParent = kind => (listed.has(parents[kind] ?? ROOT) ? parents[kind] ?? ROOT : listedParent(parents[kind]));
+  const all = supervision.actors.map(one => ({ ...one, supervisor: listedParent(one.actor.split(" ")[0]) }));
 
   /** @param {string} supervisor @returns {Content} */
   const childrenOf = supervisor => h("ul", null,
     supervisor === "partition_manager" && h("li", { class: "note" }, plural(supervision.partitions, "partition")),
-    all.filter(one => one.supervisor === supervisor && one.actor !== supervisor).map(one => h("li", null, name(one.actor),
+    supervisor === "worker" && placed,
+    all.filter(one => one.supervisor === supervisor).map(one => h("li", null, name(one.actor),
       one.state === "waiting" ? badge("waiting to be restarted", "bad") : one.restarts > 0 && badge(plural(one.restarts, "restart"), "warn"),
       one.why && note(one.why), childrenOf(one.actor))));
   return h("div", { class: "tree", tabIndex: 0, role: "group", "aria-label": "Supervision tree" }, ROOT, childrenOf(ROOT));

@@ -1,6 +1,6 @@
 // Numbers and times as text. An unknown value is a dash, never zero.
 const integers = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
-const compacts = new Intl.NumberFormat("en", { notation: "compact", maximumFractionDigits: 1 });
+const compacts = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
 
 /** @param {(value: number) => string} format @returns {(value: Maybe<number>) => string} */
 const orDash = format => value => (value == null ? "–" : format(value));
@@ -36,13 +36,6 @@ export function timestamp(ms) {
 
 /** @param {number} number @param {string} noun */
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? "" : "s"}`;
-
-/** Keeps both ends, because long names often differ only in their suffix. @param {string} text @param {number} length */
-export function shorten(text, length) {
-  const characters = [...text];
-  const half = Math.floor((length - 1) / 2);
-  return characters.length <= length ? text : `${characters.slice(0, half).join("")}…${characters.slice(-half).join("")}`;
-}
 
 /** @param {string} text @param {string} filter */
 export const matches = (text, filter) => text.toLowerCase().includes(filter.toLowerCase());

@@ -1,6 +1,7 @@
 // The time series that this browser tab has seen.
 const KEPT_MS = 30 * 60 * 1000;
 const GAP_MS = 20000;
+const SLOPE_MIN_MS = 1500;
 const SERIES_MAX = 2500;
 
 /** @typedef {{x: number, y: number}} Point NaN is a gap. */
@@ -29,16 +30,13 @@ export function sampleRates(key, rates) {
   sample(`bytes_out ${key}`, rates?.bytes_out);
 }
 
-/** The change per second over the last samples, if known. @param {string} key */
-export function slope(key) {
+/** The change per second over the last samples since a gap or a counter's reset, if known. @param {string} key */
+export function slope(key, isCounter = false) {
   const recent = series(key).slice(-6);
-  const points = recent.slice(recent.findLastIndex(point => Number.isNaN(point.y)) + 1);
+  const points = recent.slice(recent.findLastIndex((point, i) => Number.isNaN(point.y) || (isCounter && point.y > recent[i + 1]?.y)) + 1);
   const [first, last] = [points[0], points.at(-1)];
-  return last && last.x > first.x ? (last.y - first.y) * 1000 / (last.x - first.x) : null;
+  return last && last.x - first.x >= SLOPE_MIN_MS ? (last.y - first.y) * 1000 / (last.x - first.x) : null;
 }
 
-/** Of a counter; unknown just after it was reset. @param {string} key */
-export function counterRate(key) {
-  const rate = slope(key);
-  return rate !== null && rate >= 0 ? rate : null;
-}
+/** @param {string} key */
+export const counterRate = key => slope(key, true);

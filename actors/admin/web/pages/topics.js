@@ -4,7 +4,7 @@ import { Action, checkbox, input, numberInput, parsePairs, textArea, useFilter }
 import { numberColumn, table } from "../components/table.js";
 import { change, usePoll } from "../core/api.js";
 import { byteRate, bytes, count } from "../core/format.js";
-import { h, useState } from "../core/preact.js";
+import { h, useEffect, useState } from "../core/preact.js";
 import { navigate } from "../core/router.js";
 
 /** @param {Topic} topic @returns {[string, Tone]} */
@@ -25,6 +25,7 @@ export function TopicsPage() {
   const [filter, filterBox] = useFilter("Filter topics");
   const [internal, setInternal] = useState(false);
   const [view, setView] = useState(/** @type {import("../components/table.js").View} */ ({ skip: 0, sort: "name" }));
+  useEffect(() => setView(before => ({ ...before, skip: 0 })), [filter]);
   const poll = usePoll("topics", { filter, internal, ...view });
   const create = h(Action, { label: "Create topic", look: "primary", run: createTopic },
     input("Name", "name", { required: true }),

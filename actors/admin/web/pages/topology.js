@@ -29,7 +29,7 @@ function topicVertex(text, topic) {
 }
 
 /** @param {Actor} actor */
-const actorVertex = actor => vertex("actor", actor.name, actor.state + (actor.restarts > 0 ? ` · ↻ ${compact(actor.restarts)}` : ""),
+const actorVertex = actor => vertex("actor", actor.name, `${actor.state} · ${plural(actor.restarts, "restart")}`,
   `${rate(handledRate(actor))} · lag ${compact(actor.lag)}`, toneOf(actor.state));
 
 /** The edges that touch a name with `filter` in it. @param {Topology} topology @param {string} filter */
@@ -65,12 +65,18 @@ function flowGraph({ actors, groups, topics }, filter) {
   return { vertices: [...vertices.values()], edges, omitted };
 }
 
-/** @param {{cluster: Cluster}} props */
-function SupervisionCard({ cluster }) {
+/** @param {Topology} topology @param {string} id */
+const placedOn = ({ actors, node_names: names }, id) => actors.map(actor => {
+  const here = actor.instances.filter(instance => instance.node === names[id]);
+  return here.length > 0 && h("li", { class: "placed" }, link("actor", actor.name), note(plural(here.length, "instance")));
+});
+
+/** @param {{cluster: Cluster, topology?: Topology}} props */
+function SupervisionCard({ cluster, topology }) {
   const [id, setId] = useState(String(cluster.self));
-  const nodes = [...new Set([...cluster.nodes.map(node => String(node.node)), id])].map(node => [node, node]);
+  const nodes = [...new Set([...cluster.nodes.map(node => String(node.node)), id])].map(node => [node, `${node} ${topology?.node_names[node] ? `(${topology.node_names[node]})` : ""}`]);
   return card("Supervision", select("Node", "node", nodes, { value: id, onChange: (/** @type {Event} */ event) => setId(valueOf(event)) }),
-    loaded(usePoll("node", { id }), supervisionTree));
+    loaded(usePoll("node", { id }), details => supervisionTree(details, topology && placedOn(topology, id))));
 }
 
 /** @param {Actor[]} actors */
@@ -98,5 +104,5 @@ export function TopologyPage({ cluster }) {
         topology.omitted > 0 && note(`Not loaded: ${plural(topology.omitted, "more group")}.`)),
       card("Actors", actorTable(topology.actors.filter(actor => matches(actor.name, filter))))];
   });
-  return page("Topology", null, h("div", { class: "with-side" }, h("div", { class: "stack" }, flow), cluster && h(SupervisionCard, { cluster })));
+  return page("Topology", null, h("div", { class: "with-side" }, h("div", { class: "stack" }, flow), cluster && h(SupervisionCard, { cluster, topology: poll.data })));
 }

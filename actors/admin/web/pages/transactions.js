@@ -21,9 +21,9 @@ export function TransactionsPage() {
       { title: "Transactional id", sort: "id", cell: one => name(one.id) },
       { title: "State", sort: "state", width: 10, cell: one => stateBadge(one.state) },
       { title: "Partitions", cell: one => assignment(one.partitions ?? {}) },
-      numberColumn("Open for", "open_ms", duration), numberColumn("Timeout", "timeout_ms", duration), numberColumn("Producer id", "producer_id", plain, 8),
+      numberColumn("Open for", "open_ms", duration), numberColumn("Timeout", "timeout_ms", duration), numberColumn("Producer id", "producer_id", plain, 11),
       { title: "Coordinator", width: 7.5, numeric: true, cell: one => nodeLink(one.coordinator) },
-      { title: "Action", width: 6, cell: one => one.state === "Ongoing" && abortAction(one) },
+      { title: "Action", width: 6.5, cell: one => one.state === "Ongoing" && abortAction(one) },
     ], { rowKey: one => one.id, empty: "No transactional ids found." }),
   ])));
 }
