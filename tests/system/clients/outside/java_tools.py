@@ -212,7 +212,7 @@ def features():
 def client_metrics():
     entity = ("--entity-type", "client-metrics", "--entity-name", "producers")
     tool("client-metrics", "--alter", "--name", "producers", "--metrics", "org.apache.kafka.producer.", "--match", "client_id=app-.*")
-    refused(["InvalidRequest", "3600000"], "client-metrics", "--alter", "--name", "producers", "--interval", 5)
+    refused(["interval.ms", "3600000"], "client-metrics", "--alter", "--name", "producers", "--interval", 5)
     tool("configs", "--alter", *entity, "--add-config", "interval.ms=60000")
     holds(tool("client-metrics", "--describe"), "producers", "interval.ms=60000", "match=client_id=app-")
     holds(tool("configs", "--describe", *entity), "DYNAMIC_CLIENT_METRICS_CONFIG:metrics=org.apache.kafka.producer.")
