@@ -74,7 +74,9 @@ void partition_log::date_segments(timestamp_ms now) noexcept {
 }
 
 bool partition_log::flush_is_due(timestamp_ms now) const noexcept {
-  return tail_.unflushed_bytes() >= options_.flush_bytes || unflushed_since_ == no_timestamp
+  // The next bypass write takes the backlog along. Back-to-back flushes would keep sending new batches to the journal.
+  auto expects_bypass = prefers_bypass_ && tail_[tail_.size() - 1].data.size() >= options_.small_straight_bytes;
+  return (!expects_bypass && tail_.unflushed_bytes() >= options_.flush_bytes) || unflushed_since_ == no_timestamp
          || now - unflushed_since_ >= options_.flush_ms;
 }
 

@@ -13,7 +13,7 @@ namespace {
 constexpr std::int64_t trial_max_ns = 10'000 * ns_per_ms;
 constexpr std::int64_t trial_backoff_min_ns = 500 * ns_per_ms;
 constexpr std::int64_t trial_backoff_max_ns = 60'000 * ns_per_ms;
-constexpr int trial_losses_max = 2; // the first interval still flushes what was journaled
+constexpr int trial_losses_max = 3;
 constexpr double required_gain = 1.1;
 constexpr std::uint64_t saturated_group_bytes = 64 * limits::kib;
 
@@ -22,6 +22,11 @@ constexpr std::uint64_t saturated_group_bytes = 64 * limits::kib;
 double sustained_rate(const disk_usage& usage) {
   return static_cast<double>(usage.journaled_bytes + usage.bypassed_bytes + usage.flushed_bytes) / 2
          / static_cast<double>(usage.duration_ns);
+}
+
+/// Mostly writing what was journaled before the trial, which says nothing about bypassing.
+bool is_draining_backlog(const disk_usage& usage) {
+  return usage.flushed_bytes > 2 * usage.bypassed_bytes + usage.journaled_bytes * 5 / 4;
 }
 
 /// Back-to-back small writes keep a disk busy too, but then its latency is the limit, which bypassing makes worse.
@@ -47,7 +52,7 @@ void bypass_policy::observe(const disk_usage& usage) {
   if (sustained_rate(usage) >= required_gain * journal_rate_) {
     losses_ = 0;
     backoff_ns_ /= 2;
-  } else if (++losses_ == trial_losses_max) {
+  } else if (!is_draining_backlog(usage) && ++losses_ == trial_losses_max) {
     trial_left_ns_ = 0;
     backoff_left_ns_ = backoff_ns_ = std::clamp(4 * backoff_ns_, trial_backoff_min_ns, trial_backoff_max_ns);
   }

@@ -105,8 +105,16 @@ CAF_TEST(the window applies only beside journaled batches and keeps up with them
 CAF_TEST(bypassing continues while it wins and is rarely tried while it loses) {
   bypass_policy policy;
   CAF_CHECK_GREATER(bypassed_intervals(policy, saturated_usage, 150), 950);
-  CAF_CHECK_LESS(bypassed_intervals(policy, saturated_usage, 105), 20);
+  CAF_CHECK_LESS(bypassed_intervals(policy, saturated_usage, 105), 25);
   CAF_CHECK_GREATER(bypassed_intervals(policy, saturated_usage, 150), 650);
+}
+
+CAF_TEST(a trial outlasts the backlog of the journal) {
+  bypass_policy policy;
+  policy.observe(saturated_usage);
+  for (int i = 0; i < 10; ++i)
+    policy.observe({.duration_ns = 200 * ns_per_ms, .flushed_bytes = 38'000'000, .bypassed_bytes = 1'000'000});
+  CAF_CHECK(policy.prefers_bypass());
 }
 
 CAF_TEST(a disk that has time left or is limited by its latency gets no trial) {
