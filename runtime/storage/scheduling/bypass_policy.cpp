@@ -15,7 +15,8 @@ constexpr std::int64_t trial_backoff_min_ns = 500 * ns_per_ms;
 constexpr std::int64_t trial_backoff_max_ns = 60'000 * ns_per_ms;
 constexpr int trial_losses_max = 3;
 constexpr double required_gain = 1.1;
-constexpr std::uint64_t saturated_group_bytes = 64 * limits::kib;
+/// With less data in flight, the additional syncs cost more than the second write.
+constexpr std::uint64_t saturated_group_bytes = 512 * limits::kib;
 
 /// Bytes per nanosecond that could be sustained. A byte counts half when it is durable and half when it is in its
 /// segment, so a growing or shrinking flush backlog does not distort the result.

@@ -28,7 +28,7 @@ std::int64_t settled_delay_ns(std::int64_t mb_per_s, std::int64_t latency_ns) {
 }
 
 /// 100 MB/s, written twice.
-constexpr disk_usage saturated_usage{200 * ns_per_ms, 200 * ns_per_ms, 40,         200 * ns_per_ms,
+constexpr disk_usage saturated_usage{200 * ns_per_ms, 200 * ns_per_ms, 20,         200 * ns_per_ms,
                                      ns_per_ms / 2,   20'000'000,      20'000'000, 0};
 
 /// In how many of 1,000 intervals the journal is bypassed.
