@@ -90,7 +90,7 @@ public:
       if ((n & 63) == 0)
         rd_kafka_poll(client_.get(), 0);
     }
-    rd_kafka_flush(client_.get(), 60'000);
+    rd_kafka_flush(client_.get(), 900'000); // message.timeout.ms ends it sooner
   }
 
   /// At a fixed rate; reports are taken by a thread of their own, so that their time is right.

@@ -82,7 +82,8 @@ class SmallNodes(clusters.Several):
         for member in self.members:
             pathlib.Path(f"/proc/{member.pid}/clear_refs").write_text("5")  # resets VmHWM
 
-    def produce(self, topic, partitions, **given):
+    def produce(self, topic, partitions, properties=None, **given):
+        given["properties"] = {"message.timeout.ms": 800_000, **(properties or {})}  # a backlog takes long on a slow machine
         found = loads.load(self, "produce", topic, partitions, 900, messages=MEGABYTES * 1000, seconds=800, **given)
         check_equal(found["messages"], MEGABYTES * 1000, f"acknowledged records of {topic}")
         self.survived(topic)

@@ -45,11 +45,11 @@ CAF_TEST(a cgroup namespace has its limit at the mount point) {
 }
 
 CAF_TEST(a v1 container mounts its own subtree of each hierarchy) {
-  files["/proc/self/cgroup"] = "5:cpuset:/\n4:memory:/docker/x y/inner\n3:cpu,cpuacct:/docker/c\n0::/\n";
-  files["/proc/self/mountinfo"] += "31 20 0:27 /docker/x\\040y /m ro - cgroup cgroup rw,memory\n"
-                                   "32 20 0:27 /docker/x /other ro - cgroup cgroup rw,memory\n"
-                                   "33 20 0:28 /docker/c /c ro - cgroup cgroup rw,cpu,cpuacct\n";
-  files["/other/memory.limit_in_bytes"] = "1000\n";
+  files["/proc/self/cgroup"] = "5:cpuset:/\n4:memory:/some/x y/inner\n3:cpu,cpuacct:/some/c\n0::/\n";
+  files["/proc/self/mountinfo"] += "31 20 0:27 /some/x\\040y /m ro - cgroup cgroup rw,memory\n"
+                                   "32 20 0:27 /some/x /mnt ro - cgroup cgroup rw,memory\n"
+                                   "33 20 0:28 /some/c /c ro - cgroup cgroup rw,cpu,cpuacct\n";
+  files["/mnt/memory.limit_in_bytes"] = "1000\n";
   files["/m/memory.limit_in_bytes"] = "9223372036854771712\n";
   files["/c/cpu.cfs_quota_us"] = "-1\n";
   files["/c/cpu.cfs_period_us"] = "100000\n";
