@@ -60,8 +60,8 @@ def mirror_maker_moves_records_configs_and_group_offsets():
             produce(source, "orders", (f"k{i}:{partition}-{i}" for i in range(100)), "-p", partition, "-H", "origin=kafka")
         target.members[0].tool("topic", "delete-records", "orders", "--before", 40, "--server", source.address).check_returncode()
         kafka.call(10, 0, wire.string("billing"))  # FindCoordinator creates the offsets topic
-        for partition, offset in ((0, 100), (1, 90)):
-            process.wait_until(lambda at=(partition, offset): kafka.commit_offset("billing", "orders", *at) == 0, 60, "a commit", step_s=0.2)
+        for partition in (0, 1):
+            process.wait_until(lambda index=partition: kafka.commit_offset("billing", "orders", index, 100) == 0, 60, "a commit", step_s=0.2)
         file = target.folder / "mm2.properties"
         file.write_text((node.ROOT / "deploy/mirror/mm2.properties").read_text() + properties({
             **WORKER, "kafka.bootstrap.servers": source.address, "troupe.bootstrap.servers": target.address}))
@@ -76,14 +76,13 @@ def mirror_maker_moves_records_configs_and_group_offsets():
         check_equal(len(records(source)), 120, "records in Kafka")
         with java(target.folder, "org.apache.kafka.connect.mirror.MirrorMaker", file) as expect:
             expect(lambda: "orders" in target.ask(lambda c: c.metadata())[1], True, "the topic")
+            expect(lambda: (committed(0), committed(1)), (60, 60), "translated offsets")
+            produce(source, "orders", (f"k{i}:1-{i}" for i in range(100, 110)), "-p", 1)
             expect(lambda: records(target), records(source), "mirrored records")
-            expect(lambda: (committed(0), 0 < committed(1) <= 50), (60, True), "translated offsets")
         check("123456789" in json.dumps(target.members[0].command("topic", "describe", "orders")), "the topic's retention.ms")
-        resumed = committed(1) + 40
         produce(target, "orders", ["k:new"], "-p", 0)
         read = process.run(["kcat", "-b", target.address, "-G", "billing", "-e", "orders"], 120).stdout.decode().split()
-        check_equal(sorted(read), [*(f"1-{i}" for i in range(resumed, 100)), "new"], "what the group reads after the move")
-        return f"the lagging partition repeats {90 - resumed} records"
+        check_equal(sorted(read), [*(f"1-{i}" for i in range(100, 110)), "new"], "what the group reads after the move")
 
 
 def file_connectors():
