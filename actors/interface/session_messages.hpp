@@ -171,7 +171,7 @@ struct fetch_request {
   bool read_committed = false; ///< read only below the last stable offset
   /// Called on the reader's thread: how many bytes it may load now. At 0 the reply is empty. May be null.
   std::function<std::size_t()> response_room = nullptr;
-  bool is_counted = true;      ///< in the partition's traffic metrics
+  bool is_counted = true; ///< in the partition's traffic metrics
 };
 
 struct list_offset_request {

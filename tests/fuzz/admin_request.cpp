@@ -10,8 +10,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   session.receive(std::string(data, data + size));
   while (auto request = session.take_request()) {
     CHECK(!request->is_post || request->path.starts_with(api_path_prefix));
-    auto parsed = api_arguments::parse(*request, {parameter::text("t", 8).required(), parameter::integer("i", 1, 9),
-                                                  parameter::flag("f"), parameter::pairs("p"), parameter::offsets("o")});
+    auto parsed =
+        api_arguments::parse(*request, {parameter::text("t", 8).required(), parameter::integer("i", 1, 9),
+                                        parameter::flag("f"), parameter::pairs("p"), parameter::offsets("o")});
     CHECK(!parsed || (parsed->has("t") && parsed->text("t").size() <= 8 && parsed->integer("i") <= 9));
     session.answer(parsed ? http_response{} : refusal(400, parsed.error().detail));
     CHECK(session.take_output().starts_with("HTTP/1.1 "));

@@ -11,8 +11,9 @@ namespace {
 
 /// Of a node that leads the partition with its number.
 std::pair<const node_id, result<std::string>> page(int node, int time_ms, int records) {
-  return {node_id{node}, R"({"version":"1","size_bytes":0,"connections":0,"restarts":0,"time_ms":)" + std::to_string(time_ms)
-          + R"(,"traffic":{"t":[)" + std::to_string(records) + R"(,0,0]},"led":{"t":[[)" + std::to_string(node) + ",5,20,100]]}}"};
+  return {node_id{node}, R"({"version":"1","size_bytes":0,"connections":0,"restarts":0,"time_ms":)"
+                             + std::to_string(time_ms) + R"(,"traffic":{"t":[)" + std::to_string(records)
+                             + R"(,0,0]},"led":{"t":[[)" + std::to_string(node) + ",5,20,100]]}}"};
 }
 
 double records_per_second(const cluster_stats& stats) { return stats.topics.at("t").per_second.value().front(); }
