@@ -6,7 +6,8 @@ import node
 import process
 import wire
 from report import Cases, check_equal, main
-from transactions_test import INVALID_MAPPING, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, SETTINGS, Producer, retried
+from transaction_wire import Producer, retried
+from transactions_test import INVALID_MAPPING, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, SETTINGS
 
 cases = Cases("pending-offsets")
 OFFSET_FETCH, ADD_OFFSETS, TXN_OFFSET_COMMIT = 9, 25, 28
