@@ -209,7 +209,8 @@ result<void> segment_store::trim_index(const flush_request& request) {
   if (kept != blocks_.end() && kept->second.name == request.segment && kept->second.end == request.position)
     return {}; // written by this store
   auto path = index_path(options_.directory, request.partition, request.segment);
-  return cut_index(path, request.position) ? result<void>{} : fs_.remove(path);
+  auto trimmed = cut_index(path, request.position) ? result<void>{} : fs_.remove(path);
+  return !trimmed && trimmed.error() == errc::not_found ? result<void>{} : trimmed;
 }
 
 result<std::string> segment_store::last_block(const open_segment& target, const flush_request& request) {
