@@ -36,8 +36,9 @@ result<offsets_by_partition> new_offsets(admin_client& client, const admin_clien
   if (!wanted || where.where != start_point::kind::at_offset)
     return wanted;
   auto first = client.list_offsets(topic, admin_client::earliest);
-  auto end =
-      first ? client.list_offsets(topic, admin_client::latest) : result<offsets_by_partition>{fail(std::move(first))};
+  if (!first)
+    return first;
+  auto end = client.list_offsets(topic, admin_client::latest);
   if (!end)
     return end;
   for (auto& [partition, at] : *wanted)
