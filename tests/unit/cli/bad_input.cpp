@@ -209,7 +209,8 @@ bool is_about(const refusals& entry, const words& command, const CLI::Option& op
   auto same_command =
       std::equal(command.begin(), command.begin() + static_cast<std::ptrdiff_t>(shared), entry.command.begin());
   // Those of the connection are declared in one place for all commands.
-  return option.check_name(entry.option) && (same_command || option.get_group() == "Connection");
+  return option.check_name(entry.option)
+         && (same_command || (option.get_group() == "Connection" && !entry.values.empty()));
 }
 
 /// Calls `f(command, option)` for each option that takes a value.

@@ -74,7 +74,8 @@ CAF_TEST(unusable names and excess topics are summed) {
 
 CAF_TEST(lag leaves out unknown end offsets and is never negative) {
   monitoring::lag_round round{{0, 0, {{"g", "consumer", "Stable", "classic"}}}};
-  CAF_CHECK_EQUAL(round.next_offset_fetch().value().groups.at(0).group_id, "g");
+  auto fetch = round.next_offset_fetch().value();
+  CAF_CHECK_EQUAL(fetch.groups.at(0).group_id, "g");
   CAF_CHECK(!round.next_offset_fetch() && !round.next_share_query());
   wire::offset_fetch_response commits;
   commits.groups = {{"g", {{"orders", {}, {{0, 3, -1, {}}, {1, 5, -1, {}}, {2, INT64_MAX, -1, {}}, {3, 1, -1, {}}}}}}};

@@ -314,7 +314,7 @@ CAF_TEST(an unreadable sector gives an error and the rest is served) {
 
 CAF_TEST(a search by time ends at damage that may be what it looks for) {
   int searched = 0;
-  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
     stopped_node s{seed};
     auto search = s.search_from_start();
     if (!search)
@@ -341,7 +341,7 @@ CAF_TEST(a search by time ends at damage that may be what it looks for) {
 
 CAF_TEST(an index that is made around damage leads no search by time past it) {
   int searched = 0;
-  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
     stopped_node s{seed};
     auto search = s.search_from_start();
     if (!search)
