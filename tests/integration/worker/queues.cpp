@@ -105,7 +105,7 @@ CAF_TEST(returning accepts and failing releases) {
   CAF_CHECK_EQUAL(status.at(0).dead_letters + status.at(1).dead_letters, 4u);
   CAF_CHECK_EQUAL(cluster.admin.describe_group("a").value().members.size(), 2u);
   CAF_CHECK(workers.stop());
-  CAF_CHECK_EQUAL(cluster.admin.describe_group("a").value().state, "Empty");
+  CAF_CHECK(cluster.admin.describe_group("a").value().state == "Empty");
 }
 
 CAF_TEST(a slow record keeps its lock and holds up no other) {
@@ -114,7 +114,7 @@ CAF_TEST(a slow record keeps its lock and holds up no other) {
   cluster.place([](auto& actor) { actor.instances = 2, actor.handler_timeout_ms = 2'000; });
   cluster.advance(8s);
   CAF_CHECK_EQUAL(cluster.contents("out").size(), 6u);
-  CAF_CHECK_EQUAL(cluster.admin.share_offsets("a").value()["in"][partition_id{0}].lag, 1);
+  CAF_CHECK(cluster.admin.share_offsets("a").value()["in"][partition_id{0}].lag == 1);
   cluster.advance(30s);
   CAF_REQUIRE(cluster.finishes(7));
   auto out = cluster.sorted("out");

@@ -262,7 +262,7 @@ CAF_TEST(a post is taken once its body is complete) {
   CAF_CHECK_EQUAL(request.body, "{  }");
   one.session.answer({});
   CAF_CHECK_EQUAL(one.status(), 200u);
-  CAF_CHECK_EQUAL(one.session.take_request().value().path, "/health");
+  CAF_CHECK(one.session.take_request().value().path == "/health");
 }
 
 CAF_TEST(a post must be small and prompt JSON from the same origin) {

@@ -72,10 +72,10 @@ CAF_TEST(malformed files and limits beyond the machine are ignored) {
 }
 
 CAF_TEST(spare memory counts sockets and other processes but no page cache) {
-  CAF_CHECK_EQUAL(read_spare_bytes(read_process_limits(reader), reader).value(), 1000 * 1024);
+  CAF_CHECK(read_spare_bytes(read_process_limits(reader), reader).value() == 1000 * 1024);
   files["/cg/pods/memory.max"] = "160000\n";
   files["/cg/pods/memory.stat"] = "inactive_anon 7\nanon 100000\nfile 30000\nsock 20000\n";
-  CAF_CHECK_EQUAL(read_spare_bytes(read_process_limits(reader), reader).value(), 30'000);
+  CAF_CHECK(read_spare_bytes(read_process_limits(reader), reader).value() == 30'000);
 }
 
 CAF_TEST(the files of the running kernel are understood) {
