@@ -28,6 +28,11 @@ std::unique_ptr<RE2> pattern_option(const context& in, const std::string& key) {
   return pattern;
 }
 
+/// Newer versions of RE2 take Abseil's string_view, to which the standard one does not convert.
+bool contains_match(std::string_view text, const RE2& pattern) {
+  return RE2::PartialMatch({text.data(), text.size()}, pattern);
+}
+
 class copy_actor {
 public:
   static constexpr bool stateless = true;
@@ -39,9 +44,9 @@ public:
   }
 
   void operator()(const message& input, context& in) const {
-    if ((!filter_ || RE2::PartialMatch(input.value(), *filter_))
-        && (!key_filter_ || RE2::PartialMatch(input.key(), *key_filter_))
-        && (!exclude_ || !RE2::PartialMatch(input.value(), *exclude_)))
+    if ((!filter_ || contains_match(input.value(), *filter_))
+        && (!key_filter_ || contains_match(input.key(), *key_filter_))
+        && (!exclude_ || !contains_match(input.value(), *exclude_)))
       send_to_outputs(in, input.forwarded());
   }
 
