@@ -13,6 +13,7 @@ import process  # noqa: E402
 from report import check, check_equal  # noqa: E402
 
 QUICK = "--quick" in sys.argv
+LARGE_TOPICS = ("large-1", "large-2")  # Kafka refuses to create 10,000 partitions at once.
 GROUPS = 10_000
 MEMBERS, PARTITIONS = (200, 1_000) if QUICK else (1_000, 10_000)
 CONNECTIONS, PIPELINED = 32, 8
@@ -48,7 +49,7 @@ class Member:
     """Acknowledges an assignment at once; otherwise it waits for the interval that the coordinator names."""
 
     def __init__(self, name):
-        self.name, self.epoch, self.due, self.owned, self.fields = name, 0, 0, [], group_wire.joining("large")
+        self.name, self.epoch, self.due, self.owned, self.fields = name, 0, 0, [], group_wire.joining(*LARGE_TOPICS)
 
     def receive(self, reply):
         check_equal(reply.error, 0, reply.message)
@@ -59,7 +60,8 @@ class Member:
 
 def measure_rebalance(broker, connections):
     """The groups "Aa" and "BB" have the same hash, so they share a shard."""
-    broker.create_topic("large", PARTITIONS)
+    for topic in LARGE_TOPICS:
+        broker.create_topic(topic, PARTITIONS // len(LARGE_TOPICS))
     probe = broker.connect(60)
     epoch = group_wire.heartbeat(probe, "BB", "m", 0, **group_wire.joining("small")).epoch
     members = [Member(f"m{i}") for i in range(MEMBERS)]
