@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 
 namespace troupe::client {
 
@@ -12,6 +13,15 @@ namespace {
 constexpr std::uint64_t close_token = 0;
 /// Whether a sender that did not read its reports does so now.
 constexpr std::int64_t look_for_readers_every_ms = 50;
+
+/// A lagging sender's reports wait until they have this many deliveries. Otherwise small batches, or the refusals of a
+/// short stall, would use up its limit of unread reports within milliseconds.
+constexpr std::size_t merged_report_deliveries = 64;
+
+bool continues(const delivery& last, const send_gate::refused_run& run, const error& why) {
+  return last.what.code == why.code && last.partition == any_partition && last.first_id + last.count == run.first_id
+         && last.count <= std::numeric_limits<std::uint32_t>::max() - run.count;
+}
 
 const clock_port& machine_clock() {
   static const system_clock clock;
@@ -263,9 +273,13 @@ void producer_state::add_failures(delivery_listener& of, const std::vector<send_
   auto& handle = senders_[key].handle;
   if (!handle)
     handle = std::move(of);
-  auto& report = dirty(key)->report;
-  for (auto& run : runs)
-    report.deliveries.push_back({run.first_id, run.count, any_partition, no_offset, no_timestamp, why, false});
+  auto& deliveries = dirty(key)->report.deliveries;
+  for (auto& run : runs) {
+    if (!deliveries.empty() && continues(deliveries.back(), run, why))
+      deliveries.back().count += run.count;
+    else
+      deliveries.push_back({run.first_id, run.count, any_partition, no_offset, no_timestamp, why, false});
+  }
 }
 
 void producer_state::add_refusals(std::vector<send_gate::refusals> refused) {
@@ -294,7 +308,8 @@ void producer_state::send_reports() {
 
 /// False: not now, as the sender does not read what it has.
 bool producer_state::send_report(sender_key to, sender& of) {
-  of.report.receipt = gate_->report_goes_out(to, of.report.credit_bytes);
+  auto can_wait = flushing_.empty() && of.report.deliveries.size() < merged_report_deliveries;
+  of.report.receipt = gate_->report_goes_out(to, of.report.credit_bytes, can_wait);
   if (!of.report.receipt)
     return false;
   of.is_dirty = false;

@@ -156,10 +156,10 @@ std::vector<send_gate::refusals> send_gate::take_refusals() {
   return taken;
 }
 
-std::shared_ptr<const void> send_gate::report_goes_out(sender_key to, std::size_t credit_bytes) {
+std::shared_ptr<const void> send_gate::report_goes_out(sender_key to, std::size_t credit_bytes, bool can_wait) {
   std::lock_guard lock{mutex_};
   auto& unread = senders_[to].unread;
-  if (unread >= unread_reports_max && !is_closed_)
+  if (unread >= (can_wait ? unread_reports_lagging : unread_reports_max) && !is_closed_)
     return nullptr;
   ++unread;
   ledger_.announced(to, credit_bytes);

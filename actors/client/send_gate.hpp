@@ -47,6 +47,7 @@ public:
 
   static constexpr std::size_t refused_runs_max = 1024;   ///< of one sender
   static constexpr std::size_t unread_reports_max = 1024; ///< of one sender
+  static constexpr std::size_t unread_reports_lagging = unread_reports_max / 2;
   /// What a message takes in a mailbox, beside its records.
   static constexpr std::size_t message_frame_bytes = 512;
 
@@ -78,8 +79,8 @@ public:
   std::vector<refusals> take_refusals();
   bool has_refusals() const noexcept { return has_refusals_; }
   /// A report goes out now, with so much credit. It must hold what this returns; null: none may go out, as too many
-  /// wait in the sender's mailbox.
-  std::shared_ptr<const void> report_goes_out(sender_key to, std::size_t credit_bytes);
+  /// wait in the sender's mailbox. A report that `can_wait` is held back from unread_reports_lagging on.
+  std::shared_ptr<const void> report_goes_out(sender_key to, std::size_t credit_bytes, bool can_wait = false);
 
   struct leftovers {
     std::vector<refusals> refused{};

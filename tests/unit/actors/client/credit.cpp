@@ -83,7 +83,7 @@ CAF_TEST(a sender that never reads its reports is not sent more and more of them
   auto nowhere = make_record("x");
   nowhere.partition = partition_id{5};
   std::uint64_t sent = 0;
-  for (; sent < 20'000; ++sent) {
+  for (; sent < 50'000; ++sent) {
     anon_send(producer, send_records{2 * sent, {sent % 2 == 0 ? nowhere : make_record("y")}, me});
     sched.run(); // he puts each report aside
   }
@@ -98,6 +98,51 @@ CAF_TEST(a sender that never reads its reports is not sent more and more of them
   anon_send(producer, send_records{sent, {make_record("z")}, me});
   settle();
   CAF_CHECK_EQUAL(box->written(), written + 1);
+}
+
+CAF_TEST(refusals during a stall do not block a sender that reads its reports later) {
+  cluster.create("t", 1);
+  options.buffer_memory_bytes = 400'000;
+  auto producer = start();
+  auto listens = std::make_shared<bool>(false);
+  auto me = deaf_listener(box, listens);
+  std::uint64_t sent = 0;
+  auto send_more = [&](std::uint64_t count) {
+    for (auto end = sent + count; sent < end; ++sent) {
+      anon_send(producer, send_records{sent, {make_record(std::string(1000, 'x'))}, me});
+      sched.run();
+    }
+  };
+  cluster.log("t").holds = true;
+  send_more(2 * send_gate::unread_reports_max);
+  cluster.release("t");
+  pass(100);
+  auto written = cluster.log("t").values().size();
+  send_more(10);
+  pass(100);
+  CAF_CHECK_EQUAL(cluster.log("t").values().size(), written + 10);
+  *listens = true;
+  anon_send(me, delivery_report{});
+  pass(1000);
+  CAF_CHECK_EQUAL(box->reported(), sent);
+  CAF_CHECK_EQUAL(box->written(), written + 10);
+}
+
+CAF_TEST(small batches do not block a sender that reads its reports later) {
+  cluster.create("t", 1);
+  auto producer = start();
+  auto me = deaf_listener(box, std::make_shared<bool>(false));
+  constexpr std::uint64_t sends = 4 * send_gate::unread_reports_max + 1;
+  for (std::uint64_t id = 0; id < sends; ++id) {
+    anon_send(producer, send_records{id, {make_record("x")}, me});
+    sched.run();
+  }
+  CAF_CHECK_EQUAL(cluster.log("t").values().size(), sends);
+  // A flush sends the report that was held back.
+  auto reports = box->reports;
+  anon_send(producer, flush_producer{});
+  sched.run();
+  CAF_CHECK_EQUAL(box->reports, reports + 1);
 }
 
 CAF_TEST(what was refused is reported when the producer is ended) {
