@@ -1,6 +1,7 @@
 #include "actors/peer/tls.hpp"
 
 #include "runtime/security/certificates.hpp"
+#include "runtime/security/openssl_handles.hpp"
 
 #include <algorithm>
 
@@ -10,9 +11,6 @@ namespace troupe::peer {
 
 namespace {
 
-struct free_names {
-  void operator()(GENERAL_NAMES* names) const noexcept { GENERAL_NAMES_free(names); }
-};
 struct free_store_context {
   void operator()(X509_STORE_CTX* context) const noexcept { X509_STORE_CTX_free(context); }
 };
@@ -81,7 +79,7 @@ result<tls_context_ptr> tls_context::load(const tls_files& files, node_id self) 
 std::optional<node_id> certified_node(const X509* certificate) {
   if (!certificate)
     return std::nullopt;
-  std::unique_ptr<GENERAL_NAMES, free_names> names{
+  security::general_names_ptr names{
       static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr))};
   std::optional<node_id> found;
   for (int i = 0; names && i < sk_GENERAL_NAME_num(names.get()); ++i) {

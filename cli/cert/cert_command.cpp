@@ -3,6 +3,7 @@
 #include "cli/commands.hpp"
 #include "config/text.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/security/text.hpp"
 
 #include <filesystem>
 #include <memory>
@@ -96,8 +97,12 @@ int make_client_files(const cert_arguments& arguments, const streams& to) {
 
 int make_node_files(const cert_arguments& arguments, const streams& to) {
   auto name = "node-" + std::to_string(arguments.node);
+  auto hosts = arguments.hosts;
+  // Listeners may use the certificate too, and their clients check its host names.
+  if (auto replaced = security::read_small_file(certificate_path(arguments.directory, name)); replaced && hosts.empty())
+    hosts = security::certified_hosts(*replaced);
   auto issued = issue_files(arguments, name, [&](const security::key_pair& authority) {
-    return security::make_node_certificate(authority, node_id{arguments.node}, arguments.hosts, arguments.valid());
+    return security::make_node_certificate(authority, node_id{arguments.node}, hosts, arguments.valid());
   });
   if (!issued)
     return report(to, issued.error());
@@ -166,7 +171,7 @@ void add_cert_commands(CLI::App& app, invocation& chosen) {
   auto* node =
       add_command(*cert, "node",
                   "Create a node's certificate and print the options to add to its configuration. The certificate\n"
-                  "is valid only for this node id.",
+                  "is valid only for this node id. Without --host, a renewal keeps the host names.",
                   "  troupe cert node ./certs --node 1 --host n1.example.com\n");
   node->add_option("DIR", arguments->directory, "Directory that holds the CA and receives the certificate")->required();
   node->add_option("--node", arguments->node, "The node's id")

@@ -148,6 +148,23 @@ result<key_pair> make_node_certificate(const key_pair& authority, node_id node, 
                            "serverAuth,clientAuth", valid);
 }
 
+std::vector<std::string> certified_hosts(const std::string& certificate) {
+  auto read = read_certificate(certificate);
+  const general_names_ptr names{
+      read ? static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(read->get(), NID_subject_alt_name, nullptr, nullptr))
+           : nullptr};
+  std::vector<std::string> hosts;
+  for (int i = 0; names && i < sk_GENERAL_NAME_num(names.get()); ++i) {
+    auto* name = sk_GENERAL_NAME_value(names.get(), i);
+    const memory_ptr printed{BIO_new(BIO_s_mem())};
+    if ((name->type != GEN_DNS && name->type != GEN_IPADD) || GENERAL_NAME_print(printed.get(), name) != 1)
+      continue;
+    auto text = text_in(printed.get()); // "DNS:name" or "IP Address:address"
+    hosts.push_back(text.substr(text.find(':') + 1));
+  }
+  return hosts;
+}
+
 result<key_pair> make_server_certificate(const key_pair& authority, const std::vector<std::string>& hosts,
                                          validity valid) {
   if (hosts.empty())

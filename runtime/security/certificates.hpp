@@ -38,6 +38,9 @@ result<key_pair> make_authority(const std::string& name, validity valid);
 result<key_pair> make_node_certificate(const key_pair& authority, node_id node, const std::vector<std::string>& hosts,
                                        validity valid);
 
+/// The host names and IP addresses in a PEM certificate; none if it is unreadable.
+std::vector<std::string> certified_hosts(const std::string& certificate);
+
 /// For a client or admin listener. It names no node, so peers reject it.
 result<key_pair> make_server_certificate(const key_pair& authority, const std::vector<std::string>& hosts,
                                          validity valid);

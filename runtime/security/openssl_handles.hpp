@@ -7,6 +7,7 @@
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/x509v3.h>
 
 namespace troupe::security {
 
@@ -22,6 +23,7 @@ using certificate_ptr = std::unique_ptr<X509, freed_by<X509_free>>;
 using memory_ptr = std::unique_ptr<BIO, freed_by<BIO_free>>;
 using number_ptr = std::unique_ptr<BIGNUM, freed_by<BN_free>>;
 using extension_ptr = std::unique_ptr<X509_EXTENSION, freed_by<X509_EXTENSION_free>>;
+using general_names_ptr = std::unique_ptr<GENERAL_NAMES, freed_by<GENERAL_NAMES_free>>;
 
 inline tl::unexpected<error> openssl_failed(const std::string& what) {
   auto code = ERR_get_error();

@@ -1,6 +1,7 @@
 #define CAF_SUITE cert
 
 #include "cli/command_line.hpp"
+#include "runtime/security/certificates.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -99,6 +100,19 @@ CAF_TEST(what is missing or wrong is said) {
   auto nowhere = run({"cert", "authority", directory / "no" / "such"});
   CAF_CHECK_EQUAL(nowhere.code, 1);
   CAF_CHECK(has(nowhere.err, "cannot create the directory"));
+}
+
+CAF_TEST(a renewed node certificate keeps its hosts) {
+  using hosts = std::vector<std::string>;
+  run({"cert", "authority", certs()});
+  run({"cert", "node", certs(), "--node", "1", "--host", "n1.example", "--host", "10.0.0.1", "--host", "::1"});
+  auto first = read("node-1.pem");
+  CAF_CHECK_EQUAL(run({"cert", "node", certs(), "--node", "1", "--force"}).code, 0);
+  CAF_CHECK_NOT_EQUAL(read("node-1.pem"), first);
+  CAF_CHECK_EQUAL(troupe::security::certified_hosts(read("node-1.pem")),
+                  (hosts{"n1.example", "10.0.0.1", "0:0:0:0:0:0:0:1"}));
+  run({"cert", "node", certs(), "--node", "1", "--force", "--host", "other"});
+  CAF_CHECK_EQUAL(troupe::security::certified_hosts(read("node-1.pem")), hosts{"other"});
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
