@@ -3,6 +3,7 @@
 #include "config/listener.hpp"
 #include "config/listener_security.hpp"
 #include "config/node_reading.hpp"
+#include "runtime/base/secrets.hpp"
 #include "runtime/metadata/broker_config.hpp"
 
 namespace troupe::config {
@@ -46,6 +47,8 @@ std::vector<effective_option> effective_options(const topology& file, const node
     auto source = places.contains(name) ? to_string(places.at(name)) : is_default ? "default" : "derived";
     if (is_inline_pem(text))
       all.push_back({name, {std::string{"(hidden)"}}, "(hidden)", source});
+    else if (auto masked = without_credentials(text); masked != text)
+      all.push_back({name, {masked}, masked, source});
     else
       all.push_back({name, value, text, source});
   };

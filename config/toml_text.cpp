@@ -1,6 +1,7 @@
 #include "config/toml_text.hpp"
 
 #include "config/text.hpp"
+#include "runtime/base/secrets.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -70,7 +71,7 @@ std::string with_quoted_value(const std::string& line, std::size_t error_column)
   for (std::string_view flag : {"true", "false"})
     if (std::equal(value.begin(), value.end(), flag.begin(), flag.end(), [](char a, char b) { return (a | ' ') == b; }))
       return key + " = " + std::string{flag};
-  return key + " = " + quoted_value(value);
+  return key + " = " + quoted_value(is_secret_key(key) ? "..." : value);
 }
 
 void add_leaves(toml_entries& to, const toml::key& key, const toml::node& node) {

@@ -1,6 +1,7 @@
 #include "actors/kafka/access/change_audit.hpp"
 
 #include "actors/security/audit_log.hpp"
+#include "runtime/base/secrets.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/wire/error_code.hpp"
 
@@ -23,10 +24,7 @@ void record_request_event(const session_environment& environment, const wire::re
 } // namespace
 
 bool is_auditable_config(std::string_view key) {
-  for (std::string_view word : {"password", "secret", "jaas", ".key"})
-    if (key.find(word) != std::string_view::npos)
-      return false;
-  return !key.starts_with(metadata::actor_option_prefix);
+  return !is_secret_key(key) && !key.starts_with(metadata::actor_option_prefix);
 }
 
 void audit_change(const session_environment& environment, const wire::request_header& header,

@@ -167,6 +167,20 @@ CAF_TEST(settings that cannot work are warned of) {
   }
 }
 
+CAF_TEST(a broker without the authorizer of the others is warned of) {
+  request.selects_node = false;
+  CAF_CHECK_EQUAL(load("[[node]]\nauthorizer_enable = true\n[[node]]\n", "cluster.toml"), "");
+  check_contains(joined(file.warnings), "broker n2 enforces no ACLs");
+}
+
+CAF_TEST(secrets stay out of hints and effective values) {
+  CAF_CHECK_EQUAL(load("ssl.key.password = Hunter2", "node.toml").find("Hunter2"), std::string::npos);
+  CAF_CHECK_EQUAL(load("sasl.oauthbearer.jwks.endpoint.url=https://u:Hunter2@login.example/a@b\n"
+                       "sasl.oauthbearer.expected.issuer=i\nsasl.oauthbearer.expected.audience=a"),
+                  "");
+  CAF_CHECK_EQUAL(shown("sasl_oauthbearer_jwks_endpoint_url"), "https://(hidden)@login.example/a@b");
+}
+
 CAF_TEST(each source overrides the one before) {
   auto retention = [&] {
     CAF_CHECK_EQUAL(load("log.retention.ms=1h"), "");
