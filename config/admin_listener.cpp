@@ -38,7 +38,11 @@ bool admin_requires_login(const admin_address& admin, const node_options& node) 
   auto listeners = effective_listeners(node);
   if (listeners.empty()) // a controller
     listeners.push_back(with_node_defaults({}, node));
-  return !admin.insecure && (admin.tls || std::ranges::all_of(listeners, authenticates_clients));
+  auto is_secured = std::ranges::all_of(listeners, authenticates_clients);
+  if (!admin.insecure)
+    return admin.tls || is_secured;
+  // Unless ACLs deny by default, anonymous clients would read here what no Kafka listener gives them.
+  return is_secured && (!node.authorizer_enable || node.allow_everyone_if_no_acl_found);
 }
 
 } // namespace troupe::config

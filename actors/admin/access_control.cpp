@@ -38,7 +38,8 @@ result<security::principal> identify(const admin_environment& environment, const
     report_failed_login(environment, client.host, {}, "SSL", user.error().detail);
     return fail(std::move(user));
   }
-  if (environment.requires_login || request.path == login_path)
+  auto is_open = environment.has_open_metrics && is_monitoring_path(request.path);
+  if ((environment.requires_login && !is_open) || request.path == login_path)
     return fail(errc::authentication_failed, "authentication required");
   return security::principal{.host = client.host};
 }

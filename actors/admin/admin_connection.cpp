@@ -96,7 +96,7 @@ void on_data(admin_connection_actor* self, std::string_view data) {
   pump(self);
 }
 
-void on_tick(admin_connection_actor* self) {
+void on_tick(admin_connection_actor* self, admin_tick tick) {
   auto& state = self->state;
   if (state.tls && !state.tls->is_established() && ++state.handshake_ticks > handshake_ticks_max) {
     report_failed_login(state.environment, state.host, {}, "SSL", "the TLS handshake timed out");
@@ -108,7 +108,7 @@ void on_tick(admin_connection_actor* self) {
   }
   if (state.ticks_to_close > 0)
     --state.ticks_to_close;
-  state.core->tick();
+  state.core->tick(tick.is_crowded);
   pump(self);
 }
 
@@ -150,7 +150,7 @@ caf::behavior admin_connection(admin_connection_actor* self, caf::io::connection
       [self](const caf::io::connection_closed_msg&) { end(self); },
       [self](const page_reply& m) { on_page(self, m); },
       [self](const environment_update& m) { self->state.environment = m.environment; },
-      [self](admin_tick) { on_tick(self); },
+      [self](admin_tick tick) { on_tick(self, tick); },
   };
 }
 

@@ -12,7 +12,9 @@
 namespace troupe::admin {
 
 /// INTERNAL: the listener's heartbeat to its connections: look for clients that are too slow.
-struct admin_tick {};
+struct admin_tick {
+  bool is_crowded = false; ///< idle connections must make room
+};
 
 struct admin_connection_state {
   static inline const char* name = "admin_connection";

@@ -64,6 +64,8 @@ struct admin_environment {
   /// Whether this node knows a leader of the metadata quorum.
   std::shared_ptr<std::atomic<bool>> has_quorum = std::make_shared<std::atomic<bool>>(false);
   bool requires_login = false;
+  bool has_open_metrics = false; ///< /metrics is exempt from requires_login
+  std::int64_t failed_login_delay_ms = 0;
   bool enforces_acls = false;
   std::shared_ptr<const security::node_security> security{};
   std::shared_ptr<login_failure_log> failed_logins = std::make_shared<login_failure_log>();

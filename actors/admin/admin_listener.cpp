@@ -37,7 +37,8 @@ caf::result<std::uint16_t> open(admin_listener_actor* self) {
 void accept(admin_listener_actor* self, caf::io::connection_handle handle) {
   auto& state = self->state;
   if (state.connections.size() >= state.settings.connections_max) {
-    spdlog::debug("admin_listener: refused a connection: {} are open", state.connections.size());
+    if (!std::exchange(state.is_full, true))
+      spdlog::warn("admin_listener: refusing connections: {} are open", state.connections.size());
     ::shutdown(static_cast<int>(handle.id()), SHUT_RDWR);
     self->close(handle);
     return;
@@ -120,6 +121,9 @@ caf::behavior admin_listener(admin_listener_actor* self, admin_settings settings
           reload_certificates(*self->state.tls, "admin_listener");
         if (self->state.doorman)
           self->state.pause.update(self, *self->state.doorman);
+        // Keep-alive connections of browsers must not lock out health probes.
+        tick.is_crowded = self->state.connections.size() * 4 > self->state.settings.connections_max * 3;
+        self->state.is_full = self->state.is_full && tick.is_crowded;
         for (auto& child : self->state.connections)
           self->send(child, tick);
         self->send(self->state.pages, pages_tick{});

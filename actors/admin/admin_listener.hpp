@@ -33,6 +33,7 @@ struct admin_listener_state {
   accept_pause pause;
   std::optional<caf::error> ends_with; ///< set: it ends once its connections have
   net::tls_context_ptr tls;
+  bool is_full = false; ///< a refusal has been logged since the listener was last uncrowded
 };
 
 using admin_listener_actor = caf::stateful_actor<admin_listener_state, caf::io::broker>;

@@ -163,10 +163,11 @@ void http_session::sent(std::size_t unsent_bytes) {
   parse();
 }
 
-void http_session::tick() {
+void http_session::tick(bool is_crowded) {
+  auto idle_ms = is_crowded ? limits_.crowded_idle_ms : limits_.idle_ms;
   switch (phase_) {
   case phase::idle:
-    over_ = over_ || lasts(last_ ? limits_.stall_ms : limits_.idle_ms, since_ns_);
+    over_ = over_ || lasts(last_ ? limits_.stall_ms : idle_ms, since_ns_);
     break;
   case phase::header:
   case phase::body:

@@ -22,6 +22,7 @@ struct http_limits {
   std::int64_t stall_ms = 10'000;  ///< without a byte of the answer being taken
   std::int64_t answer_ms = 60'000; ///< for the client to take all of it
   std::size_t body_max_bytes = limits::mib;
+  std::int64_t crowded_idle_ms = 2'000; ///< replaces idle_ms while the listener is nearly full
 };
 
 class http_session {
@@ -40,7 +41,7 @@ public:
   /// The client took something; that many bytes are left.
   void sent(std::size_t unsent_bytes);
   /// Time has passed: a client that is too slow is answered or given up.
-  void tick();
+  void tick(bool is_crowded = false);
 
   /// Nothing more is read, and nothing more is sent than what take_output gave: say so to the client.
   bool is_last() const noexcept { return last_ && phase_ == phase::idle; }

@@ -61,7 +61,10 @@ void pages_state::request(page_request& request) {
     caf::anon_send(to, page_reply{number, std::move(response)});
   };
   auto user = admit(environment_, *view_->image, request.what);
-  if (!user)
+  if (!user && user.error().status == 401 && has_credentials(request.what))
+    self_->delayed_send(request.reply_to, std::chrono::milliseconds{environment_.failed_login_delay_ms},
+                        page_reply{request.number, std::move(user.error())});
+  else if (!user)
     respond(std::move(user.error()));
   else if (const auto* route = find_route(request.what.path))
     console_.submit({route, std::move(request.what), std::move(*user), environment_, view_, respond});

@@ -91,6 +91,8 @@ admin::admin_environment watch_of(const node_parts& parts) {
   watch.enforces_acls = parts.options.authorizer_enable;
   if (auto admin = config::parse_admin_listener(parts.options.admin_listener, {}); admin && *admin) {
     watch.requires_login = config::admin_requires_login(**admin, parts.options);
+    watch.has_open_metrics = (*admin)->insecure;
+    watch.failed_login_delay_ms = parts.options.connection_failed_authentication_delay_ms;
     // A listener beyond loopback is either insecure or requires a login.
     if (!parts.options.admin_read_only)
       watch.writes = (*admin)->insecure || watch.requires_login ? admin::write_access::authenticated

@@ -42,6 +42,7 @@ struct api_route {
   route_kind kind;
   result<json> (*handle)(api_call&);
   std::vector<parameter> parameters{};
+  std::optional<metadata::quota_type> quota{}; ///< a user who has exceeded it is refused
 };
 
 using route_list = std::vector<api_route>;
@@ -61,6 +62,8 @@ const api_route* find_route(std::string_view path);
 json topic_summary(const metadata::topic& topic, const cluster_stats& stats);
 /// The topic, reduced to the argument `partition` if there is one.
 result<admin_client::topic_info> chosen_partitions(api_call& call, const std::string& topic);
+/// The argument `name`, unless that is an internal topic.
+result<std::string> changeable_topic(const api_call& call);
 /// The groups that match the arguments `filter` and `topic`, with their lag by topic.
 result<json> group_summaries(api_call& call);
 

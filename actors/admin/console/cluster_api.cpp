@@ -98,6 +98,8 @@ result<json> get_configs(api_call& call) {
 }
 
 result<json> post_configs(api_call& call) {
+  if (auto topic = changeable_topic(call); !topic && call.arguments.text("type") == "topic")
+    return fail(std::move(topic));
   return call.admin.alter_configs(config_resource_of(call.arguments), call.arguments.pairs("configs"))
       .and_then(&admin_client::outcome::to_result)
       .map(acknowledged);

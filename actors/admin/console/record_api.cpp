@@ -189,12 +189,14 @@ route_list record_api() {
            {topic, partition, parameter::integer("offset", 0, INT64_MAX), parameter::integer("time_ms", 0, INT64_MAX),
             parameter::offsets("from"), parameter::offsets("to"), parameter::flag("newest_first"),
             parameter::flag("uncommitted"), parameter::text("filter", 1'000), parameter::flag("regex"),
-            parameter::choice("field", {"key", "value", "headers"}), parameter::integer("limit", 1, 500)}},
+            parameter::choice("field", {"key", "value", "headers"}), parameter::integer("limit", 1, 500)},
+           metadata::quota_type::consumer_byte_rate},
           {"records/produce",
            route_kind::write,
            post_record,
            {topic, partition, parameter::text("key", limits::mib), parameter::text("value", limits::mib),
-            parameter::pairs("headers")}}};
+            parameter::pairs("headers")},
+           metadata::quota_type::producer_byte_rate}};
 }
 
 } // namespace troupe::admin

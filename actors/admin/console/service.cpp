@@ -5,12 +5,15 @@
 #include "actors/interface/threads.hpp"
 #include "actors/remote/native_link.hpp"
 #include "actors/remote/request_router.hpp"
+#include "actors/security/node_security.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/security/quota.hpp"
 
 namespace troupe::admin {
 
 namespace {
 
+constexpr auto console_client_id = "troupe-console";
 constexpr std::size_t console_threads_max = 4;
 constexpr std::size_t console_queue_max = 64;
 /// With a write's timeout, less than http_limits::page_ms: a change does not start after its client was given up.
@@ -26,7 +29,7 @@ public:
     user.is_console = true;
     access_.views = caf::actor_cast<view_source>(backend.relay);
     access_.requests =
-        remote::spawn_request_router(access_.system(), {{.client_id = "troupe-console"},
+        remote::spawn_request_router(access_.system(), {{.client_id = console_client_id},
                                                         {remote::any_native_broker()},
                                                         remote::native_links(backend.native_listener, std::move(user)),
                                                         access_.views});
@@ -59,6 +62,18 @@ unsigned http_status_of(errc code) {
 }
 
 http_response console_overloaded() { return refusal(503, "too many console requests are waiting; retry later"); }
+
+/// A broker throttles by pausing a connection, which has no effect here: each request has a new one.
+std::optional<http_response> check_quota(const console_request& request) {
+  const auto& node = request.environment.security;
+  const auto& quota = request.route->quota;
+  auto throttle_ms =
+      node && quota ? node->charge(request.view->image->security(), *quota, request.user, console_client_id, 0) : 0;
+  if (throttle_ms == 0)
+    return std::nullopt;
+  return refusal(429, request.user.name + " has exceeded the quota " + std::string{security::quota_name(*quota)}
+                          + "; retry in " + std::to_string(throttle_ms / 1000 + 1) + " s");
+}
 
 } // namespace
 
@@ -111,6 +126,8 @@ http_response console_service::serve(const console_request& request) {
   auto arguments = api_arguments::parse(request.http, request.route->parameters);
   if (!arguments)
     return refusal(400, arguments.error().detail);
+  if (auto refused = check_quota(request))
+    return std::move(*refused);
   const auto& backend = *request.environment.console;
   const user_connection connection{backend, request.user};
   admin_client admin{connection.access(),

@@ -117,13 +117,6 @@ result<json> post_topic(api_call& call) {
   return call.admin.create_topic(topic).map(acknowledged);
 }
 
-result<std::string> changeable_topic(const api_call& call) {
-  auto name = call.arguments.text("name");
-  if (metadata::is_internal_topic(name))
-    return fail(errc::invalid_topic, "'" + name + "' is an internal topic, which the console does not change");
-  return name;
-}
-
 result<json> post_topic_deletion(api_call& call) {
   return changeable_topic(call)
       .and_then([&](const std::string& name) { return call.admin.delete_topic(name); })
@@ -140,6 +133,13 @@ result<json> post_partitions(api_call& call) {
 }
 
 } // namespace
+
+result<std::string> changeable_topic(const api_call& call) {
+  auto name = call.arguments.text("name");
+  if (metadata::is_internal_topic(name))
+    return fail(errc::invalid_topic, "'" + name + "' is an internal topic, which the console does not change");
+  return name;
+}
 
 json topic_summary(const metadata::topic& topic, const cluster_stats& stats) {
   const topic_row row{topic, stats};

@@ -263,6 +263,14 @@ def many_connections_leave_room_again(admin):
     process.wait_until(lambda: everything_soon(admin).startswith(b"HTTP/1.1 200"), 10, "room again")
 
 
+@cases.case
+def idle_connections_give_way(admin):
+    crowd = [admin.raw() for _ in range(64)]
+    process.wait_until(lambda: everything_soon(admin).startswith(b"HTTP/1.1 200"), 20, "room beside idle connections")
+    for s in crowd:
+        s.close()
+
+
 def everything_soon(admin):
     try:
         return everything(admin.raw(b"GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", deadline_s=5))

@@ -115,6 +115,7 @@ def bad_input_is_named():
         console.refuses(400, "at most 32767 bytes", "groups/delete", name="g" * 40_000)
         console.refuses(400, "needs a 'value'", "groups/reset", name="g", to="offset")
         console.refuses(400, "internal topic", "topics/delete", name="__consumer_offsets")
+        console.refuses(400, "internal topic", "configs/alter", type="topic", name="__consumer_offsets", configs={"cleanup.policy": "delete"})
         console.refuses(400, "RE2", "records/search", topic="t", filter="(", regex=True)
         console.refuses(404, "no partition 7", "records/produce", topic="t", partition=7)
         console.refuses(404, "no topic 'n'", "records/produce", topic="n")
@@ -161,6 +162,35 @@ def the_users_acls_apply():
         console.until(lambda page: values(page) == ["secret"], "records/search", topic="t")
         console("topics/delete", name="t")
     check(any("DeleteTopics" in line and USER in line and "denied" not in line for line in audit.read_text().splitlines()), "the audit log")
+
+
+@cases.case
+def insecure_does_not_open_a_secured_node():
+    class LoginOnly(SecureNode):
+        def argv(self):
+            return [word for word in super().argv() if word != self.address and word != "--listen" and "=SSL:" not in word]
+
+        def answers(self):
+            return True
+
+    port = process.free_port()
+    for acls in ({}, {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}):
+        with LoginOnly(admin_listener=f"127.0.0.1:{port},insecure", **acls):
+            paths = ("/health", "/metrics", "/v1/topics/t/records", "/v2/users")
+            check_equal([admin_http.get(port, path)[0] for path in paths], [200, 200, 401, 401], "without a login")
+            check_equal(Console(port, LOGIN)("users")["users"][0]["user"], USER, "with a login")
+
+
+@cases.case
+def the_users_quotas_apply():
+    with serving(True) as (one, root):
+        console = Console(root.port, LOGIN)
+        for quota, route, arguments in (("producer_byte_rate", "records/produce", {"value": "x" * 100_000}), ("consumer_byte_rate", "records/search", {})):
+            secure_node.set_quota(one, "user", USER, quota, 1_000)
+            console.until(lambda body, name=quota: name in str(body), "quotas")
+            console(route, topic="t", **arguments)
+            console.refuses(429, quota, route, topic="t", **arguments)
+        check_equal(len(values(root("records/search", topic="t"))), 1, "records")
 
 
 @cases.case

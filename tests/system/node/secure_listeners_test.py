@@ -8,6 +8,7 @@ import re
 import socket
 import ssl
 import struct
+import time
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
@@ -203,6 +204,15 @@ def connections_are_limited_by_address():
         burst = [connect_from("127.0.0.4") for _ in range(30)]
         served = [is_served(contextlib.nullcontext, client) for client in burst]
         check(all(served[:2]) and not all(served), served)
+
+
+@cases.case
+def a_failed_admin_login_is_delayed():
+    with SecureNode(connection_failed_authentication_delay_ms=700) as one:
+        process.wait_until(lambda: https_status(one, "/metrics", PASSWORD) == 200, 10, "a login")
+        begin = time.monotonic()
+        check_equal(https_status(one, "/metrics", "wrong"), 401, "status")
+        check(time.monotonic() - begin >= 0.7, "the refusal came early")
 
 
 @cases.case
