@@ -7,6 +7,8 @@
 #include "actors/node/node_supervisor.hpp"
 #include "actors/node/node_system.hpp"
 #include "actors/node/service_manager.hpp"
+#include "actors/security/audit_log.hpp"
+#include "actors/security/node_security.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
 
@@ -57,6 +59,14 @@ public:
   int descriptor() const { return descriptor_; }
   /// Blocks or unblocks them in the calling thread.
   void mask(int how) const { CHECK(::pthread_sigmask(how, &set_, nullptr) == 0); }
+  /// Blocks them in the calling thread, and makes threads that were started while they were unblocked pass them on.
+  void reclaim() const {
+    static pthread_t waiter;
+    waiter = ::pthread_self();
+    mask(SIG_BLOCK);
+    for (int number : {SIGTERM, SIGINT})
+      ::signal(number, [](int received) { ::pthread_kill(waiter, received); });
+  }
   void take() const {
     signalfd_siginfo info;
     CHECK(::read(descriptor_, &info, sizeof info) == static_cast<ssize_t>(sizeof info));
@@ -161,7 +171,7 @@ int run_node(const config::node_options& options, const application& types, cons
   auto parts = prepare_node(system, options, ports);
   if (!parts)
     return refuse(parts.error().message() + sandbox_hint(parts.error().detail));
-  signals.mask(SIG_BLOCK);
+  signals.reclaim();
   node_events events;
   events.ready = [&when_ready](const node_access&) {
     spdlog::info("node: ready");
@@ -170,11 +180,14 @@ int run_node(const config::node_options& options, const application& types, cons
   };
   events.ended = [&end](const std::string& why) { end.set(why); };
   int code = 0;
+  auto security = parts->ports.security;
   {
     auto supervisor = system.spawn(node_supervisor, std::make_shared<node_parts>(std::move(*parts)), events);
     code = wait_for_end(signals, end, options.shutdown_timeout_ms, governor,
                         [&supervisor] { caf::anon_send(supervisor, stop_node{}); });
   }
+  if (auto* audit = security->audit())
+    audit->flush(std::chrono::seconds{2});
   if (!end.why().empty())
     refuse(end.why());
   else if (code == 0)

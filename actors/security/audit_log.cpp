@@ -63,8 +63,10 @@ void audit_log::record(std::string_view kind, const principal& client, std::vect
   fields.insert(fields.begin(), {field{"principal", client.name}, field{"host", client.host}});
   std::lock_guard lock{mutex_};
   last_time_ = clock_.wall();
+  auto is_excess = (kind == "denied" && !admits_refusal(client.host + ' ' + client.name))
+                   || (kind == "login_failed" && !admits_refusal(client.host));
   // A flood of denials or logins leaves room for changes.
-  if (backlog_bytes_ >= (kind == "change" ? backlog_max_bytes : backlog_max_bytes / 2)) {
+  if (is_excess || backlog_bytes_ >= (kind == "change" ? backlog_max_bytes : backlog_max_bytes / 2)) {
     ++dropped_;
     return;
   }
@@ -74,12 +76,33 @@ void audit_log::record(std::string_view kind, const principal& client, std::vect
   wakeup_.notify_one();
 }
 
+void audit_log::flush(std::chrono::milliseconds timeout) {
+  std::unique_lock lock{mutex_};
+  written_.wait_for(lock, timeout, [this] { return !is_writing_ && backlog_.empty() && dropped_ == 0; });
+}
+
+bool audit_log::admits_refusal(std::string source) {
+  constexpr std::size_t sources_max = 10'000; // further ones share a limit
+  constexpr std::int64_t minute_ns = 60'000 * ns_per_ms;
+  if (auto now_ns = clock_.monotonic_ns(); now_ns >= refusals_until_ns_) {
+    refusals_.clear();
+    refusals_until_ns_ = now_ns + minute_ns;
+  }
+  if (refusals_.size() >= sources_max && !refusals_.contains(source))
+    source.clear();
+  return ++refusals_[source] <= refusals_per_minute_max;
+}
+
 void audit_log::run() {
   ::pthread_setname_np(::pthread_self(), "troupe-audit");
   std::size_t lost = 0;
   for (auto is_last = false; !is_last;) {
     std::unique_lock lock{mutex_};
-    wakeup_.wait(lock, [this] { return stopping_ || !backlog_.empty(); });
+    is_writing_ = false;
+    written_.notify_all();
+    // Dropped events do not wake this thread, or each would get a line.
+    wakeup_.wait_for(lock, std::chrono::seconds{1}, [this] { return stopping_ || !backlog_.empty(); });
+    is_writing_ = true;
     is_last = stopping_;
     auto events = std::exchange(backlog_, {});
     backlog_bytes_ = 0;

@@ -53,6 +53,7 @@ public:
     if (rejected.empty())
       return;
     is_reduced_ = true;
+    is_emptied_ = items.empty();
     amend([results, rejected = std::move(rejected)](Response& response, const permissions&) {
       (response.*results).insert((response.*results).end(), rejected.begin(), rejected.end());
     });
@@ -67,6 +68,8 @@ public:
   void amend(std::function<void(Response&, const permissions&)> change) { amendments_.push_back(std::move(change)); }
 
   void audit(const session_environment& environment) {
+    if (is_emptied_)
+      return;
     audit_change(environment, header, redacted_json(request, header.version));
     amend([&environment, head = header](Response& response, const permissions&) {
       audit_change_result(environment, head, wire::to_json(response, head.version));
@@ -127,6 +130,7 @@ private:
 
   std::vector<std::function<void(Response&, const permissions&)>> amendments_;
   bool is_reduced_ = false;
+  bool is_emptied_ = false;
 };
 
 template <bool IsChange, auto Start, class Request, class Response>

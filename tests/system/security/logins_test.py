@@ -117,5 +117,27 @@ def the_audit_log_is_one_chain_across_rotations_and_restarts(provider):
         check(any(wanted.items() <= event.items() for event in events), f"no {wanted} in {events}")
 
 
+@cases.case
+def denials_cannot_flood_the_audit_log(provider):
+    with login_node(provider) as broker:
+        alice = broker.folder / "client.properties"
+        alice.write_text(login(broker, "SASL_SSL", "SCRAM-SHA-256")["properties"])
+        names = [f"forbidden-{i}" for i in range(5_000)]
+        troupe("topic", "delete", *names, "--command-config", alice, code=1)
+        check_equal(broker.stop(), 0, "exit code")
+        events = audit_events(broker.folder / "audit.log")
+    denied = sum(event["event"] == "denied" for event in events)
+    check(1_000 <= denied < 2_000, f"{denied} denials")
+    check(denied + sum(event.get("count", 0) for event in events) >= len(names), "the others are counted")
+    check(not any(event["event"] == "change" and event["api"] == "DeleteTopics" for event in events), "a denied request is no change")
+
+
+@cases.case
+def sigterm_shuts_down_in_order_beside_the_audit_thread(provider):
+    for _ in range(10):
+        with login_node(provider) as broker:
+            check_equal((broker.stop(), "node: stopped" in broker.log_text()), (0, True), "the shutdown")
+
+
 if __name__ == "__main__":
     report.main(cases, IdentityProvider())
