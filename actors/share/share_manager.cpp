@@ -10,6 +10,7 @@ namespace troupe {
 namespace {
 
 constexpr std::size_t share_partitions_max = 100'000;
+constexpr std::chrono::seconds dead_letter_scan_interval{5};
 
 class share_manager_state {
 public:
@@ -24,6 +25,7 @@ public:
     supervisor_.log_to(settings_->supervision);
     self_->set_down_handler([this](const caf::down_msg& down) { supervisor_.on_down(down); });
     caf::anon_send(settings_->partitions, view_subscription{caf::actor_cast<view_subscriber>(self_)});
+    scan_dead_letters();
     return router_->behavior([this](share_request& m) { route(m); }, [this](share_stop_waiting& m) { route(m); },
                              [this](const acquisition_idle& m) { on(m); }, [this](const view_update& m) { on(m); });
   }
@@ -42,13 +44,21 @@ private:
     return view_->find(one.topic, one.partition.value());
   }
 
+  void scan_dead_letters() {
+    router_->resume_dead_letters();
+    supervision::run_after(self_, dead_letter_scan_interval, [this] { scan_dead_letters(); });
+  }
+
   void route(share_request& request) {
     auto found = children_.find(request.of);
     if (found == children_.end()) {
-      if (!request.reply || !log_of(request.of.partition))
+      if ((!request.reply && !request.what.resumes) || !log_of(request.of.partition))
         return; // its promise replies not_leader
-      if (children_.size() >= share_partitions_max)
-        return request.reply->keep({errc::policy_violation, {errc::invalid_record_state, {}}});
+      if (children_.size() >= share_partitions_max) {
+        if (request.reply)
+          request.reply->keep({errc::policy_violation, {errc::invalid_record_state, {}}});
+        return;
+      }
       found = spawn(request.of);
     }
     ++found->second.requests;

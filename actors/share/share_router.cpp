@@ -2,12 +2,16 @@
 
 #include "runtime/coordinator/shard.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/share/delivery_window.hpp"
 
 #include <spdlog/spdlog.h>
 
 namespace troupe {
 
 using call_kind = share::peer_message::kind;
+
+/// In place of a node id, it marks the requests of resume_dead_letters().
+constexpr std::uint32_t scan_tag = UINT32_MAX;
 
 share_router::share_router(caf::event_based_actor* self, const share_manager_settings& settings)
     : self_(self), settings_(settings) {
@@ -35,19 +39,43 @@ void share_router::on(const log_end_request& request) {
   });
 }
 
+std::optional<topic_partition> share_router::coordinator_log(const std::string& group) const {
+  const auto* log = view_->image->find_topic(metadata::offsets_topic_name);
+  if (!log)
+    return std::nullopt;
+  auto count = static_cast<std::int32_t>(log->partitions.size());
+  return topic_partition{log->id, partition_id{coordinator::partition_of(group, count)}};
+}
+
 void share_router::ask(routed_call call, requests::completion done) {
-  auto led = call.message.partition;
-  if (call.message.what == call_kind::update_state) {
-    const auto* log = view_->image->find_topic(metadata::offsets_topic_name);
-    if (!log)
-      return done({.code = errc::group_not_found});
-    auto count = static_cast<std::int32_t>(log->partitions.size());
-    led = {log->id, partition_id{coordinator::partition_of(call.message.group, count)}};
-  }
-  if (auto number = requests_.open(led, std::move(done))) {
+  auto led =
+      call.message.what == call_kind::update_state ? coordinator_log(call.message.group) : call.message.partition;
+  if (!led)
+    return done({.code = errc::group_not_found});
+  if (auto number = requests_.open(*led, std::move(done))) {
     call.message.number = *number;
-    send(requests_.leader_of(led), std::move(call));
+    send(requests_.leader_of(*led), std::move(call));
   }
+}
+
+void share_router::resume_dead_letters() {
+  scanned_groups_.clear();
+  view_->image->group_configs().for_each([this](const std::string& group, const metadata::config_overrides& configs) {
+    auto log = coordinator_log(group);
+    if (!configs.contains(metadata::dead_letter_topic_config) || !log || requests_.leader_of(*log) != settings_.self)
+      return;
+    scanned_groups_[++scans_] = group;
+    caf::anon_send(settings_.groups, group_request{{scans_, scan_tag},
+                                                   group,
+                                                   coordinator::describe_share_offsets{},
+                                                   caf::actor_cast<group_client>(self_)});
+  });
+}
+
+void share_router::resume(const std::string& group, const coordinator::share_states_reply& stored) {
+  for (const auto& [partition, state] : stored.states)
+    if (auto leader = requests_.leader_of(partition); leader != metadata::no_leader && share::has_dead_records(state))
+      send(leader, {{call_kind::resume, partition, group}});
 }
 
 void share_router::send(node_id to, routed_call call) {
@@ -79,6 +107,9 @@ void share_router::receive(node_id from, routed_call call) {
                    group_request{tag, std::move(message.group),
                                  coordinator::update_share_state{message.partition, std::move(message.state)},
                                  caf::actor_cast<group_client>(self_)});
+  else if (message.what == call_kind::resume)
+    self_->send(self_,
+                share_request{{std::move(message.group), message.partition}, {.member = {}, .resumes = true}, nullptr});
   else if (!log)
     respond(tag, errc::not_leader);
   else if (message.what == call_kind::append)
@@ -89,6 +120,11 @@ void share_router::receive(node_id from, routed_call call) {
 
 void share_router::on(const group_reply& reply) {
   const auto* found = std::get_if<coordinator::share_states_reply>(&reply.what);
+  if (reply.tag.part == scan_tag) {
+    if (auto group = scanned_groups_.extract(reply.tag.request); group && found)
+      resume(group.mapped(), *found);
+    return;
+  }
   respond(reply.tag, reply.code,
           found && !found->states.empty() ? found->states.front().second : coordinator::share_state{});
 }

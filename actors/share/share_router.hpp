@@ -26,6 +26,9 @@ public:
   /// `settings` outlives it.
   share_router(caf::event_based_actor* self, const share_manager_settings& settings);
   void set_view(view_ptr view);
+  /// Wakes the share-partitions that have dead letters to copy, for the groups that this broker coordinates. After a
+  /// restart or a leader change, they would otherwise wait for the next fetch.
+  void resume_dead_letters();
 
   /// `own`, followed by the router's handlers.
   template <class... Handlers>
@@ -47,7 +50,9 @@ private:
   void on(const log_end_request& request);
   void on(const group_reply& reply);
   void on(const peer_received& received);
+  std::optional<topic_partition> coordinator_log(const std::string& group) const;
   void ask(routed_call call, requests::completion done);
+  void resume(const std::string& group, const coordinator::share_states_reply& stored);
   void send(node_id to, routed_call call);
   void receive(node_id from, routed_call call);
   void respond(request_tag tag, errc code, coordinator::share_state state = {});
@@ -56,6 +61,8 @@ private:
   const share_manager_settings& settings_;
   view_ptr view_ = std::make_shared<broker_view>();
   requests requests_{self_};
+  std::map<std::uint64_t, std::string> scanned_groups_; ///< by request number
+  std::uint64_t scans_ = 0;
 };
 
 } // namespace troupe

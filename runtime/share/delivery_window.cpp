@@ -34,6 +34,14 @@ result<delivery_window> delivery_window::restore(const coordinator::share_state&
   return window;
 }
 
+bool has_dead_records(const coordinator::share_state& state) {
+  const metadata::share_config config;
+  delivery_counts counts;
+  const window_context context{config, 0, 0, 0, counts};
+  auto window = delivery_window::restore(state, context);
+  return window && window->next_dead(state.start, context);
+}
+
 void delivery_window::store(coordinator::share_state& into) const {
   std::vector<char> encoded;
   write_cursor to{encoded};

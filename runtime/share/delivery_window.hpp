@@ -117,4 +117,7 @@ private:
   bool has_changed_ = false;
 };
 
+/// Whether a stored state has records that wait for the dead-letter topic.
+bool has_dead_records(const coordinator::share_state& state);
+
 } // namespace troupe::share

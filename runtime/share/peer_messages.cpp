@@ -23,7 +23,7 @@ result<peer_message> decode_peer_message(std::string_view data) {
   message.code = code <= errc::last_code ? code : errc::busy;
   message.group = coordinator::read_text(from);
   message.state = coordinator::read_share_state(from);
-  if (!from.ok() || from.remaining() != 0 || message.what < update_state || message.what > response)
+  if (!from.ok() || from.remaining() != 0 || message.what < update_state || message.what > resume)
     return fail(errc::malformed, "a share group message");
   return message;
 }

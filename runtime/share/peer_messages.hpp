@@ -13,6 +13,7 @@ struct peer_message {
     find_log_end, ///< to the partition's leader; the response has it in `state.start`
     append,       ///< to the partition's leader; the batch is the body
     response,
+    resume, ///< to the partition's leader: the group has dead letters to copy; there is no response
   };
   kind what = kind::response;
   topic_partition partition = {};

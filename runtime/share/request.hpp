@@ -36,6 +36,7 @@ struct request {
   std::shared_ptr<fetch_budget> fetch = {};           ///< null: acquire nothing
   bool is_first = false;                              ///< the session has just added the partition
   bool closes = false;                                ///< release what the member still holds
+  bool resumes = false;                               ///< load the stored state, although no member fetches
 };
 
 } // namespace troupe::share

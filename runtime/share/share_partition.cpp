@@ -39,6 +39,7 @@ void share_partition::ask(coordinator::ticket who, request what, coordinator::mo
     for (auto& one : waiters_)
       if (one.what.member == what.member)
         one.what.fetch = nullptr;
+  must_load_ = must_load_ || (what.resumes && owner_ == 0);
   auto until_ms = now.ms + (what.fetch ? what.fetch->wait_ms : 0);
   auto needs_write = what.fetch && (what.is_first || !window_ || now.ms >= stored_ms_ + ownership_check_ms);
   auto& one = waiters_.emplace_back(waiter{who, std::move(what), issued_ + 1, now.ms, until_ms, needs_write});
@@ -78,6 +79,7 @@ void share_partition::fail_waiters(errc why) {
 
 void share_partition::updated(errc code, const coordinator::share_state& claimed, coordinator::moment now) {
   now_ = now;
+  must_load_ = false;
   update_ = {false, code == errc::none ? 0 : now.ms + retry_delay_ms};
   if (code == errc::none && owner_ != 0) {
     stored_ = issued_;
@@ -225,7 +227,7 @@ partition_output share_partition::poll(coordinator::moment now) {
   if (window_) {
     plan_read(next);
     plan_write();
-  } else if (!waiters_.empty()) {
+  } else if (!waiters_.empty() || must_load_) {
     plan_start();
   }
   return std::exchange(out_, {});

@@ -104,6 +104,7 @@ private:
   bool is_watching_ = false;         ///< log_grew() follows when readable_end_ is outdated
   std::int64_t record_bytes_ = 1024; ///< the recent average
   dead_letters letters_;
+  bool must_load_ = false;
   bool copies_singly_ = false; ///< the topic has refused a batch as too large
 };
 

@@ -216,6 +216,20 @@ def dead_letters_wait_for_their_topic(broker, c):
 
 
 @cases.case
+def dead_letters_resume_without_a_member(broker, _):
+    needs_troupe()
+    with node.Node(broker.folder / "resuming", settings={"admin_listener": "off"}) as own:
+        m = queue(own, "left", 1, configs={DEAD_LETTERS: "late"})
+        check_equal((m.take(), m.acknowledge((0, 0, [REJECT]))), (run(0, 1), 0), "rejecting")
+        own.kill()
+        own.start()
+        own.create_topic("late")
+        with own.connect() as c:
+            process.wait_until(lambda: offsets(c, "left")[1] == [(1, 0, 0)], 30, "the copy")
+            check_equal([batch.count for batch in c.fetch_all("late", 0)], [1], "dead letters")
+
+
+@cases.case
 def a_disconnect_frees_its_session(broker, _):
     needs_troupe()
     with node.Node(broker.folder / "limited", settings={"group_share_max_share_sessions": 1, "admin_listener": "off"}) as limited:
