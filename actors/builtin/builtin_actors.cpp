@@ -73,10 +73,11 @@ public:
   explicit file_source(directory_list allowed) : allowed_(std::move(allowed)) {}
 
   void start(context& in) {
-    path_ = in.option("path").value_or("");
-    builtin::file_location location{allowed_, path_};
-    key_ = in.option("key").value_or(location.name());
-    tail_.emplace(std::move(location), stored_mark(in, path_));
+    builtin::file_location location{allowed_, in.option("path").value_or("")};
+    name_ = location.name(); // not the path, which has many spellings; a position also has a checksum
+    key_ = in.option("key").value_or(name_);
+    stored_ = mark_store(in).get(name_);
+    tail_.emplace(std::move(location), stored_);
     poll(in);
   }
 
@@ -85,13 +86,15 @@ private:
     auto lines = tail_->read();
     for (auto& line : lines)
       send_to_outputs(in, {.key = key_.empty() ? std::nullopt : std::optional<std::string_view>{key_}, .value = line});
-    store_mark(in, path_, tail_->position());
+    if (auto position = tail_->position(); position != stored_)
+      mark_store(in).put(name_, stored_.emplace(std::move(position)));
     in.after(lines.empty() ? 100ms : 1ms, [this](context& later) { poll(later); });
   }
 
   directory_list allowed_;
-  std::string path_;
+  std::string name_;
   std::string key_;
+  std::optional<std::string> stored_;
   std::optional<builtin::file_tail> tail_;
 };
 

@@ -1,26 +1,74 @@
 #include "actors/builtin/file_tail.hpp"
 
 #include <algorithm>
+#include <sstream>
 #include <tuple>
 
 #include <fcntl.h>
+#include <unistd.h>
 
 namespace troupe::builtin {
 
 namespace {
 
+constexpr std::int64_t zero_scan_bytes = 4096;
+
 bool is_rotation_suffix(std::string_view suffix) {
   return suffix.find_first_of(".-") == 0 && suffix.find_first_not_of(".-_0123456789") == suffix.npos;
 }
 
+/// A writer without O_APPEND continues at its old offset after a truncation, which leaves zeros in front.
+std::int64_t first_written_byte(const user_file& file) {
+  auto offset = std::max<std::int64_t>(::lseek(file.descriptor(), 0, SEEK_DATA), 0);
+  for (std::string data; !(data = file.read(offset, zero_scan_bytes)).empty(); offset += std::ssize(data))
+    if (auto first = data.find_first_not_of('\0'); first != data.npos)
+      return offset + static_cast<std::int64_t>(first);
+  return offset;
+}
+
+/// Moves `position` past the lines.
+std::vector<std::string> read_lines(const user_file& file, file_mark& position, bool is_complete) {
+  constexpr auto line_max_bytes = file_tail::line_max_bytes;
+  auto from = position.offset == 0 ? file.mark(first_written_byte(file)) : position;
+  auto data = file.read(from.offset, line_max_bytes);
+  if (auto last = data.rfind('\n'); last != data.npos)
+    data.resize(last + 1);
+  else if (data.empty() || (!is_complete && std::ssize(data) < line_max_bytes))
+    return {};
+  auto end = file.mark(from.offset + std::ssize(data));
+  if (!file.matches(from)) // truncated meanwhile
+    return {};
+  position = end;
+  std::string_view rest = data;
+  if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+      from.offset == 0 && rest.starts_with(byte_order_mark))
+    rest.remove_prefix(byte_order_mark.size());
+  std::vector<std::string> lines;
+  do {
+    auto line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    lines.emplace_back(line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)));
+  } while (!rest.empty());
+  return lines;
+}
+
 } // namespace
 
-file_tail::file_tail(file_location location, std::optional<file_mark> position)
-    : location_(std::move(location)), position_(position.value_or(file_mark{})) {
-  if (!position)
-    for (auto& one : generations())
-      if (one.name != location_.name())
-        position_.modified_ns = one.end.modified_ns;
+file_tail::file_tail(file_location location, const std::optional<std::string>& position)
+    : location_(std::move(location)) {
+  std::istringstream marks{position.value_or("")};
+  std::vector<file_mark> ends;
+  if (std::string line; std::getline(marks, line))
+    for (position_ = file_mark::parse(line); std::getline(marks, line);)
+      ends.push_back(file_mark::parse(line));
+  for (auto& one : generations()) {
+    auto file = one.name == location_.name() ? std::nullopt : location_.open(one.name, O_RDONLY);
+    auto known = std::ranges::find(ends, one.end.inode, &file_mark::inode);
+    if (file && !position)
+      position_.modified_ns = one.end.modified_ns;
+    if (file && (!position || (known != ends.end() && file->matches(*known))))
+      finish(std::move(*file), position ? *known : one.end);
+  }
 }
 
 std::vector<file_tail::generation> file_tail::generations() const {
@@ -55,6 +103,7 @@ std::optional<user_file> file_tail::find_current() const {
 std::optional<user_file> file_tail::find_next() const {
   auto listed_at_ns = location_.directory().modified_ns();
   auto all = generations();
+  std::erase_if(all, [this](const generation& one) { return is_finished(one); });
   auto next = std::find_if(all.begin(), all.end(),
                            [&](auto& one) { return current_ && one.end.inode == current_->status().st_ino; });
   if (next != all.end())
@@ -75,30 +124,37 @@ bool file_tail::is_rotated(const user_file& file) const {
   return !live || live->status().st_ino != file.status().st_ino;
 }
 
-std::vector<std::string> file_tail::read_lines(const user_file& file, file_mark from, bool is_complete) {
-  auto data = file.read(from.offset, line_max_bytes);
-  if (auto last = data.rfind('\n'); last != data.npos)
-    data.resize(last + 1);
-  else if (data.empty() || (!is_complete && std::ssize(data) < line_max_bytes))
-    return {};
-  auto end = file.mark(from.offset + std::ssize(data));
-  if (!file.matches(from)) // truncated meanwhile
-    return {};
-  position_ = end;
-  std::string_view rest = data;
-  if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-      from.offset == 0 && rest.starts_with(byte_order_mark))
-    rest.remove_prefix(byte_order_mark.size());
-  std::vector<std::string> lines;
-  do {
-    auto line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-    lines.emplace_back(line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)));
-  } while (!rest.empty());
-  return lines;
+bool file_tail::is_finished(const generation& one) const {
+  return std::ranges::any_of(finished_, [&](const finished_file& done) { return done.end.inode == one.end.inode; });
+}
+
+void file_tail::finish(user_file file, file_mark end) {
+  if (finished_.size() == finished_max)
+    finished_.erase(finished_.begin());
+  finished_.push_back({std::move(file), end});
+}
+
+std::vector<std::string> file_tail::read_late_lines() {
+  // An open descriptor would keep a deleted file's disk space.
+  std::erase_if(finished_, [](const finished_file& done) {
+    return done.file.status().st_nlink == 0 || !done.file.matches(done.end);
+  });
+  for (auto& [file, end] : finished_)
+    if (auto lines = read_lines(file, end, false); !lines.empty())
+      return lines;
+  return {};
+}
+
+std::string file_tail::position() const {
+  auto text = position_.to_string();
+  for (const auto& done : finished_)
+    text += '\n' + done.end.to_string();
+  return text;
 }
 
 std::vector<std::string> file_tail::read() {
+  if (auto late = read_late_lines(); !late.empty())
+    return late;
   if (!current_ || !current_->matches(position_))
     current_ = find_current();
   // A writer may append to a renamed file until it has written to the new one.
@@ -106,9 +162,16 @@ std::vector<std::string> file_tail::read() {
   auto lines = current_ ? read_lines(*current_, position_, next.has_value()) : std::vector<std::string>{};
   if (!lines.empty() || !next)
     return lines;
-  lines = read_lines(*next, next->mark(0), is_rotated(*next));
-  if (!lines.empty())
-    current_ = std::move(next);
+  auto start = next->mark(0);
+  lines = read_lines(*next, start, is_rotated(*next));
+  if (lines.empty())
+    return lines;
+  if (current_) {
+    auto end = current_->mark(position_.offset);
+    finish(std::move(*current_), end);
+  }
+  current_ = std::move(next);
+  position_ = start;
   return lines;
 }
 

@@ -85,8 +85,38 @@ CAF_TEST(rotations during a restart lose nothing) {
   append("log.1", "3\n");
   append("log.3.gz", "compressed\n");
   append("log", "1\n4\n");
-  file_tail after{at(), file_mark::parse(before.position().to_string())};
+  file_tail after{at(), before.position()};
   CAF_CHECK_EQUAL(drain(after), "2|3|1|4|");
+}
+
+CAF_TEST(late lines of a rotated file are read once) {
+  append("log", "a1\n");
+  file_tail tail{at(), {}};
+  CAF_CHECK_EQUAL(drain(tail), "a1|");
+  rename("log", "log.1");
+  append("log", "b1\n");
+  CAF_CHECK_EQUAL(drain(tail), "b1|");
+  append("log.1", "a2\n");
+  CAF_CHECK_EQUAL(drain(tail), "a2|");
+  rename("log.1", "log.2");
+  rename("log", "log.1");
+  append("log", "c1\n");
+  append("log.2", "a3\n");
+  fs::last_write_time(allowed / "log.2", fs::last_write_time(allowed / "log") + std::chrono::seconds{1});
+  file_tail restarted{at(), tail.position()};
+  CAF_CHECK_EQUAL(drain(restarted), "a3|c1|");
+  CAF_CHECK_EQUAL(drain(tail), "a3|c1|");
+}
+
+CAF_TEST(the zeros that a truncation leaves before a writer are skipped) {
+  append("log", "1\n");
+  file_tail tail{at(), {}};
+  CAF_CHECK_EQUAL(drain(tail), "1|");
+  fs::resize_file(allowed / "log", 0);
+  fs::resize_file(allowed / "log", 3 * file_tail::line_max_bytes + 7);
+  CAF_CHECK(drain(tail).empty());
+  append("log", "2\n");
+  CAF_CHECK(drain(tail) == "2|");
 }
 
 CAF_TEST(a truncated file is continued in its copy if there is one) {
