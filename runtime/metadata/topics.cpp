@@ -239,6 +239,9 @@ error controller_core::extend_one(const more_partitions& wanted, decision& into)
   if (!known)
     return {errc::unknown_topic_or_partition, wanted.topic.substr(0, limits::topic_name_max_bytes)};
   auto present = static_cast<std::int32_t>(known->partitions.size());
+  if (is_internal_topic(wanted.topic))
+    return {errc::invalid_partitions, "The partition count of an internal topic cannot change: groups and transactions "
+                                      "would lose their state"};
   if (wanted.total <= present)
     return {errc::invalid_partitions, "Topic already has " + std::to_string(present) + " partition(s), and "
                                           + std::to_string(wanted.total) + " were requested"};
