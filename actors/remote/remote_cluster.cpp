@@ -32,10 +32,11 @@ public:
   result<void> wait(std::chrono::milliseconds timeout) {
     if (wrong_.code != errc::none)
       return tl::unexpected<error>(wrong_);
-    if (report_->wait_until_ready(timeout))
-      return {};
+    auto is_ready = report_->wait_until_ready(timeout);
     if (auto why = report_->rejection(); !why.empty())
       return fail(errc::authentication_failed, why);
+    if (is_ready)
+      return {};
     auto trouble = report_->trouble();
     return fail(errc::timed_out, trouble.empty() ? "the cluster is not responding" : trouble);
   }

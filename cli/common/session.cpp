@@ -76,4 +76,9 @@ const std::vector<std::string>& session::servers() const { return parts_->option
 const security::client_security& session::credentials() const { return parts_->options.security; }
 std::uint64_t session::reconnects() const { return parts_->cluster.reconnects(); }
 
+result<void> session::check_login() {
+  auto state = parts_->cluster.wait({});
+  return !state && state.error() == errc::authentication_failed ? state : result<void>{};
+}
+
 } // namespace troupe::command

@@ -40,6 +40,8 @@ public:
   const security::client_security& credentials() const;
   /// How many connections were lost.
   std::uint64_t reconnects() const;
+  /// Error: authentication_failed, once a broker has rejected the credentials. Does not wait.
+  result<void> check_login();
 
 private:
   struct parts;

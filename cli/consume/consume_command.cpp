@@ -114,7 +114,10 @@ struct record_printer {
   }
 };
 
-int run_consume(const consume_arguments& arguments, const streams& to, admin_client& client) {
+int report_output(const streams& to) { return to.out ? exit_done : report(to, "cannot write to standard output"); }
+
+int run_consume(const consume_arguments& arguments, const streams& to, session& connected) {
+  auto& client = connected.admin();
   auto options = to_read_options(arguments);
   auto format = record_format::parse(arguments.format);
   if (!options || !format)
@@ -124,6 +127,8 @@ int run_consume(const consume_arguments& arguments, const streams& to, admin_cli
   std::optional<interruption> interrupted; // a member commits and leaves before it exits
   if (options->group)
     interrupted.emplace();
+  if (arguments.is_queue) // a member that dies of a closed pipe would stay in its group
+    ::signal(SIGPIPE, SIG_IGN);
   record_printer printer{arguments, *format, to.out};
   auto warn = [&](const std::string& warning) { report(to, warning); };
   progress shown{to.err, arguments.shows_progress};
@@ -134,20 +139,22 @@ int run_consume(const consume_arguments& arguments, const streams& to, admin_cli
     };
     auto read =
         read_queue(client, {*options, arguments.from.has_value(), arguments.verdict, wanted, std::ref(printer), warn});
-    return !read ? report(to, read.error()) : to.out ? exit_done : exit_failed;
+    return !read ? report(to, read.error()) : report_output(to);
   }
   record_reader reader{client, *options, std::ref(printer), warn};
-  while (reader.has_more() && printer.wants_more() && !(interrupted && interrupted->has_come())) {
+  result<void> login;
+  while (login && reader.has_more() && printer.wants_more() && !(interrupted && interrupted->has_come())) {
     reader.poll();
+    login = connected.check_login();
     shown.show([&] { return printer.summary(); });
   }
-  if (auto closed = reader.close(); !closed)
+  if (auto closed = login ? reader.close() : login; !closed)
     return report(to, closed.error());
   if (printer.printed == 0 && !options->until.empty() && !options->group
       && options->from.where == start_point::kind::end)
     report(to,
            "nothing to print: reading began at the end of each partition; use --from beginning for existing records");
-  return to.out ? exit_done : exit_failed;
+  return report_output(to);
 }
 
 void add_range_options(CLI::App& consume, consume_arguments& arguments) {

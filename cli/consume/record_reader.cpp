@@ -18,6 +18,13 @@ result<void> unless_none(const error& what) {
   return what == errc::none ? result<void>{} : tl::unexpected<error>{what};
 }
 
+result<void> group_failure(const std::string& group, const error& why) {
+  if (why != errc::inconsistent_group_protocol)
+    return unless_none(why);
+  return fail(why.code, "group '" + group + "' uses another protocol (" + why.detail
+                            + "); see `troupe group describe`, and use --queue for a share group");
+}
+
 } // namespace
 
 record_reader::record_reader(admin_client& admin, read_options options, batch_sink on_batch, warning_sink on_warning)
@@ -105,7 +112,7 @@ caf::behavior record_reader::make_behavior() {
           [this](const client::partition_notice& notice) { on(notice); },
           [this](const client::partitions_assigned& assigned) { on(assigned); },
           [this](const client::partitions_revoked& revoked) { on(revoked); },
-          [this](const client::group_failed& failed) { note(unless_none(failed.why)); },
+          [this](const client::group_failed& failed) { note(group_failure(*options_.group, failed.why)); },
           [this](const client::offsets_committed& response) {
             is_committing_ = false;
             if (response.what == errc::permission_denied)

@@ -49,20 +49,21 @@ void add_group_changes(CLI::App& group, invocation& chosen) {
     return to->add_option(flags, values, text + "; may be repeated")->type_name(type)->allow_extra_args(false);
   };
   repeated(forget, "-t,--topic", forget.arguments->topics, "A topic", "TOPIC")->required();
+  forget->add_flag("--dry-run", forget.arguments->only_shows, "Check without deleting");
   repeated(config, "-c,--config", config.arguments->settings, "Set a config", "NAME=VALUE");
   repeated(config, "--reset", config.arguments->resets, "Remove an override", "NAME");
 }
 
-result<void> delete_committed(admin_client& client, const std::string& group, const std::vector<std::string>& topics) {
+result<void> delete_committed(admin_client& client, const std::string& group, const group_arguments& arguments) {
   return client.committed_offsets(group).and_then([&](const admin_client::topic_offsets& committed) -> result<void> {
     admin_client::partitions_by_topic partitions;
-    for (const auto& topic : topics) {
+    for (const auto& topic : arguments.topics) {
       if (!committed.contains(topic))
         return fail(errc::not_found, "group '" + group + "' has no offsets for topic '" + topic + "'");
       for (const auto& [partition, next] : committed.at(topic))
         partitions[topic].push_back(partition);
     }
-    return client.delete_offsets(group, partitions);
+    return arguments.only_shows ? result<void>{} : client.delete_offsets(group, partitions);
   });
 }
 
@@ -109,14 +110,17 @@ int delete_groups(const group_arguments& arguments, const streams& to, admin_cli
 int delete_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
   const auto& group = arguments.groups.front();
   auto deleted = client.describe_group(group).and_then([&](const admin_client::group_info& found) {
-    return found.is_share() ? client.delete_share_offsets(group, arguments.topics)
-                            : delete_committed(client, group, arguments.topics);
+    if (!found.is_share())
+      return delete_committed(client, group, arguments);
+    return arguments.only_shows ? check_without_members(client, group).map([](const auto&) {})
+                                : client.delete_share_offsets(group, arguments.topics);
   });
   if (!deleted)
     return report(to, deleted.error());
   for (const auto& topic : arguments.topics)
     to.out << (arguments.is_json ? to_line({{"group", group}, {"topic", topic}, {"ok", true}})
-                                 : "deleted the offsets for topic '" + topic + "'\n");
+                                 : (arguments.only_shows ? "would delete" : "deleted")
+                                       + std::string{" the offsets for topic '"} + topic + "'\n");
   return exit_done;
 }
 

@@ -89,7 +89,7 @@ int produce_run::run() {
   for (const auto& path : arguments_.files)
     read = read.and_then([&] { return send_file(path); });
   writer_.flush();
-  result<void> written;
+  auto written = session_.check_login();
   while (written && writer_.unreported_bytes() > 0)
     written = poll(std::chrono::seconds{1});
   if (!read || !written)
@@ -133,7 +133,7 @@ result<void> produce_run::poll(std::chrono::microseconds wait) {
     return with_commas(lines_) + " records read, " + bytes_for_people(static_cast<double>(writer_.unreported_bytes()))
            + " in flight";
   });
-  return polled;
+  return polled ? session_.check_login() : polled;
 }
 
 void produce_run::add_line(std::string_view line) {

@@ -54,14 +54,20 @@ std::string status_cell(const json& value) {
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
+std::string column_title(std::string key) {
+  for (auto& letter : key)
+    letter = letter == '_' ? '-' : static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+  return key;
+}
+
 /// The members of each object, up to last_error.
 std::string status_table(const json& objects) {
   text_table table;
   for (auto& object : objects) {
     std::vector<std::string> heading;
     std::vector<std::string> cells;
-    for (auto member = object.begin(); heading.empty() || heading.back() != "last_error"; ++member) {
-      heading.push_back(member.key());
+    for (auto member = object.begin(); heading.empty() || heading.back() != "LAST-ERROR"; ++member) {
+      heading.push_back(column_title(member.key()));
       cells.push_back(status_cell(member.value()));
     }
     if (table.empty())

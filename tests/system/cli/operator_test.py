@@ -48,6 +48,21 @@ def properties_secure_kafka_and_http_requests(_):
 
 
 @cases.case
+def a_deleted_user_ends_running_commands(_):
+    with secure_node.SecureNode() as secured:
+        secured.create_topic("t")
+        file = secured.folder / "client.properties"
+        file.write_text("".join(f"{name}={value}\n" for name, value in secure_node.client_properties("SASL_SSL", secured.authority).items()))
+        login = f"t --command-config {file} -b 127.0.0.1:{secured.ports['SASL_SSL']}"
+        lines = {"produce": f"exec {node.BINARY} produce {login} < <(while echo a; do sleep 0.1; done)", "consume": f"exec {node.BINARY} consume {login}"}
+        running = {secured.folder / name: process.launch(["bash", "-c", line], secured.folder / name) for name, line in lines.items()}
+        process.wait_until(lambda: "a\n" in (secured.folder / "consume").read_text(), 20, "a record")
+        secured.delete_user()
+        for log, one in running.items():
+            check_equal((one.wait(20), "uthentication failed" in log.read_text()), (1, True), log.name)
+
+
+@cases.case
 def wait_outlasts_the_start_of_a_node(broker):
     late = node.Node(broker.folder / "late", settings=broker.settings)
     waiting = process.launch([node.BINARY, "topic", "create", "t", "--wait=30s", "-b", late.address], late.folder / "waiting.log")
@@ -67,9 +82,11 @@ def deletions_can_be_rehearsed(broker):
         troupe(broker, *line.split())
         refused(broker, *line.split(), "--dry-run")
     for line, words in {"topic delete kept": "would delete", "topic delete-records kept --before=-1": "would be 2", "group delete g": "would delete",
+                        "group delete-offsets g -t kept": "would delete",
                         "topic delete __consumer_offsets --force": "would delete"}.items():
         check(words in troupe(broker, *line.split(), "--dry-run"), line)
-    for line in ("topic delete nothing", "group delete nothing", "topic delete-records kept --before=9", "cluster unregister 9",
+    check("internal topic" in refused(broker, "topic", "alter", "__consumer_offsets", "--partitions", 64), "more partitions")
+    for line in ("topic delete nothing", "group delete nothing", "group delete-offsets g -t nothing", "topic delete-records kept --before=9", "cluster unregister 9",
                  "cluster remove-controller 1", "cluster remove-controller 9"):
         refused(broker, *line.split(), "--dry-run")
     for line in ("delete kept __consumer_offsets", "delete-records __consumer_offsets --before=end"):

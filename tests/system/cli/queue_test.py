@@ -1,5 +1,5 @@
 """Share groups through `troupe consume --queue`, `group` and `actor`. Also passes against Kafka: TROUPE_PEER=kafka."""
-from cli import cases, refused, rows, run, troupe
+from cli import cases, exit_code_of, refused, rows, run, troupe
 import node
 import process
 from report import check, check_equal, main
@@ -26,6 +26,17 @@ def each_record_is_taken_once(broker):
     first = take(broker, topic, "--from-beginning", "-c", 700)
     check_equal(len(first), 700, "records")
     check_equal(sorted(first + take(broker, topic, "--from-beginning", "-e")), list(range(3000)), "all records")
+
+
+@cases.case
+def unwritable_output_is_reported_and_the_member_leaves(broker):
+    topic = filled(broker, "unwritable", 30_000)
+    command = f"TROUPE consume {topic} --queue -g {topic} --from-beginning -e -b {broker.address}"
+    errors = broker.folder / "errors"
+    check_equal(exit_code_of(f"{command} > /dev/full 2> {errors}"), 1, "exit code")
+    check("cannot write to standard output" in errors.read_text(), errors.read_text())
+    exit_code_of(f"{command} | head -n 1 > /dev/null")
+    check_equal(described(broker, topic)["members"], [], "members")
 
 
 @cases.case
