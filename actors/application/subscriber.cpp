@@ -3,6 +3,7 @@
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/processor.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "runtime/client/group/subscription.hpp"
 #include "runtime/metadata/image.hpp"
 
 #include <troupe/group_consumer.hpp>
@@ -262,6 +263,9 @@ result<caf::actor> spawn_subscriber(subscriber_settings settings) {
     return fail(errc::invalid_argument, "topics: name at least one, or a pattern");
   if (std::ranges::count(what.topics, what.dead_letter_topic) > 0)
     return fail(errc::invalid_argument, "topics: must not contain the dead_letter_topic or an empty name");
+  if (!what.dead_letter_topic.empty() && client::matches_pattern(what.dead_letter_topic, what.pattern))
+    return fail(errc::invalid_argument,
+                "pattern: must not match the dead_letter_topic, or its records would circulate");
   for (auto [option, value] :
        {std::pair{"max_attempts", what.max_attempts}, std::pair{"handler_timeout_ms", what.handler_timeout_ms},
         std::pair{"commit_interval_ms", what.commit_interval_ms}})

@@ -33,6 +33,8 @@ public:
             number(metadata::share_session_timeout_config), number(metadata::share_heartbeat_interval_config)};
   }
 
+  bool is_actor(const std::string& group) const override { return image_->actors().contains(group); }
+
 private:
   static std::optional<topic> convert(const metadata::topic* one) {
     if (!one)
@@ -51,7 +53,7 @@ coordinator::catalog_ptr catalog_of(metadata::image_ptr image) {
 
 bool is_outdated(const coordinator::cluster_catalog& catalog, const metadata::metadata_image& image,
                  const metadata::metadata_delta& delta) {
-  return delta.everything || delta.cluster || !delta.removed_topics.empty()
+  return delta.everything || delta.cluster || delta.actors || !delta.removed_topics.empty()
          || std::ranges::any_of(delta.topics, [&](const auto& change) {
               auto before = catalog.find(change.id);
               const auto* after = image.find_topic(change.id);

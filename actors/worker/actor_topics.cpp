@@ -35,13 +35,15 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
     for (const auto& name : *names) {
       const auto* topic = image.find_topic(name);
       if (!topic || topic->partitions.empty())
-        return fail(errc::unknown_topic_or_partition, "topic '" + name + "' does not exist, or is not authorized");
+        return fail(errc::unknown_topic_or_partition,
+                    "topic '" + name + "' does not exist, or is not authorized for "
+                        + (definition.principal.empty() ? "the default principal" : definition.principal));
       auto replicas = static_cast<std::int16_t>(topic->partitions.front().replication_factor());
       shape.replication_factor = std::max(shape.replication_factor, replicas);
       if (names == &definition.inputs && !actor.is_singleton())
         shape.partitions = std::max(shape.partitions, static_cast<std::int32_t>(topic->partitions.size()));
     }
-  const auto* changelog = image.find_topic(changelog_topic(definition.name));
+  const auto* changelog = image.find_topic(metadata::changelog_topic(definition.name));
   auto partitions = changelog ? static_cast<std::int32_t>(changelog->partitions.size()) : 0;
   if (!actor.has_changelog() || partitions == shape.partitions)
     return std::nullopt;
@@ -56,7 +58,7 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
 
 void create_changelog(caf::event_based_actor* self, const placed_settings& actor, const changelog_shape& shape,
                       std::function<void(const std::string&)> done) {
-  auto topic = changelog_topic(actor.definition.name);
+  auto topic = metadata::changelog_topic(actor.definition.name);
   auto report = [topic, done = std::move(done)](const std::string& why) {
     done(why.empty() ? why : "cannot create the partitions of topic '" + topic + "': " + why);
   };

@@ -23,7 +23,8 @@ public:
 
   actor_instance(caf::event_based_actor* self, instance_settings settings)
       : self_(self), settings_(std::move(settings)),
-        actor_(*settings_.actor), changelog_{changelog_topic(actor_.definition.name), partition_id{settings_.number}},
+        actor_(*settings_.actor), changelog_{metadata::changelog_topic(actor_.definition.name),
+                                             partition_id{settings_.number}},
         children_(self, name), writer_(self),
         processor_(self, children_, writer_, *this, {handler_settings_of(settings_)}) {}
 

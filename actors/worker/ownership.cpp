@@ -50,7 +50,8 @@ client::group_options ownership_options(const placed_settings& actor) {
   const auto& definition = actor.definition;
   client::group_options options;
   options.group_id = ownership_group(definition);
-  options.topics = definition.inputs.empty() ? std::vector{changelog_topic(definition.name)} : definition.inputs;
+  options.topics =
+      definition.inputs.empty() ? std::vector{metadata::changelog_topic(definition.name)} : definition.inputs;
   if (definition.is_queue())
     options.topics = {options.group_id};
   if (actor.node)

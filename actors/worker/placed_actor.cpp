@@ -135,7 +135,7 @@ private:
 
   topic_id changelog_id() const {
     const auto* topic =
-        actor_->has_changelog() ? image_->find_topic(changelog_topic(actor_->definition.name)) : nullptr;
+        actor_->has_changelog() ? image_->find_topic(metadata::changelog_topic(actor_->definition.name)) : nullptr;
     return topic ? topic->id : topic_id{};
   }
 

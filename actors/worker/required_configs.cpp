@@ -41,7 +41,7 @@ void read_configs(caf::event_based_actor* self, const placed_settings& actor, co
 }
 
 void check_changelog(caf::event_based_actor* self, const placed_settings& actor, const config_callback& done) {
-  auto topic = changelog_topic(actor.definition.name);
+  auto topic = metadata::changelog_topic(actor.definition.name);
   auto judge = [topic, done](const error& what, config_values found) {
     const auto& policy = found["cleanup.policy"];
     if (what == errc::permission_denied)

@@ -66,7 +66,7 @@ bool startup_apply::run(const step& one) {
   if ((!creates && !updates) || (creates_topic && !topics_left_.contains(what.name)))
     return true;
   if (what.discards_data)
-    print_once(subject + ": not updated, because the change discards data; use `troupe apply`");
+    print_once(subject + ": not applied, because the change discards data; use `troupe apply`");
   else if (auto done = one.run())
     print_once(subject + (creates ? ": created" : ": updated"));
   else if (done.error() == errc::topic_already_exists || !give_up(subject, done.error()))
@@ -87,6 +87,11 @@ void startup_apply::attempt(admin_client& admin) {
       print_("topic " + name + ": already exists");
   for (auto& problem : planned->problems)
     print_once("not applied: " + problem.message());
+  // Missing topics are created in any case, as by the first release.
+  if (!planned->problems.empty())
+    std::erase_if(planned->steps, [](const step& one) {
+      return one.change.kind != "topic" || one.change.action != topology::change_action::create;
+    });
   if (!topics_left_.empty() && awaits_brokers(admin))
     return;
   is_done_ = std::ranges::all_of(planned->steps, [this](auto& one) { return run(one); });

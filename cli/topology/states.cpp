@@ -128,6 +128,15 @@ struct cluster_state_reader {
     return list_actors(admin).map([&](actors_by_name actors) { state.actors = std::move(actors); });
   }
 
+  result<void> read_groups() {
+    if (std::ranges::all_of(desired.actors, [&](auto& actor) { return state.actors.contains(actor.first); }))
+      return {};
+    return admin.list_groups().map([&](const auto& groups) {
+      for (auto& group : groups)
+        state.groups.insert(group.name);
+    });
+  }
+
   result<void> read_workers() {
     return list_workers(admin).map([&](const std::vector<worker::node_report>& reports) {
       for (auto& one : reports)
@@ -163,6 +172,7 @@ result<topology::cluster_state> read_cluster_state(admin_client& admin, const to
                                  {scope >= placement, &reader::read_brokers},
                                  {scope == additive || scope == everything, &reader::read_topic_configs},
                                  {scope != missing || !desired.actors.empty(), &reader::read_actors},
+                                 {scope != placement, &reader::read_groups},
                                  {scope == everything, &reader::read_workers},
                                  {scope == everything && !desired.nodes.empty(), &reader::read_quorum}})
     if (auto done = is_needed ? (from.*read)() : result<void>{}; !done)

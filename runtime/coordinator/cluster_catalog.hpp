@@ -34,6 +34,8 @@ public:
   /// Sorted.
   virtual std::vector<std::string_view> topic_names() const { return {}; }
   virtual group_configs configs_of(const std::string& /*group*/) const { return {}; }
+  /// Whether a placed actor has this name. Its offsets match its stores, so they must not expire.
+  virtual bool is_actor(const std::string& /*group*/) const { return false; }
 };
 
 using catalog_ptr = std::shared_ptr<const cluster_catalog>;

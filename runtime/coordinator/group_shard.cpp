@@ -277,7 +277,7 @@ bool group_shard::has_expired(const group& of, const stored_offset& one, moment 
 void group_shard::expire_offsets(group_map::iterator of, moment now, shard_output& out) {
   auto& [id, known] = *of;
   auto in_use = known.members.topics_in_use();
-  if (!in_use)
+  if (!in_use || context_of(id, now).cluster.is_actor(id))
     return;
   // A tombstone would land after these and undo them. Skipping their whole group would starve one that commits often.
   auto in_flight = offsets_in_flight(of, false);

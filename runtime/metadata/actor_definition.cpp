@@ -142,6 +142,12 @@ result<void> check_actor(const actor_definition& actor) {
     return fail(errc::invalid_config, "principal must have the form User:NAME");
   if (std::count(actor.inputs.begin(), actor.inputs.end(), actor.dead_letter_topic) > 0)
     return fail(errc::invalid_config, "dead.letter.topic must not be one of the inputs");
+  auto changelog = changelog_topic(actor.name);
+  for (auto [key, is_used] : {std::pair{"inputs", std::ranges::count(actor.inputs, changelog) > 0},
+                              {"outputs", std::ranges::count(actor.outputs, changelog) > 0},
+                              {"dead.letter.topic", actor.dead_letter_topic == changelog}})
+    if (is_used)
+      return fail(errc::invalid_config, key + (" must not name " + changelog + ", which holds the actor's state"));
   if (!actor.dead_letter_topic.empty())
     if (auto valid = check_actor_topics("dead.letter.topic", {actor.dead_letter_topic}); !valid)
       return valid;

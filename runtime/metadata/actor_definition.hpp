@@ -58,6 +58,9 @@ struct actor_definition {
   friend bool operator==(const actor_definition&, const actor_definition&) = default;
 };
 
+/// The compacted topic with the stores of an actor. Its consumer group has the actor's own name.
+inline std::string changelog_topic(std::string_view actor) { return std::string{actor} + "-changelog"; }
+
 /// Precedes the keys of actor_definition::options among the configs.
 constexpr std::string_view actor_option_prefix = "options.";
 constexpr std::string_view actor_paused_key = "paused";

@@ -183,8 +183,11 @@ void plan_membership(const desired_state& desired, const cluster_state& actual, 
     plan_quorum(desired, actual, into);
   for (auto& [id, node] : desired.nodes) {
     if (!is_running(node, id, actual)) {
-      into.changes.push_back(
-          {{change_action::start, "node", node.name, {"it is not running; start it and apply again"}}, manual_step{}});
+      change start{change_action::start, "node", node.name, {"it is not running; start it and apply again"}};
+      if (actual.brokers.size() == 1 && actual.workers.size() == 1 && actual.voters.size() <= 1)
+        start.details.emplace_back(
+            "if the running node was started alone, it accepts no peers until it is restarted from this file");
+      into.changes.push_back({std::move(start), manual_step{}});
     } else if (node.is_broker) {
       change restart{change_action::restart, "node", node.name};
       for (auto& [key, value] : actual.brokers.at(id).settings)

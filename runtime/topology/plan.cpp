@@ -52,9 +52,8 @@ public:
       auto problems_before = plan_.problems.size();
       check_topics(wanted);
       // While a cluster starts, the node with the type may not be up yet.
-      if (scope_ == plan_scope::everything
-          && (!existing || existing->type != wanted.type || existing->nodes != wanted.nodes))
-        check_hosts(wanted);
+      if (scope_ == plan_scope::everything)
+        check_hosts(wanted, existing && existing->type == wanted.type && existing->nodes == wanted.nodes);
       if (plan_.problems.size() == problems_before)
         define(wanted, existing);
     }
@@ -118,7 +117,7 @@ private:
 
   /// Sizes are not known while a cluster starts, so a changelog counts even if it is empty.
   bool has_state(const metadata::actor_definition& actor) const {
-    return !actor.is_queue() && actual_.topics.contains(worker::changelog_topic(actor.name));
+    return !actor.is_queue() && actual_.topics.contains(metadata::changelog_topic(actor.name));
   }
 
   void check_topics(const metadata::actor_definition& actor) {
@@ -129,10 +128,12 @@ private:
                                   "declare it with a [[topic]]"});
   }
 
-  void check_hosts(const metadata::actor_definition& actor) {
+  /// The nodes of an actor that `is_placed` already may just be down, which must not block other changes.
+  void check_hosts(const metadata::actor_definition& actor, bool is_placed) {
     for (auto& node : actor.nodes) {
       auto has_name = [&](auto& entry) { return entry.second.name == node; };
-      if (std::ranges::none_of(desired_.nodes, has_name) && std::ranges::none_of(actual_.workers, has_name))
+      if (!is_placed && std::ranges::none_of(desired_.nodes, has_name)
+          && std::ranges::none_of(actual_.workers, has_name))
         return plan_.problems.push_back(
             {"actor", actor.name, "nodes", "unknown node '" + node + "'", "it is neither in the file nor running"});
     }
@@ -142,6 +143,12 @@ private:
         types.insert(host.types.begin(), host.types.end());
     if (types.contains(actor.type))
       return;
+    if (is_placed)
+      return plan_.changes.push_back({{change_action::start,
+                                       "actor",
+                                       actor.name,
+                                       {"no running node can host it; start one with the type " + actor.type}},
+                                      manual_step{}});
     std::string known;
     for (auto& type : types)
       known += (known.empty() ? "; the actor's nodes have " : ", ") + type;
@@ -153,21 +160,24 @@ private:
     return actor.placement == metadata::actor_placement::singleton;
   }
 
-  /// Nothing if a new input gets the cluster's default number of partitions.
-  std::optional<std::int64_t> instances_of(const metadata::actor_definition& actor) const {
-    std::int64_t count = 1;
-    if (is_singleton(actor))
-      return count;
+  /// The distinct partition counts of the inputs; 0 for a new topic that gets the cluster's default.
+  std::set<std::int64_t> input_sizes(const metadata::actor_definition& actor) const {
+    std::set<std::int64_t> sizes;
     for (auto& input : actor.inputs) {
       if (auto declared = desired_.topics.find(input);
           declared != desired_.topics.end() && declared->second.partitions > 0)
-        count = std::max<std::int64_t>(count, declared->second.partitions);
-      else if (actual_.topics.contains(input))
-        count = std::max<std::int64_t>(count, std::ssize(actual_.topics.at(input).partitions));
+        sizes.insert(declared->second.partitions);
       else
-        return std::nullopt;
+        sizes.insert(actual_.topics.contains(input) ? std::ssize(actual_.topics.at(input).partitions) : 0);
     }
-    return count;
+    return sizes;
+  }
+
+  std::optional<std::int64_t> instances_of(const metadata::actor_definition& actor) const {
+    auto sizes = input_sizes(actor);
+    if (is_singleton(actor) || sizes.empty())
+      return 1;
+    return sizes.contains(0) ? std::nullopt : std::optional{*sizes.rbegin()};
   }
 
   void define(metadata::actor_definition wanted, const metadata::actor_definition* existing) {
@@ -189,7 +199,7 @@ private:
       what.details.push_back(existing ? transition(key, value_in(before, key, by_default), after) : key + ": " + after);
     }
     if (!changes.empty() && has_state(wanted)) {
-      auto changelog = worker::changelog_topic(wanted.name);
+      auto changelog = metadata::changelog_topic(wanted.name);
       auto stored = std::ssize(actual_.topics.at(changelog).partitions);
       auto instances = instances_of(wanted);
       if (instances && *instances < stored)
@@ -201,6 +211,13 @@ private:
     }
     if (what.discards_data)
       what.details.emplace_back("keys move to other instances, but their state does not");
+    if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
+      what.details.emplace_back(
+          "warning: the inputs differ in their partition counts, so equal keys reach different instances");
+    if (!existing && actual_.groups.contains(wanted.name)) {
+      what.details.push_back("takes over the existing group " + wanted.name + ", whose consumers would miss records");
+      what.discards_data = true;
+    }
     if (!changes.empty())
       plan_.changes.push_back({std::move(what), configure_actor{std::move(changes)}});
   }
@@ -218,7 +235,7 @@ std::set<std::string> undeclared_topics(const desired_state& desired, const clus
     if (!desired.topics.contains(name) && !metadata::is_internal_topic(name))
       names.insert(name);
   for (auto& [name, actor] : desired.actors) {
-    names.erase(worker::changelog_topic(name));
+    names.erase(metadata::changelog_topic(name));
     for (auto& [key, topic] : topics_of(actor))
       names.erase(topic);
   }

@@ -67,6 +67,7 @@ struct cluster_state {
   std::map<std::int32_t, worker_state> workers;
   std::set<std::int32_t> voters;
   std::set<std::int32_t> caught_up; ///< voters and observers that follow the metadata log
+  std::set<std::string> groups;     ///< needed only if an actor is to be created
 };
 
 } // namespace troupe::topology

@@ -60,8 +60,6 @@ private:
   std::map<std::int32_t, node_report> reports_;
 };
 
-/// The compacted topic with the stores of an actor. Its consumer group has the actor's own name.
-inline std::string changelog_topic(std::string_view actor) { return std::string{actor} + "-changelog"; }
 /// The consumer group in which nodes divide the instances of a queue, whose share group has the actor's own name.
 inline std::string instances_group(std::string_view actor) { return std::string{actor} + "-instances"; }
 

@@ -8,6 +8,10 @@
 
 namespace troupe::client {
 
+bool matches_pattern(const std::string& topic, const std::string& pattern) {
+  return RE2::FullMatch(topic, RE2{pattern, RE2::Quiet});
+}
+
 std::set<std::string> subscribed_topics(const group_options& options, const metadata::metadata_image& image) {
   std::set<std::string> topics{options.topics.begin(), options.topics.end()};
   if (options.topic_pattern.empty())

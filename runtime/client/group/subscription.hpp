@@ -8,4 +8,7 @@ namespace troupe::client {
 
 std::set<std::string> subscribed_topics(const group_options& options, const metadata::metadata_image& image);
 
+/// Whether the RE2 pattern matches the whole name.
+bool matches_pattern(const std::string& topic, const std::string& pattern);
+
 } // namespace troupe::client

@@ -97,6 +97,9 @@ CAF_TEST(a job ends with the cause of its failure) {
   CAF_CHECK_EQUAL(consumed(cluster, {}), lines{"topics: name at least one, or a pattern"});
   CAF_CHECK_EQUAL(consumed(cluster, {"a", {"typo"}}), lines{"topic 'typo' does not exist, or is not authorized"});
   CAF_CHECK(consumed(cluster, {.group = "a", .pattern = "("}).at(0).starts_with("topic_pattern"));
+  CAF_CHECK(consumed(cluster, {.group = "a", .pattern = "in|dead", .dead_letter_topic = "dead"})
+                .at(0)
+                .starts_with("pattern: must not"));
   auto error_of = [](const job& failing) { return failing.wait(1min).error().detail; };
   const auto& client = cluster.client();
   CAF_CHECK(error_of(client.consume({.topics = {"in"}, .max_restarts = 0}, counting{})).find("has no stores")

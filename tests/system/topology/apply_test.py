@@ -147,6 +147,27 @@ def up_applies_an_edited_file_but_discards_nothing():
 
 
 @cases.case
+def up_only_creates_topics_if_the_file_has_an_error():
+    with Deployment("[[node]]\n" + TOPICS) as site:
+        first = site.launch("up", until="topic out: created")
+        first.terminate()
+        first.wait(40)
+        site.file.write_text("[[node]]\n" + TOPICS.replace("4", "2") + "retention.ms = -1\n" + COPY + "[[topic]]\nname = 'zzz'\n")
+        site.launch("up", until="topic zzz: created")
+        site.file.write_text("[[node]]\n" + TOPICS + "retention.ms = -1\n" + COPY + "[[topic]]\nname = 'zzz'\n")
+        check_equal(site.plan(), ["update out", "create copier"], "left for apply")
+
+
+@cases.case
+def taking_over_a_group_needs_confirmation():
+    with Deployment("[[node]]\n" + TOPICS) as site:
+        site.launch("up", until="topic out: created")
+        site.run("group", "reset-offsets", "copier", "-t", "in", "--to", "end")
+        site.file.write_text("[[node]]\n" + TOPICS + COPY)
+        check_equal(site.plan(), ["create copier!"], "the plan")
+
+
+@cases.case
 def actors_on_a_worker_are_paused_resumed_and_restarted():
     files = pathlib.Path(process.workdir("files"))
     text = (f"[[node]]\n[[node]]\nname = 'w2'\nroles = 'worker'\nfile_directories = '{files}'\n" + TOPICS + COPY

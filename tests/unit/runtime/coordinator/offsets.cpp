@@ -145,6 +145,17 @@ CAF_TEST(offsets of a topic that a live group has dropped expire) {
   CAF_CHECK_EQUAL(s.committed("t"), 5);
 }
 
+CAF_TEST(the offsets of a placed actor do not expire) {
+  group_story s{short_retention};
+  s.cluster().has_actor = true;
+  s.commit("", -1, 6, "t");
+  s.pass(60'000);
+  CAF_CHECK_EQUAL(s.committed("t"), 6);
+  s.cluster().has_actor = false;
+  s.pass(5'000);
+  CAF_CHECK_EQUAL(s.committed("t"), -1);
+}
+
 CAF_TEST(a live group outlasts its last offset) {
   group_story s{short_retention};
   s.commit(s.stable(1).front(), 1, 6, "dropped");

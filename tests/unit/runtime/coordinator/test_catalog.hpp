@@ -40,8 +40,10 @@ public:
     return names;
   }
   group_configs configs_of(const std::string&) const override { return configs; }
+  bool is_actor(const std::string&) const override { return has_actor; }
 
   group_configs configs;
+  bool has_actor = false;
 
 private:
   std::map<std::string, std::int32_t> sizes_{{"t", 4}};

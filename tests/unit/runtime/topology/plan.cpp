@@ -91,6 +91,28 @@ CAF_TEST(an actor needs its topics and a node with its type) {
   CAF_CHECK_EQUAL(summary(), "?actor a nodes+u");
 }
 
+CAF_TEST(an actor that no node can host is a difference) {
+  desired.actors["a"] = actual.actors["a"] = {"a", "count", {"t"}};
+  CAF_CHECK_EQUAL(summary(), "Sa[no running node can host it; start one with the type count]");
+  actual.workers[2].types.insert("count");
+  CAF_CHECK_EQUAL(summary(), "");
+}
+
+CAF_TEST(inputs with different partition counts are pointed out) {
+  desired.topics["u"] = {2};
+  desired.actors["a"] = {"a", "copy", {"t", "u"}};
+  CAF_CHECK(summary().find("equal keys reach different instances") != std::string::npos);
+  desired.topics["u"] = {3};
+  CAF_CHECK_EQUAL(summary(), "+u[partitions: 3]+a[inputs: t,u][type: copy]");
+}
+
+CAF_TEST(an actor cannot use its own changelog) {
+  for (const auto* key : {"inputs", "outputs", "dead.letter.topic"}) {
+    CAF_CHECK(metadata::parse_actor("a", {{"type", "copy"}, {key, "b-changelog"}}).has_value());
+    CAF_CHECK(!metadata::parse_actor("a", {{"type", "copy"}, {key, "a-changelog"}}).has_value());
+  }
+}
+
 CAF_TEST(a declared actor keeps its pause and its topics) {
   actual.actors["a"] = desired.actors["a"] = {"a", "copy", {"used"}};
   actual.actors["a"].paused = true;
