@@ -3,11 +3,10 @@
 
 #include "actors/admin/http_session.hpp"
 #include "actors/admin/pages.hpp"
+#include "actors/interface/io_actor.hpp"
 #include "runtime/net/tls_channel.hpp"
 
 #include <memory>
-
-#include <caf/io/broker.hpp>
 
 namespace troupe::admin {
 
@@ -34,7 +33,7 @@ struct admin_connection_state {
   int handshake_ticks = 0;
 };
 
-using admin_connection_actor = caf::stateful_actor<admin_connection_state, caf::io::broker>;
+using admin_connection_actor = caf::stateful_actor<admin_connection_state, io_actor>;
 
 /// The behaviour of a connection that was just accepted. Ends with the listener.
 caf::behavior admin_connection(admin_connection_actor* self, caf::io::connection_handle handle,

@@ -36,7 +36,7 @@ struct admin_listener_state {
   bool is_full = false; ///< a refusal has been logged since the listener was last uncrowded
 };
 
-using admin_listener_actor = caf::stateful_actor<admin_listener_state, caf::io::broker>;
+using admin_listener_actor = caf::stateful_actor<admin_listener_state, io_actor>;
 
 /// Handles open_admin_listener (answers uint16_t), view_update, environment_update. If whoever makes its pages ends, so
 /// does it.

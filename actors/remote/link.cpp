@@ -13,8 +13,6 @@ namespace {
 constexpr auto link_tick_interval = std::chrono::milliseconds{100};
 /// A node that was paused is quiet, and its connections stay: who waits so long for it asks who leads now.
 constexpr std::int64_t link_slow_ms = 500;
-/// Longer than it takes for everybody to hear that the connection is lost.
-constexpr auto link_refusing_time = std::chrono::seconds{3};
 // Reads begin small and grow while they come back full.
 constexpr std::size_t link_read_min_bytes = 4 * limits::kib;
 constexpr std::size_t link_read_max_bytes = 256 * limits::kib;
@@ -40,10 +38,7 @@ void lose_connection(link_actor* self, const std::string& why, errc code = errc:
   state.unsent_calls.clear();
   self->send(state.settings.owner,
              link_trouble{caf::actor_cast<link_handle>(self), state.settings.server.to_string() + ": " + why, code});
-  if (state.announced && !state.exiting)
-    self->delayed_send(self, link_refusing_time, link_over{});
-  else
-    self->quit(); // nobody but the owner knows it
+  self->quit();
 }
 
 void log_in_when_due(link_actor* self) {
@@ -107,7 +102,7 @@ void pump_link(link_actor* self) {
 // A request with acks=0 is never retried, so it gets some time to leave.
 void close_link(link_actor* self) {
   auto& state = self->state;
-  if (!state.core || !state.announced || !state.has_one_way_calls)
+  if (!state.announced || !state.has_one_way_calls)
     lose_connection(self, "the connection is no longer needed");
   else if (!state.close_by_ns)
     state.close_by_ns = now_ns(self) + link_linger_ns;
@@ -157,8 +152,6 @@ void set_link_read_size(link_actor* self, std::size_t size) {
 
 void connect_link(link_actor* self, const result<std::vector<socket_address>>& addresses) {
   auto& state = self->state;
-  if (!state.core)
-    return;
   if (!addresses) {
     lose_connection(self, addresses.error().message());
     return;
@@ -190,8 +183,6 @@ void resolve_elsewhere(link_actor* self) {
 void on_link_data(link_actor* self, const caf::io::new_data_msg& message) {
   auto& state = self->state;
   auto size = message.buf.size();
-  if (!state.core)
-    return;
   if (auto taken = receive_responses(self, {message.buf.data(), size}); !taken) {
     lose_connection(self, taken.error().message(), taken.error().code);
     return;
@@ -206,8 +197,6 @@ void on_link_data(link_actor* self, const caf::io::new_data_msg& message) {
 bool is_link_left(link_actor* self) { return self->state.leaving && self->state.core->is_idle(); }
 
 void on_link_tick(link_actor* self) {
-  if (!self->state.core)
-    return;
   if (auto fine = self->state.core->tick(now_ns(self)); !fine) {
     lose_connection(self, fine.error().detail);
     return;
@@ -225,10 +214,7 @@ caf::behavior link(link_actor* self, link_settings settings) {
   auto& state = self->state;
   state.settings = std::move(settings);
   state.core = std::make_unique<pipeline>(state.settings.options, now_ns(self));
-  self->set_exit_handler([self](caf::exit_msg&) {
-    self->state.exiting = true;
-    self->state.core ? close_link(self) : self->quit();
-  });
+  self->set_exit_handler([self](caf::exit_msg&) { close_link(self); });
   self->delayed_send(self, link_tick_interval, link_tick{});
   if (auto addresses = resolve(state.settings.server, false))
     self->send(self, link_resolved{std::move(addresses)});
@@ -236,10 +222,6 @@ caf::behavior link(link_actor* self, link_settings settings) {
     resolve_elsewhere(self);
   return {
       [self](const link_call& m) {
-        if (!self->state.core) {
-          m.call->refuse(errc::not_leader);
-          return;
-        }
         self->state.has_one_way_calls |= !m.call->what().is_answered();
         self->state.core->submit(m.call);
         pump_link(self);
@@ -247,8 +229,7 @@ caf::behavior link(link_actor* self, link_settings settings) {
       [self](link_leave) { self->state.leaving = true; },
       [self](link_close) { close_link(self); },
       [self](link_token& m) {
-        if (self->state.core)
-          self->state.login->start(std::move(m.token), now_ns(self));
+        self->state.login->start(std::move(m.token), now_ns(self));
         pump_link(self);
       },
       [self](const caf::io::new_data_msg& m) { on_link_data(self, m); },
@@ -262,7 +243,6 @@ caf::behavior link(link_actor* self, link_settings settings) {
       },
       [self](const link_resolved& m) { connect_link(self, m.addresses); },
       [self](link_tick) { on_link_tick(self); },
-      [self](link_over) { self->quit(); },
   };
 }
 

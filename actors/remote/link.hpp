@@ -1,8 +1,8 @@
 // One connection to a node: the CAF broker (I/O actor) around a pipeline. When the connection is lost,
-// whatever has not been answered fails. The actor stays for a while to refuse what still comes: CAF keeps the
-// messages of a broker that has ended, and nobody would hear of them.
+// whatever has not been answered fails. The actor then ends, and later calls fail as they are dropped.
 #pragma once
 
+#include "actors/interface/io_actor.hpp"
 #include "actors/remote/link_security.hpp"
 #include "actors/remote/pipeline.hpp"
 #include "actors/remote/server_address.hpp"
@@ -13,7 +13,6 @@
 #include <string>
 
 #include <caf/all.hpp>
-#include <caf/io/broker.hpp>
 
 namespace troupe::remote {
 
@@ -56,9 +55,8 @@ struct link_resolved {
 struct link_token {
   result<std::string> token;
 };
-/// INTERNAL: the link to itself: look for answers that take too long; end, now that nobody knows it any more.
+/// INTERNAL: the link to itself: look for answers that take too long.
 struct link_tick {};
-struct link_over {};
 
 struct link_settings {
   server_address server;
@@ -87,7 +85,6 @@ struct link_state {
   bool has_sent = false;
   bool has_answers = false; ///< beyond ApiVersions
   bool has_one_way_calls = false;
-  bool exiting = false;
   std::optional<std::int64_t> close_by_ns; ///< set: closes once all is sent
   std::uint64_t buffered_bytes = 0;        ///< in all
   std::uint64_t sent_bytes = 0;
@@ -95,7 +92,7 @@ struct link_state {
   std::deque<std::pair<std::uint64_t, call_ptr>> unsent_calls;
 };
 
-using link_actor = caf::stateful_actor<link_state, caf::io::broker>;
+using link_actor = caf::stateful_actor<link_state, io_actor>;
 
 /// Handles link_call, link_close, link_leave.
 caf::behavior link(link_actor* self, link_settings settings);
@@ -114,5 +111,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_close)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_leave)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_slow)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_tick)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_over)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_token)
