@@ -4,6 +4,7 @@
     PYTHONPATH=tests/support check.py EXAMPLE FOLDER_OF_PROGRAMS PROGRAM_TROUPE
 """
 
+import contextlib
 import json
 import os
 import pathlib
@@ -127,6 +128,17 @@ def embedded_node(folder):
         must(lines[-1] == ("started 1 time" if starts == 1 else f"started {starts} times"), "they are counted")
 
 
+def wait_until_open(program, file):
+    deadline = time.monotonic() + 60
+    while True:
+        for descriptor in pathlib.Path(f"/proc/{program.pid}/fd").iterdir():
+            with contextlib.suppress(OSError):  # closed since it was listed
+                if descriptor.samefile(file):
+                    return
+        must(program.poll() is None and time.monotonic() < deadline, f"{file} is opened")
+        time.sleep(0.01)
+
+
 def log_aggregation(folder):
     rotations, lines = 5, 2_000
     files = [folder / "one.log", folder / "two.log"]
@@ -145,8 +157,8 @@ def log_aggregation(folder):
                     out.write("which ends here\n")
         if rotation + 1 < rotations:
             # As logrotate does it; a follower that looks less often than files are rotated would miss one.
-            time.sleep(0.3)
             for file in files:
+                wait_until_open(follower, file)
                 os.rename(file, f"{file}.{rotation}")
                 file.touch()
     try:

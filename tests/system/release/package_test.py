@@ -6,6 +6,7 @@ import pathlib
 import shutil
 import sys
 
+import node
 import process
 import released
 import surface
@@ -37,8 +38,10 @@ def examples_build():
 
 @cases.case
 def examples_run():
-    for example in ("hello", "embedded_node", "log_aggregation", "realtime_analytics", "test_your_actor"):
-        run(sys.executable, WORK / "examples/check.py", example, WORK / "build", PREFIX / "bin/troupe")
+    checkers = dict.fromkeys(("hello", "embedded_node", "realtime_analytics", "test_your_actor"), WORK)
+    checkers["log_aggregation"] = node.ROOT  # the release's checker may rotate a file before the program has opened it
+    for example, tree in checkers.items():
+        run(sys.executable, tree / "examples/check.py", example, WORK / "build", PREFIX / "bin/troupe")
 
 
 if __name__ == "__main__":
