@@ -1,6 +1,8 @@
 #define CAF_SUITE flood
 #include "caf/test/unit_test.hpp"
 
+#include "tests/support/sanitizers.hpp"
+
 #include <troupe/embedded_node.hpp>
 #include <troupe/producer.hpp>
 
@@ -124,7 +126,7 @@ struct fixture {
                              << (all->highest_memory - before) / 1'000'000 << " MB more");
     CAF_CHECK_EQUAL(all->other, 0u);
     CAF_CHECK_EQUAL(all->sum(), sends);
-    CAF_CHECK(all->highest_memory - before < 400'000'000); // all that was sent would be 1,500
+    CAF_CHECK(!test::memory_tells || all->highest_memory - before < 400'000'000); // all that was sent would be 1,500
   }
 
   std::string path;

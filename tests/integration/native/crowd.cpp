@@ -1,6 +1,8 @@
 #define CAF_SUITE crowd
 #include "caf/test/unit_test.hpp"
 
+#include "tests/support/sanitizers.hpp"
+
 #include <troupe/consumer.hpp>
 #include <troupe/embedded_node.hpp>
 #include <troupe/producer.hpp>
@@ -180,7 +182,7 @@ CAF_TEST(a thousand producers and a thousand consumers on a node get on alike in
   check_fair("producers", written, written_before);
   check_fair("consumers", read, read_before);
   CAF_MESSAGE((highest - before) / limits::mib << " MiB more than before");
-  CAF_CHECK(highest - before < crowd * (producer_memory + 2 * consumer_memory) + node_memory);
+  CAF_CHECK(!test::memory_tells || highest - before < crowd * (producer_memory + 2 * consumer_memory) + node_memory);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

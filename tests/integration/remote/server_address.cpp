@@ -9,7 +9,8 @@ using remote::server_address;
 CAF_TEST(addresses are read and written) {
   for (auto* text : {"127.0.0.1:9092", "localhost:1", "[::1]:65535", "a.b-c.example:9092"})
     CAF_CHECK_EQUAL(server_address::parse(text).value().to_string(), text);
-  CAF_CHECK_EQUAL(server_address::parse("[::1]:9").value().host, "::1");
+  auto bracketed = server_address::parse("[::1]:9");
+  CAF_CHECK_EQUAL(bracketed.value().host, "::1");
 }
 
 CAF_TEST(what is no address is refused) {

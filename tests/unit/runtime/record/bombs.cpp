@@ -1,6 +1,8 @@
 #define CAF_SUITE bombs
 #include "caf/test/unit_test.hpp"
 
+#include "tests/support/sanitizers.hpp"
+
 #include "runtime/record/inspect.hpp"
 #include "runtime/record/validator.hpp"
 #include "tests/unit/runtime/record/support.hpp"
@@ -17,12 +19,7 @@ namespace {
 
 constexpr std::size_t bomb_bytes = 256 * limits::mib;
 
-/// A sanitizer's allocator keeps what was freed: then only the refusal is checked.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr bool memory_tells = false;
-#else
-constexpr bool memory_tells = true;
-#endif
+using troupe::test::memory_tells;
 
 /// The most memory that the process ever had, since the last reset.
 std::size_t peak_bytes() {
