@@ -22,10 +22,8 @@ void end(admin_connection_actor* self) {
   self->quit();
 }
 
-// A graceful close waits for a peer that may never read; this one does not.
 void close_hard(admin_connection_actor* self) {
-  ::shutdown(socket_of(self->state), SHUT_RDWR);
-  self->close(self->state.handle);
+  self->close_hard(self->state.handle);
   end(self);
 }
 

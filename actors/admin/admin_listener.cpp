@@ -6,7 +6,6 @@
 #include <chrono>
 
 #include <spdlog/spdlog.h>
-#include <sys/socket.h>
 
 namespace troupe::admin {
 
@@ -39,8 +38,7 @@ void accept(admin_listener_actor* self, caf::io::connection_handle handle) {
   if (state.connections.size() >= state.settings.connections_max) {
     if (!std::exchange(state.is_full, true))
       spdlog::warn("admin_listener: refusing connections: {} are open", state.connections.size());
-    ::shutdown(static_cast<int>(handle.id()), SHUT_RDWR);
-    self->close(handle);
+    self->close_hard(handle);
     return;
   }
   state.environment.tls = state.tls;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <caf/io/broker.hpp>
+#include <sys/socket.h>
 
 namespace troupe {
 
@@ -10,6 +11,15 @@ namespace troupe {
 class io_actor : public caf::io::broker {
 public:
   using broker::broker;
+
+  /// Closes without waiting for a peer that may never read. The event loop frees the socket when it sees the shutdown:
+  /// CAF's close() would leak one that began to read in the same turn of the loop.
+  void close_hard(caf::io::connection_handle handle) {
+    if (auto scribe = take(handle)) {
+      ::shutdown(static_cast<int>(handle.id()), SHUT_RDWR);
+      scribe->set_parent(nullptr);
+    }
+  }
 
   bool cleanup(caf::error&& reason, caf::execution_unit* host) override {
     close_all();

@@ -25,15 +25,12 @@ std::int64_t now_ns(link_actor* self) {
   return std::chrono::duration_cast<std::chrono::nanoseconds>(self->clock().now().time_since_epoch()).count();
 }
 
-// A graceful close waits for a peer that may never read; this one does not.
 void lose_connection(link_actor* self, const std::string& why, errc code = errc::io_error) {
   auto& state = self->state;
   if (!state.core)
     return;
-  if (std::exchange(state.connected, false)) {
-    ::shutdown(static_cast<int>(state.handle.id()), SHUT_RDWR);
-    self->close(state.handle);
-  }
+  if (std::exchange(state.connected, false))
+    self->close_hard(state.handle);
   state.core.reset(); // fails what is under way
   state.unsent_calls.clear();
   self->send(state.settings.owner,

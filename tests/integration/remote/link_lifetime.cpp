@@ -5,6 +5,8 @@
 
 #include "actors/remote/link.hpp"
 
+#include <filesystem>
+
 #include <caf/io/middleman.hpp>
 
 using namespace troupe;
@@ -16,20 +18,48 @@ struct networked_config : caf::actor_system_config {
   networked_config() { load<caf::io::middleman>(); }
 };
 
+struct fixture {
+  caf::actor open_link() {
+    remote::link_settings settings;
+    settings.server = server;
+    settings.owner = caf::actor_cast<caf::actor>(self);
+    return caf::actor_cast<caf::actor>(remote::open_link(system, settings));
+  }
+
+  net::address server{"127.0.0.1", test::free_port()};
+  networked_config config;
+  caf::actor_system system{config};
+  caf::scoped_actor self{system};
+};
+
+std::ptrdiff_t open_descriptors() { return std::distance(std::filesystem::directory_iterator{"/proc/self/fd"}, {}); }
+
 } // namespace
 
 // A message that stayed in the mailbox, such as the link's own timer, would keep the link in memory.
 CAF_TEST(a link that has ended rejects messages) {
-  networked_config config;
-  caf::actor_system system{config};
-  caf::scoped_actor self{system};
-  remote::link_settings settings;
-  settings.server = {"127.0.0.1", test::free_port()};
-  settings.owner = caf::actor_cast<caf::actor>(self);
-  auto link = caf::actor_cast<caf::actor>(remote::open_link(system, settings));
-  self->wait_for(link);
+  fixture f;
+  auto link = f.open_link();
+  f.self->wait_for(link);
 
-  self->request(link, 5s, remote::link_tick{})
+  f.self->request(link, 5s, remote::link_tick{})
       .receive([] { CAF_FAIL("the link has responded"); },
                [](const caf::error& error) { CAF_CHECK_EQUAL(error, caf::sec::request_receiver_down); });
+}
+
+CAF_TEST(a link that ends as soon as it connects closes its socket) {
+  auto before = open_descriptors();
+  {
+    fixture f;
+    test::relay listener{f.server.port, test::free_port()};
+    // Sent from the event loop, so that the link handles both in one turn.
+    f.system.middleman().backend().post([&f] {
+      auto link = f.open_link();
+      caf::anon_send(link, remote::link_resolved{remote::resolve(f.server, false)});
+      caf::anon_send(link, remote::link_close{});
+    });
+    f.self->receive([](const remote::link_trouble& trouble) { CAF_CHECK(trouble.why.ends_with("no longer needed")); },
+                    caf::after(20s) >> [] { CAF_FAIL("the link has not ended"); });
+  }
+  CAF_CHECK_EQUAL(open_descriptors(), before);
 }
