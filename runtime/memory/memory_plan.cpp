@@ -19,7 +19,7 @@ memory_plan choose_budget(const memory_settings& settings, const process_limits&
   if (process.cgroup_bytes)
     return {*process.cgroup_bytes / 4 * 3, "the cgroup's limit"};
   auto of_machine = std::max(process.machine_bytes / 4, 256 * mib);
-  constexpr auto largest = INT64_MAX / 8;
+  constexpr auto largest = INT64_MAX / 10; // two of them, times five, still fit
   auto of_options = (std::min(settings.cache_bytes, largest) + std::min(settings.cleaner_bytes, largest)) * 5 / 2;
   if (of_options > of_machine)
     return {of_options, "cache_bytes and log_cleaner_dedupe_buffer_size"};
