@@ -124,7 +124,7 @@ compare: build ## benchmark against Apache Kafka; rewrites docs/performance.md
 	@$(call programs,bench)
 	@tests/bench/run.sh
 
-sanitize: ## run every test with the address and undefined-behaviour sanitizers
+sanitize: ## run the tests, except long simulations, with the address and undefined-behaviour sanitizers
 	@$(install) test
 	@mkdir -p build && $(call configure,asan)
 	@cmake --build --preset asan -j $(JOBS)

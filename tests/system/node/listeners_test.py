@@ -15,7 +15,7 @@ import cluster
 import node
 import process
 import wire
-from report import Cases, check, check_equal, main
+from report import Cases, Skip, check, check_equal, main
 
 cases = Cases("listeners")
 FIND_COORDINATOR, JOIN_GROUP = 10, 11
@@ -142,6 +142,8 @@ def a_limit_without_room_for_clients_is_refused():
 def accepting_pauses_while_no_descriptor_is_free():
     one, port = single()
     with one:
+        if "libubsan" in pathlib.Path(f"/proc/{one.pid}/maps").read_text():
+            raise Skip("the undefined-behaviour sanitizer aborts when it cannot open a pipe")
         before = resource.prlimit(one.pid, resource.RLIMIT_NOFILE)
         resource.prlimit(one.pid, resource.RLIMIT_NOFILE, (3, before[1]))
         with one.connect() as waiting:

@@ -165,8 +165,8 @@ CAF_TEST(while a coordinator loads members hear what they understand) {
   send(request, 8);
   asked_for<coordinator::fetch_offsets>("g");
   answer(errc::coordinator_not_available); // clients look for it anew, and some never ask again
-  CAF_CHECK_EQUAL(take<offset_fetch_response>().groups.at(0).error_code,
-                  number(error_code::coordinator_load_in_progress));
+  auto fetched = take<offset_fetch_response>();
+  CAF_CHECK_EQUAL(fetched.groups.at(0).error_code, number(error_code::coordinator_load_in_progress));
 }
 
 CAF_TEST(members leave alone or together) {

@@ -41,7 +41,7 @@ CAF_TEST(members survive a reload and then time out) {
     group.replay(decode_share_record({key.data(), key.size()}, std::string_view{value->data(), value->size()}).value());
   }
   group.begin(context());
-  CAF_CHECK_EQUAL(beat("a", joined).value().epoch, joined);
+  CAF_CHECK(beat("a", joined).value().epoch == joined);
   CAF_CHECK_EQUAL(group.due_ms(), now.ms + settings.share_session_timeout_ms);
   now.ms = group.due_ms();
   group.tick(context());

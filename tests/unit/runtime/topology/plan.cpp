@@ -140,7 +140,7 @@ CAF_TEST(an actor with state keeps its number of instances) {
 
 CAF_TEST(only new replicas count as bytes to move) {
   desired.topics["t"].replication_factor = 3;
-  CAF_CHECK_EQUAL(make_plan(desired, actual, plan_scope::everything).changes.at(0).what.bytes_to_move, 300);
+  CAF_CHECK(make_plan(desired, actual, plan_scope::everything).changes.at(0).what.bytes_to_move == 300);
   move_replicas();
   actual.topics["t"].partitions[1].is_moving = true;
   CAF_CHECK_EQUAL(summary(), ">[partitions: 1, 1 already in progress]");

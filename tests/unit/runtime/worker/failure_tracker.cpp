@@ -29,7 +29,7 @@ CAF_TEST(a dead letter is remembered until it is committed) {
   CAF_CHECK(tracker.dead_letters(orders).empty());
   tracker.failed({"second\n", orders, 7}, 0);
   tracker.committed({{orders, {offset{7}}}});
-  CAF_CHECK_EQUAL(tracker.dead_letters(orders).at(7).error, "second\\n");
+  CAF_CHECK(tracker.dead_letters(orders).at(7).error == "second\\n");
   tracker.committed({{orders, {offset{8}}}});
   CAF_CHECK(tracker.dead_letters(orders).empty());
 }
