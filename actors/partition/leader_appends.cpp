@@ -119,6 +119,8 @@ leader_appends::outcome leader_appends::append_valid(append_request& request, ap
   if (auto why = reason_to_wait(facts, original); why != errc::none) {
     reply.code = why;
     reply.message = "a batch that the producer sent before this one is missing";
+    if (original) // an unknown producer may start at any sequence, so its next batch could overtake this one
+      refused_.refused(batch_of(facts), why, context_.now_ms());
     refuse(request, std::move(reply));
     return {};
   }

@@ -297,7 +297,10 @@ CAF_TEST(nobody begins behind what an earlier leader may still send back) {
   CAF_CHECK_EQUAL(send(8, 0), name(errc::none));
   CAF_CHECK_EQUAL(send(9, 5), name(errc::not_enough_replicas));
   w.pass(10s);
-  CAF_CHECK_EQUAL(send(9, 5), name(errc::none)); // it was forgotten, as it seems
+  CAF_CHECK_EQUAL(send(9, 6), name(errc::not_enough_replicas)); // it must not overtake the rejected batch
+  CAF_CHECK_EQUAL(send(9, 5), name(errc::none));                // it was forgotten, as it seems
+  CAF_CHECK_EQUAL(send(9, 6), name(errc::none));
+  CAF_CHECK_EQUAL(send(10, 6), name(errc::none)); // no batch of this producer was rejected
 }
 
 CAF_TEST(what was cut off stays away though it was in segments) {
