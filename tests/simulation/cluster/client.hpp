@@ -6,6 +6,7 @@
 #include "tests/simulation/checker.hpp"
 #include "tests/simulation/cluster/checker.hpp"
 #include "tests/simulation/cluster/member.hpp"
+#include "tests/simulation/cluster/synced_logs.hpp"
 #include "tests/simulation/cluster/told.hpp"
 #include "tests/simulation/wire_client.hpp"
 
@@ -33,6 +34,7 @@ struct world_parts {
   told_by_epoch& told;
   simulation::judge& checks;
   judge& cluster_checks;
+  synced_logs& disks;
   history& report;
   const plan& drawn;
 };

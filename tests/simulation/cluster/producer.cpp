@@ -271,16 +271,25 @@ void producer::acknowledged(lane& from, const produce_response::partition_produc
     world_.told.note_acknowledged(from.where, from.epoch, {end, 0, 0});
 }
 
+// As in Kafka, a replica that restarts at the leader's log start offset loses the producer state below it. It cannot
+// recognize a retry of a batch that was committed and then deleted.
+bool producer::is_deleted_duplicate(const lane& from, const batch& what) {
+  auto leader = world_.nodes[static_cast<std::size_t>(from.node)]->id();
+  return idempotent_ && !world_.drawn.standalone && what.sent > 1
+         && world_.disks.starts_after(leader, from.where, producer_id{id_}, what.sequence);
+}
+
 void producer::refused(lane& from, std::int16_t code) {
   note(from.where.to_string() + " refused: " + error_name(code));
   auto first = std::find_if(from.batches.begin(), from.batches.end(), [](auto& one) { return one.under_way; });
   auto is_head = first == from.batches.begin();
   auto what = static_cast<error_code>(code);
-  if (world_.known.is_live(from.where.topic) && !wire::is_retriable(what)
+  auto is_deleted = what == error_code::out_of_order_sequence_number && is_head && is_deleted_duplicate(from, *first);
+  if (world_.known.is_live(from.where.topic) && !wire::is_retriable(what) && !is_deleted
       && !(what == error_code::out_of_order_sequence_number && idempotent_ && !is_head))
     wrong("sequence: a batch for " + from.where.to_string() + " is refused: " + error_name(code));
   routes_are_stale();
-  if (!retries_) {
+  if (!retries_ || is_deleted) {
     from.batches.erase(first);
     --from.under_way;
     return;

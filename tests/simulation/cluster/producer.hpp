@@ -59,6 +59,7 @@ private:
   bytes build(const lane& from, batch& what);
   void take(lane& from, const wire::produce_response::partition_produce_response& said);
   void acknowledged(lane& from, const wire::produce_response::partition_produce_response& said);
+  bool is_deleted_duplicate(const lane& from, const batch& what);
   void refused(lane& from, std::int16_t code);
 
   int number_;

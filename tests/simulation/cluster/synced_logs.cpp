@@ -44,6 +44,11 @@ void synced_logs::take(node_id node, log& into, const topic_partition& partition
     auto mark = mark_of(*view);
     into.emplace(mark.base, mark);
     note_copy(node, partition, mark);
+    if (view->producer_id() != no_producer_id) {
+      auto& newest = sequenced_[{partition, view->producer_id(), view->base_sequence()}];
+      if (mark.epoch >= newest.epoch)
+        newest = mark;
+    }
   }
 }
 
@@ -123,6 +128,14 @@ bool synced_logs::holds(node_id node, const place& where, std::int64_t offset) {
     return true;
   refresh(node);
   return has();
+}
+
+bool synced_logs::starts_after(node_id node, const place& where, producer_id producer, std::int32_t sequence) {
+  auto name = name_of(where);
+  if (!name)
+    return false;
+  auto written = sequenced_.find({*name, producer, sequence});
+  return written != sequenced_.end() && written->second.end <= read_disk(node).log_starts[*name];
 }
 
 std::size_t synced_logs::copies_known(const topic_partition& partition, std::int64_t base) const {

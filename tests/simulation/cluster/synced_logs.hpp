@@ -11,6 +11,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 namespace troupe::simulation::cluster {
@@ -38,6 +39,9 @@ public:
   void look_at(node_id node) override { refresh(node); }
   void for_each(node_id node, const place& where, std::int64_t from,
                 const std::function<bool(const synced_batch&)>& f) override;
+
+  /// Whether this batch of an idempotent producer was written, and the node's log starts after it.
+  bool starts_after(node_id node, const place& where, producer_id producer, std::int32_t sequence);
 
   /// Compares what is known of a node's logs with its disk, and goes on with what is there. What is gone; empty if
   /// nothing is.
@@ -67,6 +71,8 @@ private:
   const std::vector<std::unique_ptr<member>>& nodes_;
   std::map<node_id, node_logs> nodes_logs_;
   std::map<topic_partition, std::map<std::int64_t, std::vector<copy>>> copies_;
+  /// By partition, producer and base sequence: the copy of the newest leader epoch.
+  std::map<std::tuple<topic_partition, producer_id, std::int32_t>, synced_batch> sequenced_;
   std::map<std::string, topic_id> ids_;
   std::map<topic_id, std::string> names_;
   bool rots_ = false;

@@ -114,7 +114,7 @@ world::~world() {
   }
 }
 
-world_parts world::parts() { return {nodes_, clock_, known_, told_, checks_, cluster_checks_, report_, plan_}; }
+world_parts world::parts() { return {nodes_, clock_, known_, told_, checks_, cluster_checks_, disks_, report_, plan_}; }
 
 void world::make_clients() {
   clients_.push_back(std::make_unique<admin>(parts(), random_.next()));
