@@ -1,5 +1,6 @@
 #include "actors/coordinator/shard_driver.hpp"
 
+#include "actors/supervision/monitor.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
@@ -57,8 +58,7 @@ std::optional<std::string_view> value_of(const coordinator::encoded_record& one)
 
 void shard_driver::start(shard_context context) {
   context_ = std::move(context);
-  if (context_.host)
-    actor_->monitor(context_.host);
+  supervision::monitor_address(actor_, context_.host);
   actor_->set_down_handler([this](const caf::down_msg& down) {
     if (down.source == context_.host)
       actor_->quit();

@@ -2,6 +2,7 @@
 
 #include "actors/partition/late_answer.hpp"
 #include "actors/scheduler/migrating_actor.hpp"
+#include "actors/supervision/monitor.hpp"
 
 #include <utility>
 
@@ -355,8 +356,7 @@ void partition_state::account_for_memory() {
 partition_internal::behavior_type partition(partition_internal::stateful_pointer<partition_state> self,
                                             partition_environment environment, std::shared_ptr<partition_start> from) {
   auto* state = &self->state;
-  if (from->manager)
-    self->monitor(from->manager);
+  supervision::monitor_address(self, from->manager);
   self->set_down_handler([state](caf::down_msg& down) { state->on_down(down); });
   state->start(std::move(environment), std::move(*from));
   self->set_exit_handler([state](caf::exit_msg& message) { state->stop(message.reason); });

@@ -1,5 +1,7 @@
 #include "actors/storage/log_cleaner.hpp"
 
+#include "actors/supervision/monitor.hpp"
+
 #include <algorithm>
 #include <future>
 
@@ -115,7 +117,7 @@ log_cleaner_actor::behavior_type limited_log_cleaner(log_cleaner_actor::stateful
                                                      std::shared_ptr<cleaner_limits> limits,
                                                      storage_metrics_ptr metrics) {
   auto* state = &self->state;
-  self->monitor(owner);
+  supervision::monitor_address(self, owner);
   self->set_down_handler([self](const caf::down_msg& down) { self->quit(down.reason); });
   state->start(*files, std::move(options), std::move(metrics), std::move(limits));
   return {

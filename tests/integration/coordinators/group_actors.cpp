@@ -49,12 +49,12 @@ struct shard_rig : clock_port {
   timestamp_ms wall() const override { return timestamp_ms{0}; }
   std::int64_t monotonic_ns() const override { return scheduler.clock().now().time_since_epoch() / 1ns; }
 
-  void restart_shard() {
+  void restart_shard(const caf::actor_addr& host = {}) {
     caf::anon_send(shard, shard_lost{});
     const std::vector<metadata::record> topics{metadata::topic_record{"t", topic_id{{1}}}};
     auto image = metadata::apply(metadata::metadata_image::empty(), topics, metadata::metadata_version{1})->image;
-    group_coordinator_settings settings{{}, 0, partition, {}, image,
-                                        {}, 1, this,      {}, std::make_shared<coordinator_metrics>()};
+    group_coordinator_settings settings{host, 0, partition, {}, image,
+                                        {},   1, this,      {}, std::make_shared<coordinator_metrics>()};
     routes = settings.routes;
     shard = system.spawn(group_coordinator, std::move(settings));
     run();
@@ -181,6 +181,15 @@ CAF_TEST(a heartbeat runs only its group and the client) {
   for (auto& jobs = rig.scheduler.jobs; !jobs.empty(); rig.scheduler.run_once())
     CAF_CHECK(dynamic_cast<caf::abstract_actor*>(jobs.front())->id() != rig.shard.id());
   CAF_CHECK(rig.replies.at(request).code == errc::none);
+}
+
+CAF_TEST(a shard stops if its host was destroyed before it started) {
+  shard_rig rig;
+  auto host = rig.system.spawn([] {}).address();
+  rig.run();
+  CAF_REQUIRE(!caf::actor_cast<caf::actor>(host));
+  rig.restart_shard(host);
+  CAF_CHECK(rig.shard->getf(caf::abstract_actor::is_terminated_flag));
 }
 
 CAF_TEST(only a group with members has an actor) {

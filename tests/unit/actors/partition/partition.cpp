@@ -241,4 +241,16 @@ CAF_TEST(a log that was being cut when its process ended begins anew before it p
   CAF_CHECK_EQUAL(box.appended[0].base_offset.value(), 20);
 }
 
+CAF_TEST(a partition stops if its manager was destroyed before it started) {
+  auto from = std::make_shared<partition_start>();
+  from->role = role(3);
+  from->options = options;
+  from->manager = sys.spawn([] {}).address();
+  run();
+  CAF_REQUIRE(!caf::actor_cast<caf::actor>(from->manager));
+  one = sys.spawn(partition, environment, from);
+  run();
+  CAF_CHECK(one->getf(caf::abstract_actor::is_terminated_flag));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -2,6 +2,7 @@
 #include "caf/test/dsl.hpp"
 
 #include "actors/partition/partition_manager.hpp"
+#include "runtime/simulated/simulated_file_system.hpp"
 #include "tests/unit/actors/partition/partition_workshop.hpp"
 
 using namespace troupe;
@@ -111,6 +112,17 @@ CAF_TEST(a log cleaner is there when it is needed and another one when it died) 
     run();
     CAF_CHECK_EQUAL(cleaners, wanted);
   }
+}
+
+CAF_TEST(a log cleaner stops if its owner was destroyed before it started) {
+  auto owner = sys.spawn([] {}).address();
+  run();
+  CAF_REQUIRE(!caf::actor_cast<caf::actor>(owner));
+  test::simulated_file_system files;
+  auto cleaner = sys.spawn(log_cleaner, owner, static_cast<storage::file_system*>(&files),
+                           storage::compaction_options{}, storage_metrics_ptr{});
+  run();
+  CAF_CHECK(cleaner->getf(caf::abstract_actor::is_terminated_flag));
 }
 
 CAF_TEST(nobody leads on in an epoch of which other replicas may have more) {
