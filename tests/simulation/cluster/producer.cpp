@@ -276,7 +276,7 @@ void producer::acknowledged(lane& from, const produce_response::partition_produc
 bool producer::is_deleted_duplicate(const lane& from, const batch& what) {
   auto leader = world_.nodes[static_cast<std::size_t>(from.node)]->id();
   return idempotent_ && !world_.drawn.standalone && what.sent > 1
-         && world_.disks.starts_after(leader, from.where, producer_id{id_}, what.sequence);
+         && world_.disks.restarted_after(leader, from.where, producer_id{id_}, what.sequence);
 }
 
 void producer::refused(lane& from, std::int16_t code) {

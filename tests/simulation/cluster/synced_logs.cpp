@@ -65,10 +65,14 @@ void synced_logs::wrote(node_id node, std::string_view group) {
       take_flushed(node, entry, storage::decode_segments_end(body));
       continue;
     }
-    take(node, nodes_logs_[node].by_partition[entry.partition], entry.partition, entry.base_offset.value(), body);
-    if (entry.kind == storage::journal_entry_kind::truncation)
-      if (auto where = place_of(entry.partition))
-        told_of_cut_(node, *where, entry.base_offset.value());
+    auto& batches = nodes_logs_[node].by_partition[entry.partition];
+    take(node, batches, entry.partition, entry.base_offset.value(), body);
+    if (entry.kind != storage::journal_entry_kind::truncation)
+      continue;
+    if (!covers(batches, entry.base_offset.value() - 1))
+      restart_offsets_[{node, entry.partition}] = entry.base_offset.value();
+    if (auto where = place_of(entry.partition))
+      told_of_cut_(node, *where, entry.base_offset.value());
   }
 }
 
@@ -130,12 +134,13 @@ bool synced_logs::holds(node_id node, const place& where, std::int64_t offset) {
   return has();
 }
 
-bool synced_logs::starts_after(node_id node, const place& where, producer_id producer, std::int32_t sequence) {
+bool synced_logs::restarted_after(node_id node, const place& where, producer_id producer, std::int32_t sequence) const {
   auto name = name_of(where);
   if (!name)
     return false;
   auto written = sequenced_.find({*name, producer, sequence});
-  return written != sequenced_.end() && written->second.end <= read_disk(node).log_starts[*name];
+  auto restart = restart_offsets_.find({node, *name});
+  return written != sequenced_.end() && restart != restart_offsets_.end() && written->second.end <= restart->second;
 }
 
 std::size_t synced_logs::copies_known(const topic_partition& partition, std::int64_t base) const {

@@ -40,8 +40,8 @@ public:
   void for_each(node_id node, const place& where, std::int64_t from,
                 const std::function<bool(const synced_batch&)>& f) override;
 
-  /// Whether this batch of an idempotent producer was written, and the node's log starts after it.
-  bool starts_after(node_id node, const place& where, producer_id producer, std::int32_t sequence);
+  /// Whether this batch of an idempotent producer was written, and the node truncated fully to an offset after it.
+  bool restarted_after(node_id node, const place& where, producer_id producer, std::int32_t sequence) const;
 
   /// Compares what is known of a node's logs with its disk, and goes on with what is there. What is gone; empty if
   /// nothing is.
@@ -73,6 +73,7 @@ private:
   std::map<topic_partition, std::map<std::int64_t, std::vector<copy>>> copies_;
   /// By partition, producer and base sequence: the copy of the newest leader epoch.
   std::map<std::tuple<topic_partition, producer_id, std::int32_t>, synced_batch> sequenced_;
+  std::map<std::pair<node_id, topic_partition>, std::int64_t> restart_offsets_; ///< of the latest full truncation
   std::map<std::string, topic_id> ids_;
   std::map<topic_id, std::string> names_;
   bool rots_ = false;
