@@ -80,6 +80,13 @@ void partition_reader::begin(start_point from) {
 void partition_reader::locate(std::int64_t timestamp) {
   state_ = state::locating;
   wanted_timestamp_ = timestamp;
+  end_before_search_.reset();
+}
+
+/// A search by time falls back on the end of the log. An end that was looked up after the search would skip the records
+/// that were written in between.
+bool partition_reader::needs_end_before_search() const noexcept {
+  return wanted_timestamp_ >= 0 && !end_before_search_;
 }
 
 void partition_reader::seek(start_point to) {
@@ -102,6 +109,7 @@ void partition_reader::calm() noexcept {
 void partition_reader::topic_changed() noexcept {
   asked_ = question::none;
   leader_epoch_ = last_epoch_ = no_leader_epoch;
+  end_before_search_.reset();
   if (state_ == state::locating || state_ == state::stopped)
     return;
   is_reset_ = true;
@@ -142,7 +150,7 @@ std::int64_t partition_reader::ask_offset(std::uint64_t number, std::int64_t now
   asked_ = question::offset;
   number_ = number;
   asked_at_ms_ = now_ms;
-  return wanted_timestamp_;
+  return needs_end_before_search() ? list_offset::latest : wanted_timestamp_;
 }
 
 partition_reader::fetch_plan partition_reader::ask_records(std::uint64_t number, std::int64_t now_ms) {
@@ -220,9 +228,12 @@ void partition_reader::take(offset_answer answer, std::int64_t now_ms) {
     return;
   }
   if (answer.found == no_offset) {
-    if (wanted_timestamp_ < 0)
+    if (!end_before_search_)
       return back_off(errc::offset_not_available, now_ms);
-    return locate(list_offset::latest); // nothing is as young
+    answer = *end_before_search_;
+  } else if (needs_end_before_search()) {
+    end_before_search_ = std::move(answer);
+    return;
   }
   calm();
   if (std::exchange(is_reset_, false)) {

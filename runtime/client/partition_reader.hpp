@@ -115,6 +115,7 @@ private:
 
   void begin(start_point from);
   void locate(std::int64_t timestamp);
+  bool needs_end_before_search() const noexcept;
   void out_of_range(const error& why);
   void back_off(errc why, std::int64_t now_ms);
   bool may_be_repaired(errc code, std::int64_t now_ms) noexcept;
@@ -135,6 +136,7 @@ private:
   offset position_ = no_offset;                 ///< of the next fetch
   leader_epoch last_epoch_ = no_leader_epoch;   ///< of what lies before it
   leader_epoch leader_epoch_ = no_leader_epoch; ///< the latest that the metadata have shown
+  std::optional<offset_answer> end_before_search_;
   read_place place_;
   offset handed_ = no_offset;
   offset high_watermark_ = no_offset;
