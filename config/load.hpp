@@ -1,8 +1,8 @@
 // Reads a node's configuration: a TOML file, and what the command line changes in it.
 #pragma once
 
-#include "config/mistake.hpp"
 #include "config/node_options.hpp"
+#include "config/text/mistake.hpp"
 
 #include <optional>
 #include <string>

@@ -1,13 +1,13 @@
 #include "config/topology.hpp"
 
-#include "config/environment.hpp"
-#include "config/kafka_network.hpp"
-#include "config/kafka_properties.hpp"
-#include "config/listener.hpp"
-#include "config/overlay.hpp"
-#include "config/text.hpp"
-#include "config/topology_derivation.hpp"
-#include "config/topology_section.hpp"
+#include "config/cluster/topology_derivation.hpp"
+#include "config/cluster/topology_section.hpp"
+#include "config/kafka/kafka_network.hpp"
+#include "config/kafka/kafka_properties.hpp"
+#include "config/node/environment.hpp"
+#include "config/node/listener.hpp"
+#include "config/text/overlay.hpp"
+#include "config/text/text.hpp"
 
 #include <algorithm>
 

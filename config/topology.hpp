@@ -8,11 +8,11 @@
 // What holds for a node: its own [[node]], before the top of the file, before what is derived, before the defaults.
 #pragma once
 
+#include "config/cluster/security_entries.hpp"
 #include "config/cluster_options.hpp"
 #include "config/load.hpp"
-#include "config/option_table.hpp"
-#include "config/security_entries.hpp"
-#include "config/variables.hpp"
+#include "config/options/option_table.hpp"
+#include "config/text/variables.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 
 #include <functional>

@@ -5,7 +5,7 @@
 #include "actors/worker/placed_actor.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/base/option_check.hpp"
-#include "runtime/metadata/share_config.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 
 #include <troupe/remote_cluster.hpp>
 #include <troupe/share_types.hpp>

@@ -4,7 +4,7 @@
 
 #include "actors/controller/raft_messages.hpp"
 #include "runtime/base/clock.hpp"
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
 
 #include <deque>
 #include <map>

@@ -1,6 +1,6 @@
 #include "actors/controller/controller_access.hpp"
 
-#include "runtime/metadata/commands_archive.hpp"
+#include "runtime/metadata/archive/commands_archive.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -3,8 +3,8 @@
 
 #include "actors/interface/session_messages.hpp"
 #include "runtime/metadata/commands.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/image.hpp"
-#include "runtime/metadata/topic_config.hpp"
 
 #include <memory>
 

@@ -1,6 +1,6 @@
 #include "actors/node/broker_settings.hpp"
 
-#include "config/listener_security.hpp"
+#include "config/node/listener_security.hpp"
 
 #include <concepts>
 #include <string>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "config/node_options.hpp"
-#include "runtime/metadata/broker_config.hpp"
+#include "runtime/metadata/configs/broker_config.hpp"
 
 namespace troupe {
 

@@ -2,9 +2,9 @@
 
 #include "actors/node/node_listeners.hpp"
 #include "actors/scheduler/worker_count.hpp"
-#include "config/kafka_names.hpp"
-#include "config/listener_security.hpp"
-#include "runtime/metadata/broker_config.hpp"
+#include "config/kafka/kafka_names.hpp"
+#include "config/node/listener_security.hpp"
+#include "runtime/metadata/configs/broker_config.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -4,7 +4,7 @@
 #include "actors/node/node_front.hpp"
 #include "actors/node/node_startup.hpp"
 #include "actors/node/node_system.hpp"
-#include "config/admin_listener.hpp"
+#include "config/node/admin_listener.hpp"
 #include "runtime/base/random.hpp"
 
 #include <atomic>

@@ -1,7 +1,7 @@
 #include "actors/node/host_lookup.hpp"
 
-#include "config/admin_listener.hpp"
-#include "config/quantity.hpp"
+#include "config/node/admin_listener.hpp"
+#include "config/text/quantity.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/net/socket.hpp"
 

@@ -4,7 +4,7 @@
 #include "actors/node/node_messages.hpp"
 #include "actors/node/node_parts.hpp"
 #include "actors/supervision/supervisor.hpp"
-#include "config/admin_listener.hpp"
+#include "config/node/admin_listener.hpp"
 
 namespace troupe {
 

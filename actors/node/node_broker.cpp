@@ -7,7 +7,7 @@
 #include "actors/storage/disk.hpp"
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader.hpp"
-#include "config/listener_security.hpp"
+#include "config/node/listener_security.hpp"
 
 namespace troupe {
 

@@ -1,7 +1,7 @@
 #include "actors/node/node_front.hpp"
 
 #include "actors/remote/cluster_picture.hpp"
-#include "config/listener_security.hpp"
+#include "config/node/listener_security.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "actors/node/node_listeners.hpp"
 
-#include "config/listener_security.hpp"
+#include "config/node/listener_security.hpp"
 
 namespace troupe {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/kafka/server/kafka_listener.hpp"
-#include "config/admin_listener.hpp"
+#include "config/node/admin_listener.hpp"
 
 namespace troupe {
 

@@ -2,7 +2,7 @@
 
 #include "actors/monitoring/metrics_sampler.hpp"
 #include "actors/supervision/tree.hpp"
-#include "config/admin_listener.hpp"
+#include "config/node/admin_listener.hpp"
 
 #include <filesystem>
 

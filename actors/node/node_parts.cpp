@@ -4,7 +4,7 @@
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/storage/disk_scheduler.hpp"
-#include "config/admin_listener.hpp"
+#include "config/node/admin_listener.hpp"
 #include "runtime/base/random.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "actors/node/node_peers.hpp"
 
 #include "actors/controller/raft_messages.hpp"
-#include "config/listener.hpp"
-#include "config/listener_security.hpp"
+#include "config/node/listener.hpp"
+#include "config/node/listener_security.hpp"
 #include "runtime/metadata/commands.hpp"
 
 namespace troupe {

@@ -4,7 +4,7 @@
 #include "actors/node/host_lookup.hpp"
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_watch.hpp"
-#include "config/host_checks.hpp"
+#include "config/node/host_checks.hpp"
 #include "runtime/net/socket.hpp"
 
 #include <caf/io/middleman.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/node/node_parts.hpp"
-#include "config/admin_listener.hpp"
+#include "config/node/admin_listener.hpp"
 
 namespace troupe {
 

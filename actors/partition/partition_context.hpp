@@ -8,7 +8,7 @@
 #include "actors/storage/cache_budget.hpp"
 #include "actors/storage/disk_messages.hpp"
 #include "runtime/base/clock.hpp"
-#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metrics/partition_table.hpp"
 #include "runtime/storage/log/partition_log.hpp"
 

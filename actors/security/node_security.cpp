@@ -2,8 +2,8 @@
 
 #include "actors/security/audit_log.hpp"
 #include "actors/security/jwks_source.hpp"
-#include "config/security_checks.hpp"
-#include "runtime/metadata/config_option.hpp"
+#include "config/node/security_checks.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/principal_mapper.hpp"

@@ -7,7 +7,7 @@
 #include "actors/share/share_metrics.hpp"
 #include "actors/supervision/supervision_log.hpp"
 #include "runtime/base/clock.hpp"
-#include "runtime/metadata/broker_config.hpp"
+#include "runtime/metadata/configs/broker_config.hpp"
 
 namespace troupe {
 

@@ -6,7 +6,7 @@
 #include "actors/interface/peer_messages.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "runtime/base/error.hpp"
-#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metrics/partition_table.hpp"
 #include "runtime/replication/leader_core.hpp"
 #include "runtime/storage/disk_orders.hpp"

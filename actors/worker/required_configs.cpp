@@ -2,7 +2,7 @@
 
 #include "actors/worker/actor_request.hpp"
 #include "runtime/client/broker_errors.hpp"
-#include "runtime/metadata/share_config.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
 

@@ -1,7 +1,7 @@
 // troupe cert: a certificate authority, and node, server and client certificates.
 #include "cli/cert/key_files.hpp"
 #include "cli/commands.hpp"
-#include "config/text.hpp"
+#include "config/text/text.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/text.hpp"
 

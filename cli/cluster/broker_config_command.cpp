@@ -3,7 +3,7 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/topic/topic_settings.hpp"
-#include "config/kafka_names.hpp"
+#include "config/kafka/kafka_names.hpp"
 
 namespace troupe::command {
 

@@ -3,7 +3,7 @@
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
-#include "config/quantity.hpp"
+#include "config/text/quantity.hpp"
 
 #include <algorithm>
 

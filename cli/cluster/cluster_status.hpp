@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/common/session.hpp"
-#include "config/listener.hpp"
+#include "config/node/listener.hpp"
 
 #include <cstdint>
 #include <optional>

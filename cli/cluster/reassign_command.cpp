@@ -3,7 +3,7 @@
 #include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
-#include "runtime/metadata/spreading.hpp"
+#include "runtime/metadata/controller/spreading.hpp"
 
 #include <algorithm>
 #include <ostream>

@@ -1,6 +1,6 @@
 #include "cli/common/arguments.hpp"
 
-#include "config/quantity.hpp"
+#include "config/text/quantity.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -1,6 +1,6 @@
 #include "cli/common/offsets.hpp"
 
-#include "config/quantity.hpp"
+#include "config/text/quantity.hpp"
 
 #include <algorithm>
 #include <chrono>

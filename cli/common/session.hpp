@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/common/moment.hpp"
-#include "config/listener.hpp"
+#include "config/node/listener.hpp"
 #include "runtime/security/client_security.hpp"
 
 #include <troupe/admin.hpp>

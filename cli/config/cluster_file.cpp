@@ -2,9 +2,9 @@
 
 #include "actors/builtin/builtin_actors.hpp"
 #include "cli/program.hpp"
-#include "config/environment.hpp"
-#include "config/host_checks.hpp"
-#include "config/listener.hpp"
+#include "config/node/environment.hpp"
+#include "config/node/host_checks.hpp"
+#include "config/node/listener.hpp"
 
 #include <ostream>
 

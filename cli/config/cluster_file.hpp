@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/common/outcome.hpp"
-#include "config/listener.hpp"
+#include "config/node/listener.hpp"
 #include "config/topology.hpp"
 
 #include <optional>

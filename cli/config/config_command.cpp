@@ -4,8 +4,8 @@
 #include "cli/config/cluster_file.hpp"
 #include "cli/config/option_listing.hpp"
 #include "cli/topology/file_arguments.hpp"
-#include "config/host_checks.hpp"
-#include "config/kafka_names.hpp"
+#include "config/kafka/kafka_names.hpp"
+#include "config/node/host_checks.hpp"
 
 #include <ostream>
 

@@ -4,7 +4,7 @@
 #include "cli/common/text_table.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/topology/file_arguments.hpp"
-#include "config/effective_options.hpp"
+#include "config/options/effective_options.hpp"
 
 #include <ostream>
 

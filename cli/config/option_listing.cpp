@@ -3,12 +3,12 @@
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/topic/topic_settings.hpp"
-#include "config/kafka_keys.hpp"
-#include "config/kafka_names.hpp"
-#include "config/quantity.hpp"
-#include "config/text.hpp"
+#include "config/kafka/kafka_keys.hpp"
+#include "config/kafka/kafka_names.hpp"
+#include "config/text/quantity.hpp"
+#include "config/text/text.hpp"
 #include "runtime/metadata/actor_definition.hpp"
-#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -2,7 +2,7 @@
 // manual page and docs/options.md.
 #pragma once
 
-#include "config/option_table.hpp"
+#include "config/options/option_table.hpp"
 
 #include <string>
 #include <string_view>

@@ -2,7 +2,7 @@
 #include "cli/common/text_table.hpp"
 #include "cli/group/group_actions.hpp"
 #include "cli/topic/topic_settings.hpp"
-#include "config/kafka_names.hpp"
+#include "config/kafka/kafka_names.hpp"
 #include "runtime/base/text.hpp"
 
 #include <ostream>

@@ -3,7 +3,7 @@
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/consume/record_format.hpp"
-#include "config/quantity.hpp"
+#include "config/text/quantity.hpp"
 #include "runtime/record/compression.hpp"
 #include "runtime/storage/directory_check.hpp"
 

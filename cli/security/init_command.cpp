@@ -1,8 +1,8 @@
 // troupe init: writes the files of a new cluster.
 #include "cli/cert/key_files.hpp"
 #include "cli/commands.hpp"
-#include "config/listener.hpp"
-#include "config/text.hpp"
+#include "config/node/listener.hpp"
+#include "config/text/text.hpp"
 #include "config/topology.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"

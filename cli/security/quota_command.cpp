@@ -3,7 +3,7 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
-#include "config/security_entries.hpp"
+#include "config/cluster/security_entries.hpp"
 
 #include <ostream>
 #include <troupe/security_admin.hpp>

@@ -1,8 +1,8 @@
 #include "cli/topic/topic_settings.hpp"
 
-#include "config/kafka_names.hpp"
-#include "config/quantity.hpp"
-#include "runtime/metadata/topic_config.hpp"
+#include "config/kafka/kafka_names.hpp"
+#include "config/text/quantity.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 
 #include <algorithm>
 

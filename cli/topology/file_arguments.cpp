@@ -1,6 +1,6 @@
 #include "cli/topology/file_arguments.hpp"
 
-#include "config/listener.hpp"
+#include "config/node/listener.hpp"
 
 #include <filesystem>
 

@@ -1,6 +1,6 @@
 #include "runtime/metadata/actor_definition.hpp"
 
-#include "runtime/metadata/group_config.hpp"
+#include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
-#include "runtime/metadata/config_option.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 
 #include <cstdint>
 #include <map>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
-#include "runtime/metadata/broker_config.hpp"
+#include "runtime/metadata/configs/broker_config.hpp"
 #include "runtime/metadata/records.hpp"
 
 #include <compare>

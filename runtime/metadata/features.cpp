@@ -1,7 +1,7 @@
 #include "runtime/metadata/features.hpp"
 
-#include "runtime/metadata/group_config.hpp"
-#include "runtime/metadata/share_config.hpp"
+#include "runtime/metadata/configs/group_config.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 
 namespace troupe::metadata {
 

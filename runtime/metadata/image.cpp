@@ -1,8 +1,8 @@
 #include "runtime/metadata/image.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/metadata/archive/framing.hpp"
 #include "runtime/metadata/features.hpp"
-#include "runtime/metadata/framing.hpp"
 #include "runtime/metadata/security_image.hpp"
 
 #include <algorithm>

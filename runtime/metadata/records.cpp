@@ -2,8 +2,8 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
-#include "runtime/metadata/framing.hpp"
-#include "runtime/metadata/records_archive.hpp"
+#include "runtime/metadata/archive/framing.hpp"
+#include "runtime/metadata/archive/records_archive.hpp"
 
 #include <boost/archive/binary_iarchive.hpp>
 #include <boost/archive/binary_oarchive.hpp>

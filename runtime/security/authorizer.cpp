@@ -1,6 +1,6 @@
 #include "runtime/security/authorizer.hpp"
 
-#include "runtime/metadata/config_option.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/net/ip_range.hpp"
 #include "runtime/security/text.hpp"
 

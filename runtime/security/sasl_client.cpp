@@ -1,7 +1,7 @@
 #include "runtime/security/sasl_client.hpp"
 
 #include "runtime/base/text.hpp"
-#include "runtime/metadata/config_option.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/text.hpp"
 

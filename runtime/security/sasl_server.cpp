@@ -1,6 +1,6 @@
 #include "runtime/security/sasl_server.hpp"
 
-#include "runtime/metadata/config_option.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/text.hpp"

@@ -13,7 +13,7 @@
 
 #include "runtime/coordinator/group_commands.hpp"
 #include "runtime/coordinator/shard.hpp"
-#include "runtime/metadata/share_config.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/share/request.hpp"
 
 #include <map>

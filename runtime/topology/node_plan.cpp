@@ -1,7 +1,7 @@
 #include "runtime/topology/node_plan.hpp"
 
-#include "runtime/metadata/broker_config.hpp"
-#include "runtime/metadata/spreading.hpp"
+#include "runtime/metadata/configs/broker_config.hpp"
+#include "runtime/metadata/controller/spreading.hpp"
 
 #include <algorithm>
 #include <span>

@@ -1,11 +1,11 @@
 // The configuration: TOML, addresses, sizes and durations. Whatever is written, the answer is a configuration
 // that holds what it promises, or mistakes that name a place within the text.
-#include "config/effective_options.hpp"
-#include "config/kafka_properties.hpp"
-#include "config/listener.hpp"
-#include "config/listener_security.hpp"
+#include "config/kafka/kafka_properties.hpp"
 #include "config/load.hpp"
-#include "config/quantity.hpp"
+#include "config/node/listener.hpp"
+#include "config/node/listener_security.hpp"
+#include "config/options/effective_options.hpp"
+#include "config/text/quantity.hpp"
 #include "config/topology.hpp"
 #include "tests/fuzz/fuzz.hpp"
 

@@ -1,6 +1,6 @@
 // Addresses, listeners and connection limits as users write them. What parses can be written and parsed again.
-#include "config/listener.hpp"
-#include "config/listener_security.hpp"
+#include "config/node/listener.hpp"
+#include "config/node/listener_security.hpp"
 #include "runtime/base/check.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -1,8 +1,8 @@
 // Messages between brokers and the controller: as they come, behind the header that every archive has, and
 // with bytes of a good one changed. What decodes must encode to something that decodes to the same bytes, and
 // a controller must survive to decide it.
-#include "runtime/metadata/commands_archive.hpp"
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/archive/commands_archive.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
 #include "tests/fuzz/fuzz.hpp"
 #include "tests/unit/runtime/metadata/random_commands.hpp"
 

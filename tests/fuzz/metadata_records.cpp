@@ -2,7 +2,7 @@
 // with one byte of a good one changed. What decodes must encode to something that decodes to the same, and
 // the image that takes it must survive as a snapshot.
 #include "runtime/base/crc32c.hpp"
-#include "runtime/metadata/framing.hpp"
+#include "runtime/metadata/archive/framing.hpp"
 #include "runtime/metadata/image.hpp"
 #include "tests/fuzz/fuzz.hpp"
 #include "tests/unit/runtime/metadata/random_records.hpp"

@@ -131,8 +131,8 @@ def plant(root, path, text):
 
 GOOD = {
     "include/troupe/producer.hpp": "#include <caf/all.hpp>\n",
-    "runtime/metadata/controller_core.hpp": "",
-    "actors/interface/a.hpp": '#include "runtime/metadata/controller_core.hpp"\n',
+    "runtime/metadata/controller/controller_core.hpp": "",
+    "actors/interface/a.hpp": '#include "runtime/metadata/controller/controller_core.hpp"\n',
     "runtime/base/a.hpp": "#include <vector>\n",
     "runtime/record/a.hpp": '#include "runtime/base/a.hpp"\n',
     "runtime/storage/a.cpp": '#include "runtime/record/a.hpp"\n',

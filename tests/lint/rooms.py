@@ -20,7 +20,7 @@ ROOMS = {
     "runtime/topology": ["runtime/base", "runtime/metadata", "runtime/worker"],
     "runtime/replication": ["runtime/base"],
     "runtime/coordinator": ["runtime/base", "runtime/record"],
-    "runtime/share": ["runtime/base", "runtime/record", "runtime/coordinator", "runtime/metadata:share_config"],
+    "runtime/share": ["runtime/base", "runtime/record", "runtime/coordinator", "runtime/metadata:configs/share_config"],
     "runtime/security": ["runtime/net", "runtime/wire", "runtime/metadata", "runtime/base"],
     "runtime/metrics": ["runtime/base"],
     "config": ["runtime/security", "runtime/base", "runtime/metadata", "runtime/net:address"],
@@ -86,7 +86,7 @@ PUBLIC = {
 }
 
 # What no public header may include, directly or not.
-SERVER_ONLY = ("runtime/metadata/controller_core", "runtime/raft/", "runtime/replication/", "actors/broker/",
+SERVER_ONLY = ("runtime/metadata/controller/controller_core", "runtime/raft/", "runtime/replication/", "actors/broker/",
                "actors/controller/", "actors/coordinator/", "actors/kafka/", "actors/node/", "actors/partition/",
                "actors/peer/", "actors/storage/")
 

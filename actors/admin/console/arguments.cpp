@@ -1,6 +1,6 @@
 #include "actors/admin/console/arguments.hpp"
 
-#include "runtime/metadata/config_option.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/kafka/access/partition_errors.hpp"
-#include "runtime/metadata/config_option.hpp"
-#include "runtime/metadata/share_config.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/create_partitions.hpp"

@@ -1,7 +1,7 @@
 // Kafka's numbers for where an option's value comes from (ConfigSource) and what it is (ConfigType).
 #pragma once
 
-#include "runtime/metadata/broker_config.hpp"
+#include "runtime/metadata/configs/broker_config.hpp"
 
 #include <cstdint>
 

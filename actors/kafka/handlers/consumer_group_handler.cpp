@@ -3,8 +3,8 @@
 #include "actors/kafka/handlers/group_operation.hpp"
 #include "actors/kafka/handlers/heartbeat_replies.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/features.hpp"
-#include "runtime/metadata/group_config.hpp"
 #include "runtime/wire/consumer_group_describe.hpp"
 #include "runtime/wire/consumer_group_heartbeat.hpp"
 

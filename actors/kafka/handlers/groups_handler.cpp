@@ -4,7 +4,7 @@
 #include "actors/kafka/handlers/transaction_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/coordinator/shard.hpp"
-#include "runtime/metadata/config_option.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/delete_groups.hpp"
 #include "runtime/wire/describe_groups.hpp"

@@ -3,8 +3,8 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/records.hpp"
-#include "runtime/metadata/topic_config.hpp"
 
 #include <cstdint>
 #include <map>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/kafka/access/guard.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/features.hpp"
-#include "runtime/metadata/share_config.hpp"
 
 namespace troupe::kafka {
 

@@ -5,7 +5,7 @@
 
 #include "actors/partition/partition_manager.hpp"
 #include "actors/simulated/simulated_peers.hpp"
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 #include "runtime/storage/data_directory.hpp"
 

@@ -1,4 +1,4 @@
-#include "runtime/metadata/share_config.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/wire/alter_configs.hpp"

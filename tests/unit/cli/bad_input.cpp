@@ -4,7 +4,7 @@
 #include "cli/command_line.hpp"
 #include "cli/commands.hpp"
 
-#include "config/option_table.hpp"
+#include "config/options/option_table.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/unit/cli/run_node.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "cli/command_line.hpp"
 
-#include "config/environment.hpp"
+#include "config/node/environment.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/unit/cli/run_node.hpp"
 

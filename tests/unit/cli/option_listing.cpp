@@ -2,11 +2,11 @@
 
 #include "cli/config/option_listing.hpp"
 
-#include "config/kafka_names.hpp"
-#include "config/kafka_network.hpp"
-#include "config/option_table.hpp"
-#include "runtime/metadata/broker_config.hpp"
-#include "runtime/metadata/topic_config.hpp"
+#include "config/kafka/kafka_names.hpp"
+#include "config/kafka/kafka_network.hpp"
+#include "config/options/option_table.hpp"
+#include "runtime/metadata/configs/broker_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 #include "tests/support/paths.hpp"
 
 #include "caf/test/unit_test.hpp"

@@ -4,7 +4,7 @@
 
 #include "cli/common/text_table.hpp"
 #include "cli/topic/topic_actions.hpp"
-#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -1,6 +1,6 @@
 #define CAF_SUITE config_admin_listener
 
-#include "config/admin_listener.hpp"
+#include "config/node/admin_listener.hpp"
 #include "config/load.hpp"
 
 #include "caf/test/unit_test.hpp"

@@ -2,7 +2,7 @@
 #define CAF_SUITE config_bad_values
 
 #include "config/load.hpp"
-#include "config/option_table.hpp"
+#include "config/options/option_table.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -1,8 +1,8 @@
 // Properties files and environment variables.
 #define CAF_SUITE config_kafka_inputs
 
-#include "config/effective_options.hpp"
-#include "config/environment.hpp"
+#include "config/node/environment.hpp"
+#include "config/options/effective_options.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -1,7 +1,7 @@
 // Files and settings as a Kafka operator types them.
 #define CAF_SUITE config_kafka_names
 
-#include "config/kafka_names.hpp"
+#include "config/kafka/kafka_names.hpp"
 #include "config/topology.hpp"
 
 #include "caf/test/unit_test.hpp"

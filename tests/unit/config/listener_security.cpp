@@ -1,9 +1,9 @@
 #define CAF_SUITE config_listener_security
 #include "caf/test/unit_test.hpp"
 
-#include "config/admin_listener.hpp"
-#include "config/listener_security.hpp"
 #include "config/load.hpp"
+#include "config/node/admin_listener.hpp"
+#include "config/node/listener_security.hpp"
 
 using namespace troupe::config;
 

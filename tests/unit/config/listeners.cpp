@@ -1,7 +1,7 @@
 #define CAF_SUITE config_listeners
 
-#include "config/listener.hpp"
 #include "config/load.hpp"
+#include "config/node/listener.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -1,7 +1,7 @@
 #define CAF_SUITE config_options
 
 #include "config/load.hpp"
-#include "config/option_table.hpp"
+#include "config/options/option_table.hpp"
 #include "tests/support/paths.hpp"
 
 #include "caf/test/unit_test.hpp"

@@ -1,6 +1,6 @@
 #define CAF_SUITE config_quantity
 
-#include "config/quantity.hpp"
+#include "config/text/quantity.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "config/topology.hpp"
 
-#include "config/listener.hpp"
+#include "config/node/listener.hpp"
 
 #include "runtime/base/random.hpp"
 #include "tests/support/paths.hpp"

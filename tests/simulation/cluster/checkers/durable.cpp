@@ -3,7 +3,7 @@
 // in-sync set, and the eligible leader replicas.
 #include "tests/simulation/cluster/checker.hpp"
 
-#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 
 #include <algorithm>
 #include <map>

@@ -2,7 +2,7 @@
 // whoever leads next, one of the in-sync set or of the eligible leader replicas, has all of it.
 #include "tests/simulation/cluster/checker.hpp"
 
-#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 
 #include <map>
 #include <optional>

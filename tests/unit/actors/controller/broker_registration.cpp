@@ -2,7 +2,7 @@
 #include "actors/controller/broker_registration.hpp"
 #include "actors/controller/metadata_cache.hpp"
 #include "actors/testing/virtual_clock.hpp"
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
 
 #include "caf/test/dsl.hpp" // last: its macros have everyday names
 

@@ -2,7 +2,7 @@
 #include "actors/controller/controller_access.hpp"
 #include "actors/simulated/simulated_peers.hpp"
 #include "actors/testing/virtual_clock.hpp"
-#include "runtime/metadata/commands_archive.hpp"
+#include "runtime/metadata/archive/commands_archive.hpp"
 
 #include "caf/test/dsl.hpp" // last: its macros have everyday names
 

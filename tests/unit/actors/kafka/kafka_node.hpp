@@ -6,7 +6,7 @@
 
 #include "actors/kafka/server/session.hpp"
 #include "runtime/base/check.hpp"
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
 
 #include <limits>
 #include <memory>

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "runtime/base/random.hpp"
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/node_list.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/crc32c.hpp"
-#include "runtime/metadata/commands_archive.hpp"
+#include "runtime/metadata/archive/commands_archive.hpp"
 #include "tests/unit/runtime/metadata/random_commands.hpp"
 
 #include <cstring>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/base/check.hpp"
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
 
 namespace troupe::metadata {
 

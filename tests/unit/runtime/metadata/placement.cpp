@@ -1,7 +1,7 @@
 #define CAF_SUITE placement
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/metadata/placement.hpp"
+#include "runtime/metadata/controller/placement.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
 
 #include <algorithm>

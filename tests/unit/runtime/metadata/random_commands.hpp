@@ -3,7 +3,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/metadata/commands.hpp"
-#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 #include "tests/unit/runtime/metadata/random_records.hpp"
 
 #include <cstdint>

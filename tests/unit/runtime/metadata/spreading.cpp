@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/metadata/spreading.hpp"
+#include "runtime/metadata/controller/spreading.hpp"
 
 #include <algorithm>
 #include <map>

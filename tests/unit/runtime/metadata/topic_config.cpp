@@ -1,7 +1,7 @@
 #define CAF_SUITE topic_config
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/metadata/topic_config.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 
 using namespace troupe;
 using namespace troupe::metadata;

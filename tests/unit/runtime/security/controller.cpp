@@ -1,7 +1,7 @@
 #define CAF_SUITE controller
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/metadata/controller_core.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/security_image.hpp"
 
 using namespace troupe;

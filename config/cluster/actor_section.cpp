@@ -1,0 +1,83 @@
+// [[actor]]
+#include "config/cluster/topology_section.hpp"
+#include "config/node/node_reading.hpp"
+#include "config/text/quantity.hpp"
+
+#include <cctype>
+
+namespace troupe::config {
+
+namespace {
+
+std::vector<std::string> actor_keys() {
+  std::vector<std::string> keys{"name", "options"};
+  for (auto& option : metadata::actor_options())
+    if (!metadata::is_actor_state(option.name))
+      keys.push_back(with_underscores(option.name));
+  return keys;
+}
+
+tl::expected<std::string, refusal> read_actor_value(const metadata::config_option& option, std::string_view key,
+                                                    const std::string& text) {
+  auto value = plain_quantity(option.name, text);
+  if (!option.choices.empty())
+    for (auto& c : value)
+      c = c == '_' ? '-' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  if (metadata::validate_value(option, value))
+    return value;
+  return tl::unexpected(
+      refusal{"'" + std::string{key} + "' is \"" + text.substr(0, metadata::actor_name_max_bytes) + '"',
+              "it must be " + metadata::allowed_values(option)});
+}
+
+void take_actor_key(section_context& context, const toml::key& key, const toml::node& node,
+                    metadata::actor_configs& configs) {
+  auto name = key.str().starts_with(metadata::actor_option_prefix) ? std::string{key.str()} : with_dots(key.str());
+  auto subject = "'" + std::string{key.str()} + "'";
+  auto at = place_of(node.source(), context.source);
+  auto* option = metadata::find_actor_option(name);
+  auto text = to_config_text(node);
+  if (name == "options") {
+    if (!node.is_table())
+      context.found.push_back({at, subject + " is not a table", "write options = { key = \"value\" }"});
+  } else if (!option || metadata::is_actor_state(name)) {
+    auto keys = actor_keys();
+    context.found.push_back(unknown_key(context.source, key, node, {keys.begin(), keys.end()}));
+  } else if (!text) {
+    context.found.push_back({at, subject + " is " + std::string{kind_of(node)},
+                             "write a string, a list of strings, a number, true or false"});
+  } else if (auto value = read_actor_value(*option, key.str(), *text); !value) {
+    context.found.push_back({at, value.error().what, value.error().hint});
+  } else if (!configs.emplace(name, *value).second) {
+    context.found.push_back({at, subject + " is set twice", "remove one of the spellings"});
+  }
+}
+
+} // namespace
+
+void take_actor(section_context& context, const toml::table& table) {
+  auto& found = context.found;
+  auto errors_before = found.size();
+  auto places = places_of(table, context.source);
+  metadata::actor_configs configs;
+  for (auto& [key, node] : flatten(table, {}))
+    if (key.str() != "name")
+      take_actor_key(context, key, *node, configs);
+  auto name = table["name"].value_or(std::string{});
+  if (name.empty())
+    found.push_back({places.entry, "an actor without a name", "write name = \"...\" under [[actor]]"});
+  for (auto& other : context.into.actors)
+    if (other.definition.name == name)
+      found.push_back({places.entry, "actor '" + name + "' is defined twice",
+                       "line " + std::to_string(other.places.entry.line) + " already defines it; remove one of them"});
+  if (found.size() > errors_before)
+    return;
+  auto actor = metadata::parse_actor(name, configs);
+  if (actor)
+    return context.into.actors.push_back({std::move(*actor), std::move(places)});
+  auto& detail = actor.error().detail;
+  auto key = with_underscores(detail.substr(0, detail.find(' ')));
+  found.push_back({places.of(key), "actor '" + name + "' is invalid", key + detail.substr(key.size())});
+}
+
+} // namespace troupe::config

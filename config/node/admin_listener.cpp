@@ -1,0 +1,48 @@
+#include "config/node/admin_listener.hpp"
+
+#include "config/node/listener_security.hpp"
+
+#include <algorithm>
+
+namespace troupe::config {
+
+checked<std::optional<admin_address>> parse_admin_listener(std::string_view text, const place& where) {
+  if (text == admin_listener_auto)
+    return admin_address{};
+  if (text == admin_listener_off)
+    return std::nullopt;
+  auto comma = text.find(',');
+  auto address = parse_address(text.substr(0, comma));
+  auto flags = comma == text.npos ? std::string_view{} : text.substr(comma);
+  auto both = flags == ",tls,insecure" || flags == ",insecure,tls";
+  auto insecure = both || flags == ",insecure";
+  auto tls = both || flags == ",tls";
+  if (!address || (!flags.empty() && !insecure && !tls))
+    return refuse({where, "'admin_listener' is '" + std::string{text} + "'",
+                   "write auto, off, or HOST:PORT, such as 127.0.0.1:9644"});
+  if (!insecure && !tls && !is_loopback(address->host))
+    return refuse({where,
+                   "'admin_listener' " + std::string{text} + " is reachable from other machines without authentication",
+                   "append ',insecure' to allow unauthenticated read access, ',tls' to require TLS and a login, or "
+                   "listen on 127.0.0.1"});
+  return admin_address{address->host, address->port, false, tls, insecure};
+}
+
+listener_options admin_security(const admin_address& admin, const node_options& node) {
+  listener_options listener;
+  listener.protocol = admin.tls ? "SSL" : "PLAINTEXT";
+  return with_node_defaults(std::move(listener), node);
+}
+
+bool admin_requires_login(const admin_address& admin, const node_options& node) {
+  auto listeners = effective_listeners(node);
+  if (listeners.empty()) // a controller
+    listeners.push_back(with_node_defaults({}, node));
+  auto is_secured = std::ranges::all_of(listeners, authenticates_clients);
+  if (!admin.insecure)
+    return admin.tls || is_secured;
+  // Unless ACLs deny by default, anonymous clients would read here what no Kafka listener gives them.
+  return is_secured && (!node.authorizer_enable || node.allow_everyone_if_no_acl_found);
+}
+
+} // namespace troupe::config

@@ -1,0 +1,34 @@
+// Where the admin pages (health, metrics, dashboard) are served: the option `admin_listener`.
+#pragma once
+
+#include "config/node/listener.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace troupe::config {
+
+constexpr std::string_view admin_listener_auto = "auto";
+constexpr std::string_view admin_listener_off = "off";
+
+struct admin_address {
+  std::string host = "127.0.0.1";
+  std::uint16_t port = 9644; ///< 0: the system chooses
+  /// Nobody asked for this address: when it is taken, the node goes on without.
+  bool may_fail = true;
+  bool tls = false;
+  bool insecure = false; ///< admits anonymous clients
+};
+
+/// "auto" (the address above, if it is free), "off" (nothing), or "HOST:PORT[,tls][,insecure]". Refuses an address
+/// beyond loopback that has neither flag. The place is filled in by the caller.
+checked<std::optional<admin_address>> parse_admin_listener(std::string_view text, const place& where);
+
+/// The admin listener's TLS settings, in the form of a Kafka listener's.
+listener_options admin_security(const admin_address& admin, const node_options& node);
+
+/// Unless it is marked insecure, it requires a login if it uses TLS or if every Kafka listener requires one.
+bool admin_requires_login(const admin_address& admin, const node_options& node);
+
+} // namespace troupe::config

@@ -1,0 +1,50 @@
+#include "config/node/host_checks.hpp"
+
+#include "config/node/listener_security.hpp"
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <set>
+
+#include <unistd.h>
+
+namespace troupe::config {
+
+std::optional<mistake> check_foreign_data(const node_options& node) {
+  auto contains = [&](const std::string& name) {
+    return ::access((node.data_directory + '/' + name).c_str(), F_OK) == 0;
+  };
+  if (contains("meta")) // Troupe's own data must keep opening, whatever lies beside it
+    return std::nullopt;
+  for (const auto* name : {"meta.properties", "__cluster_metadata-0", "recovery-point-offset-checkpoint"})
+    if (contains(name))
+      return mistake{{},
+                     "the data directory " + node.data_directory + " holds Apache Kafka's data (" + name + ")",
+                     "Troupe cannot read it; choose another directory with --data or log.dirs, and copy the topics "
+                     "with MirrorMaker 2"};
+  return std::nullopt;
+}
+
+mistakes check_local_files(const node_options& node) {
+  mistakes found;
+  if (auto foreign = check_foreign_data(node))
+    found.push_back(std::move(*foreign));
+  std::error_code unused;
+  auto existing = std::filesystem::absolute(node.data_directory, unused);
+  while (existing.has_relative_path() && !std::filesystem::exists(existing, unused))
+    existing = existing.parent_path();
+  if (::access((existing / ".").c_str(), W_OK) != 0)
+    found.push_back({{}, "this user cannot write to the data directory " + node.data_directory, std::strerror(errno)});
+  std::set<std::string> files{node.tls_ca_file, node.tls_certificate_file, node.tls_key_file,
+                              node.bootstrap_password_file, node.sasl_oauthbearer_jwks_ca_file};
+  for (const auto& listener : effective_listeners(node))
+    if (has_tls(listener))
+      files.insert({listener.ssl_certificate_file, listener.ssl_key_file, listener.ssl_ca_file});
+  for (const auto& file : files)
+    if (!file.empty() && !is_inline_pem(file) && ::access(file.c_str(), R_OK) != 0)
+      found.push_back({{}, "cannot read " + file + " on this machine", std::strerror(errno)});
+  return found;
+}
+
+} // namespace troupe::config

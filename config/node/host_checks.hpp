@@ -1,0 +1,17 @@
+// Checks of a node's options against the files of this machine.
+#pragma once
+
+#include "config/node_options.hpp"
+#include "config/text/mistake.hpp"
+
+#include <optional>
+
+namespace troupe::config {
+
+/// An error if the data directory belongs to Apache Kafka.
+std::optional<mistake> check_foreign_data(const node_options& node);
+
+/// What would keep the node from starting here: unreadable files and an unusable data directory.
+mistakes check_local_files(const node_options& node);
+
+} // namespace troupe::config

@@ -1,0 +1,69 @@
+// The options for a node's identity, its place in the cluster and its process.
+#include "config/options/option_rows.hpp"
+
+namespace troupe::config::rows {
+
+namespace {
+
+constexpr node_row general_rows[] = {
+    node_row{"node_id", integer, &node_options::node_id, 0, int32_max, "",
+             "The node's id, unique within the cluster; \"hostname\" takes 2 from the host name kafka-2."},
+    node_row{"name", text, &node_options::name, 0, 0, "", "The node's name; defaults to n followed by its id."},
+    node_row{"roles", choice, &node_options::roles, 0, 0, "both controller broker worker",
+             "Whether the node is a controller, a broker, both, or a worker that only runs actors. If only workers set "
+             "it, the first 1, 3 or 5 other nodes are both and the rest are brokers."},
+    node_row{
+        "client_properties_file", text, &node_options::client_properties_file, 0, 0, "",
+        "A Kafka client.properties with the credentials with which node, up, plan and apply connect to the cluster."},
+    node_row{"file_directories", option_kind::list, &node_options::file_directories, 0, 0, "",
+             "Directories that file_source and file_sink may use on this node; none by default."},
+    node_row{"rack", text, &node_options::rack, 0, 0, "",
+             "The node's rack. A partition's replicas are spread across racks."},
+    node_row{"data_directory", text, &node_options::data_directory, 0, 0, "",
+             "Directory for all of the node's data; created if missing."},
+    node_row{"admin_listener", text, &node_options::admin_listener, 0, 0, "",
+             "Where health, metrics and the console are served over HTTP: auto (127.0.0.1:9644 if that is free), off, "
+             "or HOST:PORT[,tls][,insecure]."},
+    node_row{"admin_allowed_hosts", option_kind::list, &node_options::admin_allowed_hosts, 0, 0, "",
+             "Host names that the admin listener accepts besides IP addresses and localhost, as a list or separated by "
+             "commas; * accepts any. /metrics and /health accept every name."},
+    node_row{"peer_listener", text, &node_options::peer_listener, 0, 0, "",
+             "HOST:PORT for connections from other nodes. A non-loopback address requires TLS."},
+    node_row{"join", text, &node_options::join, 0, 0, "",
+             "Comma-separated peer listeners (HOST:PORT) of a running cluster for this broker to join. The existing "
+             "nodes need no configuration change."},
+    node_row{"broker_session_timeout_ms", duration, &node_options::broker_session_timeout_ms, 100, 60 * 60 * 1000, "",
+             "A broker that sends no heartbeat for this long is fenced."},
+    node_row{"broker_heartbeat_interval_ms", duration, &node_options::broker_heartbeat_interval_ms, 10, 10 * 60 * 1000,
+             "", "The time between a broker's heartbeats to the controller."},
+    node_row{"replica_lag_time_max_ms", duration, &node_options::replica_lag_time_max_ms, 100, int64_max, "",
+             "A follower that has not caught up for this long is removed from the ISR."},
+    node_row{"auto_leader_rebalance_enable", boolean, &node_options::auto_leader_rebalance_enable, 0, 0, "",
+             "Move leadership back to preferred replicas automatically; the active controller's value applies."},
+    node_row{"num_io_threads", integer, &node_options::num_io_threads, 0, 1024, "",
+             "Threads that run partitions, coordinators and the controller; 0 uses one fewer than the available CPUs."},
+    node_row{"shutdown_timeout_ms", duration, &node_options::shutdown_timeout_ms, 1, 24 * 60 * 60 * 1000, "",
+             "Time limit for a graceful shutdown after SIGTERM; the process then exits regardless."},
+    node_row{"log_level", choice, &node_options::log_level, 0, 0, "trace debug info warning error",
+             "Minimum severity of logged messages."},
+    node_row{"log_format", choice, &node_options::log_format, 0, 0, "text json", "Format of log messages."},
+    node_row{"advertised_peer_listener", text, &node_options::advertised_peer_listener, 0, 0, "",
+             "HOST:PORT at which the other nodes reach this one, if that is not peer_listener."},
+    node_row{"host_lookup_timeout_ms", duration, &node_options::host_lookup_timeout_ms, 0, int32_max, "",
+             "How long a starting cluster node waits for the host names that it listens on to resolve."},
+    node_row{"metrics_group_interval_ms", duration, &node_options::metrics_group_interval_ms, 100, 3'600'000, "",
+             "How often the lag and state of this node's groups are sampled for /metrics."},
+    node_row{"metrics_groups_max", integer, &node_options::metrics_groups_max, 0, 100'000, "",
+             "Groups with their own label in /metrics; the rest are summed as _other."},
+    node_row{"memory_bytes", size, &node_options::memory_bytes, 0, int64_max, "",
+             "The node's memory budget for caches, buffers and queues, at least 128MiB; 0 selects three quarters "
+             "of the cgroup's memory limit or, without one, a quarter of the machine's memory."},
+    node_row{"admin_read_only", boolean, &node_options::admin_read_only, 0, 0, "",
+             "Refuse every change made through the admin listener: the console can then only read."},
+};
+
+} // namespace
+
+std::span<const node_row> general_options() noexcept { return general_rows; }
+
+} // namespace troupe::config::rows

@@ -1,0 +1,36 @@
+#include "config/text/text.hpp"
+
+#include <algorithm>
+
+#include <fnmatch.h>
+
+namespace troupe::config {
+
+std::string lower_case(std::string_view text) {
+  std::string lower{text};
+  for (auto& c : lower)
+    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return lower;
+}
+
+std::string_view unquoted(std::string_view text) {
+  text = trim(text);
+  auto is_quoted = text.find_first_of("\"'") == 0 && text.find(text.front(), 1) == text.size() - 1;
+  return is_quoted ? text.substr(1, text.size() - 2) : text;
+}
+
+bool matches_any(std::string_view patterns, const std::string& text) {
+  return std::ranges::any_of(split_trimmed(patterns, ' '), [&](std::string_view pattern) {
+    return ::fnmatch(std::string{pattern}.c_str(), text.c_str(), 0) == 0;
+  });
+}
+
+std::optional<std::string_view> find_choice(const std::vector<std::string_view>& choices, std::string_view word) {
+  auto wanted = lower_case(trim(word));
+  for (auto choice : choices)
+    if (lower_case(choice) == wanted || (choice == "warning" && wanted == "warn"))
+      return choice;
+  return std::nullopt;
+}
+
+} // namespace troupe::config

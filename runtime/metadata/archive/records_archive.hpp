@@ -1,0 +1,185 @@
+// How each record goes through Boost.Serialization. To change a record: raise its version at the end of this
+// file, and read the older versions as well. Only the archives of this room include this.
+#pragma once
+
+#include "runtime/metadata/archive/archive_fields.hpp"
+#include "runtime/metadata/records.hpp"
+
+#include <boost/serialization/split_free.hpp>
+
+#include <cmath>
+
+namespace troupe::metadata {
+
+template <class Archive>
+void serialize(Archive& archive, endpoint& r, unsigned version) {
+  fields<endpoint>(archive, version, r.listener, r.host, r.port);
+}
+
+template <class Archive>
+void serialize(Archive& archive, cluster_record& r, unsigned version) {
+  fields<cluster_record>(archive, version, r.cluster_id);
+}
+
+template <class Archive>
+void serialize(Archive& archive, feature_level_record& r, unsigned version) {
+  fields<feature_level_record>(archive, version, r.feature, r.level);
+}
+
+/// Version 1 did not know in which epoch the broker had served.
+template <class Archive>
+void serialize(Archive& archive, register_broker_record& r, unsigned version) {
+  fields<register_broker_record>(archive, version, r.node, r.incarnation, r.epoch, r.endpoints, r.rack, r.fenced);
+  if (version >= 2)
+    fields<register_broker_record>(archive, version, r.served_epoch);
+}
+
+template <class Archive>
+void serialize(Archive& archive, fence_broker_record& r, unsigned version) {
+  fields<fence_broker_record>(archive, version, r.node, r.epoch);
+}
+
+template <class Archive>
+void serialize(Archive& archive, unfence_broker_record& r, unsigned version) {
+  fields<unfence_broker_record>(archive, version, r.node, r.epoch);
+}
+
+template <class Archive>
+void serialize(Archive& archive, topic_record& r, unsigned version) {
+  fields<topic_record>(archive, version, r.name, r.id);
+}
+
+/// Version 1 knew neither eligible leader replicas nor reassignments.
+template <class Archive, class Record>
+void partition_fields(Archive& archive, unsigned version, Record& r) {
+  fields<Record>(archive, version, r.topic, r.partition, r.replicas, r.isr, r.leader, r.leader_epoch,
+                 r.partition_epoch);
+  if (version >= 2)
+    fields<Record>(archive, version, r.elr, r.last_known_elr, r.adding, r.removing);
+}
+
+template <class Archive>
+void serialize(Archive& archive, partition_record& r, unsigned version) {
+  partition_fields(archive, version, r);
+}
+
+template <class Archive>
+void serialize(Archive& archive, partition_change_record& r, unsigned version) {
+  partition_fields(archive, version, r);
+}
+
+template <class Archive>
+void serialize(Archive& archive, remove_topic_record& r, unsigned version) {
+  fields<remove_topic_record>(archive, version, r.topic);
+}
+
+template <class Archive>
+void serialize(Archive& archive, topic_config_record& r, unsigned version) {
+  fields<topic_config_record>(archive, version, r.topic, r.key, r.value);
+}
+
+template <class Archive>
+void serialize(Archive& archive, producer_ids_record& r, unsigned version) {
+  fields<producer_ids_record>(archive, version, r.next);
+}
+
+template <class Archive>
+void serialize(Archive& archive, broker_config_record& r, unsigned version) {
+  fields<broker_config_record>(archive, version, r.node, r.key, r.value);
+}
+
+template <class Archive>
+void serialize(Archive& archive, client_metrics_record& r, unsigned version) {
+  fields<client_metrics_record>(archive, version, r.name, r.configs);
+}
+
+template <class Archive>
+void serialize(Archive& archive, group_config_record& r, unsigned version) {
+  fields<group_config_record>(archive, version, r.group, r.key, r.value);
+}
+
+template <class Archive>
+void serialize(Archive& archive, shut_down_broker_record& r, unsigned version) {
+  fields<shut_down_broker_record>(archive, version, r.node, r.epoch);
+}
+
+template <class Archive>
+void serialize(Archive& archive, unregister_broker_record& r, unsigned version) {
+  fields<unregister_broker_record>(archive, version, r.node, r.epoch);
+}
+
+template <class Archive>
+void serialize(Archive& archive, broker_epoch_record& r, unsigned version) {
+  fields<broker_epoch_record>(archive, version, r.last);
+}
+
+template <class Archive>
+void serialize(Archive& archive, broker_room_record& r, unsigned version) {
+  fields<broker_room_record>(archive, version, r.node, r.epoch, r.has_room);
+}
+
+template <class Archive>
+void serialize(Archive& archive, actor_record& r, unsigned version) {
+  fields<actor_record>(archive, version, r.name, r.configs);
+}
+
+template <class Archive>
+void serialize(Archive& archive, acl_binding& r, unsigned version) {
+  fields<acl_binding>(archive, version, r.resource, r.name, r.pattern, r.principal, r.host, r.operation, r.permission);
+}
+
+template <class Archive>
+void serialize(Archive& archive, acl_record& r, unsigned version) {
+  fields<acl_record>(archive, version, r.binding, r.present);
+}
+
+template <class Archive>
+void serialize(Archive& archive, scram_credential& r, unsigned version) {
+  fields<scram_credential>(archive, version, r.salt, r.stored_key, r.server_key, r.iterations);
+}
+
+template <class Archive>
+void serialize(Archive& archive, credential_record& r, unsigned version) {
+  fields<credential_record>(archive, version, r.user, r.hash, r.credential);
+}
+
+template <class Archive>
+void serialize(Archive& archive, quota_entity& r, unsigned version) {
+  fields<quota_entity>(archive, version, r.user, r.client_id, r.ip);
+}
+
+template <class Archive>
+void serialize(Archive& archive, quota_record& r, unsigned version) {
+  fields<quota_record>(archive, version, r.entity, r.type, r.value);
+  if (r.value && std::isnan(*r.value))
+    throw refused_archive{errc::malformed};
+}
+
+} // namespace troupe::metadata
+
+TROUPE_ARCHIVED_CLASS(endpoint, 1)
+TROUPE_ARCHIVED_CLASS(cluster_record, 1)
+TROUPE_ARCHIVED_CLASS(feature_level_record, 1)
+TROUPE_ARCHIVED_CLASS(register_broker_record, 2)
+TROUPE_ARCHIVED_CLASS(fence_broker_record, 1)
+TROUPE_ARCHIVED_CLASS(unfence_broker_record, 1)
+TROUPE_ARCHIVED_CLASS(topic_record, 1)
+TROUPE_ARCHIVED_CLASS(partition_record, 2)
+TROUPE_ARCHIVED_CLASS(partition_change_record, 2)
+TROUPE_ARCHIVED_CLASS(remove_topic_record, 1)
+TROUPE_ARCHIVED_CLASS(topic_config_record, 1)
+TROUPE_ARCHIVED_CLASS(producer_ids_record, 1)
+TROUPE_ARCHIVED_CLASS(broker_config_record, 1)
+TROUPE_ARCHIVED_CLASS(client_metrics_record, 1)
+TROUPE_ARCHIVED_CLASS(group_config_record, 1)
+TROUPE_ARCHIVED_CLASS(shut_down_broker_record, 1)
+TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)
+TROUPE_ARCHIVED_CLASS(broker_epoch_record, 1)
+TROUPE_ARCHIVED_CLASS(broker_room_record, 1)
+TROUPE_ARCHIVED_CLASS(actor_record, 1)
+TROUPE_ARCHIVED_CLASS(acl_binding, 1)
+TROUPE_ARCHIVED_CLASS(acl_record, 1)
+TROUPE_ARCHIVED_CLASS(scram_credential, 1)
+TROUPE_ARCHIVED_CLASS(credential_record, 1)
+TROUPE_ARCHIVED_CLASS(quota_entity, 1)
+TROUPE_ARCHIVED_CLASS(quota_record, 1)

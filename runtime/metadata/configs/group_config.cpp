@@ -1,0 +1,161 @@
+#include "runtime/metadata/configs/group_config.hpp"
+
+#include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+namespace troupe::metadata {
+
+namespace {
+
+/// A group config and the broker options that give its default and its bounds.
+struct group_option {
+  config_option is;
+  std::string_view default_from = {};
+  std::string_view least_from = {};
+  std::string_view most_from = {};
+};
+
+constexpr group_option group_options[] = {
+    {{"consumer.assignment.interval.ms", option_type::int32, "1000", 0, INT32_MAX, "", option_effect::none,
+      "No effect: assignments are computed at once, or every 200 ms in a large group."}},
+    {{consumer_heartbeat_interval_config, option_type::int32, "5000", 1, INT32_MAX, "", option_effect::full,
+      "Heartbeat interval of the group's members."},
+     "group.consumer.heartbeat.interval.ms",
+     "group.consumer.min.heartbeat.interval.ms",
+     "group.consumer.max.heartbeat.interval.ms"},
+    {{consumer_session_timeout_config, option_type::int32, "45000", 1, INT32_MAX, "", option_effect::full,
+      "A member that sends no heartbeat for this long is removed."},
+     "group.consumer.session.timeout.ms",
+     "group.consumer.min.session.timeout.ms",
+     "group.consumer.max.session.timeout.ms"},
+    {{dead_letter_topic_config, option_type::text, "", 0, 0, "", option_effect::full,
+      "Topic that gets a copy of each record that the share group rejects or delivers too often."}},
+    {{"share.assignment.interval.ms", option_type::int32, "1000", 0, INT32_MAX, "", option_effect::none,
+      "No effect: assignments are computed at once."}},
+    {{share_offset_reset_config, option_type::text, "latest", 0, 0, "", option_effect::full,
+      "Where the group starts to read a topic: latest, earliest or by_duration:PnDTnHnMn.nS."}},
+    {{"share.delivery.backoff.max.ms", option_type::int32, "60000", 0, INT32_MAX, "", option_effect::full,
+      "The back-off stops doubling at this value."}},
+    {{"share.delivery.backoff.ms", option_type::int32, "0", 0, INT32_MAX, "", option_effect::full,
+      "Delay before the second delivery of a record; doubles with each further one."}},
+    {{"share.delivery.count.limit", option_type::int32, "5", 2, 25, "", option_effect::full,
+      "Maximum number of deliveries of a record."},
+     "group.share.delivery.count.limit",
+     "group.share.min.delivery.count.limit",
+     "group.share.max.delivery.count.limit"},
+    {{share_heartbeat_interval_config, option_type::int32, "5000", 1, INT32_MAX, "", option_effect::full,
+      "Heartbeat interval of the share group's members."},
+     "group.share.heartbeat.interval.ms",
+     "group.share.min.heartbeat.interval.ms",
+     "group.share.max.heartbeat.interval.ms"},
+    {{"share.isolation.level", option_type::text, "read_uncommitted", 0, 0, "read_committed,read_uncommitted",
+      option_effect::full, "Whether the records of open and aborted transactions are withheld."}},
+    {{"share.partition.max.record.locks", option_type::int32, "2000", 100, 10'000, "", option_effect::full,
+      "How far the group may read past the oldest unfinished record of a partition."},
+     "group.share.partition.max.record.locks",
+     "group.share.min.partition.max.record.locks",
+     "group.share.max.partition.max.record.locks"},
+    {{"share.record.lock.duration.ms", option_type::int32, "30000", 1000, INT32_MAX, "", option_effect::full,
+      "How long a member holds a record before it is delivered again."},
+     "group.share.record.lock.duration.ms",
+     "group.share.min.record.lock.duration.ms",
+     "group.share.max.record.lock.duration.ms"},
+    {{"share.renew.acknowledge.enable", option_type::boolean, "true", 0, 0, "true,false", option_effect::full,
+      "Whether members may renew their locks."}},
+    {{share_session_timeout_config, option_type::int32, "45000", 1, INT32_MAX, "", option_effect::full,
+      "A share group member that sends no heartbeat for this long is removed."},
+     "group.share.session.timeout.ms",
+     "group.share.min.session.timeout.ms",
+     "group.share.max.session.timeout.ms"},
+};
+
+std::optional<std::int64_t> node_number(const broker_settings& node, std::string_view name) {
+  for (const auto* values : {&node.set, &node.built_in})
+    if (auto found = values->find(name); found != values->end())
+      return to_int64(found->second);
+  return std::nullopt;
+}
+
+effective_config resolve_group_option(const group_option& option, const config_overrides& own,
+                                      const broker_settings& node) {
+  std::vector<config_synonym> synonyms;
+  if (auto found = own.find(option.is.name); found != own.end())
+    synonyms.push_back({option.is.name, found->second, config_source::group});
+  if (auto found = node.set.find(option.default_from); found != node.set.end())
+    synonyms.push_back({option.default_from, found->second, config_source::node});
+  synonyms.push_back({option.default_from.empty() ? option.is.name : option.default_from,
+                      std::string{option.is.default_value}, config_source::built_in});
+  return {&option.is, synonyms.front().value, synonyms.front().source, false, synonyms};
+}
+
+result<void> validate_share_text(std::string_view name, std::string_view value) {
+  auto refuse = [&](const std::string& why) {
+    return fail(errc::invalid_config, std::string{name} + " = " + std::string{value.substr(0, 200)} + ": " + why);
+  };
+  if (name == share_offset_reset_config && value != "latest" && value != "earliest" && !parse_start_age(value))
+    return refuse("must be latest, earliest or by_duration:PnDTnHnMn.nS");
+  if (name != dead_letter_topic_config || value.empty())
+    return {};
+  if (auto why = check_topic_name(value); why.code != errc::none)
+    return refuse(why.message());
+  return is_internal_topic(value) ? refuse("must not be an internal topic") : result<void>{};
+}
+
+} // namespace
+
+const config_option* find_group_option(std::string_view name) {
+  for (const auto& option : group_options)
+    if (option.is.name == name)
+      return &option.is;
+  return nullptr;
+}
+
+error unknown_group_option(std::string_view name, bool with_hint, std::string_view value) {
+  std::vector<std::string_view> names;
+  for (const auto& option : group_options)
+    names.push_back(option.is.name);
+  return {errc::invalid_config, "there is no group config " + std::string{name.substr(0, 200)}
+                                    + (with_hint ? hint_suffix(suggest_option(name, value, names)) : "")};
+}
+
+const config_overrides& group_overrides(const metadata_image& image, const std::string& group) {
+  static const config_overrides none;
+  const auto* found = image.group_configs().find(group);
+  return found ? *found : none;
+}
+
+result<std::vector<effective_config>> describe_group_configs(const metadata_image& image, const std::string& group,
+                                                             const broker_settings& node) {
+  if (group.empty() || group.size() > INT16_MAX)
+    return fail(errc::invalid_request, "a group id has 1 to 32767 bytes");
+  std::vector<effective_config> all;
+  for (const auto& option : group_options)
+    all.push_back(resolve_group_option(option, group_overrides(image, group), node));
+  return all;
+}
+
+result<void> validate_group_configs(const config_overrides& configs, const broker_settings& node) {
+  std::map<std::string_view, std::int64_t> values;
+  for (const auto& option : group_options) {
+    auto config = resolve_group_option(option, configs, node);
+    auto bounded = option.is;
+    bounded.least = node_number(node, option.least_from).value_or(bounded.least);
+    bounded.most = node_number(node, option.most_from).value_or(bounded.most);
+    if (auto valid = validate_value(bounded, config.value); !valid && config.source == config_source::group) {
+      if (!option.least_from.empty())
+        valid.error().detail +=
+            " (see " + std::string{option.least_from} + " and " + std::string{option.most_from} + ")";
+      return valid;
+    }
+    if (auto valid = validate_share_text(option.is.name, trimmed(config.value)); !valid)
+      return valid;
+    values[option.is.name] = to_int64(config.value).value_or(0);
+  }
+  for (auto [interval, timeout] : {std::pair{consumer_heartbeat_interval_config, consumer_session_timeout_config},
+                                   std::pair{share_heartbeat_interval_config, share_session_timeout_config}})
+    if (!configs.empty() && values[interval] >= values[timeout])
+      return fail(errc::invalid_config, std::string{interval} + " must be less than " + std::string{timeout});
+  return {};
+}
+
+} // namespace troupe::metadata

@@ -1,0 +1,72 @@
+#include "runtime/metadata/controller/feature_control.hpp"
+
+namespace troupe::metadata {
+
+void feature_control::connected(node_id node, feature_ranges supported) {
+  announced_[node] = std::move(supported);
+  connected_.insert(node);
+}
+
+std::optional<std::string> feature_control::objection_to(const metadata_image& image,
+                                                         const feature_update& update) const {
+  if (!supported_features().contains(update.feature))
+    return "the active controller does not know this feature";
+  if (update.kind < upgrade_kind::upgrade || update.kind > upgrade_kind::unsafe_downgrade)
+    return "unknown upgrade type " + std::to_string(static_cast<int>(update.kind));
+  auto current = level_of(image.features(), update.feature);
+  if (update.level == current)
+    return std::nullopt;
+  if (update.level < current)
+    return "level " + std::to_string(current) + " is finalized and cannot be downgraded";
+  if (update.kind != upgrade_kind::upgrade)
+    return "a downgrade cannot raise the level, which is " + std::to_string(current);
+  auto members = connected_;
+  members.insert(voters_.begin(), voters_.end());
+  image.for_each_broker([&members](const broker& b) { members.insert(b.node); });
+  for (auto node : members) {
+    auto known = announced_.find(node);
+    if (known == announced_.end())
+      return "node " + std::to_string(node.value())
+             + " is offline and its release is unknown: start it, or remove it from the cluster";
+    if (auto mismatch = feature_mismatch(node, known->second, {{update.feature, update.level}}))
+      return mismatch;
+  }
+  return std::nullopt;
+}
+
+std::vector<record> feature_control::bootstrap(const metadata_image& image) const {
+  std::vector<record> records;
+  for (const auto& [feature, range] : supported_features())
+    for (auto level = range.max; level > level_of(image.features(), feature); --level)
+      if (!objection_to(image, {feature, level})) {
+        records.emplace_back(feature_level_record{feature, level});
+        break;
+      }
+  return records;
+}
+
+result<std::vector<record>> feature_control::update(const metadata_image& image,
+                                                    const std::vector<feature_update>& updates) const {
+  constexpr std::size_t name_max_bytes = 200;
+  feature_levels wanted; // of a feature that is named twice, the last level counts
+  for (const auto& one : updates) {
+    if (auto why = objection_to(image, one))
+      return fail(errc::invalid_argument, "cannot set " + one.feature.substr(0, name_max_bytes) + " to "
+                                              + std::to_string(one.level) + ": " + *why);
+    wanted[one.feature] = one.level;
+  }
+  // Every other feature stores records that the first release cannot read.
+  const std::string base{metadata_version_feature};
+  if (metadata_level{level_of(wanted.contains(base) ? wanted : image.features(), base)} == metadata_level::initial)
+    for (const auto& [feature, level] : wanted)
+      if (feature != base && level > 0)
+        return fail(errc::invalid_argument,
+                    feature + " requires metadata.version 8: " + std::string{finalize_upgrade_hint});
+  std::vector<record> records;
+  for (const auto& [feature, level] : wanted)
+    if (level != level_of(image.features(), feature))
+      records.emplace_back(feature_level_record{feature, level});
+  return records;
+}
+
+} // namespace troupe::metadata
