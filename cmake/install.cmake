@@ -30,6 +30,6 @@ if(TARGET troupe)
 endif()
 
 configure_package_config_file(cmake/troupe-config.cmake.in troupe-config.cmake INSTALL_DESTINATION ${package_dir})
-write_basic_package_version_file(troupe-config-version.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(troupe-config-version.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES ${PROJECT_BINARY_DIR}/troupe-config.cmake ${PROJECT_BINARY_DIR}/troupe-config-version.cmake
               cmake/FindCAF.cmake DESTINATION ${package_dir})

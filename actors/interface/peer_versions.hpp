@@ -9,9 +9,10 @@ namespace troupe {
 
 /// Versions of the protocol between nodes. A message is sent only to a peer that shares the version that added it.
 namespace peer_protocol {
-constexpr std::int16_t initial = 4;  ///< the first release
-constexpr std::int16_t features = 5; ///< version ranges in the handshake; the command update_features
-constexpr std::int16_t latest = features;
+constexpr std::int16_t initial = 4;     ///< the first release
+constexpr std::int16_t features = 5;    ///< version ranges in the handshake; the command update_features
+constexpr std::int16_t release_0_3 = 6; ///< messages that 0.2.0 cannot read
+constexpr std::int16_t latest = release_0_3;
 } // namespace peer_protocol
 
 /// The default is the first release, which announces nothing.

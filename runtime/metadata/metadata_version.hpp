@@ -14,7 +14,8 @@ enum class metadata_level : std::int16_t {
   initial = 7,       ///< the first release; a metadata log without a feature level record is at this level
   large_batches = 8, ///< batches up to the request limit, and config values that the first release rejects
   transactions = 8,  ///< markers, __transaction_state, and the transaction index in the checkpoint
-  latest = large_batches,
+  release_0_3 = 9,   ///< records and stored values that 0.2.0 cannot read
+  latest = release_0_3,
 };
 
 /// Ends the error message for anything that needs a higher level than the cluster's.
