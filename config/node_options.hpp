@@ -28,6 +28,9 @@ struct listener_options {
   std::string ssl_key_file{};
   std::string ssl_ca_file{};
   std::string ssl_client_auth{};
+  std::string ssl_keystore_password{};
+  std::string ssl_key_password{};
+  std::string ssl_truststore_password{};
 
   bool operator==(const listener_options&) const = default;
 };
@@ -197,7 +200,7 @@ struct node_options {
   std::int64_t connections_max_reauth_ms = 0;
   std::int64_t connection_authentication_timeout_ms = 10'000;
   std::int64_t connection_failed_authentication_delay_ms = 100;
-  std::int64_t sasl_server_max_receive_size = 16 * limits::kib;
+  std::int64_t sasl_server_max_receive_size = 512 * limits::kib;
   std::int32_t max_connections_per_ip = INT32_MAX;
   std::string max_connections_per_ip_overrides{};
 
@@ -231,6 +234,13 @@ struct node_options {
   std::int32_t log_cleaner_threads = 1;
   std::int64_t log_cleaner_io_max_bytes_per_second = INT64_MAX;
   bool admin_read_only = false;
+
+  // --- key stores and wildcard addresses: docs/listeners.md ---
+  std::string ssl_keystore_password{};
+  std::string ssl_key_password{};
+  std::string ssl_truststore_password{};
+  /// As in Kafka, Kafka and peer listeners on 0.0.0.0 take IPv6 too. Set by Kafka's `listeners` outside TOML.
+  bool wildcards_accept_ipv6 = false;
 
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }

@@ -1,5 +1,6 @@
 #include "config/kafka/kafka_names.hpp"
 
+#include "config/node/listener_security.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 
@@ -28,9 +29,12 @@ constexpr kafka_alias alias_rows[] = {
     {"log_roll_jitter_hours", "log_roll_jitter_ms", 1, hour_ms, "Sets log_roll_jitter_ms, unless that is given."},
     {"max_connections", "connections_max", 0, 0, "Sets connections_max."},
     {"process_roles", "roles", 0, 0, "Sets roles; \"broker,controller\" is both."},
+    {"ssl_keystore_certificate_chain", "ssl_certificate_file", 0, 0, "Sets ssl_certificate_file to PEM text."},
+    {"ssl_keystore_key", "ssl_key_file", 0, 0, "Sets ssl_key_file to PEM text."},
     {"ssl_keystore_location", "ssl_certificate_file", 0, 0,
-     "Sets ssl_certificate_file: a PEM file with the chain and the key."},
-    {"ssl_truststore_location", "ssl_ca_file", 0, 0, "Sets ssl_ca_file: a PEM file."},
+     "Sets ssl_certificate_file: a store with the chain and the key."},
+    {"ssl_truststore_certificates", "ssl_ca_file", 0, 0, "Sets ssl_ca_file to PEM text."},
+    {"ssl_truststore_location", "ssl_ca_file", 0, 0, "Sets ssl_ca_file."},
 };
 
 tl::expected<raw_value, refusal> to_milliseconds(const kafka_alias& alias, const std::string& text, std::string what) {
@@ -79,8 +83,10 @@ tl::expected<raw_value, refusal> translate(const kafka_alias& alias, std::string
       return raw_value{!text.empty()};
     return tl::unexpected(refusal{std::move(what), "Java plug-ins cannot run; set authorizer_enable to use ACLs"});
   }
-  if (alias.name.ends_with("store_location") && matches_any("*.jks *.p12 *.pfx", text))
-    return tl::unexpected(refusal{std::move(what), "convert it to PEM with keytool and openssl"});
+  // Other text would be taken for a path, which errors and listings show.
+  if (alias.name.starts_with("ssl_") && !alias.name.ends_with("_location") && !text.empty()
+      && !is_inline_pem(value.text()))
+    return tl::unexpected(refusal{"'" + std::string{written_name} + "' is not PEM text", "include its BEGIN line"});
   std::erase(text, ' ');
   if (alias.option == "roles" && (text == "broker,controller" || text == "controller,broker"))
     return raw_value{std::string{"both"}};

@@ -125,6 +125,7 @@ private:
 
   void make_client_listeners() {
     if (!applies_to_clients("listeners")) {
+      options_.wildcards_accept_ipv6 = false;
       if (!options_.is_broker() && !node_.has("listen") && !node_.has("listeners"))
         options_.listeners.clear();
       return;
@@ -160,6 +161,9 @@ private:
       listener.ssl_certificate_file = value(prefix + "keystore.location", listener.ssl_certificate_file);
       listener.ssl_ca_file = value(prefix + "truststore.location", listener.ssl_ca_file);
       listener.ssl_client_auth = value(prefix + "client.auth", listener.ssl_client_auth);
+      listener.ssl_keystore_password = value(prefix + "keystore.password", listener.ssl_keystore_password);
+      listener.ssl_key_password = value(prefix + "key.password", listener.ssl_key_password);
+      listener.ssl_truststore_password = value(prefix + "truststore.password", listener.ssl_truststore_password);
       if (listener.host.empty())
         choose_host(listener);
     }
@@ -314,7 +318,8 @@ const std::vector<listed_option>& kafka_network_keys() {
 bool is_kafka_network_key(const std::string& key) {
   return std::ranges::count(kafka_network_keys(), key, &listed_option::name) > 0
          || matches_any("listener.name.*.ssl.keystore.location listener.name.*.ssl.truststore.location "
-                        "listener.name.*.ssl.client.auth",
+                        "listener.name.*.ssl.client.auth listener.name.*.ssl.keystore.password "
+                        "listener.name.*.ssl.key.password listener.name.*.ssl.truststore.password",
                         key);
 }
 

@@ -35,6 +35,9 @@ listener_options with_node_defaults(listener_options listener, const node_option
   inherit(listener.ssl_client_auth, node.ssl_client_auth);
   inherit(listener.ssl_ca_file, node.ssl_ca_file);
   inherit(listener.ssl_ca_file, node.tls_ca_file);
+  inherit(listener.ssl_keystore_password, node.ssl_keystore_password);
+  inherit(listener.ssl_key_password, node.ssl_key_password);
+  inherit(listener.ssl_truststore_password, node.ssl_truststore_password);
   if (listener.ssl_certificate_file.empty()) {
     auto of_peers = node.ssl_certificate_file.empty();
     listener.ssl_certificate_file = of_peers ? node.tls_certificate_file : node.ssl_certificate_file;

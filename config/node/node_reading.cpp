@@ -285,6 +285,8 @@ bool node_reading::take_kafka_key(const setting& given) {
 
 bool node_reading::take_text(const setting& given) {
   auto& [name, value, at] = given;
+  if (name == "listeners")
+    options.wildcards_accept_ipv6 = true;
   if (auto* row = find_node_option(name))
     take_option(name, to_raw(value, kind_under(name, *row)), at);
   else if (name == "listen")

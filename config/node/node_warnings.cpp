@@ -65,6 +65,9 @@ void warn_of_access(const node_reading& node, mistakes& found) {
     warn("authorizer_enable", "the authorizer is enabled without 'super_users'", "no client can create the first ACL");
   if (!options.authorizer_enable && !options.super_users.empty())
     warn("super_users", "'super_users' is set, but ACLs are not enforced", "set authorizer_enable");
+  if (!options.sasl_oauthbearer_jwks_endpoint_url.empty() && options.sasl_oauthbearer_expected_audience.empty())
+    warn("sasl_oauthbearer_jwks_endpoint_url", "'sasl_oauthbearer_expected_audience' is not set",
+         "any token of the issuer without an aud claim logs in, whatever service it was issued for");
   if (options.max_connections_per_ip == 0 && options.max_connections_per_ip_overrides.empty())
     warn("max_connections_per_ip", "'max_connections_per_ip' is 0 without overrides", "no client can connect");
   for (const auto& listener : options.listeners)

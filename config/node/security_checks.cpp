@@ -25,9 +25,8 @@ void check_sasl_options(const node_options& options, std::vector<option_problem>
   if (!security::path_of_url(url) && !security::is_private_url(url))
     found.push_back({"sasl_oauthbearer_jwks_endpoint_url",
                      "use a path, a file: URL or an https: URL; http: is allowed for loopback only"});
-  if (options.sasl_oauthbearer_expected_issuer.empty() || options.sasl_oauthbearer_expected_audience.empty())
-    found.push_back({"sasl_oauthbearer_jwks_endpoint_url",
-                     "it requires sasl_oauthbearer_expected_issuer and sasl_oauthbearer_expected_audience"});
+  if (options.sasl_oauthbearer_expected_issuer.empty())
+    found.push_back({"sasl_oauthbearer_jwks_endpoint_url", "it requires sasl_oauthbearer_expected_issuer"});
 }
 
 } // namespace

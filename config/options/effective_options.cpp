@@ -45,7 +45,7 @@ std::vector<effective_option> effective_options(const topology& file, const node
   std::vector<effective_option> all;
   auto add = [&](const std::string& name, const raw_value& value, const std::string& text, bool is_default) {
     auto source = places.contains(name) ? to_string(places.at(name)) : is_default ? "default" : "derived";
-    if (is_inline_pem(text))
+    if (is_inline_pem(text) || (name.ends_with("_password") && !text.empty()))
       all.push_back({name, {std::string{"(hidden)"}}, "(hidden)", source});
     else if (auto masked = without_credentials(text); masked != text)
       all.push_back({name, {masked}, masked, source});

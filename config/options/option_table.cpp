@@ -34,6 +34,12 @@ constexpr std::array listener_rows{
     listener_row{"ssl_ca_file", text, &listener_options::ssl_ca_file, 0, 0, "", "Overrides the node's ssl_ca_file."},
     listener_row{"ssl_client_auth", text, &listener_options::ssl_client_auth, 0, 0, "",
                  "Overrides the node's ssl_client_auth."},
+    listener_row{"ssl_keystore_password", text, &listener_options::ssl_keystore_password, 0, 0, "",
+                 "Overrides the node's ssl_keystore_password."},
+    listener_row{"ssl_key_password", text, &listener_options::ssl_key_password, 0, 0, "",
+                 "Overrides the node's ssl_key_password."},
+    listener_row{"ssl_truststore_password", text, &listener_options::ssl_truststore_password, 0, 0, "",
+                 "Overrides the node's ssl_truststore_password."},
 };
 
 constexpr std::int64_t highest_port = 65535;

@@ -109,7 +109,8 @@ std::string option<Struct>::allowed() const {
 template <class Struct>
 std::optional<refusal> assign(Struct& target, const option<Struct>& which, const raw_value& value) {
   auto name = "'" + std::string{which.name} + "'";
-  auto wrong_type = refusal{name + " is " + written(value), "it must be " + std::string{describe(which.kind)}};
+  auto shown = which.name.ends_with("_password") ? "not in quotation marks" : written(value);
+  auto wrong_type = refusal{name + " is " + shown, "it must be " + std::string{describe(which.kind)}};
   auto visitor = [&](auto pointer) -> std::optional<refusal> {
     auto& to = target.*pointer;
     using type = std::remove_cvref_t<decltype(to)>;

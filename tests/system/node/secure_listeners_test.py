@@ -81,10 +81,10 @@ def failed_logins_close_and_log_one_line():
                 check_equal((log_in(client, "not-the-password"), client.closed()), (SASL_AUTHENTICATION_FAILED, True), "login")
             check(not is_served(wire.Connection, one.ports["SSL"]), "plaintext on a TLS port")
             with one.connect_to("SASL_PLAINTEXT") as client:
-                client.socket.sendall(struct.pack(">i", 16_385))
+                client.socket.sendall(struct.pack(">i", 524_289))
                 check(client.closed(), "a large frame before login")
         check(all(client.closed() for client in stalled), "stalled logins")
-        for text in ["as 'alice': PLAIN", "it does not speak TLS", "16385 bytes", "TLS handshake timed out", "SASL exchange timed out"]:
+        for text in ["as 'alice': PLAIN", "it does not speak TLS", "524289 bytes", "TLS handshake timed out", "SASL exchange timed out"]:
             check_logged_once(one, text)
         check("not-the-password" not in one.log_text(), "the password is in the log")
 

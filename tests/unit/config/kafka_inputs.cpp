@@ -98,6 +98,34 @@ CAF_TEST(security settings carry over) {
   CAF_CHECK_EQUAL(effective("ssl_key_file").value.text(), "(hidden)");
 }
 
+CAF_TEST(stores carry over with their passwords) {
+  CAF_REQUIRE_EQUAL(load("listeners=SSL://localhost:1\nssl.keystore.type=JKS\nssl.keystore.location=server.jks\n"
+                         "ssl.keystore.password=123456\nlistener.name.ssl.ssl.key.password=own"),
+                    "");
+  CAF_CHECK_EQUAL(file.nodes[0].ssl_keystore_password, "123456");
+  CAF_CHECK_EQUAL(file.nodes[0].listeners[0].ssl_key_password, "own");
+  CAF_CHECK_EQUAL(effective("ssl_keystore_password").value.text(), "(hidden)");
+  auto said = load("ssl_keystore_password = 123456", "node.toml");
+  CAF_CHECK(!said.empty() && said.find("123456") == said.npos);
+}
+
+CAF_TEST(only the wildcards of Kafka files take IPv6) {
+  CAF_REQUIRE_EQUAL(load("listeners=PLAINTEXT://0.0.0.0:1\nadvertised.listeners=PLAINTEXT://a:1\n"
+                         "allow.insecure.listeners=true"),
+                    "");
+  CAF_CHECK(file.nodes[0].wildcards_accept_ipv6);
+  CAF_REQUIRE_EQUAL(load("listeners='PLAINTEXT://0.0.0.0:1'\nadvertised.listeners='PLAINTEXT://a:1'\n"
+                         "allow_insecure_listeners=true",
+                         "node.toml"),
+                    "");
+  CAF_CHECK(!file.nodes[0].wildcards_accept_ipv6);
+}
+
+CAF_TEST(OAuth without an audience is warned of) {
+  CAF_CHECK_EQUAL(load("sasl.oauthbearer.jwks.endpoint.url=keys.json\nsasl.oauthbearer.expected.issuer=i"), "");
+  check_contains(joined(file.warnings), "without an aud claim");
+}
+
 CAF_TEST(the voters make a controller or a joining broker) {
   const std::string quorum = "controller.quorum.voters=2@b:9093, 1@a:9093,3@c:9093\nallow.insecure.listeners=true\n";
   check_contains(load(two_listeners + quorum), "TLS between nodes is not configured");
@@ -118,7 +146,8 @@ CAF_TEST(what cannot be honoured safely is refused) {
        text_cases{{"zookeeper.connect=localhost:2181", "no ZooKeeper mode"},
                   {"authorizer.class.name=com.example.Own", "plug-ins"},
                   {"create.topic.policy.class.name=a.B", "plug-ins"},
-                  {"ssl.keystore.location=server.JKS", "PEM"},
+                  {"ssl.keystore.type=PKCS11", "unsupported value"},
+                  {"ssl.keystore.key=MIIE", "not PEM text"},
                   {"ssl.enabled.protocols=TLSv1.3", "unsupported value"},
                   {"ssl.clent.auth=required", "did you mean 'ssl_client_auth'"},
                   {"listener.name.other.ssl.client.auth=required", "names no listener"},
