@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test ecosystem clients dashboard faults failover simulate fuzz mutants compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test ecosystem clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
 
 JOBS ?= $(shell nproc)
 install := scripts/install-dependencies.sh
@@ -114,6 +114,9 @@ fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each
 mutants: ## run mutation tests: find the seed that detects each planted bug; rewrites docs/mutants.md
 	@$(install) test
 	@JOBS=$(JOBS) scripts/mutants/all.sh $(ROOMS)
+
+reference: build ## rewrite docs/kafka-apis.md and docs/metrics.md from the code
+	@PYTHONPATH=tests/support python3 -B tests/system/manual/reference_test.py --write
 
 compat: build ## run librdkafka's test suite; rewrites the table in docs/compatibility.md
 	@$(install) compat

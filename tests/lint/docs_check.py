@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Checks the documents against the tree: the folder map, links and their headings, make targets, the page index, the
-README's C++ excerpt, and the length of the examples.
+"""Checks the documents against the tree: the folder map, links and their headings, paths, make targets, the page index,
+excerpts and length of the examples, and the messages that the troubleshooting page quotes. Also checks the paths of pages
+that other files name.
 
     docs_check.py [ROOT]        check the tree
     docs_check.py --self-test   check the check
@@ -14,9 +15,18 @@ import tempfile
 
 MAP = re.compile(r"<!-- map: begin -->(.*?)<!-- map: end -->", re.S)
 ENTRY = re.compile(r"^\s+(\S+)/\s", re.M)
-LINK = re.compile(r"\]\(([^)\s#]*)(?:#([^)\s]*))?\)")
+FENCED = re.compile(r"^```.*?^```$", re.S | re.M)
+CODE = re.compile(r"`([^`\n]+)`")
+# Inline links and images, link definitions, and HTML attributes.
+LINK = re.compile(r"""\]\(([^)\s]+)(?: "[^"]*")?\)|^\[[^\]]+\]: +(\S+)|\b(?:href|src)="([^"]+)\"""", re.M)
 HEADING = re.compile(r"^#+ (.*)$", re.M)
-EXCERPT = re.compile(r"\]\((examples/\w+\.cpp)\).*?```cpp\n(.*?)```", re.S)
+PAGE_PATH = re.compile(r"(?<![\w/.-])(?:\.\./)*(docs/[\w/-]+\.(?:md|png|svg))(?:#([\w-]+))?")
+FILE_PATH = re.compile(r"(?<![\w/.$<-])([\w.]+)/[\w/-]+\.(?:[ch]pp|py|sh|toml|yaml|json|cmake|txt)\b")
+# A C++ block after a paragraph that links to an example.
+EXCERPT = re.compile(r"\]\((?:\.\./)*(examples/\w+\.cpp)\)(?:(?!\n\n).)*\n\n```cpp\n(.*?)```", re.S)
+MESSAGE_TABLE = re.compile(r"^\|(.*[Mm]essage.*)\|\n\|[-|]+\n((?:\|.*\n)+)", re.M)
+INDEX, TROUBLESHOOTING = "docs/README.md", "docs/troubleshooting.md"
+PRODUCT = ("actors/", "cli/", "config/", "runtime/")
 TARGET = re.compile(r"`make ([a-z-]+)`|^\s+make ([a-z-]+)\b", re.M)
 RULE = re.compile(r"^([a-z-]+):.*## ", re.M)
 EXAMPLE_LINES = 100  # as the map says
@@ -24,8 +34,20 @@ UNMAPPED = {".git", "build", "troupe-data", ".cache"}
 
 
 def read(root, path):
-    with open(os.path.join(root, path), encoding="utf-8") as file:
+    with open(os.path.join(root, path), encoding="utf-8", errors="replace") as file:
         return file.read()
+
+
+def files(root):
+    """Those that git does not ignore, or simply all where there is no git."""
+    git = subprocess.run(["git", "-C", root, "ls-files", "--cached", "--others", "--exclude-standard"], check=False,
+                         capture_output=True, text=True)
+    found = git.stdout.splitlines() if git.returncode == 0 else []
+    if not found:
+        for folder, inner, names in os.walk(root):
+            inner[:] = set(inner) - UNMAPPED
+            found += [os.path.relpath(os.path.join(folder, name), root) for name in names]
+    return sorted(path for path in found if os.path.isfile(os.path.join(root, path)))
 
 
 def folders(root):
@@ -37,43 +59,76 @@ def folders(root):
 
 
 def documents(root):
-    yield from (name for name in sorted(os.listdir(root)) if name.endswith(".md"))
-    for folder, _, names in os.walk(os.path.join(root, "docs")):
-        yield from (os.path.relpath(os.path.join(folder, name), root) for name in sorted(names) if name.endswith(".md"))
+    return [path for path in files(root) if path.endswith(".md")]
 
 
 def anchors(text):
-    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in HEADING.findall(text)}
+    """As GitHub names them: a repeated heading gets -1, -2 and so on."""
+    names = [re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in HEADING.findall(FENCED.sub("", text))]
+    return {f"{name}-{repeats}" if (repeats := names[:i].count(name)) else name for i, name in enumerate(names)}
+
+
+def target_problems(root, path, target, anchor):
+    if not os.path.exists(os.path.join(root, target)):
+        yield f"{path}: {target} does not exist"
+    elif anchor and target.endswith(".md") and anchor not in anchors(read(root, target)):
+        yield f"{path}: {target} has no heading #{anchor}"
 
 
 def link_problems(root):
-    indexed = {"README.md"}
+    indexed = {INDEX}
     for path in documents(root):
-        for link, anchor in LINK.findall(read(root, path)):
+        for groups in LINK.findall(CODE.sub("", FENCED.sub("", read(root, path)))):
+            link, _, anchor = "".join(groups).partition("#")
             if "://" in link:
                 continue
             target = os.path.normpath(os.path.join(os.path.dirname(path), link)) if link else path
-            if not os.path.exists(os.path.join(root, target)):
-                yield f"{path}: the link {link} leads nowhere"
-            elif anchor and target.endswith(".md") and anchor not in anchors(read(root, target)):
-                yield f"{path}: {target} has no heading #{anchor}"
-            if path.endswith("README.md"):
+            yield from target_problems(root, path, target, anchor)
+            if path == INDEX:
                 indexed.add(target)
     for path in documents(root):
         if path.startswith("docs/") and path not in indexed:
-            yield f"{path}: not listed in README.md or docs/README.md"
+            yield f"{path}: not listed in {INDEX}"
+
+
+def path_problems(root):
+    """Paths outside links: of pages in any file, and of sources in a page. The changelog may name what is gone."""
+    tops = folders(root)
+    for path in files(root):
+        if path in ("CHANGELOG.md", "tests/lint/docs_check.py"):
+            continue
+        text = read(root, path)
+        if path.endswith(".md"):
+            text = re.sub(r"\]\([^)]*\)", "", text)
+            for found in FILE_PATH.finditer(text):
+                if found[1] in tops and "NAME" not in found[0]:
+                    yield from target_problems(root, path, found[0], "")
+        for target, anchor in PAGE_PATH.findall(text):
+            yield from target_problems(root, path, target, anchor)
 
 
 def excerpt_problems(root):
-    for example, code in EXCERPT.findall(read(root, "README.md")):
-        source = read(root, example) if os.path.exists(os.path.join(root, example)) else ""
-        for line in map(str.strip, code.splitlines()):
-            if not line.startswith("//") and line not in source:
-                yield f"README.md: {example} does not contain: {line}"
+    for path in documents(root):
+        for example, code in EXCERPT.findall(read(root, path)):
+            source = read(root, example) if os.path.exists(os.path.join(root, example)) else ""
+            for line in map(str.strip, code.splitlines()):
+                if not line.startswith("//") and line not in source:
+                    yield f"{path}: {example} does not contain: {line}"
+
+
+def message_problems(root):
+    """In a column of messages, each part between two `...` must be in a source file, where literals may span lines."""
+    sources = (read(root, path) for path in files(root) if path.startswith(PRODUCT) and path.endswith("pp"))
+    code = re.sub(r'"\s*\n\s*"', "", "\n".join(sources))
+    for header, rows in MESSAGE_TABLE.findall(read(root, TROUBLESHOOTING)):
+        column = next(i for i, title in enumerate(header.split("|"), 1) if "message" in title.lower())
+        for message in (quoted for row in rows.splitlines() for quoted in CODE.findall(row.split("|")[column])):
+            if any(part.strip() not in code for part in message.split("...")):
+                yield f"{TROUBLESHOOTING}: no source file has the message: {message}"
 
 
 def check(root):
-    problems = [*link_problems(root), *excerpt_problems(root)]
+    problems = [*link_problems(root), *path_problems(root), *excerpt_problems(root), *message_problems(root)]
     mapped = MAP.search(read(root, "README.md"))
     named = set(ENTRY.findall(mapped.group(1))) if mapped else set()
     problems += [f"README.md: the map lacks {name}/" for name in sorted(folders(root) - named)]
@@ -93,10 +148,13 @@ def check(root):
 
 def self_test():
     tree = {
-        "README.md": "<!-- map: begin -->\n    docs/   text\n    examples/   code\n<!-- map: end -->\n`make test` [x](docs/a.md#b) [y](https://z)\n"
-                     "[b](docs/b.md) [a](examples/a.cpp)\n```cpp\nf();\n```\n",
+        "README.md": "<!-- map: begin -->\n    docs/   text\n    cli/   code\n    examples/   code\n<!-- map: end -->\n"
+                     "`make test` [x](docs/a.md#b) [y](https://z) [a](examples/a.cpp)\n\n```cpp\nf();\n```\n",
+        "docs/README.md": "[a](a.md#b-1) [b](b.md) [t](troubleshooting.md)\n",
+        "docs/troubleshooting.md": "| Error | Message |\n|---|---|\n| `E` | `the disk ... is nearly full` |\n",
+        "cli/a.cpp": '// docs/a.md#b\nwarn("the disk {} is "\n     "nearly full");\n',
         "Makefile": "test: ## runs\n",
-        "docs/a.md": "# B\n    make test   # all\n[up](../README.md)\n",
+        "docs/a.md": "# B\n    make test   # all\n[up](../README.md) `cli/a.cpp`\n## B\n```\n# c\n```\n",
         "docs/b.md": "b\n",
         "examples/a.cpp": "f();" + "\n" * 99,
     }
@@ -106,6 +164,15 @@ def self_test():
         "a dead link": ("docs/b.md", "[a](b/c.md)\n"),
         "a target that is not there": ("docs/b.md", "`make coffee`\n"),
         "a missing heading": ("docs/b.md", "[a](a.md#c)\n"),
+        "a missing image": ("docs/b.md", '![a](a.png "title")\n'),
+        "a missing image in HTML": ("docs/b.md", '<img src="a.png">\n'),
+        "a dead link definition": ("docs/b.md", "[a]: c.md\n"),
+        "a dead link outside docs": ("examples/README.md", "[a](a.md)\n"),
+        "a comment that names a missing page": ("cli/b.cpp", "// See docs/c.md.\n"),
+        "a comment that names a missing heading": ("cli/b.cpp", "// See docs/a.md#d.\n"),
+        "a missing source file": ("docs/b.md", "    python3 cli/b.py\n"),
+        "a reworded message": ("cli/a.cpp", 'warn("the disk {} is almost full");\n'),
+        "an outdated excerpt in a page": ("docs/b.md", "[a](../examples/a.cpp):\n\n```cpp\ng();\n```\n"),
         "an unlisted page": ("docs/design/c.md", "c\n"),
         "an outdated excerpt": ("examples/a.cpp", "g();\n"),
         "an example of a hundred lines": ("examples/a.cpp", "f();" + "\n" * 100),

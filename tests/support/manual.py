@@ -1,0 +1,106 @@
+"""Runs the commands of a page of the manual as they are written.
+
+A command is a line of an indented block. A `text` block that follows shows the output of the last command, in any order.
+"""
+import atexit
+import contextlib
+import dataclasses
+import fcntl
+import os
+import pathlib
+import re
+import signal
+import socket
+import struct
+import sys
+
+import process
+from report import check, check_equal
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+DEFAULT_PORTS = [first + node for first in (9092, 9192, 9644) for node in range(3)]
+SIOCSIFFLAGS, IFF_UP = 0x8914, 1
+BLOCK = re.compile(r"^```.*?^```$|^<!-- map: begin.*?end -->|(?<=\n\n)((?:    [^\n]+\n)+)(?:\n```text\n(.*?)```)?", re.S | re.M)
+
+
+@dataclasses.dataclass
+class Command:
+    line: str
+    output: str | None = None
+
+
+def commands(page):
+    found = []
+    for block in BLOCK.finditer((ROOT / page).read_text()):
+        if block[1]:
+            found += [Command(re.sub(r"\s+# .*", "", line.strip())) for line in block[1].splitlines()]
+            found[-1].output = block[2]
+    check(found, f"{page} has no commands")
+    return found
+
+
+def claim_default_ports():
+    """Restarts this script in its own network and process namespaces. Where that is not allowed, the ports must be free."""
+    if os.environ.get("TROUPE_TEST_ISOLATED"):
+        with socket.socket() as control:
+            fcntl.ioctl(control, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+        return
+    unshare = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--net", "--pid", "--mount-proc", "--kill-child"]
+    if process.run([*unshare, "true"]).returncode == 0:
+        os.execvpe("unshare", [*unshare, sys.executable, "-B", *sys.argv], {**os.environ, "TROUPE_TEST_ISOLATED": "1"})
+    for port in DEFAULT_PORTS:
+        try:
+            socket.create_server(("127.0.0.1", port)).close()
+        except OSError as error:
+            sys.exit(f"the manual's commands need port {port}, and a network namespace cannot be created: {error}")
+
+
+class Terminal:
+    """A shell in a folder. Exported variables last from one command to the next."""
+
+    def __init__(self, folder, setup=""):
+        self.folder = folder
+        self.state = pathlib.Path(process.workdir("terminal"))
+        (self.state / "variables").write_text("unset TROUPE_SERVER TROUPE_COMMAND_CONFIG\n")
+        self.setup = f"source {self.state}/variables\n{setup}\n"
+
+    def run(self, command, deadline_s=120):
+        script = f"{self.setup}{command.line}\nexport -p >> {self.state}/variables"
+        print(f"$ {command.line}", flush=True)
+        done = process.run(["bash", "-eo", "pipefail", "-c", script], deadline_s, cwd=self.folder)
+        output = done.stdout.decode()
+        check(done.returncode == 0, f"`{command.line}` exited with {done.returncode}: {(output + done.stderr.decode())[-4000:]}")
+        if command.output is not None:
+            check_equal(sorted(output.splitlines()), sorted(command.output.splitlines()), f"output of `{command.line}`")
+        return output
+
+    def start(self, command):
+        print(f"$ {command.line} &", flush=True)
+        return Server(command.line, self)
+
+
+class Server:
+    """A command that runs until Ctrl-C."""
+
+    def __init__(self, line, terminal):
+        self.line = line
+        self.log = pathlib.Path(process.workdir("server")) / "output"
+        script = f"trap : INT\n{terminal.setup}{line}"  # the shell outlasts Ctrl-C and passes on the exit code
+        self.process = process.launch(["setsid", "bash", "-c", script], self.log, cwd=terminal.folder)
+        atexit.register(self.signal, signal.SIGKILL)
+
+    def signal(self, number):
+        if self.process.poll() is None:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(self.process.pid, number)
+
+    def await_output(self, pattern):
+        def found():
+            check(self.process.poll() is None, f"`{self.line}` has ended: {self.log.read_text()[-4000:]}")
+            return re.search(pattern, self.log.read_text())
+        return process.wait_until(found, 120, f"{pattern!r} from `{self.line}`", step_s=0.05)
+
+    def interrupt(self):
+        """Ctrl-C; returns the exit code."""
+        self.signal(signal.SIGINT)
+        return self.process.wait(90)

@@ -1,0 +1,2 @@
+troupe_system_tests(manual)
+set_tests_properties(manual/readme PROPERTIES RESOURCE_LOCK default-ports)

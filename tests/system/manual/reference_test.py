@@ -1,0 +1,128 @@
+"""Checks docs/kafka-apis.md and docs/metrics.md against the code and a running cluster. With --write, rewrites their tables."""
+import dataclasses
+import difflib
+import re
+import sys
+from collections.abc import Iterable
+
+import admin_http
+import node
+import process
+from monitored import MonitoredCluster
+from report import Cases, check, check_equal
+
+cases = Cases("reference")
+WRITE = "--write" in sys.argv
+GENERATED = re.compile(r"(?<=<!-- generated: written by `make reference` -->\n).*(?=<!-- end of generated -->)", re.S)
+# A metric belongs to the first section with a matching prefix, which follows "troupe_".
+SECTIONS = {
+    "Node": "node_ ready actor_ actors_ process_",
+    "Cluster and quorum": "cluster_ quorum_",
+    "Clients": "kafka_",
+    "Topics": "topic_",
+    "Partitions": "partition_",
+    "Replication": "isr_ leader_ led_ under_",
+    "Groups": "group committed_ coordinator_",
+    "Queues": "share_",
+    "Transactions": "transaction open_transactions oldest_open_",
+    "Placed actors": "placed_actor_",
+    "Storage": "disk_ journal_ flush segment_ removed_ checkpoints_ compact recovery_",
+    "Memory": "memory_ cache_",
+    "Peers": "peer_",
+    "Other": "",
+}
+# The labels of metrics that have no sample in a healthy cluster.
+UNSAMPLED = {"troupe_actor_restarts_total": ["supervisor", "actor"]}
+
+
+@dataclasses.dataclass
+class Metric:
+    kind: str
+    meaning: str
+    labels: list[str]
+    is_sampled: bool = False
+
+
+def table(header: list[str], rows: Iterable[list[str]]) -> str:
+    lines = ["| " + " | ".join(cell.replace("|", "\\|") for cell in row) + " |\n" for row in [header, *rows]]
+    return "".join([lines[0], "|---" * len(header) + "|\n", *lines[1:]])
+
+
+def check_page(name: str, generated: str) -> None:
+    page = node.ROOT / name
+    old = page.read_text()
+    new, places = GENERATED.subn(lambda _: generated, old)
+    check_equal(places, 1, f"generated parts in {name}")
+    if WRITE:
+        page.write_text(new)
+    elif new != old:
+        sys.stderr.writelines(difflib.unified_diff(old.splitlines(True), new.splitlines(True), name, "the code", n=0))
+        raise AssertionError(f"{name} is stale: run `make reference`")
+
+
+@cases.case
+def kafka_apis(brokers: MonitoredCluster) -> None:
+    def source(path: str) -> str:
+        return (node.ROOT / path).read_text()
+
+    keys = {name: int(key) for name, key in re.findall(r"^  (\w+) = (\d+),", source("runtime/wire/catalog.hpp"), re.M)}
+    refused = re.findall(r"\{api_key::(\w+),[^{}]*\brefuse_\w+\}", source("actors/kafka/server/dispatch_table.cpp"))
+    catalog = re.findall(r'api_info\{api_key::(\w+),\s*"(\w+)",\s*(\d+),\s*(\d+),', source("runtime/wire/catalog.cpp"))
+    with brokers.members[0].connect() as connection:
+        advertised = connection.api_versions()[1]
+    check_equal({keys[api]: int(high) for api, _, _, high in catalog}, {key: high for key, (_, high) in advertised.items()},
+                "the APIs and highest versions in catalog.cpp")
+    rows = []
+    for api, name, low, high in sorted(catalog, key=lambda row: keys[row[0]]):
+        first = advertised[keys[api]][0]
+        note = "Always refused" if api in refused else f"Advertised from {first}" if first != int(low) else ""
+        rows.append([str(keys[api]), name, low if low == high else f"{low}–{high}", note])
+    check_page("docs/kafka-apis.md", table(["Key", "API", "Versions", "Note"], rows))
+
+
+def add_metrics(text: str, found: dict[str, Metric]) -> None:
+    for name, meaning, kind, samples in re.findall(r"^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)\n((?:[^#].*\n)*)", text, re.M):
+        metric = found.setdefault(name, Metric(kind, meaning, list(UNSAMPLED.get(name, []))))
+        metric.is_sampled |= bool(samples) or name in UNSAMPLED
+        for label in re.findall(r'[{,](\w+)="', samples):
+            if label != "le" and label not in metric.labels:
+                metric.labels.append(label)
+
+
+def metrics_in_sources() -> set[str]:
+    sources = [path for folder in ("actors", "runtime") for path in (node.ROOT / folder).rglob("*.[ch]pp")]
+    return {name for path in sources for name in re.findall(r'"(troupe_\w*[a-z])"', path.read_text())}
+
+
+def section_of(name: str) -> str:
+    return next(title for title, prefixes in SECTIONS.items() if name.removeprefix("troupe_").startswith(tuple(prefixes.split(" "))))
+
+
+@cases.case
+def metrics(brokers: MonitoredCluster) -> None:
+    found: dict[str, Metric] = {}
+    declared = metrics_in_sources()
+
+    def missing() -> list[str]:
+        return sorted(name for name in declared | set(found) if name not in found or not found[name].is_sampled)
+
+    def is_complete() -> bool:
+        for member in brokers.members:
+            add_metrics(admin_http.get(int(member.admin.split(":")[1]), "/metrics?detail=partitions")[2].decode(), found)
+        return not missing()
+
+    try:
+        process.wait_until(is_complete, 30, "a sample of every metric", step_s=0.2)
+    except process.DeadlineExceeded:
+        check(not missing(), f"no node reports {missing()}: make this test's cluster use them, or list their labels in UNSAMPLED")
+    sections = []
+    for title in SECTIONS:
+        if rows := [[f"`{name}`", metric.kind, ", ".join(f"`{label}`" for label in metric.labels), metric.meaning]
+                    for name, metric in sorted(found.items()) if section_of(name) == title]:
+            sections.append(f"## {title}\n\n" + table(["Metric", "Type", "Labels", "Meaning"], rows))
+    check_page("docs/metrics.md", "\n".join(sections))
+
+
+if __name__ == "__main__":
+    with MonitoredCluster() as running:
+        sys.exit(cases.run(running))
