@@ -89,6 +89,8 @@ struct node_options {
   bool auto_create_topics_enable = true;
   std::int32_t num_partitions = 1;
   std::int32_t default_replication_factor = 1;
+  /// The user gave no default_replication_factor, so it rises to replicas_by_default as brokers join.
+  bool default_replication_factor_grows = false;
   /// 0 is a majority of the replicas.
   std::int32_t min_insync_replicas = 0;
   /// -1 keeps everything.

@@ -23,6 +23,8 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.default_partitions = parts.options.num_partitions;
   config.default_replication_factor = static_cast<std::int16_t>(parts.options.default_replication_factor);
   config.may_have_fewer_replicas = parts.options.joins();
+  if (parts.options.default_replication_factor_grows)
+    config.default_replication_factor_max = config::replicas_by_default;
   config.defaults = parts.defaults;
   config.self = node_id{parts.options.node_id};
   config.bootstrap_credentials = parts.ports.security->bootstrap_credentials();

@@ -15,7 +15,7 @@ constexpr node_row storage_rows[] = {
     node_row{"num_partitions", integer, &node_options::num_partitions, 1, limits::partitions_per_topic_max, "",
              "Default number of partitions for new topics."},
     node_row{"default_replication_factor", integer, &node_options::default_replication_factor, 1, 32767, "",
-             "Default replication factor for new topics."},
+             "Default replication factor for new topics; unless it is set, it rises to 3 as brokers join."},
     node_row{"min_insync_replicas", integer, &node_options::min_insync_replicas, 0, 32767, "",
              "Minimum number of in-sync replicas for a write with acks=all; 0 means a majority."},
     node_row{"log_retention_ms", duration, &node_options::log_retention_ms, -1, int64_max, "",

@@ -34,6 +34,8 @@ struct controller_config {
   /// By default as many as there are brokers, where these are fewer: who joined a cluster does not know how many it
   /// has.
   bool may_have_fewer_replicas = false;
+  /// The default rises with the number of registered brokers, up to this.
+  std::int16_t default_replication_factor_max = 0;
   topic_defaults defaults;
   node_id self{-1};                       // whose own overrides hold for what new topics are told
   std::uint64_t seed = 1;                 // of topic ids, cluster id and placement: system_seed() outside of tests

@@ -80,9 +80,9 @@ result<placed_replicas> manual_assignment(const metadata_image& image, const new
 }
 
 std::int16_t default_factor(const metadata_image& image, const controller_config& config) {
-  std::int16_t brokers = 0;
-  image.for_each_broker([&](auto&) { brokers += brokers < config.default_replication_factor ? 1 : 0; });
-  return config.may_have_fewer_replicas ? std::max<std::int16_t>(brokers, 1) : config.default_replication_factor;
+  std::int64_t least = config.may_have_fewer_replicas ? 1 : config.default_replication_factor;
+  std::int64_t most = std::max(config.default_replication_factor, config.default_replication_factor_max);
+  return static_cast<std::int16_t>(std::max(least, std::min(static_cast<std::int64_t>(image.broker_count()), most)));
 }
 
 result<placed_replicas> automatic_assignment(const metadata_image& image, const new_topic& wanted,
