@@ -230,9 +230,14 @@ private:
     auto own = address_named(advertised_, controller_names().front()).value_or(bound.value_or(address{}));
     auto has_host = !own.host.empty() && !is_unspecified(own.host);
     auto servers = parse_addresses(value("controller.quorum.bootstrap.servers"));
+    // Other loopback addresses, such as 127.0.0.2, let several controllers share one machine and one port.
+    auto is_localhost = [&](const std::string& host) {
+      return host == "127.0.0.1" || host == "::1" || lower_case(host) == "localhost" || host == node_.host_name;
+    };
     auto is_own = [&](const address& server) {
-      auto is_local = is_loopback(server.host) || server.host == node_.host_name;
-      return server == own || (server.port == own.port && is_local);
+      auto is_alias = is_localhost(server.host) && (!has_host || !is_loopback(own.host) || is_localhost(own.host));
+      auto is_only_local = !has_host && is_loopback(server.host) && servers->size() == 1;
+      return server == own || (server.port == own.port && (is_alias || is_only_local));
     };
     if (!servers)
       reject(quorum_key(), "is " + quoted_value(value(quorum_key())), "write HOST:PORT, or a list of them");
