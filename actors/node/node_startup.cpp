@@ -87,6 +87,8 @@ result<node_parts> prepare_node(caf::actor_system& system, config::node_options 
     return open_node(options, ports);
   if (auto foreign = config::check_foreign_data(options))
     return fail(errc::wrong_format, foreign->message());
+  if (auto unused = config::check_unused_data(options))
+    spdlog::warn("node: {}", unused->message());
   if (auto checked = check_listener_security(options); !checked)
     return fail(std::move(checked));
   if (auto divided = budget_descriptors(options, ports); !divided)

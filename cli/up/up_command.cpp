@@ -6,9 +6,11 @@
 #include "cli/topology/file_arguments.hpp"
 #include "cli/topology/states.hpp"
 #include "cli/up/run_cluster.hpp"
+#include "config/node/host_checks.hpp"
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 
 namespace troupe::command {
 
@@ -50,6 +52,14 @@ config::mistakes check_actors_before_start(const config::topology& file) {
   return found;
 }
 
+/// The nodes warn as well, but only in their log files.
+void report_unused_data(const streams& to, const std::vector<config::node_options>& nodes) {
+  std::set<std::string> reported;
+  for (const auto& node : nodes)
+    if (auto unused = config::check_unused_data(node); unused && reported.insert(unused->what).second)
+      report(to, "warning: " + unused->message());
+}
+
 int bring_up(const up_arguments& arguments, const streams& to) {
   auto request = with_environment(arguments.request);
   request.data_base = arguments.data;
@@ -77,6 +87,7 @@ int bring_up(const up_arguments& arguments, const streams& to) {
       report(to, found);
       return exit_usage;
     }
+  report_unused_data(to, run.nodes);
   return run_cluster(run, to);
 }
 

@@ -26,6 +26,33 @@ std::optional<mistake> check_foreign_data(const node_options& node) {
   return std::nullopt;
 }
 
+std::optional<mistake> check_unused_data(const node_options& node) {
+  namespace fs = std::filesystem;
+  std::error_code unused;
+  auto holds_node = [&](const fs::path& path) {
+    return fs::is_regular_file(path / "meta", unused) && fs::is_directory(path / "journal", unused);
+  };
+  auto own = (fs::absolute(node.data_directory, unused) / "").lexically_normal().parent_path();
+  if (fs::exists(own / "meta", unused))
+    return std::nullopt;
+  if (holds_node(own.parent_path()))
+    return mistake{{},
+                   own.parent_path().string() + " holds a single node's data, but the cluster starts without it",
+                   "the data is left untouched; to keep using its topics, run that node with `troupe node` and let "
+                   "other nodes join it"};
+  std::set<fs::path> members;
+  std::error_code unreadable;
+  for (fs::directory_iterator entry{own, unreadable}; !unreadable && entry != fs::directory_iterator{};
+       entry.increment(unreadable))
+    if (holds_node(entry->path()))
+      members.insert(entry->path());
+  if (members.empty())
+    return std::nullopt;
+  return mistake{{},
+                 members.begin()->string() + " holds the data of a cluster's node, but this node starts without it",
+                 "the data is left untouched; to keep using its topics, start the nodes from the cluster's file"};
+}
+
 mistakes check_local_files(const node_options& node) {
   mistakes found;
   if (auto foreign = check_foreign_data(node))

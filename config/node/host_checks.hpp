@@ -11,6 +11,10 @@ namespace troupe::config {
 /// An error if the data directory belongs to Apache Kafka.
 std::optional<mistake> check_foreign_data(const node_options& node);
 
+/// A warning if the node starts without data, while the directory above its own or one below it holds a node's data.
+/// That happens on a switch between a single node and a cluster, whose nodes each have a subdirectory.
+std::optional<mistake> check_unused_data(const node_options& node);
+
 /// What would keep the node from starting here: unreadable files and an unusable data directory.
 mistakes check_local_files(const node_options& node);
 
