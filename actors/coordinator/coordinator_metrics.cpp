@@ -30,7 +30,7 @@ void coordinator_metrics::collect(metrics::sink& to) const {
   to.gauge("troupe_coordinator_loading_partitions", "Partitions of __consumer_offsets that are still loading.",
            of(loading));
   to.gauge("troupe_groups", "Groups that this node coordinates.", of(groups));
-  to.gauge("troupe_committed_offsets", "Committed offsets of these groups.", of(offsets));
+  to.gauge("troupe_committed_offsets", "Committed offsets of the groups that this node coordinates.", of(offsets));
   by_group.collect(to);
 }
 

@@ -16,7 +16,8 @@ void collect_disk_space(const std::string& directory, metrics::sink& to) {
   if (failed)
     return;
   to.gauge("troupe_disk_size_bytes", "Size of the data directory's file system.", static_cast<double>(space.capacity));
-  to.gauge("troupe_disk_available_bytes", "Free space there.", static_cast<double>(space.available));
+  to.gauge("troupe_disk_available_bytes", "Free space on the data directory's file system.",
+           static_cast<double>(space.available));
 }
 
 } // namespace

@@ -24,9 +24,10 @@ void transaction_metrics::collect(metrics::sink& to, timestamp_ms now) const {
         oldest_age_ms = std::max(oldest_age_ms, static_cast<double>(now.value() - start));
     }
   to.gauge("troupe_transactional_ids", "Transactional ids that this node coordinates.", ids);
-  to.gauge("troupe_open_transactions", "Transactions of these ids that are ongoing or waiting for markers.", open);
-  to.gauge("troupe_oldest_open_transaction_age_seconds", "Age of the oldest of them; 0 if there is none.",
-           oldest_age_ms / 1000);
+  to.gauge("troupe_open_transactions",
+           "Transactions that this node coordinates and that are ongoing or waiting for markers.", open);
+  to.gauge("troupe_oldest_open_transaction_age_seconds",
+           "Age of the oldest open transaction that this node coordinates; 0 if there is none.", oldest_age_ms / 1000);
   to.counter("troupe_transactions_committed_total", "Transactions that were committed.", of(committed));
   to.counter("troupe_transactions_aborted_total", "Transactions that were aborted, for any reason.", of(aborted));
   to.counter("troupe_transactions_timed_out_total", "Transactions that exceeded their timeout.", of(timed_out));
