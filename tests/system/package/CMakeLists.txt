@@ -15,4 +15,5 @@ add_test(NAME package/outside COMMAND ${CMAKE_COMMAND}
 set_tests_properties(package/outside PROPERTIES TIMEOUT 300 LABELS house FIXTURES_REQUIRED installed)
 add_test(NAME package/tutorial COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tutorial.py ${CMAKE_CURRENT_BINARY_DIR}
   -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} -DCMAKE_PREFIX_PATH=${CMAKE_CURRENT_BINARY_DIR}/prefix)
-set_tests_properties(package/tutorial PROPERTIES TIMEOUT 600 LABELS house FIXTURES_REQUIRED installed)
+set_tests_properties(package/tutorial PROPERTIES TIMEOUT 600 LABELS house FIXTURES_REQUIRED installed
+  RESOURCE_LOCK default-ports)
