@@ -149,8 +149,8 @@ void node_front_state::connect(remote::peer_due message) {
 }
 
 void node_front_state::retire(const remote::proxies_retired& message) {
-  for (auto& proxy : message.proxies)
-    self_->send_exit(proxy, caf::exit_reason::user_shutdown);
+  if (others_)
+    others_->retire(message);
 }
 
 void node_front_state::ask(const controller_request& request) {

@@ -166,8 +166,12 @@ void broker_routes::finish() {
       retire_later(proxy);
     topic = topics_.erase(topic);
   }
-  if (!gone_.empty())
-    caf::delayed_anon_send(owner(), retirement_time, proxies_retired{std::exchange(gone_, {})});
+  if (gone_.empty())
+    return;
+  auto due = self_->clock().now() + retirement_time;
+  for (auto& proxy : std::exchange(gone_, {}))
+    retiring_.emplace(due, std::move(proxy));
+  caf::delayed_anon_send(owner(), retirement_time, proxies_retired{});
 }
 
 std::map<node_id, replica_reader> broker_routes::readers() const {
@@ -179,9 +183,10 @@ std::map<node_id, replica_reader> broker_routes::readers() const {
 }
 
 // Until everybody has seen the view, what comes is answered with not_leader, as the connections are gone.
-void broker_routes::retire(const proxies_retired& message) {
-  for (auto& proxy : message.proxies)
-    caf::anon_send_exit(proxy, caf::exit_reason::user_shutdown);
+void broker_routes::retire(const proxies_retired&) {
+  auto now = self_->clock().now();
+  for (; !retiring_.empty() && retiring_.begin()->first <= now; retiring_.erase(retiring_.begin()))
+    caf::anon_send_exit(retiring_.begin()->second, caf::exit_reason::user_shutdown);
 }
 
 void broker_routes::end() {
@@ -194,7 +199,10 @@ void broker_routes::end() {
     for (auto& proxy : topic.proxies)
       if (proxy.actor)
         caf::anon_send_exit(proxy.actor, caf::exit_reason::user_shutdown);
-  retire({std::exchange(gone_, {})});
+  for (auto& proxy : std::exchange(gone_, {}))
+    caf::anon_send_exit(proxy, caf::exit_reason::user_shutdown);
+  for (auto& [due, proxy] : std::exchange(retiring_, {}))
+    caf::anon_send_exit(proxy, caf::exit_reason::user_shutdown);
   peers_.clear();
   topics_.clear();
 }

@@ -23,10 +23,8 @@ struct peer_due {
   std::int32_t node = 0;
   std::size_t attempt = 0;
 };
-/// INTERNAL: nobody knows these any more who has seen the newest view.
-struct proxies_retired {
-  std::vector<partition_actor> proxies;
-};
+/// INTERNAL: some proxies have been out of the view for long enough to be stopped.
+struct proxies_retired {};
 
 /// What the owner handles: it passes these on, and makes a new view where that changed the routes.
 using routes_owner = peer_owner::extend<caf::reacts_to<peer_due>, caf::reacts_to<proxies_retired>>;
@@ -104,7 +102,8 @@ private:
   std::map<topic_id, known_topic> topics_;
   std::uint64_t peers_version_ = 0; ///< counts changes of who is up
   std::uint64_t round_ = 0;
-  std::vector<partition_actor> gone_; ///< to be retired once the view is out
+  std::vector<partition_actor> gone_;                                     ///< to be retired once the view is out
+  std::multimap<caf::actor_clock::time_point, partition_actor> retiring_; ///< by the time to stop them
 };
 
 } // namespace troupe::remote

@@ -2,6 +2,7 @@
 
 #include "actors/remote/cluster_connection.hpp"
 #include "actors/remote/gateway.hpp"
+#include "actors/scheduler/nonblocking_clock.hpp"
 
 #include <caf/io/middleman.hpp>
 
@@ -10,6 +11,7 @@ namespace troupe::remote {
 client_system_config::client_system_config() {
   load<caf::io::middleman>();
   set("scheduler.policy", caf::atom("sharing"));
+  use_nonblocking_clock(*this);
 }
 
 class remote_cluster::parts {

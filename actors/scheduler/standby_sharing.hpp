@@ -3,6 +3,8 @@
 // system call that takes long, in a `blocking_section`, and nobody else waits for it.
 #pragma once
 
+#include "actors/scheduler/clocked_coordinator.hpp"
+
 #include <caf/policy/unprofiled.hpp>
 #include <caf/resumable.hpp>
 #include <caf/scheduler/coordinator.hpp>
@@ -113,6 +115,6 @@ public:
   }
 };
 
-using standby_coordinator = caf::scheduler::coordinator<standby_sharing>;
+using standby_coordinator = clocked_coordinator<caf::scheduler::coordinator<standby_sharing>>;
 
 } // namespace troupe

@@ -47,7 +47,7 @@ ROOMS = {
                      "actors/scheduler", "actors/supervision:latest_value"],
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
-    "actors/remote": ["actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
+    "actors/remote": ["actors/scheduler", "actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
     "actors/admin": ["actors/admin_client", "actors/remote", "runtime/client", "runtime/security", "runtime/topology", "runtime/wire",
                      "runtime/worker", "actors/security", "runtime/net", "actors/supervision", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
     "actors/admin_client": ["runtime/metadata", "runtime/worker",
