@@ -104,7 +104,7 @@ struct detail::job_state {
 
   /// The actors get a copy of the access, because the last owner of a connection must not be one of its own actors.
   worker::placed_settings settings_for(const actor_definition& definition, handler_type handler) const {
-    return {definition, std::move(handler), std::make_shared<cluster_access>(*access), statuses, !access->run_until};
+    return {definition, std::move(handler), std::make_shared<cluster_access>(*access), statuses, access->own_threads};
   }
 
   bool ends_within(std::chrono::milliseconds timeout) const {

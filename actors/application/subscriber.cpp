@@ -26,7 +26,7 @@ worker::processor_settings processor_settings_of(const subscriber_settings& sett
   definition.handler_timeout_ms = what.handler_timeout_ms;
   auto history = std::make_shared<worker::instance_history>(definition, settings.status);
   worker::call_settings calls{definition, 0, settings.access.clock, false, what.commit == commit_policy::manual};
-  return {{settings.type, std::move(calls), std::move(history), !settings.access.run_until}, true};
+  return {{settings.type, std::move(calls), std::move(history), settings.access.own_threads}, true};
 }
 
 class subscriber final : worker::processor_owner {

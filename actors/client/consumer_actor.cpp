@@ -40,7 +40,7 @@ void consumer_state::supervise(handler_factory make_handler) {
                                                .backoff_ms = [this] { return core_->handler_ended(); }});
 }
 
-std::int64_t consumer_state::now_ms() const { return monotonic_ms(self_->system()); }
+std::int64_t consumer_state::now_ms() const { return timer_.now_ms(); }
 
 // --- the group ---
 
@@ -390,18 +390,9 @@ void consumer_state::hand_out() {
     }
 }
 
-void consumer_state::set_alarm() {
-  auto due = core_->due_at_ms();
-  if (!due || (alarm_at_ms_ && *alarm_at_ms_ <= *due))
-    return;
-  alarm_at_ms_ = *due;
-  auto wait = std::max<std::int64_t>(*due - now_ms(), 1);
-  self_->delayed_send(self_, std::chrono::milliseconds{wait}, consumer_alarm{*due});
-}
+void consumer_state::set_alarm() { timer_.set(core_->due_at_ms()); }
 
-void consumer_state::on_alarm(consumer_alarm alarm) {
-  if (alarm.at_ms == alarm_at_ms_)
-    alarm_at_ms_.reset();
+void consumer_state::on_alarm() {
   if (handler_ && core_->handler_is_overdue(now_ms()))
     supervisor_.kill(handler_id_, "no batch was acknowledged within max_poll_interval_ms");
   step();
@@ -430,7 +421,6 @@ consumer_internal::behavior_type consumer_state::behavior() {
       [this](const fetch_wakeup& m) { on_woken(m); },
       [this](const list_offset_reply& m) { on_offset(m); },
       [](const epoch_end_reply&) {},
-      [this](consumer_alarm m) { on_alarm(m); },
       [this](consumer_overdue) { end(); },
       [this](consumer_review) { review(); },
       [this](partitions_assigned& m) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/client/consumer_group.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/client/consumer_core.hpp"
 #include <troupe/consumer.hpp>
@@ -13,11 +14,6 @@
 
 namespace troupe::client {
 
-/// INTERNAL: time has come to look at what is due.
-struct consumer_alarm {
-  std::int64_t at_ms = 0;
-};
-
 /// INTERNAL: the closing has taken its time.
 struct consumer_overdue {};
 
@@ -27,7 +23,7 @@ struct consumer_review {};
 using consumer_internal = group_consumer_actor::extend_with<group_listener>::extend<
     caf::reacts_to<view_update>, caf::reacts_to<append_reply>, caf::reacts_to<fetch_reply>,
     caf::reacts_to<fetch_wakeup>, caf::reacts_to<list_offset_reply>, caf::reacts_to<epoch_end_reply>,
-    caf::reacts_to<consumer_alarm>, caf::reacts_to<consumer_overdue>, caf::reacts_to<consumer_review>>;
+    caf::reacts_to<consumer_overdue>, caf::reacts_to<consumer_review>>;
 
 class consumer_state {
 public:
@@ -51,7 +47,7 @@ public:
   void on_fetched(fetch_reply& reply);
   void on_woken(const fetch_wakeup& wakeup);
   void on_offset(const list_offset_reply& reply);
-  void on_alarm(consumer_alarm alarm);
+  void on_alarm();
   void on_down(const caf::down_msg& down);
   void end(const error& what = {});
   void stop(const caf::error& reason);
@@ -103,14 +99,14 @@ private:
   std::optional<consumer_group> group_;
   group_member_actor member_; ///< with `group_`
   view_ptr view_ = std::make_shared<broker_view>();
-  std::vector<route> routes_;               ///< by lane
-  std::vector<std::int32_t> added_;         ///< by assignment: all partitions below have a lane
-  batch_handler handler_;                   ///< null: none is running
-  std::vector<wish> early_;                 ///< for partitions that are not known yet
-  std::string hindrance_;                   ///< at the latest review
-  bool told_hindrance_ = false;             ///< it is in the log
-  bool complained_ = false;                 ///< of an answer that nobody waits for, since the handler started
-  std::optional<std::int64_t> alarm_at_ms_; ///< nothing: none is set
+  std::vector<route> routes_;       ///< by lane
+  std::vector<std::int32_t> added_; ///< by assignment: all partitions below have a lane
+  batch_handler handler_;           ///< null: none is running
+  std::vector<wish> early_;         ///< for partitions that are not known yet
+  std::string hindrance_;           ///< at the latest review
+  bool told_hindrance_ = false;     ///< it is in the log
+  bool complained_ = false;         ///< of an answer that nobody waits for, since the handler started
+  deadline_timer timer_{self_, [this] { on_alarm(); }};
   std::vector<caf::typed_response_promise<consumer_closed>> closing_;
 };
 
@@ -120,6 +116,5 @@ consumer_internal::behavior_type consumer(consumer_internal::stateful_pointer<co
 
 } // namespace troupe::client
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::consumer_alarm)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::consumer_overdue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::consumer_review)

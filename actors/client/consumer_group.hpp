@@ -2,7 +2,7 @@
 // orders the notices with the batches, and commits what the handler has acknowledged.
 #pragma once
 
-#include "actors/remote/deadline_timer.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/client/consumer_core.hpp"
 #include <troupe/group_consumer.hpp>
 
@@ -60,7 +60,7 @@ private:
   group_consumer_options options_;
   bool handles_notices_;
   consumer_group_hooks hooks_;
-  remote::deadline_timer timer_;
+  deadline_timer timer_;
   group_listener handler_;      ///< null while none runs; gets messages only if it handles notices
   bool is_handler_new_ = false; ///< it gets no batch before it has been told what the consumer owns
   std::map<named_partition, owned_partition> owned_;

@@ -3,8 +3,6 @@
 #include "runtime/base/option_check.hpp"
 #include <troupe/blocking.hpp>
 
-#include <caf/scheduler/test_coordinator.hpp>
-
 namespace troupe::client {
 
 namespace {
@@ -17,37 +15,34 @@ gated_producer::gated_producer(caf::actor_config& config, cluster_access cluster
                                std::optional<transaction_options> transactions)
     : super(config), cluster_(std::move(cluster)), options_(std::move(options)),
       transactions_(std::move(transactions)) {
-  // In virtual time the producer does not get on while its sender waits.
-  auto is_virtual = dynamic_cast<caf::scheduler::test_coordinator*>(&home_system().scheduler()) != nullptr;
+  // On a single thread the producer cannot run while its sender waits.
   gate_ = std::make_shared<send_gate>(options_.buffer_memory_bytes,
-                                      is_virtual ? std::chrono::milliseconds{0} : sender_patience);
+                                      cluster_.own_threads ? sender_patience : std::chrono::milliseconds{0});
 }
 
 /// A run of refusals puts one message into the mailbox.
-void gated_producer::note_refusal(bool is_refused, caf::execution_unit* context) {
+void gated_producer::note_refusal(bool is_refused, const incoming_message& incoming) {
   if (!transactions_)
     return;
   std::lock_guard lock{spoiling_};
   if (!std::exchange(ends_spoiled_, is_refused) && is_refused)
-    super::enqueue(caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, transaction_spoiled{}), context);
+    notify_self(incoming, transaction_spoiled{});
 }
 
-void gated_producer::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) {
-  if (!what || gate_->is_closed() || !what->content().match_elements<send_records>()) {
-    note_refusal(false, context);
-    super::enqueue(std::move(what), context);
+void gated_producer::intercept(incoming_message& incoming) {
+  if (gate_->is_closed() || !incoming.content().match_elements<send_records>()) {
+    note_refusal(false, incoming);
+    admit(incoming);
     return;
   }
-  auto message = what->content().move_if_unshared<send_records>(0);
-  auto verdict = gate_->admit(message, context);
+  auto message = incoming.content().move_if_unshared<send_records>(0);
+  auto verdict = gate_->admit(message, incoming.sender_context());
   if (!verdict.admitted && !message.records.empty())
-    note_refusal(true, context);
+    note_refusal(true, incoming);
   if (verdict.admitted)
-    super::enqueue(caf::make_mailbox_element(std::move(what->sender), what->mid, std::move(what->stages),
-                                             std::move(*verdict.admitted)),
-                   context);
+    admit_as(incoming, std::move(*verdict.admitted));
   else if (verdict.wakes_producer)
-    super::enqueue(caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, refusals_wait{}), context);
+    notify_self(incoming, refusals_wait{});
   else if (verdict.is_closed && message.reply_to)
     caf::anon_send(message.reply_to, delivery_report{{{message.first_id,
                                                        static_cast<std::uint32_t>(message.records.size()),
@@ -77,7 +72,6 @@ gated_producer::behavior_type gated_producer::make_behavior() {
       [](const epoch_end_reply&) {},
       [this](const controller_reply& m) { state.on_controller(m); },
       [this](const producer_id_reply& m) { state.on_producer_id(m); },
-      [this](producer_alarm m) { state.on_alarm(m); },
       [this](closing_overdue) { state.on_overdue(); },
       [this](refusals_wait) { state.on_refusals(); },
       [this](const txn_reply& m) { state.on_transaction_reply(m); },

@@ -1,7 +1,8 @@
 // The actor around member_core.
 #include "actors/client/member_seed.hpp"
 #include "actors/client/variant_request.hpp"
-#include "actors/remote/deadline_timer.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
+#include "actors/supervision/supervisor.hpp"
 #include "runtime/base/option_check.hpp"
 #include "runtime/client/group/member_core.hpp"
 #include "runtime/wire/metadata.hpp"
@@ -48,7 +49,7 @@ public:
                                        const group_listener& listener) {
     cluster_ = cluster;
     listener_ = listener;
-    core_.emplace(std::move(options), member_seed(self_));
+    core_.emplace(std::move(options), member_seed(cluster, self_->id()));
     self_->send(cluster_.views, view_subscription{self_});
     self_->monitor(listener_);
     self_->monitor(cluster_.views);
@@ -168,7 +169,7 @@ private:
   }
 
   member_internal::pointer self_;
-  remote::deadline_timer timer_;
+  deadline_timer timer_;
   cluster_access cluster_;
   group_listener listener_;
   std::optional<member_core> core_;

@@ -1,16 +1,12 @@
-// The seed of a group member's id: repeatable in a simulation, and random otherwise.
+// The seed of a group member's id.
 #pragma once
 
-#include "runtime/base/random.hpp"
-
-#include <caf/all.hpp>
-#include <caf/scheduler/test_coordinator.hpp>
+#include <troupe/cluster_access.hpp>
 
 namespace troupe::client {
 
-inline std::uint64_t member_seed(caf::local_actor* self) {
-  auto is_replayable = dynamic_cast<caf::scheduler::test_coordinator*>(&self->system().scheduler()) != nullptr;
-  return is_replayable ? self->id() : system_seed();
+inline std::uint64_t member_seed(const cluster_access& cluster, caf::actor_id member) {
+  return cluster.seed ? random_source{*cluster.seed}.next() + member : system_seed();
 }
 
 } // namespace troupe::client

@@ -363,17 +363,7 @@ void producer_state::set_alarm() {
     consider(*at);
   if (!dirty_senders_.empty() || gate_->has_refusals())
     consider(now_ms() + look_for_readers_every_ms);
-  if (!due || (alarm_at_ms_ && *alarm_at_ms_ <= *due))
-    return;
-  alarm_at_ms_ = *due;
-  auto wait = std::max<std::int64_t>(*due - now_ms(), 1);
-  self_->delayed_send(self_, std::chrono::milliseconds{wait}, producer_alarm{*due});
-}
-
-void producer_state::on_alarm(producer_alarm alarm) {
-  if (alarm.at_ms == alarm_at_ms_)
-    alarm_at_ms_.reset();
-  step();
+  timer_.set(due);
 }
 
 } // namespace troupe::client

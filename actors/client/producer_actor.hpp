@@ -3,6 +3,8 @@
 
 #include "actors/client/producer_transactions.hpp"
 #include "actors/client/send_gate.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
+#include "actors/scheduler/intercepting_actor.hpp"
 #include "runtime/client/producer_core.hpp"
 #include <troupe/producer.hpp>
 
@@ -12,11 +14,6 @@
 #include <vector>
 
 namespace troupe::client {
-
-/// INTERNAL: time has come to look at what is due.
-struct producer_alarm {
-  std::int64_t at_ms = 0;
-};
 
 /// INTERNAL: the closing has taken its time.
 struct closing_overdue {};
@@ -31,8 +28,8 @@ using producer_internal = transactional_producer_actor::extend<
     caf::reacts_to<txn_reply>, caf::reacts_to<transaction_spoiled>, caf::reacts_to<view_update>,
     caf::reacts_to<append_reply>, caf::reacts_to<fetch_reply>, caf::reacts_to<fetch_wakeup>,
     caf::reacts_to<list_offset_reply>, caf::reacts_to<epoch_end_reply>, caf::reacts_to<controller_reply>,
-    caf::reacts_to<producer_id_reply>, caf::reacts_to<producer_alarm>, caf::reacts_to<closing_overdue>,
-    caf::reacts_to<admitted_records>, caf::reacts_to<refusals_wait>>;
+    caf::reacts_to<producer_id_reply>, caf::reacts_to<closing_overdue>, caf::reacts_to<admitted_records>,
+    caf::reacts_to<refusals_wait>>;
 
 class producer_state {
 public:
@@ -62,7 +59,6 @@ public:
   void on_appended(append_reply& reply);
   void on_producer_id(const producer_id_reply& reply);
   void on_controller(const controller_reply& reply);
-  void on_alarm(producer_alarm alarm);
   void on_overdue();
   void on_down(const caf::down_msg& down);
   void stop(const caf::error& reason);
@@ -103,9 +99,9 @@ private:
   std::optional<producer_topics> topics_;
   std::optional<producer_transactions> transactions_;
   std::unordered_map<sender_key, sender> senders_;
-  std::vector<sender_key> dirty_senders_;   ///< there is something to report to
-  std::optional<std::int64_t> alarm_at_ms_; ///< nothing: none is set
-  std::optional<std::int64_t> id_due_ms_;   ///< when the producer id is to be asked for (again); nothing: not at all
+  std::vector<sender_key> dirty_senders_; ///< there is something to report to
+  deadline_timer timer_{self_, [this] { step(); }};
+  std::optional<std::int64_t> id_due_ms_; ///< when the producer id is to be asked for (again); nothing: not at all
   std::uint64_t flushes_ = 0;
   std::unordered_map<std::uint64_t, caf::typed_response_promise<producer_flushed>> flushing_;
   std::vector<caf::typed_response_promise<producer_closed>> closing_;
@@ -113,21 +109,19 @@ private:
 };
 
 /// The actor, with a gate before its mailbox.
-class gated_producer : public producer_internal::stateful_base<producer_state> {
+class gated_producer : public intercepting_actor<producer_internal::stateful_base<producer_state>> {
 public:
-  using super = producer_internal::stateful_base<producer_state>;
+  using super = intercepting_actor<producer_internal::stateful_base<producer_state>>;
 
   gated_producer(caf::actor_config& config, cluster_access cluster, producer_options options,
                  std::optional<transaction_options> transactions = {});
-
-  using super::enqueue;
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) override;
 
 protected:
   behavior_type make_behavior() override;
 
 private:
-  void note_refusal(bool is_refused, caf::execution_unit* context);
+  void intercept(incoming_message& incoming) override;
+  void note_refusal(bool is_refused, const incoming_message& incoming);
 
   cluster_access cluster_;
   producer_options options_;
@@ -140,6 +134,5 @@ private:
 } // namespace troupe::client
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::transaction_spoiled)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::producer_alarm)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::closing_overdue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::client::refusals_wait)

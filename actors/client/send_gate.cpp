@@ -1,7 +1,7 @@
 #include "actors/client/send_gate.hpp"
 
-#include "actors/client/wait_permit.hpp"
 #include "actors/scheduler/blocking_section.hpp"
+#include "actors/scheduler/wait_permit.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -3,8 +3,8 @@
 
 #include "actors/client/member_seed.hpp"
 #include "actors/client/variant_request.hpp"
-#include "actors/remote/deadline_timer.hpp"
 #include "actors/remote/request_router.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/base/option_check.hpp"
 #include "runtime/client/share/share_core.hpp"
 
@@ -45,7 +45,7 @@ public:
 
   share_internal::behavior_type start(const cluster_access& cluster, share_options options,
                                       const share_worker& worker) {
-    core_.emplace(std::move(options), member_seed(self_));
+    core_.emplace(std::move(options), member_seed(cluster, self_->id()));
     self_->monitor(worker_ = worker);
     cluster_ = cluster;
     self_->monitor(cluster_.views);
@@ -144,7 +144,7 @@ private:
   }
 
   share_internal::pointer self_;
-  remote::deadline_timer timer_;
+  deadline_timer timer_;
   cluster_access cluster_;
   share_worker worker_;
   std::optional<share_core> core_;

@@ -1,3 +1,3 @@
 troupe_library(actors/controller
-  DEPENDS actors/interface runtime/base runtime/raft runtime/metadata runtime/metrics runtime/storage
+  DEPENDS actors/interface actors/scheduler runtime/base runtime/raft runtime/metadata runtime/metrics runtime/storage
   LINK spdlog::spdlog)

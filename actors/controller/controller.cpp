@@ -212,10 +212,7 @@ void controller_state::on_heard(const node_heard& message) {
   arm_watch();
 }
 
-void controller_state::on_watch_due(broker_watch_due message) {
-  if (watch_at_ms_ != message.at_ms)
-    return; // an earlier one took its place
-  watch_at_ms_.reset();
+void controller_state::on_watch_due() {
   decide_what_is_due();
   arm_watch();
 }
@@ -239,14 +236,8 @@ void controller_state::decide_unasked(const metadata::command& what) {
 }
 
 void controller_state::arm_watch() {
-  if (!leading_ || !settings_.watches_brokers)
-    return;
-  auto due_ms = core_->next_due_ms();
-  if (!due_ms || (watch_at_ms_ && *watch_at_ms_ <= *due_ms))
-    return;
-  watch_at_ms_ = *due_ms;
-  self_->delayed_send(self_, std::chrono::milliseconds{std::max<std::int64_t>(*due_ms - now_ms(), 1)},
-                      broker_watch_due{*due_ms});
+  if (leading_ && settings_.watches_brokers)
+    watch_timer_.set(core_->next_due_ms());
 }
 
 void controller_state::arm_election() {
@@ -288,7 +279,6 @@ controller_internal::behavior_type controller(controller_internal::stateful_poin
       [state](const raft_leadership& m) { state->lead(m); },
       [state](const process_ended& m) { state->on_process_ended(m); },
       [state](const node_heard& m) { state->on_heard(m); },
-      [state](broker_watch_due m) { state->on_watch_due(m); },
       [state](leader_election_due) { state->on_election_due(); },
   };
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/controller/raft_messages.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 
@@ -33,7 +34,7 @@ public:
   void lead(const raft_leadership& message);
   void on_process_ended(const process_ended& message);
   void on_heard(const node_heard& message);
-  void on_watch_due(broker_watch_due message);
+  void on_watch_due();
   void on_election_due();
 
 private:
@@ -71,7 +72,7 @@ private:
   /// The last process of each node that was seen to end; nothing: whichever there was before this node's time.
   std::map<node_id, std::optional<metadata::broker_incarnation>> ended_;
   std::map<node_id, std::int64_t> silent_since_ms_; ///< nodes whose connection was lost
-  std::optional<std::int64_t> watch_at_ms_;         ///< the alarm that counts; others are ignored
+  deadline_timer watch_timer_{self_, [this] { on_watch_due(); }, [this] { return now_ms(); }};
   bool election_armed_ = false;
 };
 

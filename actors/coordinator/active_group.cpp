@@ -46,7 +46,7 @@ private:
     if (!core().has_members(id) && !core().is_writing(id))
       self_->send(settings_.parent, group_idle{id, handled_});
     calls_.reply(self_, out.answers);
-    timer_.wake_at(core().due_ms(), *settings_.shard.clock);
+    timer_.set(core().due_ms());
     if (out.is_stuck)
       self_->quit(
           caf::make_error(caf::sec::runtime_error, "its changes exceed max.message.bytes of " + settings_.shard.topic));
@@ -57,7 +57,8 @@ private:
   group_calls calls_;
   std::uint64_t handled_ = 0;
   coordinator::list_groups_reply::group listed_;
-  core_timer timer_{self_, [this] { carry_out(core().tick(now())); }};
+  deadline_timer timer_{self_, [this] { carry_out(core().tick(now())); },
+                        [this] { return settings_.shard.clock->monotonic_ns() / ns_per_ms; }};
 };
 
 active_group_actor::behavior_type active_group(active_group_actor::stateful_pointer<active_group_state> self,

@@ -1,7 +1,7 @@
 #include "actors/coordinator/coordinator_host.hpp"
 
 #include "actors/coordinator/group_listing.hpp"
-#include "actors/coordinator/routing_address.hpp"
+#include "actors/scheduler/direct_address.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/metadata/topic_name.hpp"
 

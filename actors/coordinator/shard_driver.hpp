@@ -2,10 +2,12 @@
 // the log, merges writes into batches, reports their outcomes in log order, and reloads if an outcome is unknown.
 #pragma once
 
-#include "actors/coordinator/core_timer.hpp"
+#include "actors/coordinator/moment.hpp"
 #include "actors/coordinator/shard_log.hpp"
 #include "actors/interface/broker_lease.hpp"
 #include "actors/interface/controller_messages.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
+#include "actors/supervision/supervisor.hpp"
 
 #include <deque>
 #include <map>
@@ -87,7 +89,7 @@ protected:
   void append(coordinator::write_id write, std::span<const coordinator::encoded_record> records,
               const std::optional<coordinator::offset_transaction>& transaction = {});
   /// Calls tick() once, at `due_ms` or earlier.
-  void wake_at(std::int64_t due_ms) { timer_.wake_at(due_ms, *context_.clock); }
+  void wake_at(std::int64_t due_ms) { timer_.set(due_ms); }
   /// none when loaded; otherwise the error for requests.
   errc status() const noexcept { return status_; }
   coordinator::moment now() const { return moment_of(*context_.clock); }
@@ -117,10 +119,12 @@ private:
   shard_context context_;
   shard_log log_;
   errc status_ = errc::coordinator_loading;
-  core_timer timer_{actor_, [this] {
-                      if (status_ == errc::none)
-                        tick();
-                    }};
+  deadline_timer timer_{actor_,
+                        [this] {
+                          if (status_ == errc::none)
+                            tick();
+                        },
+                        [this] { return context_.clock->monotonic_ns() / ns_per_ms; }};
   record::batch_builder builder_;
   std::vector<coordinator::write_id> open_writes_; ///< in builder_
   std::map<std::uint64_t, batch> in_flight_;

@@ -27,12 +27,15 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
   settings.cache = cluster.cache;
   settings.gate = cluster.gate;
   settings.connect = [&system, listener = cluster.native_listener, clock = parts.ports.clock,
+                      own_threads = parts.ports.own_threads, seed = parts.ports.seed,
                       fallback = options.native_principal](const std::optional<std::string>& name) {
     auto principal = name ? security::principal{name->empty() ? fallback : *name} : security::principal::internal();
     auto connection = remote::connect_in_node(system, listener, principal);
     auto owner =
         std::make_shared<std::pair<remote::cluster_connection, cluster_access>>(connection, connection.access());
     owner->second.clock = clock;
+    owner->second.own_threads = own_threads;
+    owner->second.seed = seed;
     return std::shared_ptr<const cluster_access>{owner, &owner->second};
   };
   settings.board = shared.workers;

@@ -49,10 +49,7 @@ std::uint64_t follower_role::resign() {
   return core_.round();
 }
 
-void follower_role::on_alarm(const replication_alarm& message) {
-  if (timer_.fire(message))
-    carry_out(core_.tick(context_.now_ms()));
-}
+void follower_role::on_alarm() { carry_out(core_.tick(context_.now_ms())); }
 
 // It stays throttled no longer than the new options require.
 void follower_role::options_changed() {
@@ -147,7 +144,7 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
       break;
     case kind::ask_again_at:
       timer_.cancel(); // of this follower there is one alarm
-      timer_.arm(core_.wake_at_ms());
+      timer_.set(core_.wake_at_ms());
       break;
     case kind::loses_committed:
       spdlog::critical(

@@ -5,7 +5,7 @@
 #include "actors/partition/consumer_reads.hpp"
 #include "actors/partition/local_replica.hpp"
 #include "actors/partition/log_truncation.hpp"
-#include "actors/partition/replication_timer.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/replication/follower_core.hpp"
 
 #include <span>
@@ -24,7 +24,7 @@ public:
 
   void on_answer(const replica_answered& message);
   void on_leader_connection(bool connected) { carry_out(core_.connected(connected, context_.now_ms())); }
-  void on_alarm(const replication_alarm& message);
+  void on_alarm();
   void options_changed();
 
   void on_durable(offset end) { carry_out(core_.durable(end, context_.now_ms())); }
@@ -44,7 +44,7 @@ private:
   log_truncation& truncation_;
   consumer_reads& reads_;
   replication::follower_core core_;
-  replication_timer timer_{context_};
+  deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
 };
 
 } // namespace troupe

@@ -1,5 +1,7 @@
 #include "actors/partition/leader_role.hpp"
 
+#include "actors/scheduler/actor_status.hpp"
+
 #include <algorithm>
 #include <limits>
 #include <utility>
@@ -203,7 +205,7 @@ void leader_role::answer_deletions() {
 void leader_role::write_out() {
   replica_.write_out();
   // Followers write it meanwhile. One answer takes along what is still in the mailbox.
-  if (context_.is_replicated() && context_.self->mailbox().empty())
+  if (context_.is_replicated() && !has_waiting_messages(context_.self))
     carry_out(core_.handed_over(log().handed_end(), context_.now_ms()));
 }
 
@@ -237,7 +239,7 @@ void leader_role::on_fetch(const replication::replica_fetch& fetch) {
   carry_out(effects);
   answer_deletions();
   replica_.flush_if_due();
-  timer_.arm(core_.next_tick_ms());
+  timer_.set(core_.next_tick_ms());
 }
 
 /// A replica that is behind waits as long as others like it fill the way to its node.
@@ -248,7 +250,7 @@ void leader_role::look_for_room(node_id follower) {
 
 void leader_role::answer_replica(const replication::follower_answer& answer) {
   if (answer.until > answer.from)
-    timer_.arm(core_.next_tick_ms()); // it may never ask again
+    timer_.set(core_.next_tick_ms()); // it may never ask again
   feed_.send(answer);
 }
 
@@ -267,7 +269,7 @@ void leader_role::on_connection(const replica_connection& message) {
     return;
   if (!message.connected)
     carry_out(core_.disconnected(message.node, context_.now_ms()));
-  timer_.arm(core_.next_tick_ms());
+  timer_.set(core_.next_tick_ms());
 }
 
 void leader_role::propose() {
@@ -283,17 +285,15 @@ void leader_role::on_proposal(const isr_answered& message) {
                              : core_.proposal_failed(message.attempt, context_.now_ms()));
   show_followers();
   append_held();
-  timer_.arm(core_.next_tick_ms());
+  timer_.set(core_.next_tick_ms());
 }
 
-void leader_role::on_alarm(const replication_alarm& message) {
-  if (!timer_.fire(message))
-    return;
+void leader_role::on_alarm() {
   for (auto node : context_.role.state.replicas)
     look_for_room(node);
   carry_out(core_.tick(context_.now_ms()));
   append_held();
-  timer_.arm(core_.next_tick_ms());
+  timer_.set(core_.next_tick_ms());
 }
 
 void leader_role::metadata_changed() {
@@ -307,7 +307,7 @@ void leader_role::metadata_changed() {
   show_followers();
   answer_deletions();
   append_held();
-  timer_.arm(core_.next_tick_ms());
+  timer_.set(core_.next_tick_ms());
 }
 
 // No follower stays throttled for longer than the new options require.

@@ -6,8 +6,8 @@
 #include "actors/partition/follower_feed.hpp"
 #include "actors/partition/leader_appends.hpp"
 #include "actors/partition/local_replica.hpp"
-#include "actors/partition/replication_timer.hpp"
 #include "actors/partition/transaction_verifier.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/replication/leader_core.hpp"
 
 #include <vector>
@@ -53,7 +53,7 @@ public:
   void on_fetch(const replication::replica_fetch& fetch);
   void on_connection(const replica_connection& message);
   void on_proposal(const isr_answered& message);
-  void on_alarm(const replication_alarm& message);
+  void on_alarm();
   /// The context has new metadata for the same leadership.
   void metadata_changed();
   void options_changed();
@@ -83,7 +83,7 @@ private:
   leader_appends appends_{context_, replica_, core_};
   transaction_verifier verifier_{context_, replica_, appends_};
   follower_feed feed_{context_, replica_, core_};
-  replication_timer timer_{context_};
+  deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
   std::vector<append_request> held_; ///< until enough replicas are in sync, or it seems that there will not be
   std::vector<deletion> deletions_;  ///< not durable yet on all replicas that may lead
 };

@@ -228,13 +228,6 @@ void partition_state::on_proposal(const isr_answered& message) {
     leader_->on_proposal(message);
 }
 
-void partition_state::on_alarm(const replication_alarm& message) {
-  if (leader_)
-    leader_->on_alarm(message);
-  if (follower_)
-    follower_->on_alarm(message);
-}
-
 // --- storage: an active truncation takes every response for its own, so no other order is sent meanwhile ---
 
 void partition_state::durable(const journal_durable& message) {
@@ -384,7 +377,6 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const give_back_memory& m) { state->give_back(m); },
       [state](const replica_connection& m) { state->on_connection(m); },
       [state](const isr_answered& m) { state->on_proposal(m); },
-      [state](const replication_alarm& m) { state->on_alarm(m); },
       [state](const cut_done& m) { state->on_cut(m); },
       [state](const rot_found& m) { state->on_rot(m); },
       [state](const fetch_reply& m) { state->on_rescanned(m); },

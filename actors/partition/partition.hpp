@@ -64,7 +64,6 @@ public:
   void on_answer(const replica_answered& message);
   void on_connection(const replica_connection& message);
   void on_proposal(const isr_answered& message);
-  void on_alarm(const replication_alarm& message);
   void on_cut(const cut_done& message) { on_truncation(truncation_.on_cut(message)); }
   void on_rot(const rot_found& message);
   void on_repair_fetch(const repair_asked& message) { repair_.serve(message, truncation_.active()); }

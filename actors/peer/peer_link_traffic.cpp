@@ -1,5 +1,6 @@
 // What passes over a link that is up: messages, credit and heartbeats.
 #include "actors/peer/peer_link.hpp"
+#include "actors/scheduler/actor_status.hpp"
 #include "runtime/base/clock.hpp"
 
 #include <chrono>
@@ -82,7 +83,7 @@ void peer_link_state::send(peer_send& message) {
     return;
   }
   // Whatever else is in the mailbox by now comes first: what is small and waits together goes together.
-  if (connection_->out.queued_bytes() >= shared_piece_max_bytes || self_->mailbox().empty())
+  if (connection_->out.queued_bytes() >= shared_piece_max_bytes || !has_waiting_messages(self_))
     pump();
   else
     pump_after_mailbox();

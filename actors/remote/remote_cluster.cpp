@@ -2,7 +2,6 @@
 
 #include "actors/remote/cluster_connection.hpp"
 #include "actors/remote/gateway.hpp"
-#include "actors/scheduler/nonblocking_clock.hpp"
 
 #include <caf/io/middleman.hpp>
 

@@ -2,7 +2,7 @@
 
 #include "actors/remote/broker_routes.hpp"
 #include "actors/remote/cluster_picture.hpp"
-#include "actors/remote/deadline_timer.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/wire/find_coordinator.hpp"
 

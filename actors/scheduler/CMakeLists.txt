@@ -1,3 +1,3 @@
 troupe_library(actors/scheduler
-  DEPENDS actors/interface runtime/net
+  DEPENDS runtime/net
   LINK CAF::core)

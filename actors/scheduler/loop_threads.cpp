@@ -1,6 +1,5 @@
 #include "actors/scheduler/loop_threads.hpp"
 
-#include "actors/interface/threads.hpp"
 #include "actors/scheduler/loop_jobs.hpp"
 
 #include <algorithm>
@@ -8,6 +7,7 @@
 #include <utility>
 
 #include <caf/actor_system.hpp>
+#include <caf/detail/set_thread_name.hpp>
 
 namespace troupe {
 
@@ -19,7 +19,7 @@ result<void> start_thread(caf::actor_system& system, std::shared_ptr<net::event_
   system.inc_detached_threads();
   try {
     std::thread{[&system, loop = std::move(loop), lease, name]() mutable {
-      name_thread(name);
+      caf::detail::set_thread_name(name.c_str());
       system.thread_started();
       run_loop(*std::exchange(loop, nullptr), lease);
       system.thread_terminates();

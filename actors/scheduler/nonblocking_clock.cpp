@@ -1,12 +1,12 @@
 #include "actors/scheduler/nonblocking_clock.hpp"
 
-#include "actors/interface/threads.hpp"
 #include "actors/scheduler/clocked_coordinator.hpp"
 
 #include <limits>
 #include <utility>
 
 #include <caf/all.hpp>
+#include <caf/detail/set_thread_name.hpp>
 #include <caf/policy/profiled.hpp>
 #include <caf/policy/work_sharing.hpp>
 #include <caf/policy/work_stealing.hpp>
@@ -48,14 +48,14 @@ void use_nonblocking_clock(caf::actor_system_config& config) {
 
 void nonblocking_clock::start(caf::actor_system& system) {
   thread_ = std::thread{[this, &system] {
-    name_thread("clock");
+    caf::detail::set_thread_name("clock");
     system.thread_started();
     while (auto due = next_due()) {
       auto& [receiver, content, target, timeout] = due.mapped();
       if (receiver)
         receiver->enqueue(std::move(content), nullptr);
       else if (target)
-        target->enqueue(content->sender, content->mid, content->move_content_to_message(), nullptr);
+        target.get()->enqueue(content->sender, content->mid, content->move_content_to_message(), nullptr);
     }
     cancel_all();
     system.thread_terminates();

@@ -1,6 +1,7 @@
 #include "actors/share/acquisition_actor.hpp"
 
-#include "actors/coordinator/core_timer.hpp"
+#include "actors/coordinator/moment.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/share/share_partition.hpp"
 
 #include <spdlog/spdlog.h>
@@ -98,7 +99,7 @@ private:
       out.due_ms = std::min(out.due_ms, idle_at_ms_);
     else if (out.due_ms == coordinator::no_deadline_ms && core_->is_idle())
       self_->send(settings_.manager, acquisition_idle{settings_.of, requests_});
-    timer_.wake_at(out.due_ms, *settings_.node->clock);
+    timer_.set(out.due_ms);
   }
 
   void append(bytes letters) {
@@ -127,7 +128,8 @@ private:
   std::uint64_t requests_ = 0;
   std::int64_t idle_at_ms_ = 0;
   std::int64_t next_warning_ms_ = 0;
-  core_timer timer_{self_, [this] { carry_out(); }};
+  deadline_timer timer_{self_, [this] { carry_out(); },
+                        [this] { return settings_.node->clock->monotonic_ns() / ns_per_ms; }};
 };
 
 caf::behavior acquisition(caf::stateful_actor<acquisition_state>* self, acquisition_settings settings) {

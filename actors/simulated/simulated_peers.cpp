@@ -52,8 +52,7 @@ struct simulated_network::shared {
     last = std::max(last, clock.now() + delay);
     if constexpr (std::is_same_v<Message, simulated_arrival>)
       message.due_ns = last.time_since_epoch().count();
-    clock.schedule_message(last, caf::actor_cast<caf::strong_actor_ptr>(found->second.gate),
-                           caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, std::move(message)));
+    caf::delayed_anon_send(caf::actor_cast<caf::actor>(found->second.gate), last - clock.now(), std::move(message));
   }
 
   void connect(node_id a, node_id b) {

@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include <caf/detail/private_thread.hpp>
 #include <spdlog/spdlog.h>
 
 namespace troupe {
@@ -74,7 +73,7 @@ void disk_state::append(journal_append& message) {
     add_to_group(message);
   if (refusing_)
     say_full(member);
-  else if (!full_ && !commit_armed_ && self_->mailbox().empty())
+  else if (!full_ && !commit_armed_ && !has_waiting_messages(self_))
     commit();
   else if (!full_)
     arm();
@@ -416,10 +415,10 @@ threaded_disk::behavior_type threaded_disk::make_behavior() {
 }
 
 /// A partition hands over a small batch, and nothing has been written for a moment.
-bool threaded_disk::is_written_by_sender(const caf::mailbox_element& what, caf::execution_unit* context) const {
-  if (!what.content().match_elements<journal_append>() || !is_worker(context))
+bool threaded_disk::runs_on_worker(const caf::type_erased_tuple& content) const {
+  if (!content.match_elements<journal_append>())
     return false;
-  auto& message = what.content().get_as<journal_append>(0);
+  auto& message = content.get_as<journal_append>(0);
   if (message.flushed || message.batch.size() > small_bytes)
     return false;
   auto& pace = state.pace();
@@ -429,21 +428,6 @@ bool threaded_disk::is_written_by_sender(const caf::mailbox_element& what, caf::
     return true;
   auto now = home_system().clock().now().time_since_epoch().count();
   return now - pace.idle_since_ns.load(std::memory_order_relaxed) >= std::chrono::nanoseconds{idle_for}.count();
-}
-
-void threaded_disk::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) {
-  if (!what || !what->mid.is_async() || !getf(is_detached_flag)) {
-    super::enqueue(std::move(what), context);
-    return;
-  }
-  auto by_sender = is_written_by_sender(*what, context);
-  if (mailbox().push_back(std::move(what)) == caf::intrusive::inbox_result::unblocked_reader) {
-    caf::intrusive_ptr_add_ref(ctrl());
-    if (by_sender)
-      context->exec_later(this);
-    else // the batches of a network thread's round share one sync
-      after_round([this] { private_thread_->resume(); });
-  }
 }
 
 } // namespace troupe

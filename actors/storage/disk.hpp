@@ -2,6 +2,7 @@
 // journal breaks, it ends with an error, and the node with it: nothing may be acknowledged any more.
 #pragma once
 
+#include "actors/scheduler/threaded_actor.hpp"
 #include "actors/storage/disk_messages.hpp"
 #include "actors/storage/storage_metrics.hpp"
 #include "runtime/storage/journal/journal.hpp"
@@ -100,21 +101,18 @@ private:
 
 /// With a thread of its own; but what is small and comes while there is little to do is written on the thread of
 /// whoever hands it over: to wake two threads takes longer than to write it. See docs/design/runtime.md.
-class threaded_disk : public disk_actor::stateful_base<disk_state> {
+class threaded_disk : public threaded_actor<disk_actor::stateful_base<disk_state>> {
 public:
-  using super = disk_actor::stateful_base<disk_state>;
+  using super = threaded_actor<disk_actor::stateful_base<disk_state>>;
 
   threaded_disk(caf::actor_config& config, std::shared_ptr<storage::journal> journal, storage::file_system* files,
                 std::string directory, storage_metrics_ptr metrics);
-
-  using super::enqueue;
-  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit* context) override;
 
 protected:
   behavior_type make_behavior() override;
 
 private:
-  bool is_written_by_sender(const caf::mailbox_element& what, caf::execution_unit* context) const;
+  bool runs_on_worker(const caf::type_erased_tuple& content) const override;
 
   std::function<behavior_type()> begin_;
 };

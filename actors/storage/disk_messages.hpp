@@ -95,11 +95,6 @@ struct isr_answered {
   std::int32_t min_insync_replicas = 1;
 };
 
-/// INTERNAL: a time that a core of replication has named.
-struct replication_alarm {
-  std::int64_t at_ms = 0;
-};
-
 /// The answer to a cut_order.
 struct cut_done {
   result<storage::segment_cut_result> outcome;
@@ -175,11 +170,10 @@ using partition_internal = partition_actor::extend<
     caf::reacts_to<flush_now>, caf::reacts_to<housekeep>, caf::reacts_to<partition_role>,
     caf::reacts_to<options_changed>, caf::reacts_to<give_back_memory>, caf::reacts_to<replica_asked>,
     caf::reacts_to<replica_answered>, caf::reacts_to<replica_connection>, caf::reacts_to<isr_answered>,
-    caf::reacts_to<replication_alarm>, caf::reacts_to<cut_done>, caf::reacts_to<rot_found>,
-    caf::reacts_to<repair_asked>, caf::reacts_to<repair_answered>, caf::reacts_to<repair_late>,
-    caf::reacts_to<patch_done>, caf::reacts_to<segment_compacted>, caf::reacts_to<late_append_asked>,
-    caf::reacts_to<late_append_answered>, caf::reacts_to<late_append_overdue>, caf::reacts_to<transaction_reply>,
-    caf::reacts_to<fetch_reply>>;
+    caf::reacts_to<cut_done>, caf::reacts_to<rot_found>, caf::reacts_to<repair_asked>, caf::reacts_to<repair_answered>,
+    caf::reacts_to<repair_late>, caf::reacts_to<patch_done>, caf::reacts_to<segment_compacted>,
+    caf::reacts_to<late_append_asked>, caf::reacts_to<late_append_answered>, caf::reacts_to<late_append_overdue>,
+    caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>>;
 
 /// A partition as it is on disk, for an actor that takes the place of one that died.
 struct partition_recalled {
@@ -365,7 +359,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replica_asked)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replica_answered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replica_connection)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::isr_answered)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replication_alarm)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::cut_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::cut_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::rot_found)

@@ -1,5 +1,7 @@
 #include "actors/storage/flusher.hpp"
 
+#include "actors/supervision/supervisor.hpp"
+
 #include <algorithm>
 #include <chrono>
 
@@ -181,7 +183,7 @@ void flusher_state::cut(cut_order& order) {
     write_checkpoint();
   if ((!done && storage::may_pass(done.error()))
       || (done && segments_->has_news())) { // it is cut again, to the same place
-    self_->delayed_send(self_, retry_after, std::move(order));
+    supervision::run_after(self_, retry_after, [this, order]() mutable { cut(order); });
     return;
   }
   if (why != errc::none && why != errc::corrupt && why != errc::unknown_topic_or_partition) {
@@ -206,7 +208,7 @@ void flusher_state::recall(const recall_partition& message) {
   if (segments_->has_news())
     write_checkpoint();
   if (segments_->has_news())
-    self_->delayed_send(self_, retry_after, message);
+    supervision::run_after(self_, retry_after, [this, message] { recall(message); });
   else
     self_->send(disk_, message);
 }

@@ -1,5 +1,6 @@
 #include "actors/storage/log_cleaner.hpp"
 
+#include "actors/scheduler/actor_status.hpp"
 #include "actors/supervision/monitor.hpp"
 
 #include <algorithm>
@@ -44,7 +45,7 @@ void log_cleaner_state::start_jobs() {
 std::vector<log_cleaner_state::step_result> log_cleaner_state::step_jobs() {
   std::vector<std::future<step_result>> steps;
   for (auto& one : jobs_) {
-    auto runs_here = steps.empty() || !self_->getf(caf::abstract_actor::is_detached_flag);
+    auto runs_here = steps.empty() || !has_own_thread(self_);
     steps.push_back(std::async(runs_here ? std::launch::deferred : std::launch::async | std::launch::deferred,
                                [run = one.run.get()] { return run->step(); }));
   }

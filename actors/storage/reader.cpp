@@ -1,5 +1,6 @@
 #include "actors/storage/reader.hpp"
 
+#include "actors/scheduler/actor_status.hpp"
 #include "runtime/base/compact_bytes.hpp"
 
 #include <algorithm>
@@ -156,7 +157,7 @@ void reader_state::find_stamp(const stamp_order& order) {
 
 void reader_state::report() {
   self_->send(keeper_, order_done{});
-  while (self_->mailbox().empty() && segments_->read_ahead()) {
+  while (!has_waiting_messages(self_) && segments_->read_ahead()) {
   }
 }
 

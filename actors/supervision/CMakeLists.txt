@@ -1,3 +1,3 @@
 troupe_library(actors/supervision
-  DEPENDS runtime/base
+  DEPENDS actors/scheduler runtime/base
   LINK CAF::core spdlog::spdlog)

@@ -3,6 +3,7 @@
 // child sees the same order as if the supervisor had forwarded everything.
 #pragma once
 
+#include "actors/scheduler/intercepting_actor.hpp"
 #include "actors/supervision/latest_value.hpp"
 
 #include <caf/all.hpp>
@@ -11,21 +12,20 @@ namespace troupe::supervision {
 
 /// `Router::forward(routes, content)` sends the message to a child, or returns false to leave it to the supervisor.
 template <class Base, class Router>
-class routing_actor : public Base {
+class routing_actor : public intercepting_actor<Base> {
 public:
-  explicit routing_actor(caf::actor_config& config) : Base(config) {}
+  explicit routing_actor(caf::actor_config& config) : intercepting_actor<Base>(config) {}
 
   /// The supervisor sets them in the handler that changes its children.
   latest_value<typename Router::routes> routes;
 
-  using Base::enqueue;
-  void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* context) override {
-    // A mailbox is blocked only when every earlier message has been handled.
-    auto current = this->mailbox().blocked() ? routes.get() : nullptr;
-    if (!current || !Router::forward(*current, message->content()))
-      Base::enqueue(std::move(message), context);
-    else if (message->sender && message->mid.is_request())
-      message->sender->enqueue(this->ctrl(), message->mid.response_id(), caf::message{}, context);
+private:
+  void intercept(incoming_message& message) override {
+    auto current = this->is_idle() ? routes.get() : nullptr;
+    if (current && Router::forward(*current, message.content()))
+      this->acknowledge(message);
+    else
+      this->admit(message);
   }
 };
 

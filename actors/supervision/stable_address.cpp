@@ -1,44 +1,30 @@
 #include "actors/supervision/stable_address.hpp"
 
+#include "actors/scheduler/direct_address.hpp"
+
 #include <mutex>
 
 namespace troupe::supervision {
 
-namespace {
-
-class forwarder : public caf::monitorable_actor {
-public:
-  explicit forwarder(caf::actor_config& config) : caf::monitorable_actor(config) {}
-
-  using caf::monitorable_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* context) override {
-    std::unique_lock lock{mutex_};
-    auto target = target_;
-    lock.unlock();
-    if (target)
-      target->enqueue(std::move(message), context);
-  }
-
-  void point_to(caf::actor target) {
-    const std::lock_guard lock{mutex_};
-    target_.swap(target);
-  }
-
-private:
-  std::mutex mutex_;
-  caf::actor target_;
+struct stable_address::current_target {
+  std::mutex mutex;
+  caf::actor actor;
 };
 
-} // namespace
-
-stable_address::stable_address(caf::actor_system& system) {
-  caf::actor_config config;
-  forwarder_ =
-      caf::make_actor<forwarder, caf::strong_actor_ptr>(system.next_actor_id(), system.node(), &system, config);
-}
+stable_address::stable_address(caf::actor_system& system)
+    : target_(std::make_shared<current_target>()),
+      forwarder_(direct_address(system, [target = target_](incoming_message& message) {
+        std::unique_lock lock{target->mutex};
+        auto actor = target->actor;
+        lock.unlock();
+        if (actor)
+          message.forward_to(actor);
+      })) {}
 
 caf::actor stable_address::point_to(caf::actor target) {
-  static_cast<forwarder*>(forwarder_->get())->point_to(target);
+  auto previous = target; // destroyed after the unlock
+  const std::lock_guard lock{target_->mutex};
+  target_->actor.swap(previous);
   return target;
 }
 

@@ -1,12 +1,14 @@
 // A handle that stays valid across the restarts of an actor, so that requests need not pass through its supervisor.
 #pragma once
 
+#include <memory>
+
 #include <caf/all.hpp>
 
 namespace troupe::supervision {
 
-/// Has no mailbox: the sender's thread puts each message straight into the mailbox of the current target. Messages are
-/// dropped while no target runs.
+/// A direct_address: the sender's thread puts each message straight into the mailbox of the current target. Messages
+/// are dropped while no target runs.
 class stable_address {
 public:
   explicit stable_address(caf::actor_system& system);
@@ -21,7 +23,10 @@ public:
   }
 
 private:
-  caf::strong_actor_ptr forwarder_;
+  struct current_target;
+
+  std::shared_ptr<current_target> target_;
+  caf::actor forwarder_;
 };
 
 } // namespace troupe::supervision

@@ -1,5 +1,7 @@
 #include "actors/supervision/supervisor.hpp"
 
+#include "actors/scheduler/actor_callback.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -7,14 +9,9 @@
 
 namespace troupe::supervision {
 
-// The timer is a delayed response, so CAF keeps the action with the actor and drops it when the actor quits.
 void run_after(caf::scheduled_actor* self, std::chrono::milliseconds delay, std::function<void()> action) {
-  if (self->getf(caf::abstract_actor::is_shutting_down_flag))
-    return; // a response handler would keep it alive
-  auto id = self->new_request_id(caf::message_priority::normal).response_id();
-  self->add_multiplexed_response_handler(id, caf::behavior{[action = std::move(action)](caf::tick_atom) { action(); }});
-  self->clock().schedule_message(self->clock().now() + delay, self->ctrl(),
-                                 caf::make_mailbox_element(nullptr, id, {}, caf::tick_atom::value));
+  actor_callback callback{self, caf::behavior{[action = std::move(action)](caf::tick_atom) { action(); }}};
+  callback.call_after(delay, caf::tick_atom_v);
 }
 
 std::string supervisor::child::label() const {

@@ -76,6 +76,8 @@ public:
     auto access = connection->access();
     access.clock = &runtime.clock;
     access.run_until = std::bind_front(&virtual_runtime::run_until, &runtime);
+    access.own_threads = false;
+    access.seed = options.seed;
     outside.emplace(access);
   }
 

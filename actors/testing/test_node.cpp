@@ -33,6 +33,8 @@ public:
     options_.node = on_small_disk(options_.node);
     clients_.access.clock = &runtime_.clock;
     clients_.access.run_until = std::bind_front(&parts::run_until, this);
+    clients_.access.own_threads = false;
+    clients_.access.seed = options_.seed;
     caf::anon_send(clients_.front, view_subscription{reader_});
   }
 

@@ -1,6 +1,6 @@
 #include "actors/worker/queue_worker.hpp"
 
-#include "actors/remote/deadline_timer.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/processor.hpp"
 #include "actors/worker/state_actor.hpp"
@@ -255,7 +255,7 @@ private:
   instance_history& history_;
   supervision::supervisor children_;
   output_writer writer_;
-  remote::deadline_timer timer_;
+  deadline_timer timer_;
   handler_slot handler_;
   work_list work_;
   client::share_consumer_actor consumer_;

@@ -9,6 +9,7 @@
 
 #include <chrono>
 #include <functional>
+#include <optional>
 
 namespace troupe {
 
@@ -22,6 +23,10 @@ struct cluster_access {
   caf::actor requests{};             ///< used by client::send_request
   /// Set only in virtual time: runs the actors until `done` or `limit`, and returns `done()`. Blocking calls use it.
   std::function<bool(const std::function<bool()>& done, std::chrono::milliseconds limit)> run_until{};
+  /// False if all actors share one thread. Handlers then get none of their own, and a full producer refuses at once.
+  bool own_threads = true;
+  /// Makes the ids of group members repeatable. Empty: they are random.
+  std::optional<std::uint64_t> seed{};
 
   caf::actor_system& system() const { return views->home_system(); }
 };

@@ -42,6 +42,14 @@ namespace detail {
 result<group_consumer_actor> spawn_group_consumer(caf::actor_system& system, const cluster_access& cluster,
                                                   group_consumer_options options, handler_factory make_handler,
                                                   bool handles_notices);
+
+template <class Type, class... Types>
+inline constexpr bool is_one_of = (std::is_same_v<Type, Types> || ...);
+
+template <class List, class Wanted>
+inline constexpr bool has_all = false;
+template <template <class...> class List, class... Types, class... Wanted>
+inline constexpr bool has_all<List<Types...>, List<Wanted...>> = (is_one_of<Wanted, Types...> && ...);
 } // namespace detail
 
 /// `make_handler` is like a handler_factory and returns a group_handler or a batch_handler. With a batch_handler, a
@@ -51,7 +59,7 @@ result<group_consumer_actor> spawn_group_consumer(caf::actor_system& system, con
                                                   group_consumer_options options, Factory make_handler) {
   using signatures = typename std::invoke_result_t<Factory&, caf::actor_system&>::signatures;
   return detail::spawn_group_consumer(system, cluster, std::move(options), std::move(make_handler),
-                                      caf::detail::tl_subset_of<group_listener::signatures, signatures>::value);
+                                      detail::has_all<signatures, group_listener::signatures>);
 }
 
 } // namespace troupe::client

@@ -13,6 +13,7 @@
 #pragma once
 
 #include "actors/remote/remote_options.hpp"
+#include "actors/scheduler/nonblocking_clock.hpp"
 #include "runtime/base/error.hpp"
 #include <troupe/cluster_access.hpp>
 
@@ -25,6 +26,7 @@ namespace troupe::remote {
 
 /// What an actor system needs to run clients: caf::io::middleman, and threads that sleep until there is work. CAF's
 /// default has them look for it, which takes a tenth of a processor and lets messages wait for up to 10 ms.
+/// If you use another configuration, pass it to use_nonblocking_clock().
 struct client_system_config : caf::actor_system_config {
   client_system_config();
 };

@@ -1,7 +1,7 @@
 #include "actors/coordinator/transaction/transaction_coordinator.hpp"
 
-#include "actors/coordinator/routing_address.hpp"
 #include "actors/coordinator/shard_driver.hpp"
+#include "actors/scheduler/direct_address.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"

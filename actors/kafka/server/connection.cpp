@@ -1,8 +1,9 @@
 #include "actors/kafka/server/connection.hpp"
 
+#include "actors/kafka/server/client_network.hpp"
 #include "actors/kafka/server/latest_view.hpp"
-#include "actors/kafka/server/pinned_actor.hpp"
 #include "actors/kafka/server/session_behavior.hpp"
+#include "actors/scheduler/pinned_actor.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/net/stream.hpp"
 
@@ -81,7 +82,7 @@ private:
     return [self = self_, address = self_->address()](net::socket_event event) {
       auto atom = event == net::socket_event::readable ? caf::get_atom::get_value() : caf::put_atom::get_value();
       if (auto alive = caf::actor_cast<caf::strong_actor_ptr>(address))
-        self->enqueue_from_network_thread(caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, atom));
+        self->send_from_network_thread(atom);
     };
   }
 
@@ -277,7 +278,7 @@ private:
 class connection_actor final : public pinned_actor {
 public:
   connection_actor(caf::actor_config& config, connection_setup setup, std::shared_ptr<const latest_view> latest)
-      : pinned_actor(config, *setup.ticket),
+      : pinned_actor(config, setup.ticket->network, setup.ticket->login),
         state_(std::make_unique<client_connection>(this, std::move(setup), std::move(latest))) {}
 
   const char* name() const override { return "connection"; }

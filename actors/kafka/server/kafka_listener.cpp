@@ -208,7 +208,7 @@ caf::behavior kafka_listener(listener_actor* self, listener_settings settings, s
         if (self->state.tls)
           reload_certificates(*self->state.tls, "kafka_listener");
         tell_all(self, tick);
-        self->delayed_send(self, tick_interval, tick);
+        self->delayed_send(self, tick_interval, connection_tick{});
       },
   };
 }

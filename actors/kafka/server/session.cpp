@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <caf/mailbox_element.hpp>
 #include <caf/send.hpp>
 
 namespace troupe::kafka {
@@ -29,9 +28,7 @@ std::string describe(const wire::request_header& header) {
 } // namespace
 
 void operation_context::wake_after(std::chrono::milliseconds delay) const {
-  auto& clock = environment.system->clock();
-  clock.schedule_message(clock.now() + delay, caf::actor_cast<caf::strong_actor_ptr>(environment.self),
-                         caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, request_deadline{tag}));
+  caf::delayed_anon_send(environment.self, delay, request_deadline{tag});
 }
 
 void operation_context::ask_controller(metadata::command what) const {

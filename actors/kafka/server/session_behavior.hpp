@@ -10,9 +10,8 @@ namespace troupe::kafka {
 template <class Interface>
 struct handlers_of_interface;
 
-template <class... Messages>
-struct handlers_of_interface<
-    caf::typed_actor<caf::typed_mpi<caf::detail::type_list<Messages>, caf::output_tuple<void>>...>> {
+template <template <class...> class List, class... Messages>
+struct handlers_of_interface<caf::typed_actor<caf::typed_mpi<List<Messages>, caf::output_tuple<void>>...>> {
   template <class Message, class Deliver>
   static auto one(const Deliver& deliver) {
     return [deliver](Message& message) { deliver(message); };

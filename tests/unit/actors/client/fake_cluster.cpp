@@ -210,6 +210,8 @@ void fake_log::truncate(offset to) {
 
 fake_cluster::fake_cluster(caf::actor_system& system) : system_(system) {
   controller_.add_broker(1);
+  access_.own_threads = false;
+  access_.seed = 0;
   access_.views = system.spawn([this](view_source::pointer self) -> view_source::behavior_type {
     return {[this, self](const view_subscription& m) {
       subscribers_.push_back(m.subscriber);

@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/client/send_gate.hpp"
-#include "actors/client/wait_permit.hpp"
+#include "actors/scheduler/wait_permit.hpp"
 
 #include <future>
 #include <memory>

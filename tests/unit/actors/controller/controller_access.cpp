@@ -40,7 +40,6 @@ controller_internal::behavior_type fake_controller(controller_internal::pointer 
       [](const raft_leadership&) {},
       [state](const process_ended& m) { state->ended.push_back(m); },
       [state](const node_heard& m) { state->heard.push_back(m); },
-      [](broker_watch_due) {},
       [](leader_election_due) {},
   };
 }

@@ -66,7 +66,6 @@ inline controller_internal::behavior_type machine_actor(controller_internal::poi
       },
       [](const process_ended&) {},
       [](const node_heard&) {},
-      [](broker_watch_due) {},
       [](leader_election_due) {},
   };
 }

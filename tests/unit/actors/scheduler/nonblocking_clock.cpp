@@ -149,7 +149,7 @@ CAF_TEST(messages arrive by due time and then in the order of sending) {
 CAF_TEST(a delayed message reaches the members of a group) {
   auto group = system.groups().anonymous();
   self->join(group);
-  caf::delayed_anon_send(group, 1ms, 7);
+  system.clock().schedule_message(system.clock().now() + 1ms, group, nullptr, caf::make_message(7));
   CAF_CHECK_EQUAL(receive_number(), 7);
   self->leave(group);
 }

@@ -1,11 +1,9 @@
-#include "actors/kafka/server/pinned_actor.hpp"
+#include "actors/scheduler/pinned_actor.hpp"
 
-#include "actors/scheduler/loop_jobs.hpp"
+namespace troupe {
 
-namespace troupe::kafka {
-
-pinned_actor::pinned_actor(caf::actor_config& config, const connection_threads& threads)
-    : caf::event_based_actor(config), network_(threads.network), login_(threads.login) {}
+pinned_actor::pinned_actor(caf::actor_config& config, const loop_ptr& network, const loop_ptr& login)
+    : caf::event_based_actor(config), network_(network), login_(login) {}
 
 void pinned_actor::enqueue(caf::mailbox_element_ptr message, caf::execution_unit*) {
   waker unit{this, false};
@@ -17,9 +15,9 @@ void pinned_actor::launch(caf::execution_unit*, bool lazy, bool hide) {
   caf::scheduled_actor::launch(&unit, lazy, hide);
 }
 
-void pinned_actor::enqueue_from_network_thread(caf::mailbox_element_ptr message) {
+void pinned_actor::send_from_network_thread(caf::atom_value message) {
   waker unit{this, !on_login_thread_.load(std::memory_order_relaxed)};
-  caf::scheduled_actor::enqueue(std::move(message), &unit);
+  caf::scheduled_actor::enqueue(caf::make_mailbox_element(nullptr, caf::make_message_id(), {}, message), &unit);
 }
 
 void pinned_actor::schedule() {
@@ -31,4 +29,4 @@ void pinned_actor::run() {
     schedule();
 }
 
-} // namespace troupe::kafka
+} // namespace troupe

@@ -1,4 +1,4 @@
-#include "actors/client/wait_permit.hpp"
+#include "actors/scheduler/wait_permit.hpp"
 
 #include <cstddef>
 #include <map>
