@@ -1,30 +1,11 @@
 #include "config/load.hpp"
 
 #include "config/topology.hpp"
-
-#include <cerrno>
-#include <cstdio>
-#include <cstring>
-#include <memory>
-#include <optional>
+#include "runtime/base/input_file.hpp"
 
 namespace troupe::config {
 
 namespace {
-
-/// The whole file, or nothing with errno set.
-std::optional<std::string> read_file(const std::string& path) {
-  std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::fopen(path.c_str(), "rb"), std::fclose};
-  if (!file)
-    return std::nullopt;
-  std::string text;
-  char part[4096];
-  while (auto size = std::fread(part, 1, sizeof part, file.get()))
-    text.append(part, size);
-  if (std::ferror(file.get()) != 0)
-    return std::nullopt;
-  return text;
-}
 
 /// The one that was asked for; parse_topology has refused names that nobody has.
 checked<node_options> chosen_node(checked<topology> all, const std::string& name, const std::string& source) {
@@ -62,9 +43,9 @@ checked<node_options> load_node_options(const std::string& path, const overrides
 checked<topology> load_topology(const std::string& path, const topology_request& request) {
   mistakes found;
   auto read = [&found](const std::string& file) {
-    auto text = read_file(file);
+    auto text = read_input_file(file);
     if (!text)
-      found.push_back({place{}, "cannot read " + file, std::strerror(errno)});
+      found.push_back({place{}, "cannot read " + file, text.error().detail});
     return text.value_or("");
   };
   auto text = path.empty() ? std::string{} : read(path);

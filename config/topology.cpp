@@ -8,6 +8,7 @@
 #include "config/node/listener.hpp"
 #include "config/text/overlay.hpp"
 #include "config/text/text.hpp"
+#include "runtime/metadata/security_image.hpp"
 
 #include <algorithm>
 
@@ -21,13 +22,14 @@ constexpr std::size_t nodes_max = 256;
 struct section {
   std::string_view name;
   void (*take)(section_context& context, const toml::table& entry);
+  std::size_t entries_max;
 };
 
 constexpr section sections[] = {
-    {"actor", take_actor},
-    {"user", take_user},
-    {"acl", take_acl},
-    {"quota", take_quota},
+    {"actor", take_actor, metadata::actors_max},
+    {"user", take_user, metadata::users_max},
+    {"acl", take_acl, metadata::acls_max},
+    {"quota", take_quota, metadata::quota_entities_max},
 };
 
 const section* find_section(std::string_view name) {
@@ -52,6 +54,7 @@ struct topology_reading {
 
   const std::string& source() const { return top.source; }
   void add(mistakes more) { append(found, std::move(more)); }
+  bool has_too_many_errors() const { return found.size() > errors_max; }
 };
 
 std::vector<std::string_view> known_at_top(const node_reading& node) {
@@ -184,6 +187,18 @@ void take_topic(topology_reading& state, const toml::table& table, const topic_o
     state.topics.push_back(std::move(topic));
 }
 
+void take_section(topology_reading& state, const section& reader, const toml::node& node, topology& into) {
+  section_context context{state.found, state.source(), into};
+  auto entries = tables_of(state.found, state.source(), reader.name, "its keys", node);
+  if (entries.size() > reader.entries_max)
+    return state.found.push_back({place_of(entries[reader.entries_max]->source(), state.source()),
+                                  "too many " + std::string{reader.name} + "s, " + std::to_string(entries.size()),
+                                  "a cluster can have at most " + std::to_string(reader.entries_max)});
+  for (auto* entry : entries)
+    if (!state.has_too_many_errors())
+      reader.take(context, *entry);
+}
+
 void take_top(topology_reading& state, const toml::table& table, const topology_request& request, topology& into) {
   auto known = known_at_top(state.top);
   for (auto& [key, node] : flatten(table, known)) {
@@ -197,11 +212,10 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
         state.top.tls_directory = state.cluster.tls_directory;
     } else if (key.str() == "topic") {
       for (auto* topic : tables_of(state.found, state.source(), "topic", "name = \"...\"", value))
-        take_topic(state, *topic, request.read_topic_option, into);
+        if (!state.has_too_many_errors())
+          take_topic(state, *topic, request.read_topic_option, into);
     } else if (auto* reader = find_section(key.str())) {
-      section_context context{state.found, state.source(), into};
-      for (auto* entry : tables_of(state.found, state.source(), reader->name, "its keys", value))
-        reader->take(context, *entry);
+      take_section(state, *reader, value, into);
     } else if (key.str() == "node") {
       state.is_cluster = true;
     } else if (!state.top.take(key, value)) {
@@ -223,8 +237,13 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
                            "one file can describe " + std::to_string(nodes_max)});
     members.resize(nodes_max);
   }
-  for (auto* member : members)
+  std::size_t errors = 0;
+  for (auto* member : members) {
     take_member(state, *member);
+    errors += state.members.empty() ? 0 : state.members.back().node.found.size();
+    if (errors > errors_max)
+      break;
+  }
 }
 
 /// What cannot hold for several nodes alike.
@@ -364,6 +383,8 @@ checked<toml_text> read_document(topology_reading& state, std::string_view text,
     text.remove_prefix(byte_order_mark.size());
   if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
     return refuse({{source, 1, 1}, "the file is encoded as UTF-16", "save it as UTF-8"});
+  if (text.find('\0') != text.npos)
+    return refuse({{source}, "the file is not text", "it contains a NUL byte; save it as UTF-8"});
   if (is_properties(text, source)) {
     if (source != state.source())
       return refuse({{source}, "an overlay cannot be a properties file", "write it in TOML, or use --set"});

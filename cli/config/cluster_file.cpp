@@ -2,24 +2,44 @@
 
 #include "actors/builtin/builtin_actors.hpp"
 #include "cli/program.hpp"
+#include "cli/topology/states.hpp"
 #include "config/node/environment.hpp"
 #include "config/node/host_checks.hpp"
 #include "config/node/listener.hpp"
+#include "runtime/topology/checks.hpp"
 
 #include <ostream>
 
 namespace troupe::command {
 
+namespace {
+
+/// For a running cluster the planner checks the brokers' limits, because it knows their values.
+config::mistakes check_resources(config::topology file, bool for_running_cluster) {
+  config::mistakes found;
+  for (auto& actor : file.actors)
+    if (!program_types().types().contains(actor.definition.type))
+      config::append(found, check_builtin_actor(actor));
+  file.declares_nodes |= !for_running_cluster; // the default node
+  auto desired = desired_state_of(file);
+  auto problems = topology::check_definitions(desired);
+  if (!for_running_cluster)
+    std::ranges::move(topology::check_broker_limits(desired), std::back_inserter(problems));
+  for (auto& problem : problems)
+    found.push_back(locate(problem, file));
+  config::put_in_order(found);
+  return found;
+}
+
+} // namespace
+
 config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request) {
   request.host_name = config::local_host_name();
+  auto for_running_cluster = request.for_running_cluster;
   auto file = config::load_topology(path, config::with_topic_checks(std::move(request)));
-  config::mistakes found;
-  if (file)
-    for (auto& actor : file->actors)
-      if (!program_types().types().contains(actor.definition.type))
-        config::append(found, check_builtin_actor(actor));
-  if (!found.empty())
-    return tl::unexpected(std::move(found));
+  if (file && file->declares_resources)
+    if (auto found = check_resources(*file, for_running_cluster); !found.empty())
+      return tl::unexpected(std::move(found));
   return file;
 }
 

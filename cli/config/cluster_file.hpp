@@ -10,7 +10,8 @@
 
 namespace troupe::command {
 
-/// As config::load_topology; options of topics are those of `troupe topic create`, with units.
+/// The validation that every command shares: config::load_topology, and the rules for topics and actors that need no
+/// cluster. Options of topics are those of `troupe topic create`, with units.
 config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request = {});
 
 /// Lets the process's TROUPE_* and KAFKA_* variables set options.

@@ -2,10 +2,10 @@
 #include "cli/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/config/cluster_file.hpp"
+#include "cli/config/host_check.hpp"
 #include "cli/config/option_listing.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "config/kafka/kafka_names.hpp"
-#include "config/node/host_checks.hpp"
 
 #include <ostream>
 
@@ -44,18 +44,15 @@ std::string to_json(const config::mistake& wrong) {
                {"hint", wrong.hint}});
 }
 
-/// A node that other machines connect to may run elsewhere, unless the file is its own.
-void add_local_warnings(config::topology& file) {
-  for (auto& node : file.nodes)
-    if (auto peer = config::parse_address(node.advertised_peer());
-        file.nodes.size() == 1 || !peer || config::is_loopback(peer->host))
-      config::append(file.warnings, config::check_local_files(node));
-}
-
 int check_file(const config_arguments& arguments, const streams& to) {
   auto options = load_cluster_file(arguments.file, with_environment(arguments.request));
   if (options) {
-    add_local_warnings(*options);
+    auto local = check_on_this_host(*options);
+    config::append(options->warnings, std::move(local.warnings));
+    if (!local.errors.empty())
+      options = tl::unexpected(std::move(local.errors));
+  }
+  if (options) {
     report_warnings(to, *options);
     auto passes = options->warnings.empty() || !arguments.is_strict;
     json line{{"ok", passes}, {"file", arguments.file}};

@@ -1,4 +1,5 @@
 // troupe node: reads the configuration and runs a node.
+#include "actors/node/node_check.hpp"
 #include "actors/node/run_node.hpp"
 #include "cli/commands.hpp"
 #include "cli/config/cluster_file.hpp"
@@ -26,6 +27,10 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
   if (!options || report_foreign_data(to, *options))
     return exit_usage;
   if (arguments.only_checks) {
+    if (auto usable = check_node_credentials(*options); !usable) {
+      report(to, usable.error().detail);
+      return exit_usage;
+    }
     to.out << "The configuration is good.\n";
     return exit_done;
   }

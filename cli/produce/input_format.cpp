@@ -1,5 +1,6 @@
 #include "cli/produce/input_format.hpp"
 
+#include "runtime/base/input_file.hpp"
 #include "runtime/security/crypto.hpp"
 
 #include <nlohmann/json.hpp>
@@ -43,6 +44,8 @@ std::int64_t input_number(const nlohmann::json& object, const std::string& name,
 }
 
 client::new_record record_of_json(std::string_view text, bool keeps_partition) {
+  if (is_json_too_deep(text))
+    throw std::invalid_argument{"the JSON is nested deeper than " + std::to_string(input_depth_max) + " levels"};
   auto object = nlohmann::json::parse(text, nullptr, false);
   if (!object.is_object())
     throw std::invalid_argument{"not a JSON object"};

@@ -1,10 +1,8 @@
 // troupe up
-#include "actors/builtin/builtin_actors.hpp"
 #include "cli/commands.hpp"
 #include "cli/config/cluster_file.hpp"
-#include "cli/program.hpp"
+#include "cli/config/host_check.hpp"
 #include "cli/topology/file_arguments.hpp"
-#include "cli/topology/states.hpp"
 #include "cli/up/run_cluster.hpp"
 #include "config/node/host_checks.hpp"
 
@@ -29,27 +27,6 @@ struct up_arguments {
 std::string unknown_node(const std::string& name, const config::topology& file) {
   return "there is no node '" + name + "' in the file: there " + (file.nodes.size() == 1 ? "is only " : "are ")
          + file.names();
-}
-
-/// What can be known of the actors before any node runs, if this program is to run the whole cluster.
-config::mistakes check_actors_before_start(const config::topology& file) {
-  auto program = program_types();
-  add_builtin_actors(program, {});
-  topology::cluster_state expected;
-  auto has_data = false;
-  for (auto& node : file.nodes) {
-    std::error_code missing;
-    has_data |= !std::filesystem::is_empty(node.data_directory, missing) && !missing;
-    auto& host = expected.workers[node.node_id] = {node.name};
-    for (auto& [name, type] : program.types())
-      host.types.insert(name);
-  }
-  // A cluster with data may have undeclared topics, and a node that is not in the file may join later.
-  config::mistakes found;
-  for (auto& problem : make_plan(desired_state_of(file), expected, topology::plan_scope::everything).problems)
-    if (problem.kind == "actor" && (problem.key == "type" || (problem.key != "nodes" && !has_data)))
-      found.push_back(locate(problem, file));
-  return found;
 }
 
 /// The nodes warn as well, but only in their log files.

@@ -36,6 +36,8 @@ result<std::set<acl_operation>> granted_operations(const acl_grant& grant, acl_r
   return operations;
 }
 
+constexpr std::size_t acls_per_grant_max = 100'000;
+
 bool is_byte_rate(security::quota_type type) { return security::quota_name(type).ends_with("byte_rate"); }
 
 } // namespace
@@ -78,6 +80,9 @@ result<std::vector<security::acl_binding>> acl_grant::expand() const {
                 "an ACL needs a principal, and a topic, group, transactional id or the cluster");
   auto permission = deny ? security::acl_permission::deny : security::acl_permission::allow;
   auto addresses = hosts.empty() ? std::vector<std::string>{"*"} : hosts;
+  if (resources().size() * principals.size() * addresses.size() > acls_per_grant_max)
+    return fail(errc::invalid_argument, "it has more than " + std::to_string(acls_per_grant_max)
+                                            + " combinations of principal, host and resource");
   std::set<security::acl_binding> acls;
   for (const auto& [resource, name] : resources()) {
     auto granted = granted_operations(*this, resource);

@@ -117,12 +117,14 @@ void take_acl(section_context& context, const toml::table& table) {
                   .consumer = entry.flag("consumer"),
                   .prefixed = entry.flag("prefixed"),
                   .deny = entry.flag("deny")};
-  if (!entry.finish())
+  if (!entry.finish() || context.into.acls.size() > metadata::acls_max)
     return;
-  if (auto acls = grant.expand())
-    context.into.acls.insert(acls->begin(), acls->end());
-  else
-    entry.reject({}, acls.error().detail);
+  auto acls = grant.expand();
+  if (!acls)
+    return entry.reject({}, acls.error().detail);
+  context.into.acls.insert(acls->begin(), acls->end());
+  if (context.into.acls.size() > metadata::acls_max)
+    entry.reject({}, "a cluster can have at most " + std::to_string(metadata::acls_max) + " ACLs");
 }
 
 void take_quota(section_context& context, const toml::table& table) {

@@ -1,7 +1,7 @@
 #include "config/kafka/kafka_properties.hpp"
 
 #include "config/text/text.hpp"
-#include "config/text/toml_text.hpp"
+#include "config/text/toml_limits.hpp"
 #include "runtime/security/properties.hpp"
 
 #include <algorithm>
@@ -26,8 +26,12 @@ checked<setting_list> read_properties(std::string_view text, const std::string& 
   setting_list settings;
   for (const auto& [key, property] : security::parse_properties(text))
     settings.push_back({key, std::string{unquoted(property.value)}, {source, property.line, 1}});
+  if (settings.size() > entry_keys_max)
+    return refuse({{source}, "too many keys", "the limit is " + std::to_string(entry_keys_max) + " keys"});
   std::ranges::sort(settings, {}, [](const setting& one) { return one.at.line; });
   for (const auto& [name, value, at] : settings) {
+    if (name.size() > key_max_bytes)
+      return refuse({at, "key too long", "the limit is " + std::to_string(key_max_bytes) + " bytes"});
     if (name.empty() || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-") != std::string::npos)
       return refuse({at, "invalid property name", "write KEY=VALUE in ASCII, or begin a comment with #"});
   }

@@ -1,6 +1,8 @@
 #include "config/node/host_checks.hpp"
 
+#include "config/node/admin_listener.hpp"
 #include "config/node/listener_security.hpp"
+#include "runtime/security/http_client.hpp"
 
 #include <cerrno>
 #include <cstring>
@@ -63,9 +65,19 @@ mistakes check_local_files(const node_options& node) {
     existing = existing.parent_path();
   if (::access((existing / ".").c_str(), W_OK) != 0)
     found.push_back({{}, "this user cannot write to the data directory " + node.data_directory, std::strerror(errno)});
+  append(found, unreadable_files(node));
+  return found;
+}
+
+mistakes unreadable_files(const node_options& node) {
+  mistakes found;
   std::set<std::string> files{node.tls_ca_file, node.tls_certificate_file, node.tls_key_file,
                               node.bootstrap_password_file, node.sasl_oauthbearer_jwks_ca_file};
-  for (const auto& listener : effective_listeners(node))
+  files.insert(security::path_of_url(node.sasl_oauthbearer_jwks_endpoint_url).value_or(""));
+  auto listeners = effective_listeners(node);
+  if (auto admin = parse_admin_listener(node.admin_listener, {}); admin && *admin)
+    listeners.push_back(admin_security(**admin, node));
+  for (const auto& listener : listeners)
     if (has_tls(listener))
       files.insert({listener.ssl_certificate_file, listener.ssl_key_file, listener.ssl_ca_file});
   for (const auto& file : files)

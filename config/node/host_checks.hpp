@@ -17,5 +17,7 @@ std::optional<mistake> check_unused_data(const node_options& node);
 
 /// What would keep the node from starting here: unreadable files and an unusable data directory.
 mistakes check_local_files(const node_options& node);
+/// The certificates, keys and secrets that this user cannot open.
+mistakes unreadable_files(const node_options& node);
 
 } // namespace troupe::config

@@ -77,6 +77,9 @@ checked<listener_options> parse_listener(std::string_view text, const std::strin
 }
 
 mistakes check_listeners(const std::vector<listener_options>& listeners, const std::vector<place>& places) {
+  if (listeners.size() > listeners_max)
+    return {{places.size() > listeners_max ? places[listeners_max] : place{}, "too many listeners",
+             "a node can have " + std::to_string(listeners_max)}};
   mistakes found;
   for (std::size_t i = 0; i < listeners.size(); ++i) {
     auto where = i < places.size() ? places[i] : place{"--listen", 0, 0};

@@ -11,6 +11,8 @@
 
 namespace troupe::config {
 
+constexpr std::size_t listeners_max = 100;
+
 using net::address;
 using net::is_loopback;
 using net::is_unspecified;

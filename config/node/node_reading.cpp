@@ -3,19 +3,20 @@
 #include "config/kafka/kafka_keys.hpp"
 #include "config/kafka/kafka_network.hpp"
 #include "config/node/listener.hpp"
+#include "config/node/listener_security.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 
 #include <array>
 #include <charconv>
-#include <climits>
-#include <set>
 #include <utility>
 
 namespace troupe::config {
 
 namespace {
+
+constexpr std::size_t address_list_max_bytes = 32'000;
 
 void set_broker_config(node_options& options, const std::string& name, std::string value) {
   std::erase_if(options.broker_configs, [&](auto& config) { return config.first == name; });
@@ -239,6 +240,8 @@ void node_reading::take_listeners(const toml::node& node) {
   options.listeners.clear();
   listener_places.clear();
   for (auto* table : tables_of(found, source, "listeners", "host = \"...\" and port = ...", node)) {
+    if (options.listeners.size() > listeners_max || found.size() > errors_max)
+      break;
     listener_options listener;
     auto before = found.size();
     for (auto& [key, value] : flatten(*table, names(listener_option_table())))
@@ -262,6 +265,11 @@ void node_reading::supersede_kafka_listeners() { superseded = {"listeners", "adv
 // Errors do not quote the value: it may be a password.
 bool node_reading::take_kafka_key(const setting& given) {
   auto key = with_dots(given.name);
+  if (is_kafka_network_key(key) && !is_inline_pem(given.value) && given.value.size() > address_list_max_bytes) {
+    found.push_back({given.at, "'" + given.name + "' is too long",
+                     "the limit is " + std::to_string(address_list_max_bytes) + " bytes"});
+    return true;
+  }
   if (is_kafka_network_key(key)) {
     kafka_network[key] = given;
     superseded.erase(key);
@@ -343,18 +351,6 @@ void node_reading::take(const overrides& changes) {
     else
       append(found, std::move(listener.error()));
   }
-}
-
-void put_in_order(mistakes& found) {
-  std::stable_sort(found.begin(), found.end(), [](const mistake& a, const mistake& b) {
-    auto order = [](const mistake& m) {
-      return std::pair{m.where.line == 0 ? UINT_MAX : m.where.line, m.where.column};
-    };
-    return order(a) < order(b);
-  });
-  // What is wrong at the top of a file is wrong for each of its nodes.
-  std::set<std::string> said;
-  std::erase_if(found, [&](auto& wrong) { return !said.insert(wrong.message()).second; });
 }
 
 } // namespace troupe::config

@@ -124,7 +124,4 @@ private:
   void check_join();
 };
 
-/// In the order of the file, then the command line's; none of them twice.
-void put_in_order(mistakes& found);
-
 } // namespace troupe::config

@@ -2,6 +2,9 @@
 
 #include "runtime/base/near_word.hpp"
 
+#include <climits>
+#include <set>
+
 namespace troupe::config {
 
 std::string mistake::message() const {
@@ -23,6 +26,22 @@ std::string suggestion(std::string_view word, const std::vector<std::string_view
   if (auto hint = suggest_option(word, value, candidates); !hint.name.empty())
     return hint.question("'");
   return "`troupe config list` lists all of them";
+}
+
+void put_in_order(mistakes& found) {
+  std::stable_sort(found.begin(), found.end(), [](const mistake& a, const mistake& b) {
+    auto order = [](const mistake& m) {
+      return std::pair{m.where.line == 0 ? UINT_MAX : m.where.line, m.where.column};
+    };
+    return order(a) < order(b);
+  });
+  // What is wrong at the top of a file is wrong for each of its nodes.
+  std::set<std::string> said;
+  std::erase_if(found, [&](auto& wrong) { return !said.insert(wrong.message()).second; });
+  if (found.size() > errors_max) {
+    found.resize(errors_max);
+    found.push_back({{}, "more messages are not shown", "fix these first"});
+  }
 }
 
 } // namespace troupe::config

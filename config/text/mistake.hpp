@@ -38,6 +38,12 @@ inline tl::unexpected<mistakes> refuse(mistake only) { return tl::unexpected(mis
 
 inline void append(mistakes& to, mistakes more) { std::move(more.begin(), more.end(), std::back_inserter(to)); }
 
+/// Reading stops at this many errors. A server.properties with all of Kafka's keys yields fewer messages.
+constexpr std::size_t errors_max = 500;
+
+/// In the order of the file, then the command line's; none of them twice, and at most errors_max.
+void put_in_order(mistakes& found);
+
 /// The candidate that `word` was probably meant to be, or nothing if none is near.
 std::string_view nearest(std::string_view word, const std::vector<std::string_view>& candidates);
 

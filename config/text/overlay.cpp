@@ -2,6 +2,8 @@
 
 #include "config/kafka/kafka_names.hpp"
 
+#include <map>
+
 namespace troupe::config {
 
 namespace {
@@ -37,13 +39,19 @@ void merge_values(toml::table& base, toml::table& overlay) {
 
 void merge_entries(toml::array& base, toml::array& overlay) {
   auto name_of = [](const toml::node& entry) { return (*entry.as_table())["name"].value<std::string>(); };
+  std::map<std::string, toml::table*> by_name;
+  for (auto& entry : base)
+    if (auto name = name_of(entry))
+      by_name.emplace(*name, entry.as_table());
   for (auto& entry : overlay) {
     auto name = name_of(entry);
-    auto same = std::find_if(base.begin(), base.end(), [&](auto& other) { return name && name_of(other) == name; });
-    if (same == base.end())
-      base.push_back(std::move(*entry.as_table()));
-    else
-      merge_values(*same->as_table(), *entry.as_table());
+    if (name && by_name.contains(*name)) {
+      merge_values(*by_name[*name], *entry.as_table());
+      continue;
+    }
+    base.push_back(std::move(*entry.as_table()));
+    if (name)
+      by_name.emplace(*name, base.back().as_table());
   }
 }
 

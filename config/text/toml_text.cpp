@@ -1,6 +1,7 @@
 #include "config/text/toml_text.hpp"
 
 #include "config/text/text.hpp"
+#include "config/text/toml_limits.hpp"
 #include "runtime/base/secrets.hpp"
 
 #include <algorithm>
@@ -13,6 +14,8 @@ namespace {
 
 /// After so many lines that cannot be read, the file is something else than TOML.
 constexpr std::size_t unreadable_lines_max = 20;
+/// Each further error costs another pass over the file.
+constexpr std::size_t reparsed_max_bytes = 2'000'000;
 
 std::vector<std::string> split_lines(std::string_view text) {
   std::vector<std::string> lines;
@@ -150,6 +153,13 @@ toml_entries flatten(const toml::table& table, const std::vector<std::string_vie
 
 toml_text parse_toml(std::string_view text, const std::string& source) {
   toml_text out;
+  auto exceeds = [&out](std::optional<mistake> limit) {
+    if (limit)
+      out.found.push_back(*limit);
+    return limit.has_value();
+  };
+  if (exceeds(check_toml_text(text, source)))
+    return out;
   const auto lines = split_lines(text);
   for (unsigned i = 0; i < lines.size(); ++i)
     if (auto column = stray_character(lines[i])) {
@@ -159,9 +169,13 @@ toml_text parse_toml(std::string_view text, const std::string& source) {
   auto readable = lines;
   unsigned last_line = 0;
   while (true) {
-    auto parsed = toml::parse(join_lines(readable), source);
+    auto attempt = join_lines(readable);
+    if (last_line > 0 && check_toml_text(attempt, source)) // the line that was left out may have opened a string
+      break;
+    auto parsed = toml::parse(attempt, source);
     if (parsed) {
-      out.table = std::move(parsed).table();
+      if (!exceeds(check_toml_tree(parsed.table(), source)))
+        out.table = std::move(parsed).table();
       break;
     }
     auto line = parsed.error().source().begin.line;
@@ -170,6 +184,8 @@ toml_text parse_toml(std::string_view text, const std::string& source) {
       break;
     out.found.push_back(describe_problem(parsed.error(), lines, source));
     if (out.found.size() == unreadable_lines_max || line > lines.size() || key_of(lines[line - 1]).empty())
+      break;
+    if (out.found.size() * text.size() > reparsed_max_bytes)
       break;
     last_line = line;
     readable[line - 1].clear();

@@ -1,5 +1,7 @@
 #include "config/text/variables.hpp"
 
+#include "runtime/base/input_file.hpp"
+
 #include <cstdlib>
 
 namespace troupe::config {
@@ -33,8 +35,12 @@ public:
       : rest_(text), at_{source, 1, 1}, lookup_(lookup) {}
 
   checked<std::string> run() && {
-    while (!rest_.empty())
+    const auto limit = std::max(rest_.size(), input_limits{}.max_bytes);
+    while (!rest_.empty() && found_.size() < errors_max && expanded_.size() <= limit)
       step();
+    if (expanded_.size() > limit)
+      found_.push_back({at_, "the variables make the file too large",
+                        "the limit is " + std::to_string(limit / limits::mib) + " MiB"});
     if (!found_.empty())
       return tl::unexpected(std::move(found_));
     return std::move(expanded_);

@@ -4,6 +4,7 @@
 #include "runtime/metadata/archive/framing.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/security_image.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 #include <set>
@@ -11,13 +12,6 @@
 namespace troupe::metadata {
 
 namespace {
-
-/// Names that differ only in '.' and '_' have the same one.
-std::string lookalike_key(std::string_view name) {
-  std::string key{name};
-  std::replace(key.begin(), key.end(), '.', '_');
-  return key;
-}
 
 tl::unexpected<error> contradiction(const char* what, std::string_view name) {
   return fail(errc::corrupt, std::string{"metadata log: "} + what + " " + std::string{name});

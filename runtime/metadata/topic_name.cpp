@@ -24,6 +24,23 @@ error check_topic_name(std::string_view name) {
   return {};
 }
 
+error check_new_topic_name(std::string_view name) {
+  if (name == "__cluster_metadata")
+    return {errc::invalid_request, "the name " + std::string{name} + " is reserved for the metadata log"};
+  return check_topic_name(name);
+}
+
+std::string lookalike_key(std::string_view name) {
+  std::string key{name};
+  std::replace(key.begin(), key.end(), '.', '_');
+  return key;
+}
+
+error lookalike_error(std::string_view name, std::string_view other) {
+  return {errc::invalid_topic, std::string{name} + " differs from the topic " + std::string{other}
+                                   + " only by dots and underscores, which metrics can't tell apart"};
+}
+
 bool is_internal_topic(std::string_view name) noexcept {
   return name == offsets_topic_name || name == transaction_topic_name;
 }

@@ -1,11 +1,6 @@
 #include "runtime/net/key_store.hpp"
 
-#include "runtime/base/limits.hpp"
-
-#include <array>
-#include <cerrno>
-#include <fstream>
-#include <system_error>
+#include "runtime/base/input_file.hpp"
 
 #include <openssl/pem.h>
 
@@ -20,16 +15,8 @@ std::shared_ptr<BIO> reader_of(const std::string& content) {
 }
 
 result<std::string> content_of(const std::string& path) {
-  std::ifstream file{path, std::ios::binary};
-  std::string content;
-  std::array<char, 4096> part{};
-  while (file && content.size() <= key_store_max_bytes) {
-    file.read(part.data(), part.size());
-    content.append(part.data(), static_cast<std::size_t>(file.gcount()));
-  }
-  if (!file.eof())
-    return fail(errc::invalid_argument, std::generic_category().message(file ? EFBIG : errno));
-  return content;
+  auto content = read_input_file(path, {.max_bytes = key_store_max_bytes});
+  return content ? content : fail(errc::invalid_argument, content.error().detail);
 }
 
 key_store from_pem(const std::string& content) {

@@ -1,6 +1,8 @@
 // Reads untrusted JSON without exceptions: a field of the wrong type, or of a malformed document, is absent.
 #pragma once
 
+#include "runtime/base/input_file.hpp"
+
 #include <algorithm>
 #include <optional>
 
@@ -8,7 +10,9 @@
 
 namespace troupe::security {
 
-inline nlohmann::json parse_json(std::string_view text) { return nlohmann::json::parse(text, nullptr, false); }
+inline nlohmann::json parse_json(std::string_view text) {
+  return nlohmann::json::parse(is_json_too_deep(text) ? std::string_view{} : text, nullptr, false);
+}
 
 inline std::string text_field(const nlohmann::json& object, const char* key) {
   return object.contains(key) && object[key].is_string() ? object[key].get<std::string>() : std::string{};

@@ -1,11 +1,8 @@
 #include "runtime/security/text.hpp"
 
-#include "runtime/base/limits.hpp"
+#include "runtime/base/input_file.hpp"
 
 #include <cctype>
-#include <cerrno>
-#include <fstream>
-#include <system_error>
 
 namespace troupe::security {
 
@@ -28,16 +25,10 @@ bool is_same_name(std::string_view a, std::string_view b) {
 }
 
 result<std::string> read_small_file(const std::string& path) {
-  std::ifstream file{path, std::ios::binary};
-  std::string text;
-  for (char part[4096]; file;) {
-    text.append(part, static_cast<std::size_t>(file.read(part, sizeof part).gcount()));
-    if (text.size() > 4 * limits::mib)
-      return fail(errc::too_large, "cannot read " + path + ": it is larger than 4 MiB");
-  }
-  if (!file.eof())
-    return fail(errc::io_error, "cannot read " + path + ": " + std::generic_category().message(errno));
-  return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
+  auto text = read_input_file(path);
+  if (!text)
+    return fail(text.error().code, "cannot read " + path + ": " + text.error().detail);
+  return text->starts_with("\xEF\xBB\xBF") ? text->substr(3) : *text;
 }
 
 result<secret> read_secret_file(const std::string& path) {

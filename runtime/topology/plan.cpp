@@ -1,6 +1,7 @@
 #include "runtime/topology/plan.hpp"
 
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/topology/checks.hpp"
 #include "runtime/topology/node_plan.hpp"
 #include "runtime/worker/report.hpp"
 
@@ -29,10 +30,18 @@ config_changes difference(const config_map& from, const config_map& to) {
 class resource_planner {
 public:
   resource_planner(const desired_state& desired, const cluster_state& actual, plan_scope scope, plan& into)
-      : desired_(desired), actual_(actual), scope_(scope), plan_(into) {}
+      : desired_(desired), actual_(actual), scope_(scope), plan_(into) {
+    for (auto check : {check_definitions, check_broker_limits})
+      for (auto& one : check(desired, actual)) {
+        refused_.emplace(one.kind, one.name);
+        plan_.problems.push_back(std::move(one));
+      }
+  }
 
   void plan_topics() {
     for (auto& [name, wanted] : desired_.topics) {
+      if (refused_.contains({"topic", name}))
+        continue;
       auto existing = actual_.topics.find(name);
       if (existing == actual_.topics.end()) {
         create(name, wanted);
@@ -47,7 +56,7 @@ public:
     for (auto& [name, wanted] : desired_.actors) {
       auto found = actual_.actors.find(name);
       auto* existing = found == actual_.actors.end() ? nullptr : &found->second;
-      if (existing && scope_ == plan_scope::missing)
+      if ((existing && scope_ == plan_scope::missing) || refused_.contains({"actor", name}))
         continue;
       auto problems_before = plan_.problems.size();
       check_topics(wanted);
@@ -61,8 +70,6 @@ public:
 
 private:
   void create(const std::string& name, const desired_topic& wanted) {
-    if (auto wrong = metadata::check_topic_name(name); wrong.code != errc::none)
-      return plan_.problems.push_back({"topic", name, "name", "invalid topic name", wrong.detail});
     auto brokers = std::count_if(actual_.brokers.begin(), actual_.brokers.end(), [&](auto& broker) {
       return !desired_.has_all_nodes || desired_.nodes.contains(broker.first);
     });
@@ -226,6 +233,7 @@ private:
   const cluster_state& actual_;
   plan_scope scope_;
   plan& plan_;
+  std::set<std::pair<std::string, std::string>> refused_; ///< kind and name
 };
 
 /// Not internal, not declared, and not used by a declared actor.

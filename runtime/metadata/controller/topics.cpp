@@ -148,17 +148,14 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
     made.what = std::move(why);
     return made;
   };
-  if (auto wrong = check_topic_name(wanted.name); wrong.code != errc::none)
+  if (auto wrong = check_new_topic_name(wanted.name); wrong.code != errc::none)
     return refuse(std::move(wrong));
   if (repeated)
     return refuse({errc::invalid_request, "the request names the topic " + wanted.name + " more than once"});
-  if (wanted.name == "__cluster_metadata")
-    return refuse({errc::invalid_request, "the name " + wanted.name + " is reserved for the metadata log"});
   if (tentative_->find_topic(wanted.name))
     return refuse({errc::topic_already_exists, wanted.name});
   if (auto* other = tentative_->find_lookalike(wanted.name))
-    return refuse({errc::invalid_topic, wanted.name + " differs from the topic " + other->name
-                                            + " only by dots and underscores, which metrics can't tell apart"});
+    return refuse(lookalike_error(wanted.name, other->name));
   auto placed = wanted.assignments.empty() ? automatic_assignment(*tentative_, wanted, config_, random_)
                                            : manual_assignment(*tentative_, wanted);
   if (!placed)

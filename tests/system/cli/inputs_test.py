@@ -93,6 +93,20 @@ def check_names_the_fix(folder):
 
 
 @cases.case
+def check_loads_credentials_as_a_node_does(folder):
+    junk, deep = written(folder / "junk.pem", "junk"), written(folder / "deep.json", "[" * 1_000_000)
+    oauth = "sasl_oauthbearer_expected_issuer = 'i'\nsasl_oauthbearer_expected_audience = 'a'\nsasl_oauthbearer_jwks_endpoint_url"
+    peers = "".join(f"tls_{part}_file = '{junk}'\n" for part in ("ca", "certificate", "key")) + "[[node]]\n[[node]]\n[[node]]"
+    for text, cause in [(f"security_protocol = 'ssl'\nssl_certificate_file = '{junk}'", "junk.pem"),
+                        ("security_protocol = 'ssl'\nssl_certificate_file = '/dev/zero'", "larger than 16 MiB"),
+                        ("bootstrap_user = 'a'\nbootstrap_password_file = '/dev/null'", "is empty"),
+                        (f"{oauth} = '{deep}'", "sasl_oauthbearer_jwks_endpoint_url"), (peers, "junk.pem")]:
+        file = written(folder / "credentials.toml", text)
+        for said in run("config", "check", file, code=1)[1], run("node", file, "--name", "n1", "--check", code=2)[1]:
+            check(cause in said, said)
+
+
+@cases.case
 def data_in_a_directory_named_tilde_stays_in_use(folder):
     (folder / "~/old").mkdir(parents=True)
     done = process.run([node.BINARY, "config", "show", "--data=~/old", "--changed", "--json"], cwd=folder)

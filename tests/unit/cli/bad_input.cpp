@@ -7,6 +7,7 @@
 #include "config/options/option_table.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/unit/cli/run_node.hpp"
+#include "tests/unit/cli/temporary_file.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -227,24 +228,6 @@ void for_each_valued_option(const CLI::App& app, const words& command, F&& f) {
 }
 
 /// A file that is gone at the end.
-class temporary_file {
-public:
-  explicit temporary_file(std::string_view text) {
-    auto descriptor = ::mkstemp(path_.data());
-    CAF_REQUIRE(descriptor >= 0);
-    ::close(descriptor);
-    std::ofstream{path_} << text;
-  }
-  ~temporary_file() { std::remove(path_.c_str()); }
-  temporary_file(const temporary_file&) = delete;
-  temporary_file& operator=(const temporary_file&) = delete;
-
-  const std::string& path() const { return path_; }
-
-private:
-  std::string path_ = "/tmp/troupe-test-XXXXXX";
-};
-
 } // namespace
 
 CAF_TEST(a value that an option cannot have is wrong usage and one sentence) {

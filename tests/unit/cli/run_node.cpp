@@ -1,5 +1,6 @@
 #include "tests/unit/cli/run_node.hpp"
 
+#include "actors/node/node_check.hpp"
 #include "actors/node/run_node.hpp"
 
 std::optional<troupe::config::node_options> latest_node_options;
@@ -10,5 +11,7 @@ int run_node(const config::node_options& options, const troupe::application&, co
   latest_node_options = options;
   return 7;
 }
+
+result<void> check_node_credentials(config::node_options) { return {}; }
 
 } // namespace troupe

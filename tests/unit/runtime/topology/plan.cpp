@@ -113,6 +113,38 @@ CAF_TEST(an actor cannot use its own changelog) {
   }
 }
 
+CAF_TEST(a changelog belongs to its actor whether that is declared or running) {
+  actual.topics["b-changelog"] = actual.topics["t"];
+  actual.actors["b"] = {"b", "copy", {"t"}};
+  desired.actors["a"] = {"a", "copy", {"b-changelog"}};
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "+a[inputs: b-changelog][type: copy]");
+  desired.actors["a"] = {"a", "copy", {"t"}, {"b-changelog"}};
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "?actor a outputs");
+  std::swap(desired.actors, actual.actors);
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "?actor b name");
+}
+
+CAF_TEST(a queue is limited by what the brokers run with or will run with) {
+  auto& queue = desired.actors["a"] = {"a", "copy", {"t"}};
+  queue.mode = metadata::actor_mode::queue;
+  queue.instances = 300;
+  actual.brokers[1].settings["group.share.max.size"] = "500";
+  actual.brokers[2].settings["group.share.max.size"] = "200";
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "?actor a instances");
+  desired.nodes[2].settings["group.share.max.size"] = "300";
+  CAF_CHECK(summary(plan_scope::additive).starts_with("+a"));
+}
+
+CAF_TEST(new topics are checked together with the existing ones) {
+  actual.topics["a.b"].partitions.resize(99'990);
+  desired.topics["a_b"] = {};
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "?topic a_b name");
+  desired.topics = {{"t", {10}}};
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "~t[partitions: 3 -> 10]");
+  desired.topics = {{"t", {11}}};
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "?topic t partitions");
+}
+
 CAF_TEST(a declared actor keeps its pause and its topics) {
   actual.actors["a"] = desired.actors["a"] = {"a", "copy", {"used"}};
   actual.actors["a"].paused = true;

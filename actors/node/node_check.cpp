@@ -1,0 +1,30 @@
+#include "actors/node/node_check.hpp"
+
+#include "actors/node/node_listeners.hpp"
+#include "actors/node/node_peers.hpp"
+#include "actors/peer/tls.hpp"
+#include "actors/security/node_security.hpp"
+#include "runtime/base/clock.hpp"
+#include "runtime/security/http_client.hpp"
+
+namespace troupe {
+
+result<void> check_node_credentials(config::node_options options) {
+  if (auto checked = check_listener_security(options); !checked)
+    return checked;
+  if (has_peers(options) && options.has_tls()) {
+    auto loaded = peer::tls_context::load({options.tls_certificate_file, options.tls_key_file, options.tls_ca_file},
+                                          node_id{options.node_id});
+    if (!loaded)
+      return fail(std::move(loaded));
+  }
+  options.audit_log_file.clear();
+  if (!security::path_of_url(options.sasl_oauthbearer_jwks_endpoint_url)) { // a node starts without a remote JWKS, too
+    options.sasl_oauthbearer_jwks_endpoint_url.clear();
+    options.sasl_enabled_mechanisms = config::node_options{}.sasl_enabled_mechanisms;
+  }
+  const system_clock clock;
+  return security::node_security::create(options, clock).map([](const auto&) {});
+}
+
+} // namespace troupe

@@ -1,0 +1,12 @@
+// Checks a node's certificates, keys and secrets without starting it.
+#pragma once
+
+#include "config/node_options.hpp"
+#include "runtime/base/error.hpp"
+
+namespace troupe {
+
+/// Loads them with the code that a starting node runs. Opens no socket and writes no file.
+result<void> check_node_credentials(config::node_options options);
+
+} // namespace troupe
