@@ -10,6 +10,7 @@ import node
 import process
 from monitored import MonitoredCluster
 from report import Cases, check, check_equal
+from secure_node import SecureNode
 
 cases = Cases("reference")
 WRITE = "--write" in sys.argv
@@ -18,7 +19,7 @@ GENERATED = re.compile(r"(?<=<!-- generated: written by `make reference` -->\n).
 SECTIONS = {
     "Node": "node_ ready actor_ actors_ process_",
     "Cluster and quorum": "cluster_ quorum_",
-    "Clients": "kafka_",
+    "Clients": "kafka_ listener_",
     "Topics": "topic_",
     "Partitions": "partition_",
     "Replication": "isr_ leader_ led_ under_",
@@ -106,11 +107,17 @@ def metrics(brokers: MonitoredCluster) -> None:
     def missing() -> list[str]:
         return sorted(name for name in declared | set(found) if name not in found or not found[name].is_sampled)
 
+    def scrape(admin: str) -> None:
+        add_metrics(admin_http.get(int(admin.split(":")[1]), "/metrics?detail=partitions")[2].decode(), found)
+
     def is_complete() -> bool:
         for member in brokers.members:
-            add_metrics(admin_http.get(int(member.admin.split(":")[1]), "/metrics?detail=partitions")[2].decode(), found)
+            scrape(member.admin)
         return not missing()
 
+    admin = f"127.0.0.1:{process.free_port()}"
+    with SecureNode(admin_listener=admin):  # the cluster has no TLS or SASL listener
+        scrape(admin)
     try:
         process.wait_until(is_complete, 30, "a sample of every metric", step_s=0.2)
     except process.DeadlineExceeded:

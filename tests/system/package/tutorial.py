@@ -51,7 +51,8 @@ def follow(folder, options):
         else:
             terminal.run(command)
     terminal.run(manual.Command("build/orders plan orders.toml --check"))
-    check_equal(up.interrupt(), 0, "exit code of up")
+    code = up.interrupt()
+    check(code == 0, f"up exited with {code}: {up.log.read_text()[-2000:]}")
 
 
 if __name__ == "__main__":
