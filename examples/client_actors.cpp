@@ -12,7 +12,7 @@ client::batch_handler::behavior_type forwarder(client::batch_handler::pointer se
   return {
       [self, parent](const client::handed_batch& batch) {
         for (const auto& record : batch.records)
-          self->send(parent, std::string{record.value.value_or("null")});
+          caf::anon_send(parent, std::string{record.value.value_or("null")});
         self->send(batch.from, client::batch_done{batch.id});
       },
       [](const client::partition_notice&) {},
