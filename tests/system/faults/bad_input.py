@@ -276,7 +276,8 @@ def a_byte_at_a_time():
             for c in slow:
                 c.socket.sendall(frame[8:])
             for c in slow:
-                check(c.receive()[0] == 0 or True, "an answer at last")
+                correlation, response = c.receive()
+                check_equal((correlation, response.number("i")), (1, 1), "the correlation id and the number of brokers")
         bystander.files_back()
         return bystander.told()
 
