@@ -2,6 +2,7 @@
 
 #include "cli/commands.hpp"
 #include "cli/help/completion.hpp"
+#include "cli/help/kafka_spellings.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -86,6 +87,7 @@ int run_command_line(std::vector<std::string> arguments, const streams& to) {
   add_all_commands(app, chosen);
   if (wants_candidates(arguments))
     return print_candidates(app, arguments, to);
+  arguments = with_positional_names(app, std::move(arguments));
   // CLI11 takes them from the back.
   std::reverse(arguments.begin(), arguments.end());
   try {

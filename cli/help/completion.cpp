@@ -1,6 +1,7 @@
 #include "cli/help/completion.hpp"
 
 #include "cli/config/option_listing.hpp"
+#include "cli/help/kafka_spellings.hpp"
 #include "runtime/base/near_word.hpp"
 #include "runtime/base/text.hpp"
 
@@ -158,9 +159,11 @@ std::string unknown_word(const CLI::App& command, const std::string& word) {
   for (const auto* one : command.get_subcommands([&](const CLI::App*) { return !is_option; }))
     known.push_back(one->get_name());
   auto name = word.substr(0, word.find('='));
+  auto problem = (is_option ? "unknown option '" : "unknown command '") + printable(name) + "'";
+  if (auto advice = equivalent_of(command, name); !advice.empty())
+    return problem + "; " + std::string{advice};
   std::string nearest{near_word(name, {known.begin(), known.end()})};
-  return (is_option ? "unknown option '" : "unknown command '") + printable(name) + "'"
-         + (nearest.empty() ? "" : "; did you mean '" + nearest + "'?");
+  return problem + (nearest.empty() ? "" : "; did you mean '" + nearest + "'?");
 }
 
 std::string_view zsh_completion_script() noexcept {

@@ -1,8 +1,12 @@
 #include "cli/produce/input_format.hpp"
 
 #include "runtime/base/input_file.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"
 
+#include <algorithm>
+#include <array>
+#include <cctype>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
@@ -43,20 +47,55 @@ std::int64_t input_number(const nlohmann::json& object, const std::string& name,
   return number->get<std::int64_t>();
 }
 
-client::new_record record_of_json(std::string_view text, bool keeps_partition) {
+/// Gives the fields their lower-case names. One that exists in both spellings keeps the other, and so counts as
+/// unknown.
+void normalize_fields(nlohmann::json& object, std::vector<std::string>& warnings) {
+  static constexpr std::array<std::string_view, 9> known{"topic", "partition",  "offset",       "timestamp", "key",
+                                                         "value", "key_base64", "value_base64", "headers"};
+  if (!object.is_object())
+    return;
+  std::vector<std::string> others;
+  for (const auto& field : object.items())
+    if (std::ranges::find(known, field.key()) == known.end())
+      others.push_back(field.key());
+  for (const auto& name : others) {
+    auto lower = name;
+    std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    if (std::ranges::find(known, lower) != known.end() && !object.contains(lower))
+      object[lower] = std::move(object[name]);
+    else
+      warnings.push_back("the field \"" + printable(name.substr(0, 100)) + "\" is ignored");
+  }
+}
+
+void check_timestamp_unit(std::int64_t timestamp, std::vector<std::string>& warnings) {
+  constexpr std::int64_t year_1973_s = 100'000'000;
+  constexpr std::int64_t year_1973_ms = year_1973_s * 1000;
+  if (timestamp >= year_1973_s && timestamp < year_1973_ms)
+    warnings.emplace_back("\"timestamp\" looks like seconds, but is read as milliseconds since 1970; retention may "
+                          "delete the record at once");
+  else if (timestamp >= year_1973_ms * 1000)
+    warnings.emplace_back(
+        "\"timestamp\" looks like microseconds or nanoseconds, but is read as milliseconds since 1970");
+}
+
+client::new_record record_of_json(std::string_view text, bool keeps_partition, std::vector<std::string>& warnings) {
   if (is_json_too_deep(text))
     throw std::invalid_argument{"the JSON is nested deeper than " + std::to_string(input_depth_max) + " levels"};
   auto object = nlohmann::json::parse(text, nullptr, false);
   if (!object.is_object())
     throw std::invalid_argument{"not a JSON object"};
+  normalize_fields(object, warnings);
   if (!object.contains("value") && !object.contains("value_base64"))
     throw std::invalid_argument{"the object has no \"value\"; to send the line itself, leave out --input-format"};
   client::new_record record{input_bytes(object, "key"), input_bytes(object, "value")};
   record.timestamp = timestamp_ms{input_number(object, "timestamp", INT64_MAX)};
+  check_timestamp_unit(record.timestamp.value(), warnings);
   if (keeps_partition)
     record.partition = partition_id{static_cast<std::int32_t>(input_number(object, "partition", INT32_MAX))};
-  if (const auto* headers = input_field(object, "headers"))
-    for (const auto& header : *headers) {
+  if (auto headers = object.find("headers"); headers != object.end())
+    for (auto& header : *headers) {
+      normalize_fields(header, warnings);
       auto key = input_bytes(header, "key");
       if (!headers->is_array() || !key)
         throw std::invalid_argument{R"("headers" must be an array of objects with "key" and "value")"};
@@ -80,9 +119,10 @@ result<std::string_view> input_format::clean(std::string_view line, bool is_firs
   return line;
 }
 
-result<client::new_record> input_format::parse(std::string_view text) const try {
+result<client::new_record> input_format::parse(std::string_view text, std::vector<std::string>* warnings) const try {
+  std::vector<std::string> unwanted;
   auto at = key_separator.empty() ? text.npos : text.find(key_separator);
-  auto record = kind == input_kind::json_lines ? record_of_json(text, keeps_partitions)
+  auto record = kind == input_kind::json_lines ? record_of_json(text, keeps_partitions, warnings ? *warnings : unwanted)
                 : at == text.npos              ? client::make_record(text)
                                   : client::make_record(text.substr(0, at), text.substr(at + key_separator.size()));
   if (empty_is_null && record.value && record.value->empty())

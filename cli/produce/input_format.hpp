@@ -16,8 +16,9 @@ struct input_format {
 
   /// The line without its CR and, if it is a file's first, without a byte order mark. Error: the file is UTF-16.
   result<std::string_view> clean(std::string_view line, bool is_first) const;
-  /// Error: a line of `json_lines` is not like those of `troupe consume --json`.
-  result<client::new_record> parse(std::string_view text) const;
+  /// Error: a line of `json_lines` is not like those of `troupe consume --json`. What is valid but probably a mistake
+  /// is added to `warnings`, in words that are the same for every such line.
+  result<client::new_record> parse(std::string_view text, std::vector<std::string>* warnings = nullptr) const;
 };
 
 } // namespace troupe::command

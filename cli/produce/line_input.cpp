@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <utility>
 
 #include <poll.h>
 #include <unistd.h>
@@ -13,6 +14,11 @@ namespace troupe::command {
 namespace {
 
 constexpr std::size_t input_chunk_bytes = 256 * 1024;
+
+/// Whether its only control characters are tabs and carriage returns.
+bool is_text_without_lf(std::string_view input) {
+  return std::ranges::all_of(input, [](unsigned char c) { return c >= ' ' || c == '\t' || c == '\r'; });
+}
 
 } // namespace
 
@@ -44,7 +50,11 @@ std::optional<std::string_view> line_input::next() {
     position_ = searched_ = buffer_.size();
     return buffer_;
   }
-  auto end = buffer_.find('\n', searched_);
+  if (ended_ && std::exchange(detects_cr_, false) && is_text_without_lf(buffer_)) {
+    line_end_ = '\r';
+    searched_ = 0;
+  }
+  auto end = buffer_.find(line_end_, searched_);
   if (end == std::string::npos) {
     searched_ = buffer_.size();
     if (!ended_ || position_ == buffer_.size())
@@ -54,6 +64,7 @@ std::optional<std::string_view> line_input::next() {
   std::string_view line{buffer_.data() + position_, end - position_};
   position_ = std::min(end + 1, buffer_.size());
   searched_ = position_;
+  detects_cr_ = false;
   return line;
 }
 

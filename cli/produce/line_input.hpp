@@ -13,7 +13,9 @@ namespace troupe::command {
 class line_input {
 public:
   /// With `is_whole`, all the input is one line, even if it is empty.
-  explicit line_input(int fd, bool is_whole = false) noexcept : fd_(fd), is_whole_(is_whole) {}
+  /// With `detects_cr`, CR ends the lines of a text that has no LF at all.
+  explicit line_input(int fd, bool is_whole = false, bool detects_cr = false) noexcept
+      : fd_(fd), is_whole_(is_whole), detects_cr_(detects_cr) {}
 
   /// Reads once what there is, waiting up to `wait_ms` for it. io_error; too_large: a line that no record can hold.
   result<void> fill(int wait_ms = 0);
@@ -26,6 +28,8 @@ public:
 private:
   int fd_;
   bool is_whole_;
+  bool detects_cr_; // until the first line is returned
+  char line_end_ = '\n';
   std::string buffer_;
   std::size_t position_ = 0;
   std::size_t searched_ = 0; // no line ends before this

@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <set>
 
 #include <cstdio>
 #include <cstring>
@@ -22,6 +23,8 @@ namespace {
 
 /// Failures, and warnings, that are reported one by one.
 constexpr std::uint64_t lines_named_max = 20;
+/// Partitions that the summary for people lists one by one.
+constexpr std::size_t partitions_listed_max = 20;
 
 struct produce_arguments {
   connection_arguments connection;
@@ -62,6 +65,7 @@ private:
   void add_line(std::string_view line);
   partition_id place_keyless(const client::new_record& record);
   void take_delivery(const client::delivery& done);
+  std::string place_of(std::uint64_t id) const;
   void name_line(std::uint64_t& count, std::uint64_t id, const std::string& problem);
   void print_summary(std::ostream& out) const;
 
@@ -75,6 +79,7 @@ private:
   std::int64_t keyless_since_ms_ = 0;
   std::vector<client::new_header> headers_;
   std::map<std::uint64_t, std::string> files_; ///< by the id of their first line
+  std::set<std::string> warned_;
   std::uint64_t lines_ = 0;
   std::uint64_t bytes_ = 0;
   std::uint64_t delivered_ = 0;
@@ -103,7 +108,8 @@ result<void> produce_run::send_file(const std::string& path) {
                                                        std::fclose};
   if (!file && path != "-")
     return fail(errc::io_error, "cannot read " + path + ": " + std::strerror(errno));
-  line_input input{file ? ::fileno(file.get()) : STDIN_FILENO, arguments_.format.kind == input_kind::whole};
+  line_input input{file ? ::fileno(file.get()) : STDIN_FILENO, arguments_.format.kind == input_kind::whole,
+                   !arguments_.format.is_raw};
   const auto first = lines_ + 1;
   files_[first] = file ? path + ", " : "";
   result<void> good;
@@ -140,9 +146,13 @@ void produce_run::add_line(std::string_view line) {
   if (arguments_.format.kind == input_kind::json_lines && line.find_first_not_of(" \t") == line.npos)
     return;
   bytes_ += line.size();
-  auto record = arguments_.format.parse(line);
+  std::vector<std::string> warnings;
+  auto record = arguments_.format.parse(line, &warnings);
   if (!record)
     return name_line(failed_, lines_, record.error().detail);
+  for (const auto& warning : warnings)
+    if (warned_.size() < lines_named_max && warned_.insert(warning).second)
+      report(to_, place_of(lines_) + ": warning: " + warning + " (reported once)");
   if (!record->key && !arguments_.format.key_separator.empty())
     name_line(without_key_, lines_, "warning: no key separator; the key is null");
   if (arguments_.partition)
@@ -185,10 +195,14 @@ void produce_run::take_delivery(const client::delivery& done) {
     to_.out << done.first_id + i << ' ' << done.partition.value() << ' ' << (base < 0 ? -1 : base + i) << '\n';
 }
 
-void produce_run::name_line(std::uint64_t& count, std::uint64_t id, const std::string& problem) {
+std::string produce_run::place_of(std::uint64_t id) const {
   const auto& [first, file] = *std::prev(files_.upper_bound(id));
+  return file + "line " + std::to_string(id - first + 1);
+}
+
+void produce_run::name_line(std::uint64_t& count, std::uint64_t id, const std::string& problem) {
   if (++count <= lines_named_max)
-    report(to_, file + "line " + std::to_string(id - first + 1) + ": " + problem);
+    report(to_, place_of(id) + ": " + problem);
   else if (count == lines_named_max + 1)
     report(to_, "further such lines are only counted");
 }
@@ -217,6 +231,12 @@ void produce_run::print_summary(std::ostream& out) const {
   out << with_commas(delivered_) << " records (" << bytes_for_people(static_cast<double>(bytes_)) << ") to topic '"
       << arguments_.producing.topic << "' in " << seconds << " s" << unless_zero(session_.reconnects(), " reconnects")
       << unless_zero(without_key_, " without a key") << unless_zero(failed_, " failed") << '\n';
+  if (totals_.size() > partitions_listed_max) {
+    auto [least, most] = std::ranges::minmax_element(totals_, {}, [](const auto& one) { return one.second.records; });
+    out << "  " << with_commas(totals_.size()) << " partitions with " << with_commas(least->second.records) << " to "
+        << with_commas(most->second.records) << " records each; --json lists them\n";
+    return;
+  }
   for (const auto& [partition, total] : totals_)
     out << "  partition " << partition.value() << ": " << with_commas(total.records) << " records, offsets "
         << (total.first_offset < 0 ? "unknown"

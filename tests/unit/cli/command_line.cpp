@@ -2,6 +2,8 @@
 
 #include "cli/command_line.hpp"
 
+#include "cli/commands.hpp"
+#include "cli/help/kafka_spellings.hpp"
 #include "config/node/environment.hpp"
 #include "tests/support/paths.hpp"
 #include "tests/unit/cli/run_node.hpp"
@@ -227,4 +229,35 @@ CAF_TEST(a directory without data) {
   auto nothing = run({"log", "verify", "/nonexistent"});
   CAF_CHECK_EQUAL(nothing.code, 1);
   CAF_CHECK(contains(nothing.err, "troupe: cannot check /nonexistent: "));
+}
+
+CAF_TEST(flags and commands of other tools name their equivalent) {
+  using words = std::vector<std::string>;
+  for (const auto& [arguments, advice] : std::vector<std::pair<words, std::string>>{
+           {{"group", "reset-offsets", "--group", "g", "--to-earliest"}, "use '--to earliest'"},
+           {{"topic", "alter", "--topic", "t", "--delete-config", "retention.ms"}, "use '--reset NAME'"},
+           {{"cluster", "config", "alter", "--delete-config=log.retention.ms"}, "use '--reset NAME'"},
+           {{"topic", "--list"}, "use 'troupe topic list'"},
+           {{"topic", "consume", "t"}, "use 'troupe consume'"},
+           {{"cluster", "health"}, "use 'troupe cluster status'"}}) {
+    auto wrong = run(arguments);
+    CAF_MESSAGE(wrong.err);
+    CAF_CHECK_EQUAL(wrong.code, 2);
+    CAF_CHECK(contains(wrong.err, advice));
+  }
+}
+
+CAF_TEST(topics and groups may be named by a flag) {
+  using words = std::vector<std::string>;
+  CLI::App app{"", "troupe"};
+  troupe::command::invocation chosen;
+  troupe::command::add_all_commands(app, chosen);
+  auto read = [&](words arguments) { return troupe::command::with_positional_names(app, std::move(arguments)); };
+  CAF_CHECK_EQUAL(read({"produce", "in.txt", "--topic", "t"}), (words{"produce", "t", "in.txt"}));
+  CAF_CHECK_EQUAL(read({"topic", "create", "-p", "3", "--topic=t"}), (words{"topic", "create", "t", "-p", "3"}));
+  CAF_CHECK_EQUAL(read({"group", "reset-offsets", "--topic", "t", "--group", "g"}),
+                  (words{"group", "reset-offsets", "g", "--topic", "t"}));
+  for (const auto& kept : {words{"consume", "t", "--group", "g", "-f", "--topic", "-e"},
+                           words{"consume", "--", "--topic", "t"}, words{"consume", "--topic"}, words{}})
+    CAF_CHECK_EQUAL(read(kept), kept);
 }

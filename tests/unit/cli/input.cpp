@@ -81,3 +81,47 @@ CAF_TEST(lines come whole and the last one needs no end) {
   CAF_CHECK_EQUAL(std::string{lines.next().value_or("?")}, "three");
   CAF_CHECK(!lines.next().has_value());
 }
+
+CAF_TEST(JSON fields are read in any letter case) {
+  std::vector<std::string> warnings;
+  auto record = input_format{.kind = input_kind::json_lines}.parse(
+      R"({"Key":"anna","VALUE":"order","Timestamp":1790000000000,"Headers":[{"Key":"a","Value":"b"}],"offset":3})",
+      &warnings);
+  CAF_REQUIRE(record && record->key && record->value && record->headers.size() == 1);
+  CAF_CHECK(record->key->view() == "anna" && record->value->view() == "order" && record->headers[0].key == "a");
+  CAF_CHECK_EQUAL(record->timestamp.value(), 1790000000000);
+  CAF_CHECK(warnings.empty());
+}
+
+CAF_TEST(suspicious JSON records are sent with a warning) {
+  for (auto [line, words] : {std::pair{R"({"value":"","timestamp":1790000000})", "looks like seconds"},
+                             {R"({"value":"","timestamp":1790000000000000})", "looks like microseconds"},
+                             {R"({"value":"","kye":"a"})", "\"kye\" is ignored"},
+                             {R"({"value":"","key":"a","Key":"b"})", "\"Key\" is ignored"}}) {
+    std::vector<std::string> warnings;
+    CAF_CHECK(input_format{.kind = input_kind::json_lines}.parse(line, &warnings).has_value());
+    CAF_REQUIRE_EQUAL(warnings.size(), 1u);
+    CAF_CHECK_NOT_EQUAL(warnings[0].find(words), std::string::npos);
+  }
+}
+
+CAF_TEST(CR ends the lines only of a text without LF) {
+  using texts = std::vector<std::string>;
+  auto lines_of = [](std::string_view text, bool detects_cr) {
+    pipe_pair input;
+    input.write(text);
+    input.close_input();
+    texts found;
+    for (line_input lines{input.ends[0], false, detects_cr}; !lines.ended();) {
+      CAF_REQUIRE(lines.fill().has_value());
+      while (auto line = lines.next())
+        found.emplace_back(*line);
+    }
+    return found;
+  };
+  CAF_CHECK_EQUAL(lines_of("a\tb\r\rc\r", true), (texts{"a\tb", "", "c"}));
+  CAF_CHECK_EQUAL(lines_of("a\rb", true), (texts{"a", "b"}));
+  CAF_CHECK_EQUAL(lines_of("a\rb", false), (texts{"a\rb"}));
+  CAF_CHECK_EQUAL(lines_of("a\nb\rc", true), (texts{"a", "b\rc"}));
+  CAF_CHECK_EQUAL(lines_of("\x01\rb", true), (texts{"\x01\rb"}));
+}
