@@ -1,5 +1,5 @@
-# What `cmake --install` lays down: the public headers in include/troupe, what they include (the rooms' headers) below it, their libraries, the binary, the licence
-# and a CMake package `troupe` whose target troupe::troupe stands for all rooms together.
+# What `cmake --install` lays down: the public headers in include/troupe, the internal ones of install_headers.cmake below it, the libraries,
+# the binary, the licence and a CMake package `troupe` whose target troupe::troupe stands for all rooms together.
 include(CMakePackageConfigHelpers)
 
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/troupe)
@@ -11,7 +11,6 @@ target_link_libraries(troupe_rooms INTERFACE ${rooms})
 add_library(troupe::troupe ALIAS troupe_rooms)
 install(TARGETS troupe_rooms EXPORT troupe)
 
-install(DIRECTORY include/troupe DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/moved_headers.txt)
 file(STRINGS cmake/moved_headers.txt moves REGEX "^[^#]")
 foreach(headers ${moves})
@@ -21,8 +20,15 @@ foreach(headers ${moves})
   string(CONCAT text "#pragma once\n" ${headers})
   file(CONFIGURE OUTPUT forwarding/${released} CONTENT "${text}")
 endforeach()
-install(DIRECTORY runtime config actors cli ${PROJECT_BINARY_DIR}/forwarding/
-        DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/troupe FILES_MATCHING PATTERN "*.hpp")
+install(CODE "
+  cmake_policy(VERSION 3.25)
+  set(source \"${PROJECT_SOURCE_DIR}\")
+  set(forwarding \"${PROJECT_BINARY_DIR}/forwarding\")
+  set(destination \"${CMAKE_INSTALL_INCLUDEDIR}/troupe\")
+  if(NOT IS_ABSOLUTE \"\${destination}\")
+    string(PREPEND destination \"\${CMAKE_INSTALL_PREFIX}/\")
+  endif()
+  include(\"${PROJECT_SOURCE_DIR}/cmake/install_headers.cmake\")")
 install(EXPORT troupe NAMESPACE troupe:: DESTINATION ${package_dir} FILE troupe-targets.cmake)
 install(FILES LICENSE README.md CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 if(TARGET troupe)

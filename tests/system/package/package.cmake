@@ -26,6 +26,10 @@ if(others)
   message(FATAL_ERROR "does not belong into a package: ${others}")
 endif()
 
+if(EXISTS ${prefix}/include/troupe/cli/help/kafka_spellings.hpp)
+  message(FATAL_ERROR "an internal header that no release had and no installed header includes was installed")
+endif()
+
 run(${CMAKE_COMMAND} -S ${SOURCE} -B ${build} -G ${GENERATOR} -DCMAKE_CXX_COMPILER=${COMPILER}
     -DCMAKE_PREFIX_PATH=${prefix} -DTROUPE_EXPECTED=${VERSION})
 run(${CMAKE_COMMAND} --build ${build})
