@@ -3,6 +3,7 @@
 #include <utility>
 
 #include <boost/asio/buffer.hpp>
+#include <boost/beast/core/string.hpp>
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
 
@@ -15,6 +16,20 @@ namespace http = boost::beast::http;
 using request_parser = http::request_parser<http::empty_body>;
 
 std::string_view to_std(boost::beast::string_view text) { return {text.data(), text.size()}; }
+
+/// Whether the header at the start of `input`, which may be incomplete, is within the limits.
+bool header_fits(std::string_view input, const http_limits& limits) {
+  constexpr std::string_view name = "authorization:";
+  std::size_t authorization = 0;
+  std::size_t others = 0;
+  while (!input.empty() && !input.starts_with("\r\n") && others <= limits.header_max_bytes) {
+    auto size = std::min(input.find('\n'), input.size() - 1) + 1;
+    auto is_authorization = size > name.size() && boost::beast::iequals({input.data(), name.size()}, name.data());
+    (is_authorization ? authorization : others) += size;
+    input.remove_prefix(size);
+  }
+  return others <= limits.header_max_bytes && authorization <= limits.authorization_max_bytes;
+}
 
 } // namespace
 
@@ -38,19 +53,16 @@ void http_session::receive(std::string_view data) {
 
 // A header is small, so that it is read from its beginning each time that more of it has come.
 void http_session::parse() {
+  if (!header_fits(in_, limits_))
+    return refuse(431, "the request's header is too large");
   request_parser parser;
-  parser.header_limit(static_cast<std::uint32_t>(limits_.header_max_bytes));
+  parser.header_limit(UINT32_MAX);
   parser.body_limit(UINT64_MAX); // checked by expect_body
   boost::system::error_code wrong;
   auto used = parser.put(boost::asio::buffer(in_), wrong);
-  if (wrong == http::error::need_more) {
-    if (in_.size() >= limits_.header_max_bytes)
-      refuse(431, "the request's header is too large");
+  if (wrong == http::error::need_more)
     return;
-  }
-  if (wrong == http::error::header_limit) {
-    refuse(431, "the request's header is too large");
-  } else if (wrong || !parser.is_header_done()) {
+  if (wrong || !parser.is_header_done()) {
     refuse(400, "malformed HTTP request: " + wrong.message());
   } else {
     in_.erase(0, used);

@@ -13,7 +13,9 @@
 namespace troupe::admin {
 
 struct http_limits {
-  std::size_t header_max_bytes = 8 * limits::kib;
+  std::size_t header_max_bytes = 8 * limits::kib; ///< without the Authorization field
+  /// A bearer token grows with the user's groups. Boost.Beast holds no field of 64 KiB.
+  std::size_t authorization_max_bytes = 60 * limits::kib;
   /// What may be sent ahead while an answer is under way; more ends the connection.
   std::size_t ahead_max_bytes = 16 * limits::kib;
   std::int64_t header_ms = 10'000; ///< from its first byte to its last

@@ -150,6 +150,20 @@ CAF_TEST(a header has a largest size) {
   CAF_CHECK_EQUAL(answer_to(std::string(10'000'000, 'x')), 431u);
 }
 
+CAF_TEST(a large bearer token has a limit of its own) {
+  auto with_token = [](std::size_t size) {
+    return "GET / HTTP/1.1\r\nAUTHORIZATION: Bearer " + std::string(size, 'x') + "\r\nHost: localhost\r\n\r\n";
+  };
+  for (std::size_t size : {9'000u, 60'000u}) {
+    client one;
+    auto text = with_token(size);
+    CAF_CHECK_EQUAL(one.send(text.substr(0, size - 100)), 0u);
+    CAF_CHECK_EQUAL(one.send(text.substr(size - 100)), 0u);
+    CAF_CHECK_EQUAL(one.session.take_request().value().authorization.size(), size + 7);
+  }
+  CAF_CHECK_EQUAL(answer_to(with_token(70'000)), 431u);
+}
+
 CAF_TEST(a client that sends a byte a second is answered 408) {
   client one;
   unsigned status = 0;
