@@ -38,8 +38,8 @@ result<security::principal> identify(const admin_environment& environment, const
     report_failed_login(environment, client.host, {}, "SSL", user.error().detail);
     return fail(std::move(user));
   }
-  auto is_open = environment.has_open_metrics && is_monitoring_path(request.path);
-  if ((environment.requires_login && !is_open) || request.path == login_path)
+  auto is_open = environment.access.listener.insecure && is_monitoring_path(request.path);
+  if ((environment.access.requires_login && !is_open) || request.path == login_path)
     return fail(errc::authentication_failed, "authentication required");
   return security::principal{.host = client.host};
 }
@@ -50,7 +50,7 @@ std::optional<http_response> check_acls(const admin_environment& environment, co
   using metadata::acl_resource;
   auto require = [&](acl_operation operation, acl_resource resource, std::string_view name,
                      const char* needed) -> std::optional<http_response> {
-    if (environment.security->authorize(image.security(), client, operation, resource, name, "GET " + request.path))
+    if (is_authorized(environment, image, client, operation, resource, name, "GET " + request.path))
       return std::nullopt;
     // An anonymous client is asked to log in.
     return refusal(has_credentials(request) ? 403 : 401, client.name + " is not authorized: this page needs " + needed);
@@ -79,14 +79,25 @@ std::optional<http_response> check_method(const admin_environment& environment, 
   return reason ? std::optional{refusal(403, *reason)} : std::nullopt;
 }
 
+/// Whether a request may be served before the brokers have reported their rules. Its credentials are verified.
+bool is_safe_without_rules(const access_policy& access, const metadata::metadata_image& image,
+                           const http_request& request) {
+  if (has_credentials(request))
+    return access.own.enforces_acls || image.security().acl_count() == 0;
+  // Without brokers, the metrics are only about this process.
+  return is_monitoring_path(request.path) && (access.listener.insecure || image.broker_count() == 0);
+}
+
 } // namespace
 
 tl::expected<security::principal, http_response>
 admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request) {
   const auto* route = find_route(request.path);
   security::principal client{.host = request.client.host};
-  if (environment.requires_login || environment.enforces_acls || request.path == login_path
-      || (route && has_credentials(request))) {
+  const auto& access = environment.access;
+  auto needs_rules = !access.is_known && !is_safe_without_rules(access, image, request);
+  if (access.requires_login || access.enforces_acls() || request.path == login_path
+      || ((route || !access.is_known) && has_credentials(request))) {
     if (!environment.security || environment.phase->load() == node_phase::starting || image.cluster_id().empty())
       return tl::unexpected{refusal(503, "the node has not loaded its users and ACLs yet")};
     auto identified = identify(environment, image, request);
@@ -96,9 +107,21 @@ admit(const admin_environment& environment, const metadata::metadata_image& imag
     if (auto refused = check_acls(environment, image, request, client))
       return tl::unexpected{std::move(*refused)};
   }
+  if (needs_rules)
+    return tl::unexpected{refusal(503, "this node has no Kafka listener, and the brokers have not reported yet whether "
+                                       "they require a login; start a broker, log in, or retry later")};
   if (auto refused = route ? check_method(environment, request, route->kind) : std::nullopt)
     return tl::unexpected{std::move(*refused)};
   return client;
+}
+
+bool is_authorized(const admin_environment& environment, const metadata::metadata_image& image,
+                   const security::principal& client, metadata::acl_operation operation,
+                   metadata::acl_resource resource, std::string_view name, std::string_view request) {
+  auto allows = [&](const auto& acls) { return acls.allows(image.security(), client, operation, resource, name); };
+  const auto& own = environment.security;
+  return (!own || own->authorize(image.security(), client, operation, resource, name, request))
+         && std::ranges::all_of(environment.access.broker_acls, allows);
 }
 
 bool has_credentials(const http_request& request) {
@@ -106,10 +129,11 @@ bool has_credentials(const http_request& request) {
 }
 
 std::optional<std::string> read_only_reason(const admin_environment& environment, const http_request& request) {
-  if (environment.writes == write_access::none)
+  const auto& access = environment.access;
+  if (access.is_read_only)
     return "changes are disabled by admin_read_only";
-  if (has_credentials(request)
-      || (environment.writes == write_access::authenticated_or_local && request.is_addressed_locally))
+  // A listener beyond loopback is either insecure or requires a login.
+  if (has_credentials(request) || (!access.listener.insecure && !access.requires_login && request.is_addressed_locally))
     return std::nullopt;
   return "changes need a login, or a direct connection to an admin listener on loopback that is not marked insecure";
 }

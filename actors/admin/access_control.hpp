@@ -12,6 +12,12 @@ namespace troupe::admin {
 tl::expected<security::principal, http_response>
 admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request);
 
+/// Whether the node's authorizer and those of the brokers that it follows allow it. A denial by the first is audited
+/// under `request`, unless that is empty.
+bool is_authorized(const admin_environment& environment, const metadata::metadata_image& image,
+                   const security::principal& client, metadata::acl_operation operation,
+                   metadata::acl_resource resource, std::string_view name, std::string_view request = {});
+
 /// admit() has verified them on every request to the console's API.
 bool has_credentials(const http_request& request);
 

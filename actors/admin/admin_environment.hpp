@@ -1,6 +1,7 @@
 // What the admin pages show, and what they are told of the node. All of it is shared with those who write it.
 #pragma once
 
+#include "actors/admin/access_policy.hpp"
 #include "actors/interface/login_failure_log.hpp"
 #include "actors/supervision/supervision_log.hpp"
 #include "runtime/base/clock.hpp"
@@ -44,9 +45,6 @@ private:
   std::string id_;
 };
 
-/// Who may change the cluster through the listener, subject to ACLs.
-enum class write_access : std::uint8_t { none, authenticated, authenticated_or_local };
-
 struct console_backend;
 
 struct admin_environment {
@@ -63,14 +61,11 @@ struct admin_environment {
   std::shared_ptr<std::atomic<node_phase>> phase = std::make_shared<std::atomic<node_phase>>(node_phase::starting);
   /// Whether this node knows a leader of the metadata quorum.
   std::shared_ptr<std::atomic<bool>> has_quorum = std::make_shared<std::atomic<bool>>(false);
-  bool requires_login = false;
-  bool has_open_metrics = false; ///< /metrics is exempt from requires_login
+  access_policy access{};
   std::int64_t failed_login_delay_ms = 0;
-  bool enforces_acls = false;
   std::shared_ptr<const security::node_security> security{};
   std::shared_ptr<login_failure_log> failed_logins = std::make_shared<login_failure_log>();
-  net::tls_context_ptr tls{}; ///< set by the listener for a new connection
-  write_access writes = write_access::none;
+  net::tls_context_ptr tls{};                       ///< set by the listener for a new connection
   std::shared_ptr<const console_backend> console{}; ///< null until the node's actors run
 };
 

@@ -3,6 +3,7 @@
 #include "actors/admin/access_control.hpp"
 #include "actors/admin/assets.hpp"
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/security_probe.hpp"
 #include "actors/admin/v1_cluster.hpp"
 #include "actors/admin/v1_pages.hpp"
 #include "actors/interface/threads.hpp"
@@ -17,6 +18,7 @@ namespace troupe::admin {
 namespace {
 
 constexpr std::size_t searches_max = 32;
+constexpr std::size_t awaiting_probe_max = 64;
 constexpr int search_ticks = 3;
 constexpr std::uint64_t records_default = 20;
 
@@ -56,7 +58,50 @@ http_response pages_state::page(const http_request& request) const {
   return refusal(404, "there is no such page");
 }
 
+void pages_state::start(admin_environment environment) {
+  environment_ = std::move(environment);
+  own_access_ = environment_.access;
+  update({view_});
+}
+
+void pages_state::update(const view_update& update) {
+  view_ = update.view;
+  environment_.access = brokers_.policy(own_access_, *view_->image);
+  probe();
+}
+
+void pages_state::tick() {
+  give_up_old_searches();
+  probe();
+}
+
+void pages_state::probe() {
+  if (is_probing_ || environment_.access.is_known || !environment_.console)
+    return;
+  if (auto wanted = brokers_.unreported(*view_->image); !wanted.empty())
+    is_probing_ = console_.run([wanted, backend = environment_.console, to = self_->address()] {
+      security_probed probed{probe_brokers(*backend, wanted)};
+      caf::anon_send(caf::actor_cast<caf::actor>(to), std::move(probed));
+    });
+}
+
+void pages_state::take(const security_probed& probed) {
+  is_probing_ = false;
+  brokers_.learn(probed.reports);
+  environment_.access = brokers_.policy(own_access_, *view_->image);
+  for (auto& request : std::exchange(awaiting_probe_, {}))
+    serve(request);
+}
+
 void pages_state::request(page_request& request) {
+  probe();
+  if (is_probing_ && !environment_.access.is_known && awaiting_probe_.size() < awaiting_probe_max)
+    awaiting_probe_.push_back(std::move(request));
+  else
+    serve(request);
+}
+
+void pages_state::serve(page_request& request) {
   auto respond = [to = request.reply_to, number = request.number](http_response response) {
     caf::anon_send(to, page_reply{number, std::move(response)});
   };
@@ -149,7 +194,8 @@ pages_actor::behavior_type pages(pages_actor::stateful_pointer<pages_state> self
       [](const epoch_end_reply&) {},
       [state](page_request& m) { state->request(m); },
       [state](const view_update& m) { state->update(m); },
-      [state](pages_tick) { state->give_up_old_searches(); },
+      [state](pages_tick) { state->tick(); },
+      [state](const security_probed& m) { state->take(m); },
       [state](const environment_update& m) { state->start(m.environment); },
   };
 }

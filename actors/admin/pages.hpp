@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/admin/admin_environment.hpp"
+#include "actors/admin/cluster_security.hpp"
 #include "actors/admin/console/service.hpp"
 #include "actors/admin/http.hpp"
 #include "actors/admin/recent_records.hpp"
@@ -37,8 +38,14 @@ struct environment_update {
   admin_environment environment;
 };
 
-using pages_actor = partition_client::extend<caf::reacts_to<page_request>, caf::reacts_to<view_update>,
-                                             caf::reacts_to<pages_tick>, caf::reacts_to<environment_update>>;
+/// INTERNAL: what the brokers that responded require of their clients.
+struct security_probed {
+  security_reports reports;
+};
+
+using pages_actor =
+    partition_client::extend<caf::reacts_to<page_request>, caf::reacts_to<view_update>, caf::reacts_to<pages_tick>,
+                             caf::reacts_to<environment_update>, caf::reacts_to<security_probed>>;
 
 class pages_state {
 public:
@@ -46,11 +53,12 @@ public:
 
   explicit pages_state(pages_actor::pointer self) : self_(self) {}
 
-  void start(admin_environment environment) { environment_ = std::move(environment); }
-  void update(const view_update& update) { view_ = update.view; }
+  void start(admin_environment environment);
+  void update(const view_update& update);
   void request(page_request& request);
   void take(fetch_reply& reply);
-  void give_up_old_searches();
+  void take(const security_probed& probed);
+  void tick();
 
 private:
   struct search {
@@ -59,12 +67,20 @@ private:
     int ticks = 0; ///< so far
   };
 
+  /// Starts to ask the brokers for their rules, if those are needed and unknown.
+  void probe();
+  void serve(page_request& request);
+  void give_up_old_searches();
   http_response page(const http_request& request) const;
   void start_search(page_request& request, const std::string& topic);
   void advance(std::uint64_t number, search& of);
 
   pages_actor::pointer self_;
-  admin_environment environment_;
+  admin_environment environment_; ///< with the access policy that applies now
+  access_policy own_access_;
+  cluster_security brokers_;
+  bool is_probing_ = false;
+  std::vector<page_request> awaiting_probe_;
   view_ptr view_ = std::make_shared<broker_view>();
   std::map<std::uint64_t, search> searches_;
   std::uint64_t last_search_ = 0;
@@ -78,4 +94,5 @@ pages_actor::behavior_type pages(pages_actor::stateful_pointer<pages_state> self
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::page_reply)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::page_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::pages_tick)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::security_probed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::environment_update)

@@ -88,16 +88,10 @@ admin::admin_environment watch_of(const node_parts& parts) {
   watch.own_thread = parts.ports.own_threads;
   watch.supervision = std::make_shared<supervision_log>(*parts.ports.clock);
   watch.security = parts.ports.security;
-  watch.enforces_acls = parts.options.authorizer_enable;
-  if (auto admin = config::parse_admin_listener(parts.options.admin_listener, {}); admin && *admin) {
-    watch.requires_login = config::admin_requires_login(**admin, parts.options);
-    watch.has_open_metrics = (*admin)->insecure;
-    watch.failed_login_delay_ms = parts.options.connection_failed_authentication_delay_ms;
-    // A listener beyond loopback is either insecure or requires a login.
-    if (!parts.options.admin_read_only)
-      watch.writes = (*admin)->insecure || watch.requires_login ? admin::write_access::authenticated
-                                                                : admin::write_access::authenticated_or_local;
-  }
+  // A broker reports its rules to the other nodes even if its own admin listener is off.
+  auto listener = config::parse_admin_listener(parts.options.admin_listener, {}).value_or(std::nullopt);
+  watch.access = admin::access_policy::of(listener.value_or(config::admin_address{}), parts.options);
+  watch.failed_login_delay_ms = parts.options.connection_failed_authentication_delay_ms;
   return watch;
 }
 

@@ -34,15 +34,19 @@ listener_options admin_security(const admin_address& admin, const node_options& 
   return with_node_defaults(std::move(listener), node);
 }
 
-bool admin_requires_login(const admin_address& admin, const node_options& node) {
+client_rules client_rules_of(const node_options& node) {
   auto listeners = effective_listeners(node);
-  if (listeners.empty()) // a controller
+  if (listeners.empty())
     listeners.push_back(with_node_defaults({}, node));
-  auto is_secured = std::ranges::all_of(listeners, authenticates_clients);
+  return {std::ranges::all_of(listeners, authenticates_clients), node.authorizer_enable,
+          node.allow_everyone_if_no_acl_found, node.super_users};
+}
+
+bool admin_requires_login(const admin_address& admin, const client_rules& rules) {
   if (!admin.insecure)
-    return admin.tls || is_secured;
+    return admin.tls || rules.authenticates;
   // Unless ACLs deny by default, anonymous clients would read here what no Kafka listener gives them.
-  return is_secured && (!node.authorizer_enable || node.allow_everyone_if_no_acl_found);
+  return rules.authenticates && (!rules.enforces_acls || rules.allows_if_no_acl);
 }
 
 } // namespace troupe::config

@@ -28,7 +28,19 @@ checked<std::optional<admin_address>> parse_admin_listener(std::string_view text
 /// The admin listener's TLS settings, in the form of a Kafka listener's.
 listener_options admin_security(const admin_address& admin, const node_options& node);
 
+/// What a node requires of Kafka clients.
+struct client_rules {
+  bool authenticates = false; ///< on every listener
+  bool enforces_acls = false;
+  bool allows_if_no_acl = false;
+  std::optional<std::string> super_users = std::string{}; ///< as in the option; none if unknown
+
+  bool operator==(const client_rules&) const = default;
+};
+
+client_rules client_rules_of(const node_options& node);
+
 /// Unless it is marked insecure, it requires a login if it uses TLS or if every Kafka listener requires one.
-bool admin_requires_login(const admin_address& admin, const node_options& node);
+bool admin_requires_login(const admin_address& admin, const client_rules& rules);
 
 } // namespace troupe::config

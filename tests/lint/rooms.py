@@ -49,7 +49,7 @@ ROOMS = {
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/scheduler", "actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
     "actors/admin": ["actors/admin_client", "actors/remote", "runtime/client", "runtime/security", "runtime/topology", "runtime/wire",
-                     "runtime/worker", "actors/security", "runtime/net", "actors/supervision", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
+                     "runtime/worker", "actors/security", "runtime/net", "actors/supervision", "config", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
     "actors/admin_client": ["runtime/metadata", "runtime/worker",
                             "runtime/security", "actors/interface", "actors/remote", "runtime/base", "runtime/client", "runtime/wire"],
     "actors/broker": ["actors/share", "actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",

@@ -1,14 +1,13 @@
 #include "actors/admin/console/api.hpp"
 
-#include "actors/security/node_security.hpp"
+#include "actors/admin/access_control.hpp"
 
 #include <cctype>
 
 namespace troupe::admin {
 
 bool api_call::allows(metadata::acl_operation operation, metadata::acl_resource resource, std::string_view name) const {
-  const auto& node = request.environment.security;
-  return !node || node->authorize(image().security(), request.user, operation, resource, name);
+  return is_authorized(request.environment, image(), request.user, operation, resource, name);
 }
 
 bool api_call::matches_filter(std::string_view name) const {

@@ -1,6 +1,7 @@
 // The session, the nodes and the metadata quorum.
 #include "actors/admin/access_control.hpp"
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/config_changes.hpp"
 #include "actors/admin/console/relay.hpp"
 #include "actors/admin/v1_cluster.hpp"
 
@@ -11,8 +12,8 @@ namespace {
 result<json> get_session(api_call& call) {
   const auto& environment = call.request.environment;
   return json{{"principal", call.request.user.name},
-              {"can_log_in",
-               !has_credentials(call.request.http) && (environment.enforces_acls || call.request.http.client.uses_tls)},
+              {"can_log_in", !has_credentials(call.request.http)
+                                 && (environment.access.enforces_acls() || call.request.http.client.uses_tls)},
               {"read_only", or_null(read_only_reason(environment, call.request.http))},
               {"describes_cluster", call.allows(metadata::acl_operation::describe, metadata::acl_resource::cluster)},
               {"node", environment.self.value()},
@@ -57,6 +58,9 @@ result<json> get_cluster(api_call& call) {
                        {"rates", traffic_json(node.per_second)}});
     else
       nodes.push_back({{"node", id.value()}, {"error", node.problem}});
+  for (auto& broker : out["brokers"])
+    broker["reachable"] = !call.stats().is_unreachable(node_id{broker.at("node").get<std::int32_t>()});
+  out["has_quorum"] = environment.has_quorum->load();
   out["quorum"] = environment.has_quorum->load()
                       ? quorum_json(call.admin.describe_quorum())
                       : quorum_json(fail(errc::not_leader, "the metadata quorum has no leader"));
@@ -100,9 +104,15 @@ result<json> get_configs(api_call& call) {
 result<json> post_configs(api_call& call) {
   if (auto topic = changeable_topic(call); !topic && call.arguments.text("type") == "topic")
     return fail(std::move(topic));
-  return call.admin.alter_configs(config_resource_of(call.arguments), call.arguments.pairs("configs"))
-      .and_then(&admin_client::outcome::to_result)
-      .map(acknowledged);
+  auto resource = config_resource_of(call.arguments);
+  auto changes = plain_changes(call.arguments.pairs("configs"));
+  auto is_dry_run = call.arguments.flag("dry_run");
+  auto altered = call.admin.alter_configs(resource, changes, is_dry_run).and_then(&admin_client::outcome::to_result);
+  if (!altered || !is_dry_run)
+    return altered.map(acknowledged);
+  return call.admin.describe_configs(resource).map([&](const auto& before) {
+    return json{{"warnings", discard_warnings(changes, before)}};
+  });
 }
 
 } // namespace
@@ -114,7 +124,10 @@ route_list cluster_api() {
           {"cluster", route_kind::cluster_read, get_cluster},
           {"node", route_kind::cluster_read, get_node, {parameter::integer("id").required()}},
           {"configs", route_kind::read, get_configs, {type, name}},
-          {"configs/alter", route_kind::write, post_configs, {type, name, parameter::pairs("configs").required()}}};
+          {"configs/alter",
+           route_kind::write,
+           post_configs,
+           {type, name, parameter::pairs("configs").required(), parameter::flag("dry_run")}}};
 }
 
 } // namespace troupe::admin

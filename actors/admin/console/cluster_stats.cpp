@@ -1,5 +1,7 @@
 #include "actors/admin/console/cluster_stats.hpp"
 
+#include "actors/admin/console/security_probe.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace troupe::admin {
@@ -72,6 +74,7 @@ std::string node_stats_page(const admin_environment& environment, const metadata
               {"restarts", environment.supervision->count().restarts},
               {"time_ms", environment.clock->monotonic_ns() / ns_per_ms},
               {"traffic", std::move(counters)},
+              {"client_rules", client_rules_json(environment.access.own)},
               {"led", std::move(led)}}
       .dump();
 }
@@ -96,6 +99,7 @@ cluster_stats merge_stats(const std::map<node_id, result<std::string>>& pages, c
     } catch (const json::exception& problem) {
       node.problem = std::string{"its statistics are malformed: "} + problem.what();
     }
+    node.is_unreachable = !page && page.error() != errc::unsupported_version;
     if (auto known = before.nodes.find(id); known != before.nodes.end())
       add_rates(all, node, known->second);
   }

@@ -13,7 +13,7 @@ namespace troupe::admin {
 
 constexpr std::string_view node_stats_target = "/stats";
 
-/// This node's traffic counters by topic, and the offsets of the partitions that it leads.
+/// This node's traffic counters by topic, the offsets of the partitions that it leads, and its client rules.
 std::string node_stats_page(const admin_environment& environment, const metadata::metadata_image& image);
 
 /// Records in, bytes in and bytes out.
@@ -35,6 +35,7 @@ struct topic_stats {
 
 struct node_stats {
   std::string problem; ///< why the rest is missing
+  bool is_unreachable = false;
   std::string version;
   std::int64_t size_bytes = 0;
   std::int64_t connections = 0;
@@ -51,6 +52,8 @@ struct cluster_stats {
 
   /// Null if its leader has not reported.
   const partition_stats* find(const std::string& topic, std::int32_t partition) const;
+  /// Whether it is not connected or did not respond. Without a quorum, the metadata does not show that.
+  bool is_unreachable(node_id node) const { return !nodes.contains(node) || nodes.at(node).is_unreachable; }
 };
 
 /// Rates are averages since `before`, and unknown if that is over 30 s old. They are taken per node, so a node that

@@ -1,10 +1,8 @@
 #include "actors/admin/console/service.hpp"
 
 #include "actors/admin/console/api.hpp"
-#include "actors/admin/console/relay.hpp"
+#include "actors/admin/console/user_connection.hpp"
 #include "actors/interface/threads.hpp"
-#include "actors/remote/native_link.hpp"
-#include "actors/remote/request_router.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/security/quota.hpp"
@@ -13,7 +11,6 @@ namespace troupe::admin {
 
 namespace {
 
-constexpr auto console_client_id = "troupe-console";
 constexpr std::size_t console_threads_max = 4;
 constexpr std::size_t console_queue_max = 64;
 /// With a write's timeout, less than http_limits::page_ms: a change does not start after its client was given up.
@@ -21,28 +18,6 @@ constexpr std::chrono::seconds console_queue_timeout{4};
 constexpr admin_client_options console_write_options{.timeout_ms = 8'000};
 /// No retries: the browser polls, and should see the cause at once.
 constexpr admin_client_options console_read_options{.timeout_ms = 4'000, .retry_backoff_ms = 4'000};
-
-/// In-process Kafka connections of one user, for one request. Unlike connect_in_node(), it polls no metadata.
-class user_connection {
-public:
-  user_connection(const console_backend& backend, security::principal user) {
-    user.is_console = true;
-    access_.views = caf::actor_cast<view_source>(backend.relay);
-    access_.requests =
-        remote::spawn_request_router(access_.system(), {{.client_id = console_client_id},
-                                                        {remote::any_native_broker()},
-                                                        remote::native_links(backend.native_listener, std::move(user)),
-                                                        access_.views});
-  }
-  ~user_connection() { caf::anon_send_exit(access_.requests, caf::exit_reason::user_shutdown); }
-  user_connection(const user_connection&) = delete;
-  user_connection& operator=(const user_connection&) = delete;
-
-  const cluster_access& access() const { return access_; }
-
-private:
-  cluster_access access_;
-};
 
 unsigned http_status_of(errc code) {
   switch (code) {
@@ -90,13 +65,27 @@ console_service::~console_service() {
 void console_service::submit(console_request request) {
   if (!request.environment.console || request.environment.phase->load() != node_phase::ready)
     return request.respond(refusal(503, "this node is starting or stopping"));
+  auto respond = request.respond;
+  auto job = [this, request = std::move(request)] {
+    try {
+      request.respond(serve(request));
+    } catch (const std::exception& problem) { // from the JSON library, about another node's page
+      request.respond(refusal(500, problem.what()));
+    }
+  };
+  if (!run(std::move(job)))
+    respond(console_overloaded());
+}
+
+bool console_service::run(std::function<void()> job) {
   std::lock_guard lock{queue_mutex_};
   if (queue_.size() >= console_queue_max)
-    return request.respond(console_overloaded());
-  queue_.push_back(std::move(request));
+    return false;
+  queue_.push_back(std::move(job));
   if (threads_.size() < std::min(busy_ + queue_.size(), console_threads_max))
     threads_.emplace_back([this] { work(); });
   queue_changed_.notify_one();
+  return true;
 }
 
 void console_service::work() {
@@ -106,15 +95,11 @@ void console_service::work() {
     queue_changed_.wait(lock, [this] { return is_stopping_ || !queue_.empty(); });
     if (is_stopping_)
       return;
-    auto request = std::move(queue_.front());
+    auto job = std::move(queue_.front());
     queue_.pop_front();
     ++busy_;
     lock.unlock();
-    try {
-      request.respond(serve(request));
-    } catch (const std::exception& problem) { // from the JSON library, about another node's page
-      request.respond(refusal(500, problem.what()));
-    }
+    std::exchange(job, nullptr)();
     lock.lock();
     --busy_;
   }

@@ -36,6 +36,8 @@ public:
   ~console_service();
 
   void submit(console_request request);
+  /// Runs any job that blocks. False if the queue is full.
+  bool run(std::function<void()> job);
 
 private:
   void work();
@@ -45,7 +47,7 @@ private:
 
   std::mutex queue_mutex_;
   std::condition_variable queue_changed_;
-  std::deque<console_request> queue_;
+  std::deque<std::function<void()>> queue_;
   std::vector<std::thread> threads_;
   std::size_t busy_ = 0;
   bool is_stopping_ = false;

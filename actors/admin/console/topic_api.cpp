@@ -1,5 +1,6 @@
 // Topics and their partitions.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/config_changes.hpp"
 #include "actors/admin/console/relay.hpp"
 #include "actors/admin/v1_cluster.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -15,6 +16,8 @@ struct topic_row {
     for (const auto& partition : of.partitions) {
       offline += partition.leader == metadata::no_leader;
       under_replicated += partition.isr.size() < partition.replicas.size();
+      unreachable += partition.leader != metadata::no_leader
+                     && std::ranges::any_of(partition.isr, [&](node_id node) { return stats.is_unreachable(node); });
     }
     auto found = stats.topics.find(of.name);
     if (found == stats.topics.end())
@@ -30,6 +33,7 @@ struct topic_row {
   const metadata::topic* topic;
   std::int64_t offline = 0;
   std::int64_t under_replicated = 0;
+  std::int64_t unreachable = 0; ///< partitions whose ISR, as last committed, has a node that does not respond
   std::int64_t records = 0;
   std::int64_t size_bytes = 0;
   bool is_complete = false;
@@ -88,9 +92,12 @@ json partition_rows(api_call& call, const replicas_wanted& wanted) {
       if (is_led_there(rows[i]))
         rows[i] = theirs[i];
   }
-  for (auto& row : rows)
+  for (auto& row : rows) {
+    for (auto& replica : row.at("replicas"))
+      replica["reachable"] = !call.stats().is_unreachable(node_id{replica.at("node").get<std::int32_t>()});
     if (const auto* stats = call.stats().find(topic, row.at("partition").get<std::int32_t>()))
       row.update({{"start", stats->start}, {"end", stats->end}, {"size_bytes", stats->size_bytes}});
+  }
   return rows;
 }
 
@@ -111,10 +118,17 @@ result<json> post_topic(api_call& call) {
   const auto& arguments = call.arguments;
   admin_client::new_topic topic{arguments.text("name"), arguments.integer("partitions", -1),
                                 arguments.integer<std::int16_t>("replication_factor", -1)};
-  for (const auto& [key, value] : arguments.pairs("configs"))
+  auto configs = plain_changes(arguments.pairs("configs"));
+  for (const auto& [key, value] : configs)
     if (value)
       topic.configs[key] = *value;
-  return call.admin.create_topic(topic).map(acknowledged);
+  if (!arguments.flag("dry_run"))
+    return call.admin.create_topic(topic).map(acknowledged);
+  return call.admin.create_topics({topic}, true)
+      .and_then([](const admin_client::outcomes& all) { return all.at(0).to_result(); })
+      .map([&] {
+        return json{{"warnings", new_topic_warnings(configs)}};
+      });
 }
 
 result<json> post_topic_deletion(api_call& call) {
@@ -149,6 +163,7 @@ json topic_summary(const metadata::topic& topic, const cluster_stats& stats) {
           {"replication_factor", topic.partitions.empty() ? 0 : topic.partitions.front().replication_factor()},
           {"offline", row.offline},
           {"under_replicated", row.under_replicated},
+          {"unreachable", row.unreachable},
           {"records", row.is_complete ? json(row.records) : json()},
           {"size_bytes", row.is_complete ? json(row.size_bytes) : json()},
           {"rates", traffic_json(row.per_second)}};
@@ -176,7 +191,7 @@ route_list topic_api() {
            route_kind::write,
            post_topic,
            {name, parameter::integer("partitions", 1), parameter::integer("replication_factor", 1, INT16_MAX),
-            parameter::pairs("configs")}},
+            parameter::pairs("configs"), parameter::flag("dry_run")}},
           {"topics/delete", route_kind::write, post_topic_deletion, {name}},
           {"topics/partitions",
            route_kind::write,

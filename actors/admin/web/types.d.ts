@@ -21,13 +21,13 @@ interface Session {
 }
 
 interface Broker {
-  node: number; fenced: boolean; full: boolean; rack: string | null; leads: number; replicas: number; out_of_sync: number;
+  node: number; fenced: boolean; reachable: boolean; full: boolean; rack: string | null; leads: number; replicas: number; out_of_sync: number;
   endpoints: { listener: string; host: string; port: number }[];
 }
 interface NodeStats { node: number; error?: string; version?: string; size_bytes?: number; connections?: number; restarts?: number; rates?: Rates | null }
 interface QuorumMember { node: number; role: string; lag: number | null; caught_up_ms_ago: number | null }
 interface Cluster {
-  self: number; brokers: Broker[]; nodes: NodeStats[]; rates: Rates | null;
+  self: number; has_quorum: boolean; brokers: Broker[]; nodes: NodeStats[]; rates: Rates | null;
   topics: number; partitions: number; leaderless: number; under_replicated: number;
   quorum: { error?: string; epoch?: number; high_watermark?: number; members: QuorumMember[] };
 }
@@ -48,9 +48,9 @@ interface NodeDetails {
 
 interface Topic {
   name: string; internal: boolean; partitions: number; replication_factor: number; offline: number; under_replicated: number;
-  records: number | null; size_bytes: number | null; rates: Rates | null;
+  unreachable: number; records: number | null; size_bytes: number | null; rates: Rates | null;
 }
-interface Replica { node: number; in_sync: boolean; alive: boolean; lag: number | null }
+interface Replica { node: number; in_sync: boolean; alive: boolean; reachable: boolean; lag: number | null }
 interface Partition { partition: number; leader: number; leader_epoch: number; replicas: Replica[]; start?: number; end?: number; size_bytes?: number }
 interface Config { name: string; value: string | null; source: string; read_only: boolean; documentation: string | null }
 

@@ -21,7 +21,7 @@ class ConsolePage:
         self.value("0")  # reads the pending events
         return self.tab.errors
 
-    def resize(self, width=1440, height=900):
+    def resize(self, width=1366, height=768):
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
 
     def until(self, expression, accept=bool):

@@ -103,7 +103,7 @@ def a_topic_is_created_used_and_deleted(bench):
     page = bench.page.go("topics")
     page.act("Create topic", name="bad name")
     page.shows("INVALID_TOPIC", "dialog")
-    page.submit(name="made", configs="retention.ms = 86400000\n")
+    page.submit(name="made", configs="retention.ms = 1d\n")
     page.act("Produce", key=MARKUP, value='{"id":9007199254740993,"2":[],"1":"a,\\"b"}', headers=f"trace={MARKUP}")
     page.click(page.rows("Records", lambda rows: rows[0][3] == MARKUP)[0][0])
     page.shows('{\n  "id": 9007199254740993,\n  "2": [],\n  "1": "a,\\"b"\n}', "dialog")
@@ -118,6 +118,17 @@ def a_topic_is_created_used_and_deleted(bench):
     page.rows("Configuration", lambda rows: len(rows) == 1)
     page.act("Edit", value=2048)
     page.rows("Configuration", lambda rows: rows[0][1:3] == ["2048 2.0 KiB", "topic"])
+    page.fill(filter="retention.ms")
+    page.rows("Configuration", lambda rows: rows[0][0] == "retention.ms")
+    page.act("Edit", value="7")
+    page.shows("discards records older than 7ms", "dialog")
+    page.screenshot("discard")
+    page.submit(value="3h")
+    page.shows("discards records older than 3h", "dialog")
+    check_equal(page.rows("Configuration")[0][1], "86400000 1 d", "before the confirmation")
+    page.until("!document.querySelector('[name=confirmed]').click()")
+    page.submit()
+    page.rows("Configuration", lambda rows: rows[0][1] == "10800000 3 h")
     page.act("Delete", name="another")
     page.shows("does not match", "dialog")
     page.submit(name="made")
@@ -240,7 +251,7 @@ def restarts_are_shown_and_said(bench):
 
 @cases.case
 def the_cluster_is_shown(bench):
-    """Three nodes, one of which dies."""
+    """Three nodes, of which one dies, and later two."""
     made, port = console_api.three_nodes()
     with made:
         made.create_topic("spread", 3, 3)
@@ -260,6 +271,15 @@ def the_cluster_is_shown(bench):
         page.screenshot("broker-down")
         made.member(2).launch()
         page.tile("Under-replicated", "0")
+        for number in (2, 3):
+            made.member(number).kill()
+        page.tile("Offline partitions", "unknown")
+        page.rows("Brokers", lambda rows: [row[1] for row in rows] == ["alive", "unreachable", "unreachable"])
+        page.tile("Live brokers", "1 of 3")
+        page.screenshot("no-quorum")
+        check_nothing_is_clipped(page)
+        page.go("topic", name="spread", tab="partitions").tile("Health", "unknown")
+        page.rows("Partitions", lambda rows: all("3: unreachable" in row[2] for row in rows))
 
 
 @cases.case
@@ -283,8 +303,7 @@ def a_thousand_topics_and_long_names(bench):
             page.go(name, **query).shows(text)
             page.until("!document.querySelector('.problem')")
             page.screenshot(f"{number}-{name}")
-            clipped = "[...document.querySelectorAll('html, .scroll, td, th')].filter(e => e.scrollWidth > e.clientWidth + 1).map(e => e.textContent)"
-            check_equal(page.value(clipped), [], f"too wide on {name}")
+            check_nothing_is_clipped(page)
             check_themes_and_phone(page)
 
 
@@ -332,6 +351,11 @@ def a_screen_reader_finds_its_way(bench):
     check({"banner", "main", "contentinfo", "heading", "table", "status", "columnheader", "rowheader"} <= roles, f"roles: {roles}")
     check_equal(page.value("[...document.querySelectorAll('[aria-current=true]')].map(a => a.text)"), ["Topics", "Records"], "the current page")
     check_equal(page.value("document.documentElement.lang"), "en", "language")
+
+
+def check_nothing_is_clipped(page):
+    clipped = "[...document.querySelectorAll('html, .scroll, td, th')].filter(e => e.scrollWidth > e.clientWidth + 1).map(e => e.textContent)"
+    check_equal(page.value(clipped), [], f"too wide on {page.value('location.hash')}")
 
 
 def check_themes_and_phone(page):

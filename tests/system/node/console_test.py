@@ -127,6 +127,24 @@ def bad_input_is_named():
 
 
 @cases.case
+def configs_take_units_and_a_dry_run_warns():
+    with serving() as (_, console):
+        def configs_of(kind, name):
+            return {row["name"]: row["value"] for row in console("configs", type=kind, name=name)["configs"]}
+        console("topics/create", name="n", configs={"segment_bytes": "64MiB", "cleanup.policy": "Compact"})
+        check_equal([configs_of("topic", "n")[name] for name in ("segment.bytes", "cleanup.policy")], ["67108864", "compact"], "created")
+        for kind, name, key in (("topic", "t", "retention.ms"), ("broker", "1", "log.retention.ms")):
+            console("configs/alter", type=kind, name=name, configs={key: "3d"})
+            console.until(lambda body: "259200000" in str(body), "configs", type=kind, name=name)
+            warnings = [console("configs/alter", type=kind, name=name, configs={key: value}, dry_run=True)["warnings"] for value in ("7", "4d")]
+            check_equal(warnings, [[f"{key}=7 discards records older than 7ms. They cannot be restored."], []], "warnings")
+            check_equal(configs_of(kind, name)[key], "259200000", "after a dry run")
+        check_equal(len(console("topics/create", name="m", configs={"retention.ms": "7"}, dry_run=True)["warnings"]), 1, "a new topic")
+        console.refuses(404, "'m'", "topic", name="m")
+        console.refuses(400, "3 parsecs", "configs/alter", type="topic", name="t", configs={"retention.ms": "3 parsecs"}, dry_run=True)
+
+
+@cases.case
 def anonymous_changes_need_loopback():
     with serving(admin_allowed_hosts="*") as (_, console):
         for headers in ({"Host": "rebound.example"}, {"X-Forwarded-For": "192.0.2.1"}):

@@ -57,12 +57,12 @@ CAF_TEST(overrides match any spelling of an address) {
 
 CAF_TEST(the admin listener is no way around a login) {
   auto node = parsed("security_protocol = 'SASL_PLAINTEXT'").value();
-  CAF_CHECK(admin_requires_login({}, node));
-  CAF_CHECK(admin_requires_login({.insecure = true}, node));
+  CAF_CHECK(admin_requires_login({}, client_rules_of(node)));
+  CAF_CHECK(admin_requires_login({.insecure = true}, client_rules_of(node)));
   node.authorizer_enable = true; // it denies anonymous clients
-  CAF_CHECK(!admin_requires_login({.insecure = true}, node));
+  CAF_CHECK(!admin_requires_login({.insecure = true}, client_rules_of(node)));
   node.listeners.clear();
-  CAF_CHECK(admin_requires_login({}, node));
+  CAF_CHECK(admin_requires_login({}, client_rules_of(node)));
   CAF_CHECK(!admin_requires_login({}, {}));
   CAF_CHECK(admin_requires_login({.tls = true}, {}));
 }

@@ -1,9 +1,9 @@
 // The configs of a topic, a broker or a group.
-import { change, usePoll } from "../core/api.js";
+import { usePoll } from "../core/api.js";
 import { bytes, duration, matches } from "../core/format.js";
 import { h } from "../core/preact.js";
 import { badge, card, loaded, note, toolbar } from "./basics.js";
-import { Action, checkbox, input, useFilter } from "./forms.js";
+import { checkbox, ConfirmedChange, input, useFilter } from "./forms.js";
 import { table } from "./table.js";
 
 /** @typedef {{type: "topic" | "broker" | "group", name: string}} Resource */
@@ -18,11 +18,10 @@ function valueCell({ name, value }) {
 
 /** @param {Resource} resource @param {Config} config */
 function editAction(resource, config) {
-  async function run(/** @type {Fields} */ fields) {
-    await change("configs/alter", { ...resource, configs: [[config.name, fields.inherit ? null : fields.value ?? ""]] });
-    return `Changed ${config.name}.`;
-  }
-  return h(Action, { label: "Edit", title: config.name, submit: "Save", look: "small", run }, note(config.documentation),
+  const request = (/** @type {Fields} */ fields) => ({ ...resource, configs: [[config.name, fields.inherit ? null : fields.value ?? ""]] });
+  const done = () => `Changed ${config.name}.`;
+  return h(ConfirmedChange, { label: "Edit", title: config.name, submit: "Save", look: "small", route: "configs/alter", request, done },
+    note(config.documentation),
     input("Value", "value", { defaultValue: config.value }), config.source === resource.type && checkbox("Remove the override instead", "inherit"));
 }
 

@@ -1,5 +1,5 @@
 // Inputs, dialogs, and the buttons that change the cluster.
-import { messageOf } from "../core/api.js";
+import { change, messageOf, post } from "../core/api.js";
 import { Fragment, h, useLayoutEffect, useRef, useSession, useState } from "../core/preact.js";
 import { button, problem, toolbar } from "./basics.js";
 
@@ -103,4 +103,24 @@ export function Action(props) {
   }
   return h(Fragment, null, button(props.label, open, { class: props.look, disabled: readOnly !== null, title: readOnly }),
     isOpen && h(Dialog, { title: props.title ?? props.label, onClose: close }, h(ActionForm, { ...props, close })));
+}
+
+/**
+ * An action whose route has a dry run. If that warns of losing records, the change waits for a confirmation.
+ * @param {Omit<ActionProps, "run"> & {route: string, request: (fields: Fields) => object, done: (fields: Fields) => string}} props
+ */
+export function ConfirmedChange({ route, request, done, children, ...props }) {
+  const [checked, setChecked] = useState({ body: "", warnings: /** @type {string[]} */ ([]) });
+  async function run(/** @type {Fields} */ { confirmed, ...fields }) {
+    const body = request(fields);
+    if (!confirmed || checked.body !== JSON.stringify(body)) {
+      const { warnings } = await post(route, { ...body, dry_run: true });
+      setChecked({ body: JSON.stringify(body), warnings });
+      if (warnings.length > 0) return null;
+    }
+    await change(route, body);
+    return done(fields);
+  }
+  return h(Action, { ...props, run, onOpen: () => setChecked({ body: "", warnings: [] }) }, children,
+    checked.warnings.length > 0 && h("div", { key: checked.body, class: "stack" }, checked.warnings.map(problem), checkbox("Discard these records", "confirmed")));
 }

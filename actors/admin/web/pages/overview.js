@@ -7,8 +7,9 @@ import { byteRate, bytes, count, duration, rate, sum } from "../core/format.js";
 import { h } from "../core/preact.js";
 
 /** @param {Broker} broker */
-function brokerState({ fenced, full }) {
+function brokerState({ fenced, reachable, full }) {
   if (fenced) return badge("down", "bad");
+  if (!reachable) return badge("unreachable", "bad");
   return full ? badge("disk full", "bad") : badge("alive", "good");
 }
 
@@ -20,12 +21,12 @@ function brokerTable(cluster) {
   });
   return table("Brokers", rows, [
     { title: "Broker", width: 7.5, sort: "node", cell: ({ node }) => [nodeLink(node), node === cluster.self && h("span", { class: "note" }, " (this node)")] },
-    { title: "State", width: 6, cell: brokerState },
-    { title: "Rack", width: 7, cell: ({ rack }) => name(rack ?? "–") },
+    { title: "State", width: 7.5, cell: brokerState },
+    { title: "Rack", width: 5.5, cell: ({ rack }) => name(rack ?? "–") },
     { title: "Address", cell: ({ endpoints: [first] }) => name(first ? `${first.host}:${first.port}` : "–") },
-    numberColumn("Leaders", "leads", count, 6), numberColumn("Replicas", "replicas", count, 6), numberColumn("Out of sync", "out_of_sync"),
-    numberColumn("Size", "size_bytes", bytes), numberColumn("In", "bytes_in", byteRate), numberColumn("Out", "bytes_out", byteRate),
-    numberColumn("Clients", "connections", count, 5.5), numberColumn("Restarts", "restarts", count, 6),
+    numberColumn("Leaders", "leads", count, 5.5), numberColumn("Replicas", "replicas", count, 5.5), numberColumn("Out of sync", "out_of_sync", count, 6.5),
+    numberColumn("Size", "size_bytes", bytes, 5.5), numberColumn("In", "bytes_in", byteRate, 6.5), numberColumn("Out", "bytes_out", byteRate, 6.5),
+    numberColumn("Clients", "connections", count, 5), numberColumn("Restarts", "restarts", count, 5.5),
   ], { rowKey: row => row.node });
 }
 
@@ -52,16 +53,20 @@ const flagged = (text, isBad) => h("span", { class: isBad ? "flagged" : "" }, te
 
 /** @param {Poll<Cluster>} poll */
 export const overviewPage = poll => page("Overview", null, loaded(poll, cluster => {
-  const live = cluster.brokers.filter(broker => !broker.fenced);
-  const unreported = live.map(({ node }) => cluster.nodes.find(one => one.node === node) ?? { node, error: "it is not connected to this node" });
+  const unfenced = cluster.brokers.filter(broker => !broker.fenced);
+  const live = unfenced.filter(broker => broker.reachable);
+  // Without a quorum, failures do not reach the metadata.
+  const faults = (/** @type {number} */ number) => (cluster.has_quorum ? flagged(count(number), number > 0) : flagged("unknown", true));
+  const unreported = unfenced.map(({ node }) => cluster.nodes.find(one => one.node === node) ?? { node, error: "it is not connected to this node" });
   return [
+    !cluster.has_quorum && problem("The metadata quorum has no leader. Leaders and replicas are shown as they were last known."),
     unreported.map(({ node, error }) => problem(error && `Sizes and rates leave out broker ${node}: ${error}`)),
     tiles({
       "Live brokers": flagged(`${live.length} of ${cluster.brokers.length}`, live.length < cluster.brokers.length),
       "Topics": count(cluster.topics),
       "Partitions": count(cluster.partitions),
-      "Offline partitions": flagged(count(cluster.leaderless), cluster.leaderless > 0),
-      "Under-replicated": flagged(count(cluster.under_replicated), cluster.under_replicated > 0),
+      "Offline partitions": faults(cluster.leaderless),
+      "Under-replicated": faults(cluster.under_replicated),
       "Size of all replicas": bytes(sum(cluster.nodes.map(node => node.size_bytes))),
     }),
     trafficCharts("cluster"),

@@ -41,8 +41,9 @@ function topicActions({ name, partitions }) {
 }
 
 /** @param {Replica} replica @param {number} leader */
-function replicaBadge({ node, alive, in_sync: inSync, lag }, leader) {
+function replicaBadge({ node, alive, reachable, in_sync: inSync, lag }, leader) {
   if (!alive) return badge(`${node}: down`, "bad");
+  if (!reachable) return badge(`${node}: unreachable`, "bad");
   if (node === leader) return badge(`${node}: leader`, "good");
   return inSync ? badge(`${node}: lag ${count(lag)}`) : badge(`${node}: out of sync, lag ${count(lag)}`, "warn");
 }

@@ -1,8 +1,8 @@
 // All topics. The server filters, sorts and pages them.
 import { badge, card, link, loaded, page, toolbar } from "../components/basics.js";
-import { Action, checkbox, input, numberInput, parsePairs, textArea, useFilter } from "../components/forms.js";
+import { checkbox, ConfirmedChange, input, numberInput, parsePairs, textArea, useFilter } from "../components/forms.js";
 import { numberColumn, table } from "../components/table.js";
-import { change, usePoll } from "../core/api.js";
+import { usePoll } from "../core/api.js";
 import { byteRate, bytes, count } from "../core/format.js";
 import { h, useEffect, useState } from "../core/preact.js";
 import { navigate } from "../core/router.js";
@@ -10,13 +10,16 @@ import { navigate } from "../core/router.js";
 /** @param {Topic} topic @returns {[string, Tone]} */
 export function topicHealth(topic) {
   if (topic.offline > 0) return [`${count(topic.offline)} offline`, "bad"];
+  if (topic.unreachable > 0) return ["unknown", "warn"];
   return topic.under_replicated > 0 ? [`${count(topic.under_replicated)} under-replicated`, "warn"] : ["in sync", "good"];
 }
 
 /** @param {Fields} fields */
-async function createTopic(fields) {
-  const name = fields.name.trim();
-  await change("topics/create", { ...fields, name, configs: parsePairs(fields.configs) });
+const topicRequest = fields => ({ ...fields, name: fields.name.trim(), configs: parsePairs(fields.configs) });
+
+/** @param {Fields} fields */
+function showCreated(fields) {
+  const { name } = topicRequest(fields);
   navigate("topic", { name });
   return `Created topic ${name}.`;
 }
@@ -27,11 +30,11 @@ export function TopicsPage() {
   const [view, setView] = useState(/** @type {import("../components/table.js").View} */ ({ skip: 0, sort: "name" }));
   useEffect(() => setView(before => ({ ...before, skip: 0 })), [filter]);
   const poll = usePoll("topics", { filter, internal, ...view });
-  const create = h(Action, { label: "Create topic", look: "primary", run: createTopic },
+  const create = h(ConfirmedChange, { label: "Create topic", look: "primary", route: "topics/create", request: topicRequest, done: showCreated },
     input("Name", "name", { required: true }),
     numberInput("Partitions", "partitions", { min: 1, placeholder: "Cluster default" }),
     numberInput("Replication factor", "replication_factor", { min: 1, placeholder: "Cluster default" }),
-    textArea("Configs, one name=value per line", "configs", { placeholder: "cleanup.policy=compact" }));
+    textArea("Configs, one name=value per line", "configs", { placeholder: "retention.ms=7d" }));
   return page("Topics", create, card("All topics",
     toolbar(filterBox, checkbox("Show internal topics", "internal", { onChange: () => setInternal(!internal) })),
     loaded(poll, ({ topics, count: total }) => table("Topics", topics.map(topic => ({ ...topic, ...topic.rates })), [
