@@ -3,7 +3,6 @@ import base64
 import contextlib
 import functools
 import json
-import pathlib
 
 import admin_http
 import cluster
@@ -11,13 +10,13 @@ import process
 import tls_files
 from console_api import SMALL_INTERNAL_TOPICS, Console
 from identity_provider import IdentityProvider
-from report import Cases, check_equal, main
+from report import Cases, check, check_equal, main
 from secure_node import PASSWORD, USER, SecureNode
 
 cases = Cases("admin_access")
-ROLES = ("broker", "broker,controller", "controller", "worker")
+ROLES = ("broker", "both", "controller", "worker")
 LOGIN = {"Authorization": "Basic " + base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()}
-SASL = "SASL_PLAINTEXT://{address}"
+SASL = "SASL_PLAINTEXT"
 ACLS = {"authorizer_enable": True, "super_users": f"User:{USER}"}
 OPEN_ACLS = {"authorizer_enable": True, "allow_everyone_if_no_acl_found": True}
 
@@ -28,16 +27,16 @@ NEEDS_LOGIN = [401, 401, 401, 401], [200, 401, 401, 401]
 DENIED = [401, 401, 403, 403], [401, 401, 403, 403]
 NEEDS_LOGIN_AND_DENIED = [401, 401, 401, 401], DENIED[1]
 
-# A broker's listeners, the options of every node, the options of brokers only, and the outcome.
+# The protocols that a broker's listeners name, the options of every node, the options of brokers only, and the outcome.
 WAYS = {
-    "no_security": (["{address}"], {}, {}, OPEN),
+    "no_security": ([None], {}, {}, OPEN),
     "sasl_by_listener": ([SASL], {}, {}, NEEDS_LOGIN),
-    "sasl_on_every_node": (["{address}"], {"security_protocol": "SASL_PLAINTEXT"}, {}, NEEDS_LOGIN),
-    "sasl_on_brokers": (["{address}"], {}, {"security_protocol": "SASL_SSL"}, NEEDS_LOGIN),
-    "sasl_beside_plaintext": ([SASL, "127.0.0.1:{port}"], {}, {}, OPEN),
-    "client_certificates": (["SSL://{address}"], {}, {"ssl_client_auth": "required"}, NEEDS_LOGIN),
-    "optional_client_certificates": (["SSL://{address}"], {}, {"ssl_client_auth": "requested"}, OPEN),
-    "acls_on_brokers": (["{address}"], {}, ACLS, DENIED),
+    "sasl_on_every_node": ([None], {"security_protocol": "SASL_PLAINTEXT"}, {}, NEEDS_LOGIN),
+    "sasl_on_brokers": ([None], {}, {"security_protocol": "SASL_SSL"}, NEEDS_LOGIN),
+    "sasl_beside_plaintext": ([SASL, "PLAINTEXT"], {}, {}, OPEN),
+    "client_certificates": (["SSL"], {}, {"ssl_client_auth": "required"}, NEEDS_LOGIN),
+    "optional_client_certificates": (["SSL"], {}, {"ssl_client_auth": "requested"}, OPEN),
+    "acls_on_brokers": ([None], {}, ACLS, DENIED),
     "sasl_and_acls_on_brokers": ([SASL], {}, ACLS, NEEDS_LOGIN_AND_DENIED),
     "sasl_and_acls_on_every_node": ([SASL], ACLS, {}, NEEDS_LOGIN_AND_DENIED),
     "sasl_and_open_acls": ([SASL], OPEN_ACLS, {}, NEEDS_LOGIN),
@@ -64,15 +63,18 @@ class Nodes(cluster.Cluster):
             member.role, member.admin_port = role, self.fresh_port()
 
     def configure(self, listeners, everywhere, on_brokers, flag=""):
-        lines = toml({"bootstrap_user": USER, "bootstrap_password_file": str(self.folder / "password"), "journal_file_bytes": "8MiB",
+        lines = toml({"bootstrap_user": USER, "bootstrap_password_file": str(self.folder / "password"), "journal_file_bytes": "32MiB",
                       **SMALL_INTERNAL_TOPICS, **certificates(), **everywhere})
         for member in self.members:
-            options = {"name": member.name, "id": member.node_id, "roles": member.role.split(","), "data_directory": str(member.data),
+            options = {"name": member.name, "id": member.node_id, "roles": member.role, "data_directory": str(member.data),
                        "peer_listener": f"127.0.0.1:{member.peer_port}", "admin_listener": f"127.0.0.1:{member.admin_port}{flag}"}
-            if "broker" in member.role:
-                options |= {"listen": [one.format(address=member.address, port=self.fresh_port()) for one in listeners], **on_brokers}
             lines += ["[[node]]", *toml(options)]
-        pathlib.Path(self.file).write_text("\n".join(lines) + "\n")
+            if member.role in ("broker", "both"):
+                lines += toml(on_brokers)
+                for protocol in listeners:
+                    listener = {"host": "127.0.0.1", "port": self.fresh_port()} | ({"protocol": protocol} if protocol else {})
+                    lines += ["[[node.listeners]]", *toml(listener)]
+        self.file.write_text("\n".join(lines) + "\n")
         return self
 
     def start(self):
@@ -82,6 +84,7 @@ class Nodes(cluster.Cluster):
 
 
 def status(member, path, headers=None):
+    check(member.alive(), f"{member.role} has ended: {member.log_text()[-500:]}")
     with contextlib.suppress(OSError):
         return admin_http.get(member.admin_port, path, headers=headers)[0]
     return None
@@ -119,7 +122,7 @@ for name, way in WAYS.items():
 def a_controller_is_closed_while_no_broker_has_reported():
     nodes = Nodes(("broker", "controller"))
     broker, controller = nodes.members
-    with nodes.configure(["{address}"], {}, {}):
+    with nodes.configure([None], {}, {}):
         await_ready(broker, controller)
         check_equal(anonymous(controller), OPEN[0], "an open cluster")
         broker.kill()
@@ -139,8 +142,8 @@ def a_controller_is_closed_while_no_broker_has_reported():
 @cases.case
 def a_large_bearer_token_is_accepted():
     provider = IdentityProvider()
-    with SecureNode(admin_listener=f"127.0.0.1:{(port := process.free_port())}", sasl_enabled_mechanisms="OAUTHBEARER",
-                    **provider.node_settings()):
+    port = process.free_port()
+    with SecureNode(admin_listener=f"127.0.0.1:{port}", **provider.node_settings()):
         for groups in (500, 3000):
             token = provider.token(USER, groups=[f"group-{i:04}" for i in range(groups)])
             session = Console(port, headers={"Authorization": f"Bearer {token}"})("session")
