@@ -21,7 +21,7 @@ function brokerTable(cluster) {
   });
   return table("Brokers", rows, [
     { title: "Broker", width: 7.5, sort: "node", cell: ({ node }) => [nodeLink(node), node === cluster.self && h("span", { class: "note" }, " (this node)")] },
-    { title: "State", width: 7.5, cell: brokerState },
+    { title: "State", width: 8.5, cell: brokerState },
     { title: "Rack", width: 5.5, cell: ({ rack }) => name(rack ?? "–") },
     { title: "Address", cell: ({ endpoints: [first] }) => name(first ? `${first.host}:${first.port}` : "–") },
     numberColumn("Leaders", "leads", count, 5.5), numberColumn("Replicas", "replicas", count, 5.5), numberColumn("Out of sync", "out_of_sync", count, 6.5),
