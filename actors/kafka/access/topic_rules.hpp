@@ -92,12 +92,18 @@ inline void create_topics(guard<wire::create_topics_request, wire::create_topics
 }
 
 // Unless the client may delete every topic, a topic that this broker does not know yet is not passed on unchecked.
+// As in Kafka, deleting by name also needs Describe, and deleting by id does not.
 inline void delete_topics(guard<wire::delete_topics_request, wire::delete_topics_response>& call) {
   auto may_delete_all = call.client.has(op::remove, on::cluster);
+  auto charge = [&](const metadata::topic* topic) {
+    return charge_partitions(call, topic ? std::ssize(topic->partitions) : 0, 5);
+  };
   auto by_name = [&](const std::string& name) -> int {
     auto* topic = call.client.image().find_topic(name);
-    if (may_delete_all || call.client.check(op::remove, on::topic, name))
-      return charge_partitions(call, topic ? std::ssize(topic->partitions) : 0, 5);
+    if (may_delete_all)
+      return charge(topic);
+    if (call.client.check(op::remove, on::topic, name) && call.client.check(op::describe, on::topic, name))
+      return charge(topic);
     auto is_missing = !topic && call.client.has(op::describe, on::topic, name);
     return is_missing ? wire::number(wire::error_code::unknown_topic_or_partition) : denial_code(on::topic);
   };
@@ -112,8 +118,12 @@ inline void delete_topics(guard<wire::delete_topics_request, wire::delete_topics
         if (topic.topic_id.is_zero())
           return by_name(topic.name.value_or(""));
         auto has_name = !topic.name.value_or("").empty();
-        if (auto* found = call.client.image().find_topic(topic.topic_id); found && !has_name)
-          return by_name(found->name);
+        if (auto* found = call.client.image().find_topic(topic.topic_id); found && !has_name) {
+          if (call.client.has(op::describe, on::topic, found->name))
+            outcome.name = found->name;
+          return may_delete_all || call.client.check(op::remove, on::topic, found->name) ? charge(found)
+                                                                                         : denial_code(on::topic);
+        }
         return may_delete_all
                    ? 0
                    : wire::number(has_name ? wire::error_code::invalid_request : wire::error_code::unknown_topic_id);

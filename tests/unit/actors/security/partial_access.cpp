@@ -67,6 +67,23 @@ CAF_TEST(the allowed part of a request is carried out) {
   CAF_CHECK(core.image()->find_topic("b") && !core.image()->find_topic("a"));
 }
 
+CAF_TEST(deleting a topic by name needs Describe and by id does not ) {
+  add_acl(op::all, on::topic);
+  add_acl(op::describe, on::topic, security::acl_permission::deny);
+  wire::delete_topics_request request;
+  request.topic_names = {"x"};
+  CAF_CHECK_EQUAL(codes_of(call<wire::delete_topics_response>(request, 4).responses), code_list{29});
+  request.topic_names.clear();
+  request.topics = {{"x", {}}};
+  CAF_CHECK_EQUAL(codes_of(call<wire::delete_topics_response>(request, 6).responses), code_list{29});
+  request.topics = {{std::nullopt, with_x->find_topic("secret")->id}};
+  auto hidden = call<wire::delete_topics_response>(request, 6).responses;
+  CAF_CHECK(codes_of(hidden) == code_list{29} && !hidden.at(0).name);
+  request.topics = {{std::nullopt, with_x->find_topic("x")->id}};
+  CAF_CHECK_EQUAL(codes_of(call<wire::delete_topics_response>(request, 6).responses), code_list{0});
+  CAF_CHECK(!core.image()->find_topic("x"));
+}
+
 CAF_TEST(group listings and offsets are filtered) {
   add_acl(op::read, on::group);
   add_acl(op::read, on::topic);
