@@ -40,7 +40,9 @@ result<std::string> jwks_source::fetch() const {
   if (!response)
     return fail(std::move(response));
   if (response->status != 200)
-    return fail(errc::io_error, "HTTP status " + std::to_string(response->status));
+    return fail(errc::io_error,
+                "HTTP status " + std::to_string(response->status)
+                    + (response->status / 100 == 3 ? ": too many redirects, or one without a target" : ""));
   return std::move(response->body);
 }
 

@@ -1,5 +1,7 @@
 #include "runtime/security/http_client.hpp"
 
+#include "runtime/base/secrets.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/net/ip_range.hpp"
 #include "runtime/security/openssl_handles.hpp"
 
@@ -59,10 +61,26 @@ bool is_loopback_url(const std::string& url) {
   return host == "localhost" || host == "[::1]" || net::is_in_range(host, "127.0.0.0/8");
 }
 
+result<http_response> follow_redirect(CURL* handle, http_request request, const std::string& target) {
+  if (!may_redirect(request.url, target))
+    return fail(errc::io_error,
+                "refusing the redirect to " + printable(without_credentials(target)) + ", which does not use HTTPS");
+  curl_off_t used_us = 0;
+  curl_easy_getinfo(handle, CURLINFO_TOTAL_TIME_T, &used_us);
+  request.timeout_ms = std::max<std::int64_t>(request.timeout_ms - used_us / 1000, 1);
+  request.url = target;
+  --request.redirects_max;
+  return http_fetch(request);
+}
+
 } // namespace
 
 bool is_private_url(const std::string& url) {
   return url.starts_with("https://") || (url.starts_with("http://") && is_loopback_url(url));
+}
+
+bool may_redirect(const std::string& from, const std::string& to) {
+  return to.starts_with("https://") || (from.starts_with("http://") && is_private_url(from) && is_private_url(to));
 }
 
 std::optional<std::string> path_of_url(std::string_view url) {
@@ -82,6 +100,7 @@ result<http_response> http_fetch(const http_request& request) {
   bounded_body body{{}, request.response_max_bytes};
   curl_easy_setopt(handle, CURLOPT_URL, request.url.c_str());
   curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");
+  curl_easy_setopt(handle, CURLOPT_USERAGENT, "troupe"); // web application firewalls refuse requests without one
   curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(handle, CURLOPT_TIMEOUT_MS, static_cast<long>(request.timeout_ms));
   curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, cause);
@@ -104,6 +123,9 @@ result<http_response> http_fetch(const http_request& request) {
   if (code != CURLE_OK)
     return fail(code == CURLE_OPERATION_TIMEDOUT ? errc::timed_out : errc::io_error,
                 cause[0] != '\0' ? cause : curl_easy_strerror(code));
+  if (char* target = nullptr;
+      request.redirects_max > 0 && curl_easy_getinfo(handle, CURLINFO_REDIRECT_URL, &target) == CURLE_OK && target)
+    return follow_redirect(handle, request, target);
   long status = 0;
   curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &status);
   return http_response{static_cast<int>(status), std::move(body.text)};

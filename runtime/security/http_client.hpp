@@ -1,4 +1,4 @@
-// One blocking HTTP or HTTPS request, on libcurl. Redirects are not followed.
+// One blocking HTTP or HTTPS request, on libcurl.
 #pragma once
 
 #include "runtime/security/client_security.hpp"
@@ -16,6 +16,8 @@ struct http_request {
   /// Not empty: the request is a POST of these fields.
   std::vector<std::pair<std::string, std::string>> form = {};
   std::size_t response_max_bytes = std::size_t{64} << 20;
+  /// For a GET without credentials. Only redirects that may_redirect() allows are followed.
+  int redirects_max = 0;
 };
 
 struct http_response {
@@ -25,6 +27,8 @@ struct http_response {
 
 /// Whether the URL uses HTTPS, or HTTP to a loopback address.
 bool is_private_url(const std::string& url);
+/// Whether the target is as safe as the source: it uses HTTPS, or both use HTTP on loopback.
+bool may_redirect(const std::string& from, const std::string& to);
 /// The path of a file: URL, or of a text without a scheme.
 std::optional<std::string> path_of_url(std::string_view url);
 

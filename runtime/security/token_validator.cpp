@@ -3,72 +3,14 @@
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/json_fields.hpp"
-#include "runtime/security/openssl_handles.hpp"
 #include "runtime/security/text.hpp"
-
-#include <map>
+#include "runtime/security/token_signature.hpp"
 
 #include <jwt/jwt.hpp>
-#include <openssl/core_names.h>
-#include <openssl/param_build.h>
 
 namespace troupe::security {
 
 namespace {
-
-/// Never "none", and never HMAC, for which the public key would serve as the secret.
-const std::map<std::string, jwt::verify_func_t> signature_algorithms{
-    {"RS256", jwt::PEMSign<jwt::algo::RS256>::verify}, {"RS384", jwt::PEMSign<jwt::algo::RS384>::verify},
-    {"RS512", jwt::PEMSign<jwt::algo::RS512>::verify}, {"ES256", jwt::PEMSign<jwt::algo::ES256>::verify},
-    {"ES384", jwt::PEMSign<jwt::algo::ES384>::verify}, {"ES512", jwt::PEMSign<jwt::algo::ES512>::verify},
-};
-constexpr int rsa_min_bits = 2048;
-
-using parameter_builder = std::unique_ptr<OSSL_PARAM_BLD, freed_by<OSSL_PARAM_BLD_free>>;
-
-std::string public_key_pem(const char* type, const parameter_builder& builder) {
-  std::unique_ptr<OSSL_PARAM, freed_by<OSSL_PARAM_free>> parameters{OSSL_PARAM_BLD_to_param(builder.get())};
-  std::unique_ptr<EVP_PKEY_CTX, freed_by<EVP_PKEY_CTX_free>> context{
-      EVP_PKEY_CTX_new_from_name(nullptr, type, nullptr)};
-  EVP_PKEY* built = nullptr;
-  auto valid = parameters && EVP_PKEY_fromdata_init(context.get()) == 1
-               && EVP_PKEY_fromdata(context.get(), &built, EVP_PKEY_PUBLIC_KEY, parameters.get()) == 1;
-  key_ptr key{built};
-  memory_ptr pem{BIO_new(BIO_s_mem())};
-  valid = valid && PEM_write_bio_PUBKEY(pem.get(), key.get()) == 1;
-  ERR_clear_error();
-  return valid ? text_in(pem.get()) : std::string{};
-}
-
-/// Empty if the key is not usable.
-std::string pem_of_jwk(const nlohmann::json& jwk) {
-  auto raw = [&](const char* field) { return from_base64(text_field(jwk, field)).value_or(""); };
-  auto number = [](const std::string& data) {
-    return number_ptr{BN_bin2bn(input_bytes(data), input_size(data), nullptr)};
-  };
-  parameter_builder builder{OSSL_PARAM_BLD_new()};
-  if (text_field(jwk, "kty") == "EC") {
-    auto curve = text_field(jwk, "crv");
-    auto point = "\4" + raw("x") + raw("y");
-    OSSL_PARAM_BLD_push_utf8_string(builder.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve.c_str(), 0);
-    OSSL_PARAM_BLD_push_octet_string(builder.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(), point.size());
-    return public_key_pem("EC", builder);
-  }
-  auto modulus = number(raw("n"));
-  auto exponent = number(raw("e"));
-  if (text_field(jwk, "kty") != "RSA" || BN_num_bits(modulus.get()) < rsa_min_bits || BN_num_bits(exponent.get()) < 2)
-    return {};
-  OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_N, modulus.get());
-  OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_E, exponent.get());
-  return public_key_pem("RSA", builder);
-}
-
-bool has_valid_signature(const std::string& token, const std::string& algorithm, const std::string& pem) {
-  auto dot = token.rfind('.');
-  auto valid = signature_algorithms.at(algorithm)(pem, token.substr(0, dot), token.substr(dot + 1)).first;
-  ERR_clear_error();
-  return valid;
-}
 
 /// The parameters of jwt_object::verify. jwt::decode would fill them, but it rejects the type "at+jwt" (RFC 9068).
 struct expected_claims {
@@ -127,13 +69,15 @@ result<std::shared_ptr<const token_validator>> token_validator::parse(std::strin
   auto validator = std::make_shared<token_validator>();
   validator->policy_ = std::move(policy);
   for (const auto& jwk : document["keys"]) {
-    std::string family = text_field(jwk, "kty") == "EC" ? "ES" : "RS";
-    auto algorithm = jwk.contains("alg") ? text_field(jwk, "alg") : family;
-    if (auto pem = pem_of_jwk(jwk); !pem.empty() && text_field(jwk, "use") != "enc" && algorithm.starts_with(family))
-      validator->keys_.push_back({text_field(jwk, "kid"), std::move(algorithm), std::move(pem)});
+    auto type = text_field(jwk, "kty");
+    auto algorithm = text_field(jwk, "alg");
+    auto signs = text_field(jwk, "use") != "enc" && (algorithm.empty() || key_type_of(algorithm) == type);
+    if (auto pem = pem_of_jwk(jwk); signs && !pem.empty()) // an Edwards curve has one algorithm, under two names
+      validator->keys_.push_back({text_field(jwk, "kid"), type, type == "OKP" ? "" : algorithm, std::move(pem)});
   }
   if (validator->keys_.empty())
-    return fail(errc::invalid_config, "the JWKS has no EC signing key and no RSA signing key of 2048 bits or more");
+    return fail(errc::invalid_config,
+                "the JWKS has no EC or EdDSA signing key, and no RSA signing key of 2048 bits or more");
   return validator;
 }
 
@@ -144,12 +88,13 @@ result<std::string> token_validator::verified_claims(std::string_view token) con
     return invalid_token("is not a signed JWT");
   auto header = parse_json(*from_base64(parts[0]));
   auto algorithm = text_field(header, "alg");
-  if (!signature_algorithms.contains(algorithm) || header.contains("crit"))
+  if (key_type_of(algorithm).empty() || header.contains("crit"))
     return invalid_token("has an unsupported signature algorithm or critical header");
   auto id = text_field(header, "kid");
   auto is_known = false;
   for (const auto& key : keys_) {
-    if ((!id.empty() && id != key.id) || !algorithm.starts_with(key.algorithm))
+    if ((!id.empty() && id != key.id) || key.type != key_type_of(algorithm)
+        || (!key.algorithm.empty() && key.algorithm != algorithm))
       continue;
     is_known = true;
     if (has_valid_signature(std::string{token}, algorithm, key.pem))
@@ -174,7 +119,10 @@ result<login> token_validator::validate(std::string_view token, timestamp_ms now
   if (policy_.issuer.empty()
       || !is_valid_claim("iss", text_field(claims, "iss"), {.has_issuer = true, .issuer = policy_.issuer}))
     return invalid_token("has the wrong issuer");
-  if (!names_audience(claims, policy_.audiences))
+  // RFC 7519, and Kafka: a token that names an audience is for that audience only.
+  if (policy_.audiences.empty() && claims.contains("aud") && !claims["aud"].empty())
+    return invalid_token("has an audience, but sasl_oauthbearer_expected_audience is not set");
+  if (!policy_.audiences.empty() && !names_audience(claims, policy_.audiences))
     return invalid_token("has the wrong audience");
   auto user = text_field(claims, policy_.subject_claim.c_str());
   if (user.empty() || user.size() > metadata::security_name_max_bytes)

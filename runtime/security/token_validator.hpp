@@ -9,7 +9,7 @@ namespace troupe::security {
 
 struct token_policy {
   std::string issuer;
-  std::vector<std::string> audiences; ///< a token must name one of them
+  std::vector<std::string> audiences; ///< a token must name one of them; if there are none, it must name none
   std::string subject_claim = "sub";
   std::int64_t clock_skew_ms = 30'000;
   /// Called for a token whose key is not in the set, which may be out of date.
@@ -18,7 +18,7 @@ struct token_policy {
 
 class token_validator {
 public:
-  /// Uses the RSA (2048 bits or more) and EC signing keys. Error: invalid_config if there is none.
+  /// Uses the RSA (2048 bits or more), EC and EdDSA signing keys. Error: invalid_config if there is none.
   static result<std::shared_ptr<const token_validator>> parse(std::string_view jwks, token_policy policy);
 
   /// Error: authentication_failed, with a detail that contains nothing of the token.
@@ -27,7 +27,8 @@ public:
 private:
   struct signing_key {
     std::string id;
-    std::string algorithm; ///< "ES256", or "RS" for any RSA algorithm
+    std::string type;
+    std::string algorithm; ///< empty: any for its type
     std::string pem;
   };
 

@@ -9,6 +9,7 @@ import time
 import process
 
 SECRET = "client-secret"
+REDIRECTS = {"/moved": "/", "/loop": "/loop"}
 
 
 def base64url(data):
@@ -17,6 +18,14 @@ def base64url(data):
 
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
+        if self.path in REDIRECTS:
+            self.send_response(302)
+            self.send_header("Location", REDIRECTS[self.path])
+            self.end_headers()
+            return
+        if not self.headers["User-Agent"]:
+            self.respond(403, {})
+            return
         self.respond(200 if self.server.is_available else 503, {"keys": [self.server.jwk]})
 
     def do_POST(self):

@@ -15,7 +15,7 @@ namespace troupe::kafka {
 struct sasl_settings {
   std::int64_t reauthenticate_ms = 0; ///< 0: only when a token expires
   std::int64_t failure_delay_ms = 100;
-  std::size_t frame_max_bytes = 16 * limits::kib; ///< until the client has authenticated
+  std::size_t frame_max_bytes = 512 * limits::kib; ///< until the client has authenticated
 };
 
 class authenticator {

@@ -71,6 +71,14 @@ def oauth_fails_closed_and_follows_key_rotation(provider):
 
 
 @cases.case
+def oauth_follows_redirects_and_takes_large_tokens(provider):
+    with login_node(provider, sasl_oauthbearer_jwks_endpoint_url=provider.url + "moved") as broker:
+        check_equal(with_token(broker, provider.token(USER, groups=["a-group"] * 5_000)), "ok", "a token of 70 kB")
+    with login_node(provider, sasl_oauthbearer_jwks_endpoint_url=provider.url + "loop") as broker:
+        check("too many redirects" in broker.log_text(), broker.log_text())
+
+
+@cases.case
 def a_node_with_incomplete_security_does_not_start(provider):
     for settings, words in (({"sasl_enabled_mechanisms": "GSSAPI"}, "not supported"), ({"sasl_enabled_mechanisms": "OAUTHBEARER"}, "jwks_endpoint_url"),
                             ({**provider.node_settings(), "sasl_oauthbearer_expected_issuer": ""}, "expected_issuer"),
