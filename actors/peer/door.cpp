@@ -246,6 +246,7 @@ void door::start_dial(attempt_id id, node_id to, std::vector<socket_address> add
     addresses.erase(addresses.begin());
     auto descriptor = begin_connect(where);
     if (!descriptor) {
+      silent_closes_.erase(where.to_string());
       refused = descriptor.error() == errc::not_found;
       why = descriptor.error().detail;
       continue;
@@ -295,9 +296,18 @@ void door::advance(attempt& one) {
 }
 
 /// What may be behind a connection that was closed while this side had said who it is: a listener of another kind.
-std::string door::hint_for(const attempt& one) const {
-  if (!one.outgoing || one.at == phase::committing || one.shake.why() != closed_by_other
-      || one.shake.connection()->received_bytes() > 0)
+/// A node that is killed closes in the same way, but not again and again.
+std::string door::hint_for(const attempt& one) {
+  constexpr int closes_before_hint = 3;
+  auto is_silent = one.outgoing && one.at == (settings_.tls ? phase::connecting : phase::greeting)
+                   && one.shake.why() == closed_by_other && one.shake.connection()->received_bytes() == 0;
+  if (!is_silent) {
+    silent_closes_.erase(one.address);
+    return {};
+  }
+  auto& closes = silent_closes_[one.address];
+  closes = std::min(closes + 1, closes_before_hint);
+  if (closes < closes_before_hint)
     return {};
   return settings_.tls ? " (this node uses TLS: perhaps it does not)"
                        : " (this node does not use TLS: perhaps it does)";
@@ -328,6 +338,7 @@ void door::on_sent(attempt& one) {
 }
 
 void door::on_received(attempt& one) {
+  silent_closes_.erase(one.address);
   if (one.outgoing) {
     on_verdict(one);
   } else if (one.at == phase::committing) {

@@ -15,6 +15,7 @@
 #include <atomic>
 #include <functional>
 #include <list>
+#include <map>
 #include <mutex>
 #include <thread>
 
@@ -120,7 +121,7 @@ private:
   void on_verdict(attempt& one);
   void start_dial(attempt_id id, node_id to, std::vector<socket_address> addresses, std::uint64_t session);
   void say(attempt& one, verdict_code code, std::string sentence);
-  std::string hint_for(const attempt& one) const;
+  std::string hint_for(const attempt& one);
   void hand_over(attempt& one);
   void end(attempt& one, std::string why, bool later = false);
   void give_way(const attempt& to);
@@ -146,6 +147,7 @@ private:
   // The thread's own.
   attempt_list attempts_;
   refusal_log said_;
+  std::map<std::string, int> silent_closes_; ///< by dialed address: how many attempts in a row ended so
   metadata::feature_levels finalized_;
   std::int64_t accept_again_ns_ = 0; ///< no descriptors were left
   std::int64_t reload_at_ns_ = 0;

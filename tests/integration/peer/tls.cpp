@@ -2,6 +2,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/net/socket.hpp"
 #include "tests/integration/peer/peer_node.hpp"
 #include "tests/integration/peer/raw_client.hpp"
 #include "tests/integration/peer/test_certificates.hpp"
@@ -11,6 +12,7 @@
 #include <thread>
 
 #include <openssl/pem.h>
+#include <poll.h>
 
 using namespace troupe;
 using namespace troupe::peer;
@@ -199,6 +201,19 @@ CAF_TEST(plain nodes and nodes with TLS say what is wrong between them) {
   three.want({plain.address()});
   CAF_CHECK(three.in().wait_for_sentence(plain.id(), "this node uses TLS"));
   CAF_CHECK(goes_on(one));
+}
+
+CAF_TEST(one connection that is closed in its handshake says nothing of TLS) {
+  auto listener = net::listen_at(net::address{"127.0.0.1", 0}).value();
+  peer_node plain{settings_of(2)};
+  plain.want({{node_id{1}, "127.0.0.1", net::port_of(listener.get())}});
+  pollfd dialed{listener.get(), POLLIN, 0};
+  CAF_REQUIRE_EQUAL(::poll(&dialed, 1, 10'000), 1);
+  auto accepted = net::accept_from(listener.get());
+  listener = net::unique_socket{};
+  accepted.value().reset();
+  CAF_CHECK(plain.in().wait_for_sentence(node_id{1}, "closed"));
+  CAF_CHECK(!plain.in().wait_for_sentence(node_id{1}, "TLS", 0ms));
 }
 
 CAF_TEST(bytes that are no TLS are refused and cost nothing) {
