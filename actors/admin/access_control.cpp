@@ -16,8 +16,7 @@ constexpr std::string_view audited_listener = "admin";
 result<security::principal> identify(const admin_environment& environment, const metadata::metadata_image& image,
                                      const http_request& request) {
   const auto& client = request.client;
-  auto accept = [&](const std::string& user, std::string_view method) {
-    auto principal = security::principal::of_user(user, client.host);
+  auto accept = [&](security::principal principal, std::string_view method) {
     if (client.has_new_credentials)
       environment.security->audit_login(principal, audited_listener, method);
     return principal;
@@ -27,12 +26,12 @@ result<security::principal> identify(const admin_environment& environment, const
       return fail(errc::authentication_failed, "credentials are accepted only over TLS or loopback");
     auto step = environment.security->authenticate_http(request.authorization, image.security());
     if (step.outcome == security::sasl_step::status::success)
-      return accept(step.session.user, "HTTP");
+      return accept(security::principal::of_user(step.session.user, client.host), "HTTP");
     report_failed_login(environment, client.host, step.session.user, "HTTP", step.reason);
     return fail(errc::authentication_failed, step.response);
   }
   if (client.certificate_subject) {
-    auto user = environment.security->user_of_certificate(*client.certificate_subject);
+    auto user = environment.security->principal_of(*client.certificate_subject, client.host);
     if (user)
       return accept(*user, "SSL");
     report_failed_login(environment, client.host, {}, "SSL", user.error().detail);

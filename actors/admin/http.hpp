@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/base/types.hpp"
+#include "runtime/net/subject.hpp"
 
 #include <cstdint>
 #include <map>
@@ -20,7 +21,7 @@ constexpr std::string_view api_path_prefix = "/v2/";
 struct http_client {
   std::string host = "127.0.0.1";
   bool uses_tls = false;
-  std::optional<std::string> certificate_subject{};
+  std::optional<net::subject_names> certificate_subject{};
   bool has_new_credentials = true; ///< not those of the connection's previous request
 };
 

@@ -214,6 +214,7 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
     plan.client_threads = client_threads_of(options);
     for (const auto& listener : config::effective_listeners(options)) {
       plan.listeners.push_back({listener.name, listener_settings_of(listener, options)});
+      parts->ports.certificates->follow(listener.name, plan.listeners.back().settings.tls);
       plan.listeners.back().settings.descriptors_max = parts->ports.descriptors.client_connections;
       plan.listeners.back().settings.shared_limits = configs->connections;
     }

@@ -1,6 +1,7 @@
 #include "actors/node/node_listeners.hpp"
 
 #include "config/node/listener_security.hpp"
+#include "runtime/net/socket.hpp"
 
 namespace troupe {
 
@@ -15,14 +16,24 @@ std::optional<net::tls_settings> tls_settings_of(const config::listener_options&
                : listener.ssl_client_auth == "REQUESTED" ? requested
                                                          : required;
   tls.owner = listener.name.empty() ? "the admin listener" : "listener " + listener.name;
+  tls.passwords = {listener.ssl_keystore_password, listener.ssl_key_password};
+  tls.ca_password = listener.ssl_truststore_password;
   return tls;
 }
 
 } // namespace
 
+std::string host_to_bind(const net::address& configured, const config::node_options& options) {
+  auto shares_port = [&](const auto& other) { return other.port == configured.port && other.host != configured.host; };
+  auto widens = options.wildcards_accept_ipv6 && configured.host == "0.0.0.0"
+                && std::ranges::none_of(options.listeners, shares_port) && net::has_ipv6();
+  return widens ? "::" : configured.host;
+}
+
 kafka::listener_settings listener_settings_of(const config::listener_options& listener,
                                               const config::node_options& options) {
-  kafka::listener_settings settings{listener.host, listener.port, static_cast<std::size_t>(options.connections_max)};
+  kafka::listener_settings settings{host_to_bind({listener.host, listener.port}, options), listener.port,
+                                    static_cast<std::size_t>(options.connections_max)};
   settings.tls = tls_settings_of(listener);
   if (config::has_sasl(listener))
     settings.sasl = {options.connections_max_reauth_ms, options.connection_failed_authentication_delay_ms,

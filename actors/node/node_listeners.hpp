@@ -6,6 +6,9 @@
 
 namespace troupe {
 
+/// The configured host, or "::" for a wildcard that takes IPv6 as well.
+std::string host_to_bind(const net::address& configured, const config::node_options& options);
+
 /// `listener` is one of config::effective_listeners().
 kafka::listener_settings listener_settings_of(const config::listener_options& listener,
                                               const config::node_options& options);

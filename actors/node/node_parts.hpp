@@ -5,6 +5,7 @@
 #include "actors/admin/admin_environment.hpp"
 #include "actors/controller/raft_driver.hpp"
 #include "actors/interface/peer_messages.hpp"
+#include "actors/node/certificate_expiries.hpp"
 #include "actors/node/descriptor_budget.hpp"
 #include "actors/partition/partition_manager.hpp"
 #include "actors/security/node_security.hpp"
@@ -52,6 +53,8 @@ struct node_ports {
   std::shared_ptr<const security::node_security> security{};     ///< null: created from the options
   std::shared_ptr<const application> actor_types{};              ///< besides the built-in ones; may be null
   std::shared_ptr<node_memory> pools{};                          ///< null: created from the options
+
+  std::shared_ptr<certificate_expiries> certificates = std::make_shared<certificate_expiries>();
 };
 
 struct node_parts {

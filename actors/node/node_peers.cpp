@@ -1,6 +1,7 @@
 #include "actors/node/node_peers.hpp"
 
 #include "actors/controller/raft_messages.hpp"
+#include "actors/node/node_listeners.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "runtime/metadata/commands.hpp"
@@ -53,7 +54,7 @@ peer::peer_settings peer_settings_of(const config::node_options& options, peer_i
   settings.incarnation = incarnation;
   settings.cluster_id = cluster_id;
   auto bound = config::parse_address(options.peer_listener).value_or(config::address{});
-  settings.host = bound.host.empty() ? "0.0.0.0" : bound.host;
+  settings.host = bound.host.empty() ? "0.0.0.0" : host_to_bind(bound, options);
   settings.port = bound.port;
   settings.tls = {options.tls_certificate_file, options.tls_key_file, options.tls_ca_file};
   return settings;

@@ -79,6 +79,7 @@ caf::actor spawn_admin_listener(caf::actor_system& system, const node_parts& par
   settings.connections_max = std::min(settings.connections_max, parts.ports.descriptors.admin_connections);
   settings.allowed_hosts = parts.options.admin_allowed_hosts;
   settings.tls = admin_tls_of(where, parts.options);
+  parts.ports.certificates->follow("admin", settings.tls);
   return system.middleman().spawn_broker(admin::admin_listener, std::move(settings), parts.watch);
 }
 

@@ -45,6 +45,7 @@ void watch_node(const node_parts& parts, std::shared_ptr<kafka::kafka_metrics> k
                 peer::peer_metrics_ptr peers) {
   auto& registry = *parts.watch.registry;
   watch_process(parts.watch);
+  registry.add([certificates = parts.ports.certificates](metrics::sink& to) { certificates->collect(to); });
   registry.add([pools = parts.ports.pools](metrics::sink& to) { pools->collect(to); });
   registry.add(
       [kafka = std::move(kafka), budget = std::move(budget)](metrics::sink& to) { kafka->collect(*budget, to); });

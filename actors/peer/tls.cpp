@@ -34,6 +34,7 @@ result<std::int64_t> verify_own_chain(SSL_CTX* context) {
   std::int64_t expiry_s = 0;
   for (auto purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     X509_STORE_CTX_set_purpose(check.get(), purpose);
+    X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_PARTIAL_CHAIN);
     if (X509_verify_cert(check.get()) != 1)
       return fail(errc::invalid_argument, X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get())));
     expiry_s = earliest_expiry_s(X509_STORE_CTX_get0_chain(check.get()));

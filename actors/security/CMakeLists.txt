@@ -1,3 +1,3 @@
 troupe_library(actors/security
-  DEPENDS runtime/base runtime/metadata runtime/security config
+  DEPENDS runtime/base runtime/metadata runtime/net runtime/security config
   LINK CAF::core spdlog::spdlog)

@@ -28,8 +28,10 @@ struct node_security::state {
   result<void> load_jwks(const config::node_options& options) {
     if (options.sasl_oauthbearer_jwks_endpoint_url.empty())
       return {};
-    http_request location{
-        .url = options.sasl_oauthbearer_jwks_endpoint_url, .timeout_ms = 5'000, .response_max_bytes = limits::mib};
+    http_request location{.url = options.sasl_oauthbearer_jwks_endpoint_url,
+                          .timeout_ms = 5'000,
+                          .response_max_bytes = limits::mib,
+                          .redirects_max = 5};
     if (!options.sasl_oauthbearer_jwks_ca_file.empty()) {
       auto pem = read_small_file(options.sasl_oauthbearer_jwks_ca_file);
       if (!pem)
@@ -103,8 +105,8 @@ sasl_server node_security::begin_sasl(sasl_mechanism mechanism) const {
   return {mechanism, state_->jwks ? state_->jwks->validator() : nullptr};
 }
 
-result<std::string> node_security::user_of_certificate(std::string_view subject) const {
-  return state_->mapper.user_of(subject);
+result<principal> node_security::principal_of(const net::subject_names& subject, std::string host) const {
+  return state_->mapper.principal_of(subject, std::move(host));
 }
 
 sasl_step node_security::authenticate_http(std::string_view authorization, const security_image& image) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/base/clock.hpp"
+#include "runtime/net/subject.hpp"
 #include "runtime/security/principal.hpp"
 #include "runtime/security/sasl_server.hpp"
 
@@ -34,8 +35,8 @@ public:
   /// The enabled mechanisms. PLAIN is left out unless the connection `is_private`: it uses TLS or loopback.
   std::vector<sasl_mechanism> mechanisms(bool is_private) const;
   sasl_server begin_sasl(sasl_mechanism mechanism) const;
-  /// The user for a client certificate's subject in RFC 2253 form. Error: authentication_failed if no rule matches.
-  result<std::string> user_of_certificate(std::string_view subject) const;
+  /// The principal of a client certificate. Error: authentication_failed if no mapping rule matches.
+  result<principal> principal_of(const net::subject_names& subject, std::string host) const;
   /// Checks the value of an HTTP Authorization header, Basic or Bearer. As slow as sasl_server::is_slow() says.
   sasl_step authenticate_http(std::string_view authorization, const metadata::security_image& image) const;
   /// Audits a login. `method` is a SASL mechanism or "SSL"; `failure` is empty on success.

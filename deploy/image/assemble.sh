@@ -23,7 +23,9 @@ printf '%s\n' root:x:0: "troupe:x:$user:" > "$root/etc/group"
 echo 'hosts: files dns' > "$root/etc/nsswitch.conf"
 
 mapfile -t libraries < <(ldd "$program" /bin/busybox | grep -oP '/\S+(?= \(0x)' | sort -u)
-for file in "${libraries[@]}" /bin/busybox /etc/os-release /etc/debian_version /etc/ssl/certs/ca-certificates.crt; do
+# Loaded at run time: the ciphers of older PKCS #12 stores, and the letter case of principals.
+loaded=(/usr/lib/*/ossl-modules/legacy.so /usr/lib/locale/C.utf8/LC_CTYPE)
+for file in "${libraries[@]}" "${loaded[@]}" /bin/busybox /etc/os-release /etc/debian_version /etc/ssl/certs/ca-certificates.crt; do
   install -D -m "$(stat -L -c %a "$file")" "$file" "$root$file"
 done
 ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"

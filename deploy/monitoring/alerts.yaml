@@ -48,6 +48,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The peer certificate of {{ $labels.instance }} or its CA expires within 30 days."
+      - alert: TroupeListenerCertificateExpiring
+        expr: troupe_listener_certificate_expiry_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of listener {{ $labels.listener }} on {{ $labels.instance }} expires within 14 days."
   - name: troupe-quorum
     rules:
       - alert: TroupeNoQuorum

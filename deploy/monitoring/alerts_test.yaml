@@ -91,6 +91,16 @@ tests:
             exp_annotations: {summary: "The peer certificate of n1 or its CA expires within 30 days."}
   - interval: 1m
     input_series:
+      - {series: 'troupe_listener_certificate_expiry_seconds{job="troupe",instance="n1",listener="SSL"}', values: 1211600x90}
+    alert_rule_test:
+      - {alertname: TroupeListenerCertificateExpiring, eval_time: 30m}
+      - alertname: TroupeListenerCertificateExpiring
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1, listener: SSL}
+            exp_annotations: {summary: "The certificate of listener SSL on n1 expires within 14 days."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_quorum_has_leader{job="troupe",instance="n1"}', values: 1x30 0x60}
     alert_rule_test:
       - {alertname: TroupeNoQuorum, eval_time: 30m}

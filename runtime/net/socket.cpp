@@ -143,6 +143,8 @@ result<std::optional<accepted_socket>> accept_from(int listener) {
   return std::optional<accepted_socket>{};
 }
 
+bool has_ipv6() { return unique_socket{::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0)}.get() >= 0; }
+
 bool would_block(int error_number) noexcept { return error_number == EAGAIN || error_number == EINTR; }
 
 std::uint16_t port_of(int descriptor) {

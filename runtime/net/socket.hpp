@@ -68,4 +68,7 @@ result<std::optional<accepted_socket>> accept_from(int listener);
 /// Whether a failed read or write only has to be repeated when the socket is ready.
 bool would_block(int error_number) noexcept;
 
+/// Whether the kernel offers IPv6 sockets to this process.
+bool has_ipv6();
+
 } // namespace troupe::net

@@ -2,8 +2,8 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/net/address.hpp"
-#include "runtime/net/key_store.hpp"
 
+#include <algorithm>
 #include <ctime>
 #include <utility>
 
@@ -27,11 +27,10 @@ tl::unexpected<error> bad_source(const tls_settings& settings, const std::string
                                           + " (`troupe cert` creates these files)");
 }
 
-result<key_store> read_certificates(const tls_settings& settings, const std::string& what, const std::string& source) {
-  auto store = read_key_store(source);
-  if (!store || store->certificates.empty())
-    return bad_source(settings, what, source, store ? "it contains no certificate" : store.error().detail);
-  return store;
+std::int64_t seconds_of(const ASN1_TIME* time) {
+  std::tm parts{};
+  ASN1_TIME_to_tm(time, &parts);
+  return ::timegm(&parts);
 }
 
 void set_policy(SSL_CTX* context, const tls_settings& settings) {
@@ -42,6 +41,8 @@ void set_policy(SSL_CTX* context, const tls_settings& settings) {
   SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
   SSL_CTX_set_mode(context,
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
+  // Not on the store: the chain that OpenSSL completes from it for the own certificate must not end early.
+  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
   auto required = settings.verify == peer_verification::required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
   if (settings.verify != peer_verification::none)
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | required, nullptr);
@@ -50,18 +51,25 @@ void set_policy(SSL_CTX* context, const tls_settings& settings) {
 result<void> set_identity(SSL_CTX* context, const tls_settings& settings) {
   if (settings.certificate.empty())
     return {};
-  auto chain = read_certificates(settings, "certificate", settings.certificate);
-  if (!chain)
-    return fail(std::move(chain));
+  const std::string locked = "cannot decrypt its private key; check ssl_key_password and ssl_keystore_password";
+  auto chain = read_key_store(settings.certificate, settings.passwords);
+  if (!chain || chain->certificates.empty())
+    return bad_source(settings, "certificate", settings.certificate,
+                      !chain                  ? chain.error().detail
+                      : chain->has_locked_key ? locked
+                                              : "it contains no certificate");
   for (const auto& one : chain->certificates) {
     auto is_own = one == chain->certificates.front();
     if ((is_own ? SSL_CTX_use_certificate(context, one.get()) : SSL_CTX_add1_chain_cert(context, one.get())) != 1)
       return bad_source(settings, "certificate", settings.certificate, last_reason());
   }
   const auto& source = settings.key.empty() ? settings.certificate : settings.key;
-  auto store = read_key_store(source);
+  auto store = settings.key.empty() ? chain : read_key_store(source, settings.passwords);
   if (!store || !store->key)
-    return bad_source(settings, "key", source, store ? "it contains no unencrypted private key" : store.error().detail);
+    return bad_source(settings, "key", source,
+                      !store                  ? store.error().detail
+                      : store->has_locked_key ? locked
+                                              : "it contains no private key");
   if (SSL_CTX_use_PrivateKey(context, store->key.get()) != 1 || SSL_CTX_check_private_key(context) != 1)
     return bad_source(settings, "key", source, "it does not match the certificate");
   return {};
@@ -74,21 +82,53 @@ result<void> set_authorities(SSL_CTX* context, const tls_settings& settings) {
     SSL_CTX_set_default_verify_paths(context);
     return {};
   }
-  auto store = read_certificates(settings, "CA", settings.ca);
-  if (!store)
-    return fail(std::move(store));
+  auto store = read_key_store(settings.ca, {settings.ca_password});
+  if (!store || store->trusted.empty())
+    return bad_source(settings, "CA", settings.ca, store ? "it contains no certificate" : store.error().detail);
   // A client chooses its certificate by these names. Those of a large bundle would exceed Java's handshake limit.
   constexpr std::size_t announced_authorities_max = 64;
-  for (const auto& one : store->certificates) {
+  for (const auto& one : store->trusted) {
     X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get());
-    if (store->certificates.size() <= announced_authorities_max)
+    if (store->trusted.size() <= announced_authorities_max)
       SSL_CTX_add_client_CA(context, one.get());
   }
   return {};
 }
 
+/// A chain may carry an expired certificate that clients route around.
+result<std::int64_t> check_own_dates(SSL_CTX* context, const tls_settings& settings, bool is_replacement) {
+  const auto* own = SSL_CTX_get0_certificate(context);
+  if (!own)
+    return INT64_MAX;
+  auto now_s = std::time(nullptr);
+  auto expiry_s = expiry_of(own);
+  if (expiry_s < now_s)
+    return bad_source(settings, "certificate", settings.certificate, "the certificate has expired");
+  if (is_replacement && seconds_of(X509_get0_notBefore(own)) > now_s)
+    return fail(errc::invalid_argument,
+                "the new certificate of " + settings.owner + " is not yet valid; it will be loaded when it is");
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(context, &chain);
+  for (int i = 0; i < sk_X509_num(chain); ++i)
+    if (auto end_s = expiry_of(sk_X509_value(chain, i)); end_s >= now_s)
+      expiry_s = std::min(expiry_s, end_s);
+  return expiry_s;
+}
+
+/// When files that were rejected may be usable without having changed.
+std::int64_t next_attempt_s(const tls_settings& settings, std::int64_t attempted_s) {
+  constexpr std::int64_t retry_interval_s = 60;
+  auto next_s = attempted_s + retry_interval_s;
+  for (const auto& store :
+       {read_key_store(settings.certificate, settings.passwords), read_key_store(settings.ca, {settings.ca_password})})
+    for (const auto& one : store ? store->all : certificate_list{})
+      if (auto start_s = seconds_of(X509_get0_notBefore(one.get())); start_s >= attempted_s)
+        next_s = std::min(next_s, start_s + 1);
+  return next_s;
+}
+
 /// Returns when the own certificate expires.
-result<std::int64_t> configure(SSL_CTX* context, const tls_settings& settings) {
+result<std::int64_t> configure(SSL_CTX* context, const tls_settings& settings, bool is_replacement) {
   if (!context)
     return fail(errc::io_error, "cannot set up TLS: " + last_reason());
   set_policy(context, settings);
@@ -97,11 +137,7 @@ result<std::int64_t> configure(SSL_CTX* context, const tls_settings& settings) {
       return fail(std::move(done));
   if (settings.validate)
     return settings.validate(context);
-  const auto* own = SSL_CTX_get0_certificate(context);
-  auto expiry_s = own ? expiry_of(own) : INT64_MAX;
-  if (expiry_s < std::time(nullptr))
-    return bad_source(settings, "certificate", settings.certificate, "the certificate has expired");
-  return expiry_s;
+  return check_own_dates(context, settings, is_replacement);
 }
 
 /// Changes when a file is rewritten or replaced, also behind a symbolic link. Never empty.
@@ -131,15 +167,22 @@ result<tls_context_ptr> tls_context::load(tls_settings settings) {
 result<bool> tls_context::reload() const {
   auto stamps = file_stamps(settings_);
   const std::lock_guard lock{mutex_};
-  if (std::exchange(file_stamps_, stamps) == stamps)
+  auto now_s = std::time(nullptr);
+  auto has_changed = std::exchange(file_stamps_, stamps) != stamps;
+  if (!has_changed && now_s < retry_at_s_)
     return false;
   std::shared_ptr<SSL_CTX> context{SSL_CTX_new(TLS_method()), SSL_CTX_free};
-  auto expiry_s = configure(context.get(), settings_);
+  auto expiry_s = configure(context.get(), settings_, context_ != nullptr);
   ERR_clear_error();
+  retry_at_s_ = expiry_s || !context_ ? INT64_MAX : next_attempt_s(settings_, now_s);
+  if (!expiry_s && !has_changed)
+    return false;
   if (!expiry_s)
     return fail(std::move(expiry_s));
   context_ = std::move(context);
   expires_at_s_ = *expiry_s;
+  if (settings_.on_loaded)
+    settings_.on_loaded(expires_at_s_);
   return true;
 }
 
@@ -173,11 +216,7 @@ ssl_ptr tls_context::accepting() const {
   return session;
 }
 
-std::int64_t expiry_of(const X509* certificate) {
-  std::tm end{};
-  ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end);
-  return ::timegm(&end);
-}
+std::int64_t expiry_of(const X509* certificate) { return seconds_of(X509_get0_notAfter(certificate)); }
 
 std::string tls_trouble(const SSL* connection) {
   auto code = ERR_peek_last_error();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
+#include "runtime/net/key_store.hpp"
 
 #include <functional>
 #include <memory>
@@ -20,17 +21,21 @@ using ssl_ptr = std::unique_ptr<SSL, free_ssl>;
 /// Whether the other side must present a certificate. One that it presents is verified, except with `none`.
 enum class peer_verification : std::uint8_t { none, requested, required };
 
-/// Each source is the path of a PEM file, or PEM text.
+/// Each source is the path of a PEM, PKCS #12 or JKS file, or PEM text.
 struct tls_settings {
   std::string certificate{}; ///< followed by its chain; may be empty for a client
   std::string key{};         ///< empty: it is in `certificate`
-  std::string ca{};          ///< empty: the system's authorities
+  std::string ca{};          ///< each is a trust anchor, root or not; empty: the system's authorities
   peer_verification verify = peer_verification::required;
   bool verify_host = true; ///< for a client: the server's certificate must name the host
   bool allows_tls12 = true;
   std::string owner = "the client"; ///< for error messages
   /// Replaces the check that the own certificate has not expired. Returns its expiry in seconds since 1970.
   std::function<result<std::int64_t>(SSL_CTX*)> validate{};
+  store_passwords passwords{}; ///< of `certificate` and `key`
+  std::string ca_password{};
+  /// Called with the new expires_at_s() after each successful load.
+  std::function<void(std::int64_t)> on_loaded{};
 };
 
 /// Thread-safe. Sessions are never resumed or renegotiated, so each connection is verified against the current files.
@@ -40,10 +45,11 @@ public:
   static result<std::shared_ptr<const tls_context>> load(tls_settings settings);
 
   /// Reads the files again if one has changed, and returns whether it did. Open connections are not affected. After an
-  /// error, which is returned once per change, the previous certificates stay in use.
+  /// error, which is returned once per change, the previous certificates stay in use, and the files are tried
+  /// again when a certificate in them becomes valid, or after a minute.
   result<bool> reload() const;
 
-  /// When the own certificate expires, in seconds since 1970.
+  /// When the own certificate or one of its chain expires, in seconds since 1970.
   std::int64_t expires_at_s() const;
 
   /// A session for one connection. `host` is sent by SNI and verified.
@@ -61,6 +67,7 @@ private:
   mutable std::shared_ptr<SSL_CTX> context_;
   mutable std::string file_stamps_;
   mutable std::int64_t expires_at_s_ = 0;
+  mutable std::int64_t retry_at_s_ = INT64_MAX;
 };
 
 using tls_context_ptr = std::shared_ptr<const tls_context>;

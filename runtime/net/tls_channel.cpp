@@ -86,15 +86,11 @@ void tls_channel::close() {
     SSL_shutdown(session_.get());
 }
 
-std::optional<std::string> tls_channel::peer_subject() const {
+std::optional<subject_names> tls_channel::peer_subject() const {
   const auto* certificate = SSL_get0_peer_certificate(session_.get());
   if (!established_ || !certificate || SSL_get_verify_result(session_.get()) != X509_V_OK)
     return std::nullopt;
-  const std::shared_ptr<BIO> text{BIO_new(BIO_s_mem()), BIO_free};
-  X509_NAME_print_ex(text.get(), X509_get_subject_name(certificate), 0, XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB);
-  char* data = nullptr;
-  auto size = BIO_get_mem_data(text.get(), &data);
-  return size > 0 ? std::string(data, static_cast<std::size_t>(size)) : std::string{};
+  return names_of(X509_get_subject_name(certificate));
 }
 
 } // namespace troupe::net

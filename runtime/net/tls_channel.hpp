@@ -2,6 +2,7 @@
 // TLS records share one system call.
 #pragma once
 
+#include "runtime/net/subject.hpp"
 #include "runtime/net/tls.hpp"
 
 #include <optional>
@@ -32,8 +33,8 @@ public:
   std::vector<char>& output() noexcept { return output_; }
 
   bool is_established() const noexcept { return established_; }
-  /// The subject of the other side's verified certificate, as in RFC 2253: "CN=alice,O=Example".
-  std::optional<std::string> peer_subject() const;
+  /// The subject of the other side's verified certificate.
+  std::optional<subject_names> peer_subject() const;
 
 private:
   static const BIO_METHOD* memory_method();

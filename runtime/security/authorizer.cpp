@@ -33,11 +33,19 @@ struct acl_verdict {
     if (!acls)
       return;
     has_acls = true;
-    for (auto name : {std::string_view{client.name}, std::string_view{"User:*"}})
-      if (auto* bindings = acls->find(name))
-        for (const auto& acl : *bindings)
-          if (covers_operation(acl, operation) && (acl.host == "*" || net::is_in_range(client.host, acl.host)))
-            (acl.permission == acl_permission::allow ? allowed : denied) = true;
+    add(*acls, client.name, true);
+    add(*acls, "User:*", true);
+    if (!client.alias.empty())
+      add(*acls, client.alias, client.alias_grants);
+  }
+
+  void add(const security_image::acls_by_principal& acls, std::string_view name, bool grants) {
+    if (auto* bindings = acls.find(name))
+      for (const auto& acl : *bindings)
+        if (covers_operation(acl, operation) && (acl.host == "*" || net::is_in_range(client.host, acl.host))) {
+          allowed |= grants && acl.permission == acl_permission::allow;
+          denied |= acl.permission != acl_permission::allow;
+        }
   }
 };
 

@@ -26,7 +26,10 @@ public:
   bool allows_some(const metadata::security_image& image, const principal& client, acl_operation operation,
                    acl_resource resource) const;
 
-  bool is_super_user(const principal& client) const { return client.is_internal || super_users_.contains(client.name); }
+  bool is_super_user(const principal& client) const {
+    return client.is_internal || super_users_.contains(client.name)
+           || (client.alias_grants && super_users_.contains(client.alias));
+  }
 
 private:
   std::set<std::string> super_users_;

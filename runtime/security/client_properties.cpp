@@ -88,29 +88,44 @@ private:
     return std::filesystem::exists(path, ignored) ? path : (std::filesystem::path{path_}.parent_path() / path).string();
   }
 
-  key_pair store(const std::string& key, const std::string& password) {
-    if (value(key).empty() || value(key) == "probe")
+  /// `given` is a path if the key names a location, and otherwise the store itself.
+  result<std::string> content_of(const std::string& key, const std::string& given) const {
+    return key.ends_with(".location") ? read_small_file(resolve(given)) : result<std::string>{given};
+  }
+
+  key_pair identity(const std::string& key) {
+    if (value(key).empty())
       return {};
-    auto content = key.ends_with(".location") ? read_small_file(resolve(value(key))) : result<std::string>{value(key)};
-    auto opened = content.and_then([&](const std::string& data) { return open_key_store(data, password); });
+    auto opened = content_of(key, value(key)).and_then([&](const std::string& data) {
+      return open_key_store(data, value("ssl.keystore.password"), value("ssl.key.password"));
+    });
     if (!opened)
       reject(key, opened.error().detail);
     return opened.value_or(key_pair{});
   }
 
-  std::string trusted(const std::string& key) {
-    auto found = store(key, value("ssl.truststore.password"));
-    if (found.certificate.empty() && !value(key).empty() && value(key) != "probe")
-      reject(key, "it contains no certificate");
-    return found.certificate;
+  std::string trusted(const std::string& key, const std::string& given, const std::string& password) {
+    if (given.empty() || given == "probe")
+      return {};
+    std::error_code ignored;
+    auto pem = key.ends_with(".location") && std::filesystem::is_directory(resolve(given), ignored)
+                   ? read_trust_directory(resolve(given))
+                   : content_of(key, given).and_then([&](const std::string& data) {
+                       return open_trust_store(data, password);
+                     });
+    if (!pem)
+      reject(key, pem.error().detail);
+    return pem.value_or("");
   }
+
+  std::string trusted(const std::string& key) { return trusted(key, value(key), value("ssl.truststore.password")); }
 
   void read_tls() {
     for (auto* key : {"ssl.truststore.location", "ssl.truststore.certificates", "ssl.ca.location", "ssl.ca.pem"})
       settings_.ca_pem += trusted(key);
     for (auto* key : {"ssl.keystore.location", "ssl.keystore.certificate.chain", "ssl.keystore.key",
                       "ssl.certificate.location", "ssl.certificate.pem", "ssl.key.location", "ssl.key.pem"}) {
-      auto found = store(key, value("ssl.keystore.password", value("ssl.key.password")));
+      auto found = identity(key);
       if (settings_.certificate_pem.empty())
         settings_.certificate_pem = found.certificate;
       if (settings_.key_pem.empty())
@@ -153,7 +168,11 @@ private:
     }
     if (!is_private_url(request.url))
       reject(prefix + "token.endpoint.url", "expected a file: or https: URL; http: is allowed for loopback only");
-    request.security.ca_pem = trusted("https.ca.location");
+    // Java takes the endpoint's trust store from the options of the login module.
+    request.security.ca_pem = trusted("https.ca.location") + trusted("https.ca.pem");
+    for (const auto* key : {"ssl.truststore.location", "ssl.truststore.certificates"})
+      request.security.ca_pem +=
+          trusted(std::string{"sasl.jaas.config: "} + key, jaas_[key], jaas_["ssl.truststore.password"]);
     request.security.username =
         verbatim(prefix + "client.id", value(prefix + "client.credentials.client.id", jaas_["clientId"]));
     request.security.password =

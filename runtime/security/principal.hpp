@@ -13,6 +13,9 @@ struct principal {
   std::string host = "127.0.0.1";      ///< the client's IP address; loopback for a native client
   bool is_internal = false;            ///< the node itself: exempt from ACLs and quotas; no login yields it
   bool is_console = false;             ///< acts through the console, whose requests the traffic metrics leave out
+  /// A second name, if the two spellings of a certificate's subject give two. Its DENY ACLs and quotas always apply.
+  std::string alias = {};
+  bool alias_grants = false; ///< its ALLOW ACLs and super user entry apply too
 
   static principal of_user(std::string_view user, std::string host = "127.0.0.1") {
     return {std::string{user_prefix}.append(user), std::move(host), false};

@@ -3,6 +3,8 @@
 #include "runtime/base/text.hpp"
 
 #include <cctype>
+#include <clocale>
+#include <cwctype>
 
 #include <re2/re2.h>
 
@@ -22,6 +24,45 @@ std::string rewrite_of(const std::string& replacement) {
     }
   }
   return rewrite;
+}
+
+std::string with_ascii_case(std::string text, const std::string& letter_case) {
+  if (!letter_case.empty())
+    for (auto& c : text) {
+      auto byte = static_cast<unsigned char>(c);
+      c = static_cast<char>(letter_case == "L" ? std::tolower(byte) : std::toupper(byte));
+    }
+  return text;
+}
+
+void append_utf8(std::string& text, std::uint32_t code_point) {
+  unsigned continued = code_point < 0x80 ? 0 : code_point < 0x800 ? 1 : code_point < 0x10000 ? 2 : 3;
+  text += static_cast<char>((continued == 0 ? 0 : 0xff80U >> continued) | code_point >> (6 * continued));
+  while (continued-- > 0)
+    text += static_cast<char>(0x80 | (code_point >> (6 * continued) & 0x3f));
+}
+
+/// Java changes the case of every letter, and writes two for these two.
+std::string with_unicode_case(const std::string& text, const std::string& letter_case) {
+  constexpr char32_t sharp_s = 0xdf;
+  constexpr char32_t dotted_capital_i = 0x130;
+  static const auto unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  if (letter_case.empty() || !unicode)
+    return with_ascii_case(text, letter_case);
+  auto is_lower = letter_case == "L";
+  std::string changed;
+  for (std::string_view rest = text; !rest.empty();) {
+    auto next = first_character(rest);
+    if (!next)
+      changed += rest.front();
+    else if (next->code_point == (is_lower ? dotted_capital_i : sharp_s))
+      changed += is_lower ? "i\xcc\x87" : "SS";
+    else
+      append_utf8(changed,
+                  is_lower ? ::towlower_l(next->code_point, unicode) : ::towupper_l(next->code_point, unicode));
+    rest.remove_prefix(next ? next->size_bytes : 1);
+  }
+  return changed;
 }
 
 } // namespace
@@ -48,21 +89,36 @@ result<principal_mapper> principal_mapper::parse(std::string_view rules) {
   return mapper;
 }
 
-result<std::string> principal_mapper::user_of(std::string_view subject) const {
-  for (const auto& candidate : rules_) {
-    std::string user;
-    if (!RE2::Extract({subject.data(), subject.size()}, *candidate.pattern, candidate.rewrite, &user))
-      continue;
-    if (user.empty())
-      break;
-    if (!candidate.letter_case.empty())
-      for (auto& c : user) {
-        auto byte = static_cast<unsigned char>(c);
-        c = static_cast<char>(candidate.letter_case == "L" ? std::tolower(byte) : std::toupper(byte));
-      }
-    return user;
+std::optional<principal_mapper::match> principal_mapper::first_match(const std::string& subject) const {
+  for (const auto& candidate : rules_)
+    if (std::string user; RE2::Extract(subject, *candidate.pattern, candidate.rewrite, &user))
+      return match{&candidate, std::move(user)};
+  return std::nullopt;
+}
+
+// OpenSSL's spelling keeps all that it had in release 0.2. Java's adds permissions only if it gets to a rule at least
+// as early: a subject must not slip past a rule that was written for it into a more generous one.
+result<principal> principal_mapper::principal_of(const net::subject_names& subject, std::string host) const {
+  auto java = first_match(subject.java);
+  auto openssl = first_match(subject.openssl);
+  auto java_leads = java && (!openssl || java->by <= openssl->by);
+  std::vector<std::string> users;
+  auto is_name = [&](const auto& found) { return found && (!found->user.empty() || subject.java.empty()); };
+  if (java_leads && is_name(java))
+    users.push_back(with_unicode_case(java->user, java->by->letter_case));
+  if (is_name(openssl))
+    users.push_back(with_ascii_case(openssl->user, openssl->by->letter_case));
+  if (users.empty())
+    return fail(errc::authentication_failed,
+                "ssl_principal_mapping_rules yields no user for " + printable(subject.java));
+  if (!java_leads && is_name(java))
+    users.push_back(with_unicode_case(java->user, java->by->letter_case));
+  auto client = principal::of_user(users.front(), std::move(host));
+  if (users.back() != users.front()) {
+    client.alias = principal::of_user(users.back()).name;
+    client.alias_grants = java_leads;
   }
-  return fail(errc::authentication_failed, "ssl_principal_mapping_rules yields no user for " + printable(subject));
+  return client;
 }
 
 } // namespace troupe::security

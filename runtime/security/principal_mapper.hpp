@@ -2,8 +2,11 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
+#include "runtime/net/subject.hpp"
+#include "runtime/security/principal.hpp"
 
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace re2 {
@@ -17,8 +20,8 @@ public:
   /// Comma-separated rules, each DEFAULT or RULE:pattern/replacement/[L|U]. Error: invalid_config.
   static result<principal_mapper> parse(std::string_view rules);
 
-  /// Applies the first rule whose pattern matches the whole subject. Error: authentication_failed.
-  result<std::string> user_of(std::string_view subject) const;
+  /// Applies to each spelling the first rule whose pattern matches all of it. Error: authentication_failed.
+  result<principal> principal_of(const net::subject_names& subject, std::string host) const;
 
 private:
   struct rule {
@@ -26,6 +29,13 @@ private:
     std::string rewrite; ///< in RE2's syntax
     std::string letter_case;
   };
+
+  struct match {
+    const rule* by;
+    std::string user; ///< before a change of case
+  };
+
+  std::optional<match> first_match(const std::string& subject) const;
 
   std::vector<rule> rules_;
 };

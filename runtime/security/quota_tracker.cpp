@@ -11,8 +11,9 @@ namespace {
 constexpr double quota_second_ns = 1e9;
 constexpr std::int64_t quota_sweep_interval_ns = 10'000'000'000;
 
-/// How many seconds of quota an idle client may use at once. For mutations this is Kafka's default window.
-double burst_seconds(quota_type type) { return type == quota_type::controller_mutation_rate ? 11 : 1; }
+/// How many seconds of quota an idle client may use at once. Kafka measures a rate over at least ten of its eleven
+/// windows of a second, and gives mutations all eleven.
+double burst_seconds(quota_type type) { return type == quota_type::controller_mutation_rate ? 11 : 10; }
 
 } // namespace
 
@@ -35,11 +36,19 @@ std::optional<client_quota> find_quota(const metadata::security_image& image, qu
   }
   const part own_user{client.user()};
   const part own_id{client_id.substr(0, metadata::security_name_max_bytes)};
-  for (const auto& user : {own_user, part{""}, part{}})
+  auto find_for = [&](const part& user) -> std::optional<client_quota> {
     for (const auto& id : {own_id, part{""}, part{}})
       if (auto rate = rate_of({user, id}); rate > 0)
         return client_quota{type, {user ? own_user : user, id ? own_id : id}, rate};
-  return std::nullopt;
+    return std::nullopt;
+  };
+  if (auto own = find_for(own_user))
+    return own;
+  if (auto aliased = client.alias.empty() ? std::nullopt : find_for(client.alias.substr(user_prefix.size())))
+    return aliased;
+  if (auto by_default = find_for(""))
+    return by_default;
+  return find_for(std::nullopt);
 }
 
 double quota_tracker::bucket::used_at(std::int64_t now_ns) const {

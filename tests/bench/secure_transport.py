@@ -54,7 +54,7 @@ def throughput(broker, port, records, runs):
 
 def steady_rate(transfer, seconds):
     """Bytes per second of a client that ignores its throttle time, once its initial burst is used up."""
-    for duration in (1, seconds):
+    for duration in (3, seconds):
         began, total = time.monotonic(), 0
         while time.monotonic() - began < duration:
             total += transfer()

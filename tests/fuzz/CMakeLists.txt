@@ -49,6 +49,7 @@ target_sources(fuzz-peer_handshake PRIVATE ${PROJECT_SOURCE_DIR}/actors/peer/gre
 troupe_fuzz(peer_frames ROOMS actors/interface)
 target_sources(fuzz-peer_frames PRIVATE ${PROJECT_SOURCE_DIR}/actors/peer/link_frames.cpp)
 troupe_fuzz(security_text ROOMS runtime/security)
+troupe_fuzz(key_store ROOMS runtime/net)
 troupe_fuzz(raft_codec ROOMS runtime/raft)
 troupe_fuzz(raft_cluster ROOMS runtime/raft)
 target_sources(fuzz-raft_cluster PRIVATE ${PROJECT_SOURCE_DIR}/tests/unit/runtime/raft/cluster.cpp)

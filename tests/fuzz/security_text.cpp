@@ -37,7 +37,7 @@ void read_configuration(std::string_view text) {
   static_cast<void>(parse_super_users(std::string{text}));
   static_cast<void>(token_validator::parse(text, {}));
   if (auto mapper = principal_mapper::parse(text))
-    CHECK(!mapper->user_of("CN=alice,O=example").value_or("none").empty());
+    CHECK(!mapper->principal_of({"CN=alice,O=a\\=b", "CN=alice,O=a=b"}, "").value_or(principal{}).user().empty());
   if (net::is_ip_range(text))
     CHECK(net::is_in_range(text, text));
   CHECK(from_base64(to_base64(text)) == text);

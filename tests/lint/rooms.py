@@ -28,7 +28,7 @@ ROOMS = {
     "actors/interface": ["runtime/share:outcome", "runtime/share:request", "runtime/memory",
                          "runtime/security:principal", "runtime/net", "actors/supervision:supervision_log", "runtime/base", "runtime/record", "runtime/raft",
                          "runtime/metadata", "runtime/coordinator"],
-    "actors/security": ["runtime/base", "runtime/metadata", "runtime/security", "config"],
+    "actors/security": ["runtime/base", "runtime/metadata", "runtime/net:subject", "runtime/security", "config"],
     "actors/scheduler": ["runtime/net"],
     "actors/peer": ["actors/scheduler", "runtime/wire:frame", "runtime/net", "actors/interface", "runtime/base", "runtime/security", "runtime/metrics", "actors/supervision"],
     "actors/controller": ["actors/scheduler", "actors/interface", "runtime/base", "runtime/raft", "runtime/metadata",

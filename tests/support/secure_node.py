@@ -10,6 +10,7 @@ import wire
 SASL_HANDSHAKE, CREATE_ACLS, SASL_AUTHENTICATE, ALTER_CLIENT_QUOTAS, ALTER_SCRAM_CREDENTIALS = 17, 30, 36, 49, 51
 USER, PASSWORD = "alice", "correct-horse"
 TOPIC, CLUSTER, READ, DESCRIBE = 2, 4, 3, 8
+DENY, ALLOW = 2, 3
 
 
 def sized(data):
@@ -66,11 +67,11 @@ class SecureNode(node.Node):
             connection.socket = (context or self.authority.context()).wrap_socket(connection.socket, server_hostname="127.0.0.1")
         return connection
 
-    def allow(self, user, operation, resource, name):
-        literal, allow = 3, 3
+    def allow(self, user, operation, resource, name, permission=ALLOW):
+        literal = 3
         with self.connect() as connection:
             connection.call(CREATE_ACLS, 1, struct.pack(">ib", 1, resource) + wire.string(name) + bytes([literal])
-                            + wire.string(f"User:{user}") + wire.string("*") + bytes([operation, allow]))
+                            + wire.string(f"User:{user}") + wire.string("*") + bytes([operation, permission]))
 
     def delete_user(self):
         with self.connect() as connection:

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/interface/login_failure_log.hpp"
+#include "actors/kafka/server/invalid_request_log.hpp"
 #include "actors/scheduler/loop_threads.hpp"
 
 #include <map>
@@ -43,6 +44,7 @@ public:
 
   const std::shared_ptr<net::event_loop>& accept_loop() const { return accept_loop_; }
   login_failure_log& failed_logins() { return failed_logins_; }
+  invalid_request_log& invalid_requests() { return invalid_requests_; }
 
 private:
   client_network(caf::actor_system& system, std::size_t network_threads);
@@ -53,6 +55,7 @@ private:
   loop_threads login_;
   std::shared_ptr<net::event_loop> accept_loop_;
   login_failure_log failed_logins_;
+  invalid_request_log invalid_requests_;
   std::mutex mutex_;
   std::map<std::string, std::size_t> open_by_host_;
   std::size_t open_ = 0;

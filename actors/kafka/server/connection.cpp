@@ -123,6 +123,8 @@ private:
   void receive(std::string_view data) {
     follow_view();
     finish_tls();
+    if (entry_->received_bytes.value() == 0)
+      starts_like_tls_ = data.starts_with("\x16\x03");
     entry_->received_bytes.add_alone(data.size());
     if (!closed_)
       session_.receive(data);
@@ -133,12 +135,12 @@ private:
     if (closed_ || !awaits_tls_ || !stream_.tls()->is_established())
       return;
     if (auto subject = stream_.tls()->peer_subject(); subject && !setup_.sasl) {
-      auto user = node().security->user_of_certificate(*subject);
+      auto user = node().security->principal_of(*subject, node().client_address);
       if (!user) {
         reject(user.error().detail);
         return;
       }
-      session_.set_user(*user);
+      session_.set_principal(std::move(*user));
       node().metrics->authentications.add();
       node().security->audit_login(node().principal, node().options->listener_name, "SSL");
     }
@@ -178,8 +180,8 @@ private:
     self_->use_login_thread(is_logging_in());
     if (!is_logging_in())
       login_deadline_ns_ = INT64_MAX;
-    else if (!session_.failure().empty())
-      report_failed_login(session_.failure());
+    if (!session_.failure().empty())
+      report_session_failure();
     if (!session_.is_revoked())
       write();
     entry_->requests.set(static_cast<std::int64_t>(session_.requests()));
@@ -235,6 +237,16 @@ private:
     close(cause);
   }
 
+  void report_session_failure() {
+    const std::string cause = starts_like_tls_ && session_.requests() == 0
+                                  ? "the client uses TLS, and listener " + node().options->listener_name + " does not"
+                                  : session_.failure();
+    if (is_logging_in())
+      report_failed_login(cause);
+    else if (session_.got_invalid_request() && !std::exchange(failure_reported_, true))
+      setup_.network->invalid_requests().add(node().client_address, cause, session_.now_ns());
+  }
+
   void report_failed_login(const std::string& cause) {
     if (std::exchange(failure_reported_, true))
       return;
@@ -272,6 +284,7 @@ private:
   bool draining_ = false;
   bool closed_ = false;
   bool has_name_ = false;
+  bool starts_like_tls_ = false;
   bool failure_reported_ = false;
 };
 

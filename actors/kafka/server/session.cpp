@@ -71,16 +71,12 @@ void session::require_sasl(const sasl_settings& settings, bool is_private) {
   follow_authenticator();
 }
 
-void session::set_user(std::string_view user) {
-  environment_.principal = security::principal::of_user(user, environment_.client_address);
-}
-
 void session::follow_authenticator() {
   frames_.set_max_bytes(sasl_->is_authenticated() ? static_cast<std::size_t>(environment_.options->request_max_bytes)
                                                   : sasl_->frame_max_bytes());
   frames_.allow_short_frames(sasl_->expects_bare_token());
   if (sasl_->is_authenticated() && environment_.principal.user() != sasl_->user())
-    set_user(sasl_->user());
+    set_principal(security::principal::of_user(sasl_->user(), environment_.client_address));
   if (!sasl_->failure().empty())
     refuse(sasl_->failure());
 }
@@ -116,8 +112,12 @@ void session::receive(std::string_view data) {
     auto piece = data.substr(0, std::max<std::size_t>(missing, 1));
     data.remove_prefix(piece.size());
     auto frame = frames_.next(piece);
-    if (!frame)
-      refuse(frame.error().message());
+    if (!frame && frame.error() == errc::too_large)
+      refuse_as_invalid(frame.error().message()
+                        + (sasl_ && !sasl_->is_authenticated() ? " by sasl_server_max_receive_size"
+                                                               : " by socket_request_max_bytes"));
+    else if (!frame)
+      refuse_as_invalid(frame.error().message());
     else if (*frame)
       handle_frame(**frame);
   }
@@ -135,14 +135,15 @@ void session::handle_frame(const bytes& frame) {
           ? result<wire::request_frame>{wire::request_frame{{wire::api_key::sasl_authenticate, 0, 0, {}}, frame}}
           : wire::open_request(frame);
   if (!request) {
-    refuse("cannot decode the request: " + request.error().message());
+    refuse_as_invalid("cannot decode the request: " + request.error().message());
     return;
   }
   auto work = start(*request, first_request_ + slots_.size());
   if (sasl_)
     follow_authenticator();
   if (!work) {
-    refuse(describe(request->header) + ": " + work.error().message());
+    auto why = describe(request->header) + ": " + work.error().message();
+    work.error() == errc::permission_denied ? refuse(std::move(why)) : refuse_as_invalid(std::move(why));
     return;
   }
   auto& counted = environment_.metrics->of(request->header.key);
@@ -219,6 +220,11 @@ void session::refuse(std::string why) {
     return;
   failure_ = std::move(why);
   environment_.metrics->requests_refused.add();
+}
+
+void session::refuse_as_invalid(std::string why) {
+  got_invalid_request_ |= failure_.empty();
+  refuse(std::move(why));
 }
 
 void session::fill_outbox(std::size_t min_bytes) {

@@ -103,7 +103,7 @@ public:
   // --- authentication, before the first input ---
   /// Serves only ApiVersions until the client has authenticated. `is_private`: it may send a password.
   void require_sasl(const sasl_settings& settings, bool is_private);
-  void set_user(std::string_view user);
+  void set_principal(security::principal client) { environment_.principal = std::move(client); }
 
   // --- input ---
   /// Bytes from the client.
@@ -156,6 +156,8 @@ public:
   /// The user was deleted: close without sending anything more.
   bool is_revoked() const noexcept { return revoked_; }
   const std::string& failure() const noexcept { return failure_; }
+  /// The failure is a request that is too large, malformed or of an unsupported version.
+  bool got_invalid_request() const noexcept { return got_invalid_request_; }
   /// Why the connection is to be closed after `quiet_ns` without a byte in either direction; empty: it is not.
   std::string overdue(std::int64_t quiet_ns, bool has_unsent) const;
   /// No request is under way.
@@ -196,6 +198,7 @@ private:
   void check_finished(std::uint64_t request);
   void give_turns();
   void refuse(std::string why);
+  void refuse_as_invalid(std::string why);
   void account_for_unsent() noexcept;
   operation* find(std::uint64_t request) noexcept;
   operation_context context_of(std::uint64_t request) const { return {environment_, *view_, {request, 0}}; }
@@ -215,6 +218,7 @@ private:
   std::string failure_;
   std::unique_ptr<authenticator> sasl_;
   bool revoked_ = false;
+  bool got_invalid_request_ = false;
   std::size_t mutes_ = 0;  ///< quota delays that have not ended
   std::string held_input_; ///< received while muted or waiting for memory
 };

@@ -14,6 +14,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import admin_http
 import cluster
+import node
 import process
 import secure_node
 import tls_files
@@ -106,6 +107,68 @@ def client_certificates_name_the_principal():
         handshake = process.run(["openssl", "s_client", "-connect", f"127.0.0.1:{one.ports['SSL']}"]).stdout.decode()
         check(re.search(rf"Acceptable client certificate CA names\n.*{trusted.folder.name}", handshake), handshake)
         check_equal([https_status(one, "/v1/topics/t/records", context=context) for context in contexts[:3]], [200, 403, 401], "HTTPS")
+
+
+@cases.case
+def an_issuing_authority_is_an_anchor_and_a_deny_holds_in_either_spelling():
+    root = tls_files.Authority()
+    issuing, sibling = tls_files.Authority(root), tls_files.Authority(root)
+    with SecureNode(ssl_client_auth="required", ssl_ca_file=issuing.file, **ACLS) as one:
+        def error_for(subject):
+            return one.connect_to("SSL", one.authority.context(issuing.issue("client", subject=subject))).metadata(["t"])[1]["t"][0]
+
+        one.allow("*", secure_node.DESCRIBE, secure_node.TOPIC, one.create_topic("t"))
+        for denied in ("CN=a,2.5.4.5=#130131", "CN=a,serialNumber=2"):
+            one.allow(denied, secure_node.DESCRIBE, secure_node.TOPIC, "t", secure_node.DENY)
+        check_equal([error_for(f"/serialNumber={n}/CN=a") for n in (1, 2, 3)], [TOPIC_AUTHORIZATION_FAILED] * 2 + [0], "errors")
+        check_equal(error_for("/"), 0, "an empty subject")
+        for other in (root, sibling):
+            check(not is_served(one.connect_to, "SSL", one.authority.context(other.issue("client"))), "another authority's client")
+
+
+@cases.case
+def a_node_and_the_command_line_read_java_stores():
+    stores = node.ROOT / "tests/fuzz/corpus/key_store"
+    with SecureNode(ssl_certificate_file=stores / "keytool.jks", ssl_keystore_password="storepass", ssl_key_password="keypass",
+                    ssl_ca_file=stores / "keytool.p12", ssl_truststore_password="storepass", ssl_client_auth="required") as one:
+        (one.folder / "trusted").mkdir()
+        (one.folder / "trusted/ca.pem").write_bytes((stores / "ca.pem").read_bytes())
+        process.run(["openssl", "rehash", one.folder / "trusted"])
+        for trust in (f"ssl.truststore.location={stores}/keytool.jks", "ssl.ca.location=trusted"):
+            (one.folder / "client.properties").write_text(
+                f"security.protocol=SSL\nssl.keystore.location={stores}/rc2.p12\nssl.keystore.password=storepass\n{trust}\n")
+            done = process.run([node.BINARY, "topic", "list", "-b", f"127.0.0.1:{one.ports['SSL']}", "--command-config",
+                                one.folder / "client.properties"])
+            check_equal(done.returncode, 0, done.stderr)
+
+
+@cases.case
+def a_renewal_waits_until_it_is_valid_and_shows_in_the_metrics():
+    admin_port = process.free_port()
+    with SecureNode(admin_listener=f"127.0.0.1:{admin_port}") as one:
+        def days_left():
+            found = re.findall(rb'^troupe_listener_certificate_expiry_seconds{listener="\w+"} (.*)', admin_http.get(admin_port, "/metrics")[2], re.M)
+            return [round((float(value) - time.time()) / 86_400) for value in found]
+
+        check_equal(days_left(), [60, 60], "days")
+        one.authority.postdate(one.certificate, time.time() + 5, days=90)
+        check_logged_once(one, "listener SSL is not yet valid")
+        check(is_served(one.connect_to, "SSL"), "the previous certificate")
+        process.wait_until(lambda: days_left() == [90, 90], 20, "the renewal", 0.2)
+        check(is_served(one.connect_to, "SSL"), "the renewed certificate")
+
+
+@cases.case
+def invalid_requests_are_logged_once():
+    with SecureNode() as one:
+        for attempt in range(3):
+            for frame in (struct.pack(">i", 200_000_000 + attempt), secure_node.sized(struct.pack(">hhih", 3, 99, 1, -1) + b"\0"), b"\x16\x03\x01\x02\x00"):
+                with one.connect() as client:
+                    client.socket.sendall(frame)
+                    check(client.closed(), frame)
+        for text in ("socket_request_max_bytes", "version 99", "the client uses TLS"):
+            check_logged_once(one, text)
+        check_equal(one.log_text().count("closing the connection from 127.0.0.1"), 3, "warnings")
 
 
 @cases.case
@@ -203,7 +266,7 @@ def connections_are_limited_by_address():
         secure_node.set_quota(one, "ip", "127.0.0.4", "connection_creation_rate", 1)
         burst = [connect_from("127.0.0.4") for _ in range(30)]
         served = [is_served(contextlib.nullcontext, client) for client in burst]
-        check(all(served[:2]) and not all(served), served)
+        check(all(served[:10]) and not all(served), served)
 
 
 @cases.case

@@ -25,7 +25,7 @@ struct fixture {
       if (!moved)
         return moved.error().detail;
     }
-    subject = server.peer_subject().value_or("none");
+    subject = server.peer_subject() ? server.peer_subject()->openssl : "none";
     return echoed;
   }
 

@@ -15,6 +15,14 @@ constexpr auto allow = acl_permission::allow;
 constexpr auto deny = acl_permission::deny;
 constexpr auto prefixed = acl_pattern::prefixed;
 
+/// "NAME", "NAME and ALIAS", "NAME, denied as ALIAS" or "refused".
+std::string mapped(const std::string& rules, const std::string& java, const std::string& openssl = {}) {
+  auto client = principal_mapper::parse(rules).value().principal_of({java, openssl.empty() ? java : openssl}, "::1");
+  if (!client)
+    return "refused";
+  return client->name + (client->alias.empty() ? "" : client->alias_grants ? " and " : ", denied as ") + client->alias;
+}
+
 struct topic_acls {
   void add(acl_permission permission, op operation, std::string name, acl_pattern pattern = acl_pattern::literal,
            std::string user = "User:alice", std::string host = "*") {
@@ -42,6 +50,22 @@ CAF_TEST(a DENY wins except against a super user) {
   CAF_CHECK(!checker.allows(image, client, op::describe, acl_resource::group, "orders"));
   client = principal::of_user("root");
   CAF_CHECK(may(op::read, "orders"));
+}
+
+CAF_TEST(an alias is always denied and allowed only if it grants) {
+  for (auto grants : {false, true}) {
+    image = {};
+    client.alias = "User:other";
+    client.alias_grants = grants;
+    add(allow, op::read, "a", acl_pattern::literal, client.alias);
+    CAF_CHECK_EQUAL(may(op::read, "a"), grants);
+    add(deny, op::read, "a");
+    add(allow, op::read, "b");
+    add(deny, op::read, "b", acl_pattern::literal, client.alias);
+    CAF_CHECK(!may(op::read, "a") && !may(op::read, "b"));
+    client.alias = "User:root";
+    CAF_CHECK_EQUAL(may(op::read, "a"), grants);
+  }
 }
 
 CAF_TEST(only an ALLOW implies other operations) {
@@ -114,11 +138,29 @@ CAF_TEST(super users may have commas in their names) {
 
 CAF_TEST(the first rule that matches the whole subject maps it) {
   const std::string rules = R"(RULE:^CN=(.*?),OU=apps.*$/$1/L, RULE:CN=(\w+),O=(\w+)/$2\/$1/U)";
-  auto mapper = principal_mapper::parse(rules).value();
-  CAF_CHECK(mapper.user_of("CN=Alice,OU=apps,O=x").value() == "alice");
-  CAF_CHECK(mapper.user_of("CN=bob,O=x").value() == "X/BOB");
-  CAF_CHECK(!mapper.user_of("CN=bob,O=x,C=y") && !mapper.user_of("CN=,OU=apps"));
-  CAF_CHECK(principal_mapper::parse(rules + ",DEFAULT")->user_of("CN=b,C=y").value() == "CN=b,C=y");
+  CAF_CHECK_EQUAL(mapped(rules, "CN=Alice,OU=apps,O=x"), "User:alice");
+  CAF_CHECK_EQUAL(mapped(rules, "CN=bob,O=x"), "User:X/BOB");
+  CAF_CHECK_EQUAL(mapped(rules, "CN=bob,O=x,C=y"), "refused");
+  CAF_CHECK_EQUAL(mapped(rules, "CN=,OU=apps"), "refused");
+  CAF_CHECK_EQUAL(mapped(rules + ",DEFAULT", "CN=b,C=y"), "User:CN=b,C=y");
   for (auto bad : {"", "RULE:a", "RULE:(/x/", "RULE:a)(b/x/", "RULE:a/$1/", "RULE:a/b/X"})
     CAF_CHECK(!principal_mapper::parse(bad));
+}
+
+CAF_TEST(rules in either spelling apply and neither is bypassed) {
+  const std::string java = "2.5.4.5=#130137,CN=a";
+  const std::string openssl = "serialNumber=7,CN=a";
+  CAF_CHECK_EQUAL(mapped("DEFAULT", java, openssl), "User:" + java + " and User:" + openssl);
+  CAF_CHECK_EQUAL(mapped("RULE:.*CN=(.*)/$1/", java, openssl), "User:a");
+  CAF_CHECK_EQUAL(mapped("RULE:2.5.4.5=#.*/device/", java, openssl), "User:device");
+  CAF_CHECK_EQUAL(mapped("RULE:serialNumber=(.).*/$1/", java, openssl), "User:7");
+  CAF_CHECK_EQUAL(mapped("RULE:2.5.4.5=#.*/device/,DEFAULT", java, openssl), "User:device and User:" + openssl);
+  CAF_CHECK_EQUAL(mapped("RULE:serial.*/guest/,RULE:.*/admin/", java, openssl), "User:guest, denied as User:admin");
+  CAF_CHECK_EQUAL(mapped("RULE:serial.*//,DEFAULT", java, openssl), "refused");
+  CAF_CHECK_EQUAL(mapped("DEFAULT", ""), "User:");
+}
+
+CAF_TEST(a rule changes the case of all letters) {
+  CAF_CHECK_EQUAL(mapped("RULE:CN=(.*)/$1/L", "CN=ÉMILE Ж"), "User:émile ж and User:Émile Ж");
+  CAF_CHECK_EQUAL(mapped("RULE:CN=(.*)/$1/U", "CN=größe漢"), "User:GRÖSSE漢 and User:GRößE漢");
 }

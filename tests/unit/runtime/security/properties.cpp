@@ -32,6 +32,6 @@ CAF_TEST(PEM that lost its line ends is readable) {
   std::replace(text.begin(), text.end(), '\n', ' ');
   auto store = open_key_store(text, "").value();
   CAF_CHECK(store.certificate == pair.certificate && store.key == pair.key);
-  CAF_CHECK(open_key_store("\xFE\xED\xFE\xED", "").error().detail.starts_with("JKS is not supported"));
+  CAF_CHECK(open_key_store("\xCE\xCE\xCE\xCE", "").error().detail.starts_with("JCEKS is not supported"));
   CAF_CHECK(!open_key_store("text", "") && !open_key_store("-----BEGIN CERTIFICATE-----", ""));
 }

@@ -32,7 +32,17 @@ CAF_TEST(the most specific entity decides) {
   CAF_CHECK(!find_quota(image, produce, principal::internal(), "app"));
 }
 
-CAF_TEST(a client that obeys gets its rate and one second of burst) {
+CAF_TEST(the quota of an alias goes before the default) {
+  metadata::security_image image;
+  image.replay(quota_record{{""}, produce, 1});
+  image.replay(quota_record{{"other"}, produce, 2});
+  auto client = principal::of_user("alice");
+  client.alias = "User:other";
+  auto found = find_quota(image, produce, client, "app");
+  CAF_CHECK_EQUAL(found.value().per_second, 2.0);
+}
+
+CAF_TEST(a client that obeys gets its rate and ten seconds of burst) {
   for (std::uint64_t largest : {200, 20'000, 300'000}) {
     quota_tracker tracker;
     random_source random{largest};
@@ -43,8 +53,8 @@ CAF_TEST(a client that obeys gets its rate and one second of burst) {
       sent += size;
       now_ms += tracker.charge({produce, {"a"}, 100'000}, size, (now_ms + 3'600'000) * ns_per_ms);
     }
-    CAF_CHECK_LESS(std::abs(sent / 100 - static_cast<double>(now_ms + 1'000)), 2);
-    CAF_CHECK_EQUAL(tracker.charge({produce, {"b"}, 100'000}, 100'000, (now_ms + 3'600'000) * ns_per_ms), 0);
+    CAF_CHECK_LESS(std::abs(sent / 100 - static_cast<double>(now_ms + 10'000)), 2);
+    CAF_CHECK_EQUAL(tracker.charge({produce, {"b"}, 100'000}, 1'000'000, (now_ms + 3'600'000) * ns_per_ms), 0);
   }
 }
 
@@ -52,8 +62,8 @@ CAF_TEST(the number of buckets is bounded and idle ones are dropped) {
   quota_tracker tracker;
   std::int32_t throttle_ms = 0;
   for (std::size_t i = 0; i < quota_tracker::buckets_max + 3; ++i)
-    throttle_ms = tracker.charge({produce, {std::to_string(i)}, 1}, 1, 0);
-  CAF_CHECK_EQUAL(throttle_ms, 2'000);
+    throttle_ms = tracker.charge({produce, {std::to_string(i)}, 1}, 10, 0);
+  CAF_CHECK_EQUAL(throttle_ms, 20'000);
   CAF_CHECK_EQUAL(tracker.size(), quota_tracker::buckets_max + 1);
   tracker.charge({produce, {"a"}, 1}, 1, 60'000 * ns_per_ms);
   CAF_CHECK_EQUAL(tracker.size(), 1u);

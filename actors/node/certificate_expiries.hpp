@@ -1,0 +1,36 @@
+// When the certificates that a node's Kafka and admin listeners present to clients expire. Thread-safe.
+#pragma once
+
+#include "runtime/metrics/registry.hpp"
+#include "runtime/net/tls.hpp"
+
+#include <map>
+#include <optional>
+
+namespace troupe {
+
+class certificate_expiries : public std::enable_shared_from_this<certificate_expiries> {
+public:
+  /// Makes a listener with TLS report each certificate that it loads.
+  void follow(std::string listener, std::optional<net::tls_settings>& tls) {
+    if (tls)
+      tls->on_loaded = [self = shared_from_this(), listener = std::move(listener)](std::int64_t expiry_s) {
+        const std::lock_guard lock{self->mutex_};
+        self->by_listener_[listener] = expiry_s;
+      };
+  }
+
+  void collect(metrics::sink& to) const {
+    const std::lock_guard lock{mutex_};
+    if (to.family("troupe_listener_certificate_expiry_seconds", metrics::family_kind::gauge,
+                  "When the certificate chain that a listener presents to clients expires, in seconds since 1970."))
+      for (const auto& [listener, expiry_s] : by_listener_)
+        to.sample({{"listener", listener}}, static_cast<double>(expiry_s));
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::map<std::string, std::int64_t> by_listener_;
+};
+
+} // namespace troupe
