@@ -1,18 +1,20 @@
 // Every change of role. The legal ones:
 //
+// clang-format off
 //   follower       -> pre_candidate   nothing heard of a leader for an election timeout, or its end is known
 //   follower       -> candidate       the leader wants to be followed by this node
 //   pre_candidate  -> candidate       a majority would vote for this node: only now does the term grow (thesis, 9.6)
 //   pre_candidate  -> pre_candidate   another timeout without an outcome, or somebody is there who was not when it
-//   asked pre_candidate  -> follower        a leader of this term speaks, a newer term is seen, a majority refuses, or
-//   another
-//                                     one asks that goes first
+//                                     asked
+//   pre_candidate  -> follower        a leader of this term speaks, a newer term is seen, a majority refuses, or
+//                                     another one asks that goes first
 //   candidate      -> leader          a majority has voted for this node
 //   candidate      -> pre_candidate   a timeout without an outcome
 //   candidate      -> follower        a leader of this term speaks, a newer term is seen, or a majority refuses
 //   leader         -> follower        a newer term is seen, no majority was heard of for an election timeout, or its
 //                                     own removal from the members is committed
 //   follower       -> follower        a leader is heard of, or a newer term is seen
+// clang-format on
 //
 // A lone voter goes from follower over candidate to leader when it starts. A term never goes back, and a
 // vote, once given, stands for the rest of its term. Observers are followers and stay so.

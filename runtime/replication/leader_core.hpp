@@ -12,8 +12,8 @@
 //     tell: the committed set, eligible leader replicas, and whoever it has proposed to add, until a newer state rules
 //     that out. It stands still while fewer than min.insync.replicas are in sync, and never goes back.
 //   - Who left the in-sync set is often back in a moment, so that what was appended before waits for a while when fewer
-//   than
-//     the minimum are in sync: it is acknowledged once enough of them have it. New records are refused before that.
+//     than the minimum are in sync: it is acknowledged once enough of them have it. New records are refused before
+//     that.
 //   - A replica joins the in-sync set once it has everything up to the high watermark and to the start of this leader's
 //     epoch: what an earlier leader may have committed lies below one of both. And its log starts where this one does:
 //     what was deleted stays so when it leads.

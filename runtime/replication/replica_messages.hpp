@@ -1,22 +1,22 @@
 // What followers and leaders of a partition say to each other, as bytes: the head of an envelope between nodes.
 // Numbers are big-endian.
 //
+// clang-format off
 //   replica_fetch    version u8 = 1 | kind u8 = 1 | topic 16 B | partition i32 | leader epoch i32 | round u64 |
 //                    follower i32 | broker epoch i64 | offset i64 | last epoch i32 | durable end i64 |
 //                    high watermark i64 | log start i64
-//   replica_records  version u8 = 1 | kind u8 = 2 | topic 16 B | partition i32 | leader epoch i32 | round u64 | code u8
-//   |
-//                    high watermark i64 | log start i64 | diverging epoch i32 | diverging end i64 | batches u32 |
+//   replica_records  version u8 = 1 | kind u8 = 2 | topic 16 B | partition i32 | leader epoch i32 | round u64 |
+//                    code u8 | high watermark i64 | log start i64 | diverging epoch i32 | diverging end i64 | batches u32 |
 //                    size u32
 //   repair_fetch     version u8 = 1 | kind u8 = 3 | topic 16 B | partition i32 | leader epoch i32 | round u64 |
 //                    offset i64 | end i64 | max bytes u32
-//   repair_records   version u8 = 1 | kind u8 = 4 | topic 16 B | partition i32 | leader epoch i32 | round u64 | code u8
-//   |
-//                    batches u32 | size u32
+//   repair_records   version u8 = 1 | kind u8 = 4 | topic 16 B | partition i32 | leader epoch i32 | round u64 |
+//                    code u8 | batches u32 | size u32
 //   late_append      version u8 = 1 | kind u8 = 5 | topic 16 B | partition i32 | leader epoch i32 | round u64 |
 //                    acks i16 | zstd u8
 //   late_appended    version u8 = 1 | kind u8 = 6 | topic 16 B | partition i32 | leader epoch i32 | round u64 |
 //                    code u8 | base offset i64 | append time i64 | log start i64
+// clang-format on
 //
 // The batches themselves follow in the envelope's body: `batches` of them, `size` bytes in all, uncopied.
 #pragma once

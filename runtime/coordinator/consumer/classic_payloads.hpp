@@ -1,8 +1,11 @@
 // The subscriptions and assignments of classic consumers, in terms of topic ids. Unknown topics are left out.
 //
+// clang-format off
 //     subscription  version:int16 [topic:string] user_data:bytes? owned:partitions (1) generation:int32 (2)
-//     rack:string? (3) assignment    version:int16 partitions user_data:bytes? partitions    [topic:string
-//     [partition:int32]]
+//                   rack:string? (3)
+//     assignment    version:int16 partitions user_data:bytes?
+//     partitions    [topic:string [partition:int32]]
+// clang-format on
 #pragma once
 
 #include "runtime/coordinator/cluster_catalog.hpp"

@@ -1,8 +1,11 @@
 // How a member moves towards its target assignment.
 //
+// clang-format off
 //     stable, unreleased -> unrevoked    the target lacks partitions that it owns; its epoch stays
 //     any                -> unreleased   it owns nothing outside the target: next epoch, and the partitions that are
-//     free any                -> stable       the same, and it now has the whole target
+//                                        free
+//     any                -> stable       the same, and it now has the whole target
+// clang-format on
 #pragma once
 
 #include "runtime/coordinator/consumer/consumer_state.hpp"
