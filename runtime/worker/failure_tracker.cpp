@@ -23,14 +23,16 @@ std::optional<std::int64_t> failure_tracker::failed(const handler_failure& failu
   if (now_ms - restarted_ms_ >= restart_backoff::well_after_ms)
     other_failures_ = 0;
   std::int64_t in_a_row = 0;
-  if (failure.input && policy_.is_queue && failure.is_undecodable)
+  if (failure.input && policy_.is_queue && failure.is_undecodable && !failure.is_instance_fault)
     return 0;
   if (failure.input && !policy_.is_queue) {
     auto& record = records_[*failure.input][failure.record_offset];
-    in_a_row = ++record.attempts;
+    ++(failure.is_instance_fault ? record.instance_faults : record.attempts);
+    in_a_row = record.instance_faults + record.attempts;
+    record.full_at_bytes = failure.full_at_bytes;
     record.error = shortened(failure.error);
     record.is_dead_letter = policy_.max_attempts > 0 && !failure.is_instance_fault
-                            && (failure.is_undecodable || in_a_row >= policy_.max_attempts);
+                            && (failure.is_undecodable || record.attempts >= policy_.max_attempts);
     if (record.is_dead_letter)
       return 0;
   } else {
@@ -51,6 +53,15 @@ failed_records failure_tracker::dead_letters(const client::named_partition& inpu
   auto dead = found == records_.end() ? failed_records{} : found->second;
   std::erase_if(dead, [](const auto& one) { return !one.second.is_dead_letter; });
   return dead;
+}
+
+std::optional<std::pair<std::int64_t, std::size_t>>
+failure_tracker::next_without_room(const client::named_partition& input, std::int64_t record_offset) const {
+  if (auto found = records_.find(input); found != records_.end())
+    for (auto one = found->second.lower_bound(record_offset); one != found->second.end(); ++one)
+      if (one->second.full_at_bytes)
+        return std::pair{one->first, *one->second.full_at_bytes};
+  return std::nullopt;
 }
 
 void failure_tracker::committed(const client::offset_map& offsets) {

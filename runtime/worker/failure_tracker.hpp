@@ -22,8 +22,9 @@ struct handler_failure {
   std::string error;
   std::optional<client::named_partition> input{}; ///< empty: in a timer or a hook
   std::int64_t record_offset = 0;
-  bool is_undecodable = false;    ///< a retry would fail again
-  bool is_instance_fault = false; ///< such as a full store; never makes the record a dead letter
+  bool is_undecodable = false;                ///< a retry would fail again
+  bool is_instance_fault = false;             ///< such as a full store; never makes the record a dead letter
+  std::optional<std::size_t> full_at_bytes{}; ///< the size of the stores, if they had no room
 
   /// One printable line of bounded length.
   std::string to_string() const;
@@ -33,6 +34,8 @@ struct failed_record {
   std::int64_t attempts = 0;
   std::string error{};
   bool is_dead_letter = false;
+  std::int64_t instance_faults = 0;           ///< these are not attempts
+  std::optional<std::size_t> full_at_bytes{}; ///< of the last failure
 };
 
 /// By offset.
@@ -46,6 +49,9 @@ public:
   std::optional<std::int64_t> failed(const handler_failure& failure, std::int64_t now_ms);
   /// The records that must go to the dead-letter topic instead of the handler.
   failed_records dead_letters(const client::named_partition& input) const;
+  /// The first record from `record_offset` on that found the stores full, with their size at the time.
+  std::optional<std::pair<std::int64_t, std::size_t>> next_without_room(const client::named_partition& input,
+                                                                        std::int64_t record_offset) const;
   /// Forgets the records below these offsets. Until then they may be read again.
   void committed(const client::offset_map& offsets);
   /// In a queue: a record was accepted, which ends a row of failures.

@@ -25,9 +25,58 @@ void from_json(const nlohmann::json& in, instance_state& state) {
   state = static_cast<instance_state>(found - instance_state_names.begin());
 }
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(instance_status, actor, instance, state, restarts, handled, dead_letters,
-                                   store_bytes, last_error)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(node_report, node, name, types, instances)
+std::string record_id::to_string() const {
+  return topic + "-" + std::to_string(partition) + " offset " + std::to_string(offset);
+}
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(record_id, topic, partition, offset)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(crashed_record, time_ms, actor, record)
+
+void to_json(nlohmann::json& out, const instance_status& status) {
+  out = {{"actor", status.actor},
+         {"instance", status.instance},
+         {"state", status.state},
+         {"restarts", status.restarts},
+         {"handled", status.handled},
+         {"dead_letters", status.dead_letters},
+         {"store_bytes", status.store_bytes},
+         {"last_error", status.last_error},
+         {"input_gaps", status.input_gaps},
+         {"is_state_lost", status.is_state_lost},
+         {"needs_operator", status.needs_operator}};
+  if (status.blocked_at)
+    out["blocked_at"] = *status.blocked_at;
+}
+
+void from_json(const nlohmann::json& in, instance_status& status) {
+  in.at("actor").get_to(status.actor);
+  in.at("instance").get_to(status.instance);
+  in.at("state").get_to(status.state);
+  in.at("restarts").get_to(status.restarts);
+  in.at("handled").get_to(status.handled);
+  in.at("dead_letters").get_to(status.dead_letters);
+  in.at("store_bytes").get_to(status.store_bytes);
+  in.at("last_error").get_to(status.last_error);
+  status.input_gaps = in.value("input_gaps", std::uint64_t{0});
+  status.is_state_lost = in.value("is_state_lost", false);
+  status.needs_operator = in.value("needs_operator", false);
+  if (in.contains("blocked_at"))
+    status.blocked_at = in.at("blocked_at").get<record_id>();
+}
+
+void to_json(nlohmann::json& out, const node_report& report) {
+  out = {{"node", report.node},           {"name", report.name},   {"types", report.types},
+         {"instances", report.instances}, {"trial", report.trial}, {"crashed", report.crashed}};
+}
+
+void from_json(const nlohmann::json& in, node_report& report) {
+  in.at("node").get_to(report.node);
+  in.at("name").get_to(report.name);
+  in.at("types").get_to(report.types);
+  in.at("instances").get_to(report.instances);
+  report.trial = in.value("trial", trial_claim::none);
+  report.crashed = in.value("crashed", std::vector<crashed_record>{});
+}
 
 std::string encode_report(const node_report& report) {
   return nlohmann::json(report).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

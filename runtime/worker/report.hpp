@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,16 @@ std::string_view name(instance_state state) noexcept;
 /// The number in a status that is about the actor as a whole, such as a group that cannot be joined.
 constexpr std::int32_t no_instance = -1;
 
+struct record_id {
+  std::string topic{};
+  std::int32_t partition = 0;
+  std::int64_t offset = 0;
+
+  /// "orders-3 offset 17"
+  std::string to_string() const;
+  friend auto operator<=>(const record_id&, const record_id&) = default;
+};
+
 struct instance_status {
   std::string actor{};
   std::int32_t instance = no_instance;
@@ -28,8 +39,25 @@ struct instance_status {
   std::uint64_t dead_letters = 0;
   std::uint64_t store_bytes = 0;
   std::string last_error{}; ///< one printable line
+  /// How often input was deleted or truncated before it was read, since the instance was placed on this node.
+  std::uint64_t input_gaps = 0;
+  bool is_state_lost = false;            ///< the changelog lacks committed state, so the instance does not run
+  bool needs_operator = false;           ///< it waits for a missing topic or node, which last_error names
+  std::optional<record_id> blocked_at{}; ///< a record that has failed and is not committed yet
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
+};
+
+/// A node's part in the cluster-wide lock of trial_gate.hpp.
+enum class trial_claim : std::uint8_t { none, waiting, holding };
+
+/// A record of a queue whose handler crashed a process.
+struct crashed_record {
+  std::int64_t time_ms = 0;
+  std::string actor{};
+  record_id record{};
+
+  friend auto operator<=>(const crashed_record&, const crashed_record&) = default;
 };
 
 struct node_report {
@@ -37,11 +65,13 @@ struct node_report {
   std::string name{};
   std::vector<std::string> types{};
   std::vector<instance_status> instances{};
+  trial_claim trial = trial_claim::none;
+  std::vector<crashed_record> crashed{};
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };
 
-/// A JSON object with the members' names.
+/// A JSON object with the members' names. A decoder ignores unknown members, and those added after 0.2.0 are optional.
 std::string encode_report(const node_report& report);
 /// Error: malformed.
 result<node_report> decode_report(std::string_view text);

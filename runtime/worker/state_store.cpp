@@ -63,6 +63,7 @@ state_table& state_store::table(std::string_view name) {
 }
 
 void state_store::roll_back() {
+  fault_.reset();
   for (; !undo_.empty(); undo_.pop_back()) {
     auto& [where, value] = undo_.back();
     where.table->replace(*where.entry, std::move(value));

@@ -20,6 +20,13 @@ constexpr std::size_t state_entry_max_bytes = 1'000'000;
 constexpr std::size_t state_entry_overhead_bytes = 112;
 constexpr char state_name_separator = '/';
 
+/// An exception during a call of the handler that is not the fault of its record.
+struct instance_fault {
+  std::string error;
+  std::string context{}; ///< precedes `error` in the status
+  bool is_store_full = false;
+};
+
 class state_store;
 
 class state_table {
@@ -32,6 +39,8 @@ public:
   result<void> set(std::string_view key, std::optional<std::string_view> value);
   std::vector<std::string> sorted_keys() const;
   std::size_t size() const noexcept { return size_; }
+  const std::string& name() const noexcept { return name_; }
+  state_store& store() const noexcept { return store_; }
 
 private:
   friend class state_store;
@@ -66,8 +75,14 @@ public:
   std::size_t size_bytes() const noexcept { return size_bytes_; }
 
   /// Keeps the changes since the last accept() or roll_back().
-  void accept() noexcept { undo_.clear(); }
+  void accept() noexcept {
+    undo_.clear();
+    fault_.reset();
+  }
   void roll_back();
+  /// Kept until the call ends, because a handler may wrap the exception, and CAF turns it into an error.
+  void note_fault(instance_fault fault) { fault_ = std::move(fault); }
+  const std::optional<instance_fault>& fault() const noexcept { return fault_; }
 
   bool has_changes() const noexcept { return !changed_.empty(); }
   /// Accepts, and visits one changelog record for each key that changed since the last call.
@@ -88,6 +103,7 @@ private:
   std::map<std::string, state_table, std::less<>> tables_;
   std::vector<location> changed_;
   std::vector<std::pair<location, std::optional<std::string>>> undo_;
+  std::optional<instance_fault> fault_;
 };
 
 } // namespace troupe::worker

@@ -34,9 +34,9 @@ void work_list::failed(std::optional<acknowledge_type> type) {
   current_.reset();
 }
 
-void work_list::output_failed(std::uint64_t id, bool is_collateral) {
+void work_list::output_failed(std::uint64_t id, bool is_blameless) {
   for (auto& [key, one] : handled_)
-    if (key == id && is_collateral)
+    if ((key == id || id == all_handled) && is_blameless)
       one.must_repeat = true;
     else if (key == id || id == all_handled)
       one.type = acknowledge_type::release;

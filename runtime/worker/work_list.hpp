@@ -27,6 +27,7 @@ public:
 
   void add(std::vector<client::acquired_record> records);
   bool has_waiting() const { return !waiting_.empty(); }
+  const client::acquired_record& next_waiting() const { return waiting_.front(); }
   bool has_handled() const { return !handled_.empty(); }
 
   /// Makes the first waiting record the current one.
@@ -35,8 +36,8 @@ public:
   std::uint64_t end(client::acknowledge_type type, std::int64_t now_ms);
   /// The handler has failed. The current record, if any, gets `type` at once; without a type it waits again.
   void failed(std::optional<client::acknowledge_type> type);
-  /// The input is released, or handled again if another record's output was at fault.
-  void output_failed(std::uint64_t id, bool is_collateral);
+  /// The input is released, or handled again if its own output was not at fault.
+  void output_failed(std::uint64_t id, bool is_blameless);
   /// The handled records wait again, because their handler has failed before its flush().
   void repeat_handled();
   /// Lets other workers have the rest of a batch that was too large. A release uses up a delivery, so only records in

@@ -33,3 +33,14 @@ CAF_TEST(a dead letter is remembered until it is committed) {
   tracker.committed({{orders, {offset{8}}}});
   CAF_CHECK(tracker.dead_letters(orders).empty());
 }
+
+CAF_TEST(faults of the instance use up no attempts) {
+  failure_tracker tracker{{.max_attempts = 2}};
+  for (int i = 0; i < 5; ++i)
+    tracker.failed({"full", orders, 7, false, true, 900}, 0);
+  CAF_CHECK((tracker.next_without_room(orders, 0) == std::pair<std::int64_t, std::size_t>{7, 900}));
+  tracker.failed({"boom", orders, 7}, 0);
+  CAF_CHECK(tracker.dead_letters(orders).empty() && !tracker.next_without_room(orders, 0));
+  tracker.failed({"boom", orders, 7}, 0);
+  CAF_CHECK(tracker.dead_letters(orders).at(7).attempts == 2);
+}

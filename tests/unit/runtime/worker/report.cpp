@@ -14,3 +14,15 @@ CAF_TEST(a report survives encoding and a damaged one is refused) {
   CAF_CHECK(decode_report("{}").error() == errc::malformed);
   CAF_CHECK(decode_report(text.replace(text.find("failed"), 1, "n")).error() == errc::malformed);
 }
+
+CAF_TEST(members that are newer than 0.2.0 are optional) {
+  node_report report{2, "n2", {}, {{"a", 0, instance_state::running}}};
+  CAF_CHECK(decode_report(R"({"node": 2, "name": "n2", "types": [], "instances": [{"actor": "a", "instance": 0,
+      "state": "running", "restarts": 0, "handled": 0, "dead_letters": 0, "store_bytes": 0, "last_error": ""}]})")
+                .value()
+            == report);
+  report.instances = {{"a", 0, instance_state::failed, 0, 0, 0, 0, "", 3, true, true, record_id{"in", 1, 2}}};
+  report.trial = trial_claim::waiting;
+  report.crashed = {{5, "a", {"in", 1, 2}}};
+  CAF_CHECK(decode_report(encode_report(report)).value() == report);
+}

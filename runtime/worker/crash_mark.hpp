@@ -1,0 +1,41 @@
+// What a handler's crashes leave in the metadata of an input's committed offset, so that it outlives the process.
+//
+//     metadata = [changelog mark] *(' ' name '=' integer)
+//
+// The names are those of the members below. Defaults are left out, so a healthy instance writes no word. Readers skip
+// unknown words, and release 0.2.0 skips all.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace troupe::worker {
+
+/// Keeps the metadata below the default of offset.metadata.max.bytes.
+constexpr std::size_t skips_max = 100;
+constexpr std::int64_t no_record = -1;
+
+struct crash_mark {
+  // The same for all inputs of an instance.
+  std::int64_t starts = 0; ///< in a row, none of which caught up, lasted or ended in order
+  std::int64_t faults = 0; ///< fatal signals outside a record: in a timer, start() or flush()
+  std::int64_t epoch = 0;  ///< the restart_epoch under which the crashes were counted
+
+  std::int64_t suspect = no_record; ///< the offset of the record that `crashes` counts for
+  std::int64_t crashes = 0;
+  std::int64_t signal = 0;         ///< of the last crash; 0: the process ended without one that it could catch
+  std::int64_t trying = no_record; ///< committed before this record is handled alone
+  std::int64_t unread = 0;         ///< 1: the offset is a placeholder, because the input has not been read yet
+  std::set<std::int64_t> skip{};   ///< set by `troupe actor skip`; one word each
+
+  friend bool operator==(const crash_mark&, const crash_mark&) = default;
+};
+
+/// Ignores whatever is not a valid word.
+crash_mark parse_crash_mark(std::string_view metadata);
+/// Each word starts with a space.
+std::string to_words(const crash_mark& mark);
+
+} // namespace troupe::worker

@@ -1,0 +1,66 @@
+#define CAF_SUITE input_merger
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/worker/input_merger.hpp"
+
+using namespace troupe;
+using namespace troupe::worker;
+
+const client::named_partition table{"table", partition_id{0}};
+const client::named_partition stream{"stream", partition_id{0}};
+
+client::record_batch batch_at(const client::named_partition& input, std::int64_t first, const std::vector<int>& times) {
+  std::vector<client::new_record> records;
+  for (auto time : times)
+    (records.emplace_back() = client::make_record("")).timestamp = timestamp_ms{time};
+  return client::make_batch(input.topic, input.partition, offset{first}, records).value();
+}
+
+/// "t5 " for a record of the table with the timestamp 5, and "t. " for its end.
+std::string drain(input_merger& merger, std::int64_t now_ms = 0) {
+  std::string order;
+  while (auto slice = merger.take(now_ms)) {
+    auto letter = slice->input.topic.substr(0, 1);
+    if (slice->records.empty())
+      order += letter + ". ";
+    for (auto at = slice->first; at != slice->records.end() && at->offset < slice->next; ++at)
+      order += letter + std::to_string(at->timestamp.value()) + " ";
+  }
+  return order;
+}
+
+CAF_TEST(records go by timestamp and wait for an input that may have earlier ones) {
+  input_merger merger{{table, stream}};
+  merger.add(batch_at(stream, 0, {2, 3, 1, 9}));
+  CAF_CHECK_EQUAL(drain(merger), "");
+  merger.add(batch_at(table, 0, {1, 3, 4}));
+  CAF_CHECK_EQUAL(drain(merger), "t1 s2 t3 s3 s1 t4 ");
+  merger.add_end(table, offset{3});
+  CAF_CHECK_EQUAL(drain(merger), "t. s9 ");
+  merger.add(batch_at(stream, 4, {10}));
+  merger.add_end(stream, offset{5});
+  CAF_CHECK_EQUAL(drain(merger), "s10 s. ");
+  CAF_CHECK(!merger.due_at_ms());
+}
+
+CAF_TEST(a silent input is awaited once and only for a while) {
+  input_merger merger{{table, stream}};
+  merger.add(batch_at(stream, 0, {1}));
+  CAF_CHECK_EQUAL(drain(merger, 5), "");
+  CAF_CHECK(merger.due_at_ms() == 5 + merge_patience_ms);
+  CAF_CHECK_EQUAL(drain(merger, 5 + merge_patience_ms), "s1 ");
+  CAF_CHECK(merger.take_overdue() == std::vector{table});
+  merger.add(batch_at(stream, 1, {2}));
+  CAF_CHECK_EQUAL(drain(merger, 6 + merge_patience_ms), "s2 ");
+}
+
+CAF_TEST(an input that is ahead is paused) {
+  input_merger merger{{table, stream}};
+  merger.add(batch_at(stream, 0, {5}));
+  CAF_CHECK(merger.take_flow_changes().empty());
+  merger.add(batch_at(stream, 1, {6}));
+  CAF_CHECK(merger.take_flow_changes().at(0).is_paused);
+  merger.add_end(table, offset{0});
+  CAF_CHECK_EQUAL(drain(merger), "t. s5 s6 ");
+  CAF_CHECK(!merger.take_flow_changes().at(0).is_paused);
+}
