@@ -26,7 +26,7 @@ worker::processor_settings processor_settings_of(const subscriber_settings& sett
   definition.handler_timeout_ms = what.handler_timeout_ms;
   auto history = std::make_shared<worker::instance_history>(definition, settings.status);
   worker::call_settings calls{definition, 0, settings.access.clock, false, what.commit == commit_policy::manual};
-  return {{settings.type, std::move(calls), std::move(history), settings.access.own_threads}, true};
+  return {{settings.type, std::move(calls), std::move(history), settings.access.own_threads}, true, true};
 }
 
 class subscriber final : worker::processor_owner {
@@ -54,7 +54,10 @@ public:
         [this](const client::partitions_revoked& notice) { on_revoked(notice); },
         [this](const client::group_failed& notice) { close(of_group(notice.why)); },
         [this](client::handed_batch& batch) {
-          note_partition({batch.records.topic(), batch.records.partition()});
+          const client::named_partition input{batch.records.topic(), batch.records.partition()};
+          note_partition(input);
+          if (!what_.group.empty() && owned_.contains(input))
+            resume_at_.try_emplace(input, client::group_offset{batch.records.first_offset()});
           processor_.on_batch(batch);
         },
         [this](const client::partition_notice& notice) { on_notice(notice); },
@@ -64,6 +67,7 @@ public:
           processor_.advance();
         },
         [this](worker::handler_step& step) { processor_.on_step(step); },
+        [this](const worker::handler_crashed& crash) { on_crash(crash); },
         [this](worker::finish_work) { processor_.finish(); },
     };
   }
@@ -140,6 +144,10 @@ private:
   void on_assigned(const client::partitions_assigned& notice) {
     owned_ = notice.owned;
     unfinished_.insert(notice.added.begin(), notice.added.end());
+    for (const auto& [input, position] : notice.committed) {
+      resume_at_[input] = position;
+      processor_.crashes().load(input, position);
+    }
     processor_.assign(owned_, [this, notice](const auto& starts) {
       client::rebalance_done done{notice.id};
       for (const auto& [input, first] : starts)
@@ -157,9 +165,11 @@ private:
     }
     processor_.assign(owned_, [this, notice](const auto&) {
       client::rebalance_done done{notice.id};
-      for (const auto& one : notice.partitions)
+      for (const auto& one : notice.partitions) {
+        resume_at_.erase(one);
         if (auto position = handled_.extract(one); !notice.lost)
           done.offsets.insert(std::move(position));
+      }
       self_->send(notice.from, std::move(done));
     });
   }
@@ -188,9 +198,30 @@ private:
   void commit(const client::offset_map& offsets) override {
     for (const auto& [input, position] : offsets)
       if (owned_.contains(input) || handled_.contains(input))
-        handled_[input] = position;
+        handled_[input] = resume_at_[input] = marked(input, position);
     commit_later();
     processor_.committed();
+  }
+
+  client::group_offset marked(const client::named_partition& input, client::group_offset position) {
+    position.metadata = to_words(processor_.crashes().mark(input, position.next));
+    return position;
+  }
+
+  /// Makes the next commit carry the input's crash mark, even if nothing of it was handled.
+  void refresh_mark(const client::named_partition& input) {
+    if (auto found = resume_at_.find(input); found != resume_at_.end())
+      if (auto now = marked(input, found->second); !now.metadata.empty())
+        handled_[input] = std::move(now);
+  }
+
+  void on_crash(const worker::handler_crashed& crash) {
+    if (!crash.input || what_.group.empty() || !processor_.on_crash(crash))
+      return;
+    is_closing_ = true;
+    refresh_mark(*crash.input);
+    self_->request(consumer_, caf::infinite, client::commit_offsets{handled_})
+        .then([report = crash.report](const client::offsets_committed&) {}, [](const caf::error&) {});
   }
 
   /// One commit is in flight at a time. A manual one does not wait for the interval.
@@ -217,6 +248,8 @@ private:
 
   void on_processor_ended() override {
     auto status = settings_.status->get();
+    if (status.blocked_at)
+      refresh_mark({status.blocked_at->topic, partition_id{status.blocked_at->partition}});
     close(status.state == instance_state::failed ? error{errc::invalid_record, status.last_error} : error{});
   }
 
@@ -249,6 +282,7 @@ private:
   client::partition_set unfinished_; ///< not yet read to their end
   client::offset_map handled_;
   client::offset_map committed_;
+  client::offset_map resume_at_; ///< where the next process would start
   bool is_committing_ = false;
   bool is_closing_ = false;
 };

@@ -55,6 +55,7 @@ struct node_ports {
   std::shared_ptr<node_memory> pools{};                          ///< null: created from the options
 
   std::shared_ptr<certificate_expiries> certificates = std::make_shared<certificate_expiries>();
+  bool runs_actors = true;
 };
 
 struct node_parts {

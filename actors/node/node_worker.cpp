@@ -24,6 +24,10 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
   if (parts.ports.actor_types)
     settings.types = *parts.ports.actor_types;
   add_builtin_actors(settings.types, options);
+  if (!parts.ports.runs_actors)
+    settings.types = {};
+  for (const auto& voter : options.voters)
+    settings.voters.emplace_back(voter.node_id);
   settings.cache = cluster.cache;
   settings.gate = cluster.gate;
   settings.connect = [&system, listener = cluster.native_listener, clock = parts.ports.clock,

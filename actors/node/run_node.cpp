@@ -147,20 +147,20 @@ int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t li
   }
 }
 
-} // namespace
-
-int run_node(const config::node_options& options, const std::function<void()>& when_ready) {
-  return run_node(options, {}, when_ready);
-}
-
-int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready) {
+/// Without `types` it runs no actors.
+int run_node_process(const config::node_options& options, const application* types,
+                     const std::function<void()>& when_ready) {
   end_at_signals();
   appoint_memory_heir();
   set_up_logging(options);
   take_descriptors();
   system_clock clock;
   node_ports ports{&storage::posix_file_system(), &clock, system_seed()};
-  ports.actor_types = std::make_shared<application>(types);
+  ports.runs_actors = types != nullptr;
+  if (types)
+    ports.actor_types = std::make_shared<application>(*types);
+  else
+    spdlog::warn("node: running no actors because of --no-actors");
   ports.pools = std::make_shared<node_memory>(options, clock);
   memory_governor governor{ports.pools};
   stop_signals signals;
@@ -196,6 +196,20 @@ int run_node(const config::node_options& options, const application& types, cons
   // brokers that a message still came for when they had ended, and with them the threads of actors that they know. What
   // still runs may log: the logger stays, and has written each line as it came.
   std::_Exit(code);
+}
+
+} // namespace
+
+int run_node(const config::node_options& options, const std::function<void()>& when_ready) {
+  return run_node(options, {}, when_ready);
+}
+
+int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready) {
+  return run_node_process(options, &types, when_ready);
+}
+
+int run_node_without_actors(const config::node_options& options, const std::function<void()>& when_ready) {
+  return run_node_process(options, nullptr, when_ready);
 }
 
 } // namespace troupe

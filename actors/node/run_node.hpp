@@ -15,5 +15,7 @@ class application;
 int run_node(const config::node_options& options, const std::function<void()>& when_ready);
 /// With actor types besides the built-in ones.
 int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready);
+/// The node has no actor types at all, so it runs no placed actor.
+int run_node_without_actors(const config::node_options& options, const std::function<void()>& when_ready);
 
 } // namespace troupe

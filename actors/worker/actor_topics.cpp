@@ -51,7 +51,8 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
     return fail(errc::invalid_partitions,
                 "topic '" + changelog->name + "' has the state of " + std::to_string(partitions)
                     + " instances, but the actor has " + std::to_string(shape.partitions)
-                    + ": restore its inputs and placement, or delete the topic to start without state");
+                    + ": restore its inputs and placement, or start without state by `troupe actor reset "
+                    + definition.name + "`");
   shape.exists = changelog != nullptr;
   return shape;
 }

@@ -1,6 +1,8 @@
 // A position in a fetched batch.
 #pragma once
 
+#include "runtime/worker/input_merger.hpp"
+
 #include <troupe/group_types.hpp>
 #include <troupe/message.hpp>
 #include <troupe/share_types.hpp>
@@ -22,11 +24,16 @@ public:
     at_ = acquired.record;
     message_.delivery_count_ = acquired.delivery_count;
   }
+  explicit batch_cursor(const input_slice& slice) : batch_cursor(slice.records) {
+    at_ = slice.first;
+    if (slice.next != end_.next)
+      end_ = {slice.next};
+  }
   /// No records, only progress: past transaction markers, for example.
   batch_cursor(client::named_partition input, offset next) : input_(std::move(input)), end_{next} {}
 
   const client::named_partition& input() const noexcept { return input_; }
-  bool is_at_end() const noexcept { return at_ == client::record_batch::iterator{}; }
+  bool is_at_end() const noexcept { return at_ == client::record_batch::iterator{} || at_->offset == end_.next; }
   /// Where to resume if everything before the cursor is handled.
   client::group_offset position() const { return is_at_end() ? end_ : client::group_offset{at_->offset}; }
 

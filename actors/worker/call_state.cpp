@@ -3,8 +3,6 @@
 namespace troupe::worker {
 
 context::timer_id timer_queue::add(std::int64_t due_ms, std::int64_t period_ms, context::timer_action action) {
-  if (timers_.size() >= timers_max)
-    throw std::length_error{"an instance may have at most " + std::to_string(timers_max) + " timers"};
   timers_.emplace(++last_id_, timer{due_ms, period_ms, std::make_shared<context::timer_action>(std::move(action))});
   schedule_.emplace(due_ms, last_id_);
   return last_id_;
@@ -17,6 +15,10 @@ void timer_queue::cancel(context::timer_id id) {
 
 std::optional<std::int64_t> timer_queue::next_due_ms() const {
   return schedule_.empty() ? std::nullopt : std::optional{schedule_.begin()->first};
+}
+
+std::optional<std::int64_t> timer_queue::last_due_ms() const {
+  return schedule_.empty() ? std::nullopt : std::optional{schedule_.rbegin()->first};
 }
 
 std::shared_ptr<context::timer_action> timer_queue::pop(std::int64_t now_ms) {

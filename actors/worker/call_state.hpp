@@ -20,17 +20,21 @@ namespace troupe::worker {
 constexpr std::size_t call_output_max_bytes = 64 * limits::mib;
 constexpr std::size_t timers_max = 100'000;
 
-/// Thrown by a store that is full. The record is not at fault, so it does not become a dead letter.
-struct store_full : std::length_error {
-  using std::length_error::length_error;
-};
+/// Fails the current call for a limit or a mistake in the definition, which never makes its record a dead letter.
+template <class Exception>
+[[noreturn]] void throw_instance_fault(state_store& stores, const std::string& why, bool is_store_full = false) {
+  stores.note_fault({why, {}, is_store_full});
+  throw Exception{why};
+}
 
 class timer_queue {
 public:
   /// A period of 0 makes it fire once.
   context::timer_id add(std::int64_t due_ms, std::int64_t period_ms, context::timer_action action);
   void cancel(context::timer_id id);
+  std::size_t size() const noexcept { return timers_.size(); }
   std::optional<std::int64_t> next_due_ms() const;
+  std::optional<std::int64_t> last_due_ms() const;
   /// Removes or reschedules the earliest timer that is due; null if there is none. Missed periods are skipped.
   std::shared_ptr<context::timer_action> pop(std::int64_t now_ms);
 

@@ -14,9 +14,29 @@ namespace {
 constexpr std::size_t quoted_data_max_bytes = 40;
 constexpr std::chrono::milliseconds timer_delay_max = std::chrono::years{100};
 
+/// Only in a catch block.
+std::string caught_text() {
+  try {
+    throw;
+  } catch (const std::exception& thrown) {
+    return thrown.what();
+  } catch (...) {
+    return "the codec threw an exception that is not a std::exception";
+  }
+}
+
+context::timer_id add_timer(worker::call_state& state, std::chrono::milliseconds delay, std::int64_t period_ms,
+                            context::timer_action action) {
+  if (state.timers.size() >= worker::timers_max)
+    worker::throw_instance_fault<std::length_error>(state.stores, "an instance may have at most "
+                                                                      + std::to_string(worker::timers_max) + " timers");
+  return state.timers.add(state.monotonic_ms() + delay.count(), period_ms, std::move(action));
+}
+
 void set_verdict(worker::call_state& state, client::acknowledge_type type) {
   if (!state.verdict)
-    throw std::logic_error{"only the handler of a queue's record can release or reject it"};
+    worker::throw_instance_fault<std::logic_error>(state.stores,
+                                                   "only the handler of a queue's record can release or reject it");
   state.verdict = type;
 }
 
@@ -42,6 +62,10 @@ application& application::add(std::string name, handler_type type) {
   return *this;
 }
 
+void detail::reject_use(const context& in, const std::string& why) {
+  worker::throw_instance_fault<std::logic_error>(in.state_->stores, why);
+}
+
 // --- stores ---
 
 const std::string* detail::byte_store::find(std::string_view key) const { return table_->find(key); }
@@ -49,12 +73,14 @@ std::vector<std::string> detail::byte_store::keys() const { return table_->sorte
 std::size_t detail::byte_store::size() const { return table_->size(); }
 
 void detail::byte_store::set(std::string_view key, std::optional<std::string_view> value) {
-  auto stored = table_->set(key, value);
-  if (stored)
-    return;
-  if (stored.error() == errc::no_space)
-    throw worker::store_full{stored.error().detail};
-  throw std::length_error{stored.error().detail};
+  if (auto stored = table_->set(key, value); !stored)
+    worker::throw_instance_fault<std::length_error>(table_->store(), stored.error().detail,
+                                                    stored.error() == errc::no_space);
+}
+
+void detail::byte_store::note_unreadable(std::string_view key) const {
+  table_->store().note_fault({caught_text(), "store '" + table_->name() + "' has an unreadable entry for key '"
+                                                 + std::string{key.substr(0, quoted_data_max_bytes)} + "': "});
 }
 
 bool context::has_stores() const { return state_->settings.has_stores; }
@@ -69,11 +95,12 @@ std::shared_ptr<void>& context::store_slot(std::string_view name, const std::typ
 
 worker::state_table& context::table(std::string_view name) {
   if (state_->settings.definition.is_queue())
-    throw std::logic_error{"a queue worker has no stores, because any worker may get any key"};
+    detail::reject_use(*this, "a queue worker has no stores, because any worker may get any key");
   if (!state_->settings.has_stores)
-    throw std::logic_error{"a consumer or a stateless actor type has no stores: use an [[actor]] or cluster::run()"};
+    detail::reject_use(*this, "a consumer or a stateless actor type has no stores: use an [[actor]] or cluster::run()");
   if (name.find(worker::state_name_separator) != std::string_view::npos)
-    throw std::invalid_argument{"the store name '" + std::string{name} + "' contains '/'"};
+    worker::throw_instance_fault<std::invalid_argument>(state_->stores,
+                                                        "the store name '" + std::string{name} + "' contains '/'");
   return state_->stores.table(name);
 }
 
@@ -84,17 +111,19 @@ void context::send(std::string_view topic, const outgoing_message& what) {
     if (auto problem = metadata::check_topic_name(topic); problem != errc::none)
       throw std::invalid_argument{problem.message()};
   } else if (std::ranges::find(outputs(), topic) == outputs().end()) {
-    throw std::invalid_argument{"topic '" + std::string{topic} + "' is not among the actor's outputs"};
+    worker::throw_instance_fault<std::invalid_argument>(state_->stores, "topic '" + std::string{topic}
+                                                                            + "' is not among the actor's outputs");
   }
   auto record = worker::to_record(what);
   if (state_->outputs.size_bytes() + client::credit_cost_bytes(record) > worker::call_output_max_bytes)
-    throw std::length_error{"one call of a handler may send at most 64 MiB: continue in a timer"};
+    worker::throw_instance_fault<std::length_error>(
+        state_->stores, "one call of a handler may send at most 64 MiB: continue in a timer");
   state_->outputs.add(topic, std::move(record));
 }
 
 void context::commit(const message& handled) {
   if (!state_->settings.commits_manually)
-    throw std::logic_error{"context::commit() needs a group consumer with commit_policy::manual"};
+    detail::reject_use(*this, "context::commit() needs a group consumer with commit_policy::manual");
   client::named_partition input{std::string{handled.topic()}, partition_id{handled.partition()}};
   state_->tentative_commits[std::move(input)] = {offset{handled.offset() + 1}};
 }
@@ -107,15 +136,14 @@ void context::renew() { ++state_->progress.calls; } // the timeout counts from t
 // --- timers ---
 
 context::timer_id context::after(std::chrono::milliseconds delay, timer_action action) {
-  return state_->timers.add(state_->monotonic_ms() + std::clamp(delay, {}, timer_delay_max).count(), 0,
-                            std::move(action));
+  return add_timer(*state_, std::clamp(delay, {}, timer_delay_max), 0, std::move(action));
 }
 
 context::timer_id context::every(std::chrono::milliseconds period, timer_action action) {
   if (period.count() <= 0)
     throw std::invalid_argument{"the period of a timer must be at least 1 ms"};
   period = std::min(period, timer_delay_max);
-  return state_->timers.add(state_->monotonic_ms() + period.count(), period.count(), std::move(action));
+  return add_timer(*state_, period, period.count(), std::move(action));
 }
 
 void context::cancel(timer_id timer) { state_->timers.cancel(timer); }
@@ -130,5 +158,9 @@ bool context::is_exactly_once() const {
 }
 const std::vector<std::string>& context::outputs() const { return state_->settings.definition.outputs; }
 const metadata::actor_configs& context::options() const { return state_->settings.definition.options; }
+
+void context::note_unreadable_option(std::string_view key) const {
+  state_->stores.note_fault({caught_text(), "option '" + std::string{key} + "': "});
+}
 
 } // namespace troupe

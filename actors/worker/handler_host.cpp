@@ -4,6 +4,7 @@
 
 #include <troupe/actor_handler.hpp>
 
+#include <spdlog/spdlog.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -27,8 +28,10 @@ public:
   }
 
   caf::behavior start() {
-    if (settings_.has_own_thread)
+    if (settings_.has_own_thread) {
       ::prctl(PR_SET_NAME, name);
+      guard_.emplace([this](const crash_report& report) { on_crash(report); });
+    }
     self_->set_down_handler([this](const caf::down_msg& down) { on_actor_error(down.reason); });
     return {[this](handler_step& step) {
       step_ = std::move(step);
@@ -42,8 +45,6 @@ private:
       run_step();
     } catch (const decode_error& thrown) {
       on_failure({.error = thrown.what(), .is_undecodable = true});
-    } catch (const store_full& thrown) {
-      on_failure({.error = thrown.what(), .is_instance_fault = true});
     } catch (const std::exception& thrown) {
       on_failure({.error = thrown.what()});
     } catch (...) {
@@ -51,6 +52,20 @@ private:
     }
     if (!awaits_actor_)
       self_->send(settings_.processor, std::exchange(step_, {}));
+  }
+
+  /// On another thread, while this one waits in its signal handler.
+  void on_crash(const crash_report& report) {
+    handler_crashed crash{.of = &state_, .report = report};
+    std::string where = "outside a record";
+    if (step_.cursor && !step_.cursor->is_at_end() && !step_.failure) {
+      crash.input = step_.cursor->input();
+      crash.record_offset = step_.cursor->position().next.value();
+      where = "at " + crash.input->to_string() + " offset " + std::to_string(crash.record_offset);
+    }
+    caf::anon_send(settings_.processor, std::move(crash));
+    spdlog::error("actor {}: instance {} crashed the process with signal {} {}", state_.settings.definition.name,
+                  state_.settings.instance, report->signal, where);
   }
 
   void run_step() {
@@ -118,9 +133,20 @@ private:
       failure.input = step_.cursor->input();
       failure.record_offset = step_.cursor->position().next.value();
     }
+    // A handler that got past unreadable state, and then cannot decode its record, has a bad record.
+    if (const auto& fault = state_.stores.fault();
+        fault && (!failure.is_undecodable || failure.error == fault->error)) {
+      failure.error = fault->context + fault->error;
+      failure.is_instance_fault = true;
+      failure.is_undecodable = false;
+      if (fault->is_store_full)
+        failure.full_at_bytes = 0;
+    }
     step_.failure = std::move(failure);
     destroy_handler();
     state_.roll_back();
+    if (step_.failure->full_at_bytes)
+      step_.failure->full_at_bytes = state_.stores.size_bytes();
   }
 
   void tell_assignment() {
@@ -150,6 +176,8 @@ private:
     auto& cursor = *step_.cursor;
     while (!cursor.is_at_end() && (step_.handled == 0 || !should_yield())) {
       const auto& input = cursor.current();
+      if (step_.handled == step_.records_max || input.offset() >= step_.end_offset)
+        return;
       state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
       if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
         return send_dead_letter(input, dead->second);
@@ -169,6 +197,11 @@ private:
   /// It gets a new timestamp, so that retention counts from the failure.
   void send_dead_letter(const message& input, const failed_record& failure) {
     const auto& definition = state_.settings.definition;
+    if (definition.dead_letter_topic.empty()) {
+      spdlog::warn("actor {}: dropping {} offset {}: {}", definition.name, step_.cursor->input().to_string(),
+                   input.offset(), failure.error);
+      return record_handled();
+    }
     const std::pair<std::string_view, std::string> origin[] = {
         {"troupe.origin.topic", std::string{input.topic()}},
         {"troupe.origin.partition", std::to_string(input.partition())},
@@ -226,6 +259,7 @@ private:
   std::optional<std::string> actor_error_;
   bool awaits_actor_ = false;
   bool actor_ended_idle_ = false; ///< then no record is to blame
+  std::optional<crash_guard> guard_;
 };
 
 } // namespace

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/worker/call_state.hpp"
+#include "actors/worker/crash_guard.hpp"
 
 #include <troupe/handler.hpp>
 
@@ -15,7 +16,9 @@ struct handler_step {
   kind what = kind::start;
   client::partition_set partitions{};   ///< assignment: all that are owned now
   std::optional<batch_cursor> cursor{}; ///< records: returns at the first one that is not handled
-  failed_records dead_letters{};
+  failed_records dead_letters{};        ///< without a dead-letter topic they are dropped
+  std::uint64_t records_max = UINT64_MAX;
+  std::int64_t end_offset = INT64_MAX; ///< of the first record to leave
 
   // Results.
   std::optional<handler_failure> failure{}; ///< the call was rolled back and the handler destroyed
@@ -23,6 +26,14 @@ struct handler_step {
   std::uint64_t handled = 0;
   std::uint64_t dead_lettered = 0;
   std::map<client::named_partition, offset> starts{}; ///< returned by assigned()
+};
+
+/// To the processor. The process ends when all copies of `report` are gone, or after crash_grace_ms.
+struct handler_crashed {
+  const call_state* of = nullptr;
+  std::optional<client::named_partition> input{}; ///< empty outside a record
+  std::int64_t record_offset = 0;
+  crash_report report{};
 };
 
 struct handler_host_settings {
@@ -37,3 +48,4 @@ caf::actor spawn_handler_host(caf::actor_system& system, handler_host_settings s
 } // namespace troupe::worker
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::handler_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::handler_crashed)

@@ -2,6 +2,9 @@
 
 #include "actors/supervision/tree.hpp"
 
+#include <troupe/blocking.hpp>
+
+#include <spdlog/spdlog.h>
 #include <sys/resource.h>
 
 namespace troupe::worker {
@@ -11,6 +14,7 @@ namespace {
 /// Counting checks instead of time keeps a suspended process from blaming its handlers.
 constexpr int checks_per_handler_timeout = 8;
 constexpr int stuck_thread_niceness = 19;
+constexpr std::chrono::milliseconds trial_poll_interval{100};
 
 failure_policy failure_policy_of(const metadata::actor_definition& actor) {
   return {actor.restart == metadata::actor_restart::never ? 0 : actor.max_restarts,
@@ -21,7 +25,8 @@ failure_policy failure_policy_of(const metadata::actor_definition& actor) {
 } // namespace
 
 instance_history::instance_history(const metadata::actor_definition& definition, status_entry entry)
-    : status(std::move(entry)), failures(failure_policy_of(definition)) {}
+    : status(std::move(entry)), failures(failure_policy_of(definition)),
+      crashes({definition.max_attempts, !definition.dead_letter_topic.empty(), definition.restart_epoch}) {}
 
 void instance_history::note_failure(const std::string& why, std::optional<std::int64_t> delay_ms) {
   restart_delay_ms = delay_ms.value_or(0);
@@ -126,6 +131,10 @@ bool handler_slot::fail(const handler_failure& failure, bool replace) {
     why += "; " + std::to_string(stuck_calls_max) + " calls still hold their threads: restart the process";
   }
   history.note_failure(why, delay_ms);
+  if (failure.input && !settings_.calls.definition.is_queue())
+    history.status->update([&](instance_status& status) {
+      status.blocked_at = record_id{failure.input->topic, failure.input->partition.value(), failure.record_offset};
+    });
   is_busy_ = false;
   auto host = std::exchange(host_, {});
   if (!delay_ms || !replace)
@@ -133,6 +142,38 @@ bool handler_slot::fail(const handler_failure& failure, bool replace) {
   else if (host)
     children_.kill(id_, why);
   return delay_ms.has_value();
+}
+
+bool handler_slot::enter_trial(const std::string& why, bool is_certain) {
+  if (is_in_trial_)
+    return true;
+  auto now_ms = client::monotonic_ms(self_->system()); // the worker's clock
+  if (!ticket_)
+    ticket_ = settings_.trials->queue(is_certain, now_ms);
+  auto entered = settings_.trials->enter(*ticket_, now_ms);
+  is_in_trial_ = entered.has_value();
+  if (auto text = why + "; " + (entered ? "trying again" : entered.error().detail); text != trial_status_) {
+    trial_status_ = text;
+    spdlog::warn("actor {}: instance {}: {}", settings_.calls.definition.name, settings_.calls.instance, text);
+    settings_.history->status->update([&](instance_status& status) {
+      status.last_error = text;
+      status.needs_operator = !entered && entered.error() != errc::busy;
+    });
+  }
+  if (!is_in_trial_ && !std::exchange(is_polling_gate_, true))
+    supervision::run_after(self_, trial_poll_interval, [this] {
+      is_polling_gate_ = false;
+      tell_.wake();
+    });
+  return is_in_trial_;
+}
+
+void handler_slot::leave_trial(bool even_waiting) {
+  if (!ticket_ || (!std::exchange(is_in_trial_, false) && !even_waiting))
+    return;
+  ticket_ = nullptr;
+  trial_status_.clear();
+  settings_.history->status->update([](instance_status& status) { status.needs_operator = false; });
 }
 
 } // namespace troupe::worker

@@ -4,6 +4,8 @@
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/handler_host.hpp"
 #include "actors/worker/status_table.hpp"
+#include "runtime/worker/crash_tracker.hpp"
+#include "runtime/worker/trial_gate.hpp"
 
 namespace troupe::worker {
 
@@ -19,6 +21,8 @@ struct instance_history {
 
   status_entry status;
   failure_tracker failures;
+  crash_tracker crashes;
+  bool has_loaded_crashes = false;
   std::vector<std::weak_ptr<call_state>> stuck_calls;
   std::int64_t restart_delay_ms = 0;
   std::string exit_reason;                  ///< of an instance that terminated by itself
@@ -30,6 +34,7 @@ struct handler_settings {
   call_settings calls;
   std::shared_ptr<instance_history> history;
   bool has_own_thread = true;
+  std::shared_ptr<trial_gate> trials = std::make_shared<trial_gate>();
 };
 
 class handler_slot {
@@ -57,12 +62,19 @@ public:
   void run(handler_step step);
   /// Call it for each handler_step that arrives. False if that is from a handler that was replaced.
   bool step_returned();
+  /// False if a replaced handler has crashed. The current step then goes on until the process ends.
+  bool is_current(const handler_crashed& crash) const { return is_busy_ && crash.of == state_.get(); }
   /// Ends the current step early.
   void interrupt() { state_->progress.should_yield = true; }
 
   /// Counts the failure and removes the handler. Returns whether the policy allows a restart; with `replace`, it
   /// follows.
   bool fail(const handler_failure& failure, bool replace);
+
+  /// Whether work that may crash the process can start now. If not, the status says why, and events::wake follows.
+  bool enter_trial(const std::string& why, bool is_certain);
+  /// Lets the next trial start, if this one has. With `even_waiting`, also gives up its place in the queue.
+  void leave_trial(bool even_waiting = false);
 
 private:
   void watch(std::uint64_t progress, int checks);
@@ -77,7 +89,11 @@ private:
   caf::actor host_;
   std::optional<client::named_partition> input_; ///< of the current step
   std::optional<std::int64_t> wake_at_ms_;
+  std::shared_ptr<trial_gate::ticket> ticket_;
+  std::string trial_status_;
   std::uint64_t steps_ = 0;
+  bool is_in_trial_ = false;
+  bool is_polling_gate_ = false;
   bool is_busy_ = false;
   bool is_watched_ = false;
 };

@@ -7,6 +7,8 @@
 
 #include <troupe/transactional_producer.hpp>
 
+#include <spdlog/spdlog.h>
+
 namespace troupe::worker {
 
 namespace {
@@ -16,6 +18,19 @@ constexpr std::int64_t transaction_timeout_max_ms = 900'000; // the default of t
 constexpr std::int64_t abort_timeout_ms = 2'000;
 constexpr std::chrono::seconds restore_stall_time{30};
 constexpr std::chrono::milliseconds commit_retry_time{20};
+/// Divided among the partitions of merged inputs, each of which holds a few fetches.
+constexpr std::size_t merged_fetch_bytes = 4 * limits::mib;
+
+processor_settings instance_processor_settings(const instance_settings& instance) {
+  processor_settings settings{.handler = handler_settings_of(instance), .is_job = !instance.actor->node};
+  for (const auto& topic : instance.actor->definition.inputs)
+    for (const auto& input : instance.partitions)
+      if (input.topic == topic)
+        settings.merged_inputs.push_back(input);
+  if (auto& all = settings.merged_inputs; !all.empty() && all.front().topic == all.back().topic)
+    all.clear();
+  return settings;
+}
 
 class actor_instance final : processor_owner {
 public:
@@ -26,7 +41,7 @@ public:
         actor_(*settings_.actor), changelog_{metadata::changelog_topic(actor_.definition.name),
                                              partition_id{settings_.number}},
         children_(self, name), writer_(self),
-        processor_(self, children_, writer_, *this, {handler_settings_of(settings_)}) {}
+        processor_(self, children_, writer_, *this, instance_processor_settings(settings_)) {}
 
   caf::behavior start() {
     children_.log_to(actor_.log);
@@ -42,6 +57,7 @@ public:
         [this](const client::partition_notice& notice) { on_notice(notice); },
         [this](const client::delivery_report& report) { on_report(report); },
         [this](handler_step& step) { processor_.on_step(step); },
+        [this](const handler_crashed& crash) { on_crash(crash); },
         [this](const identity_changed& change) { settings_.identity = change.identity; },
         [this](finish_work) { processor_.finish(); },
     };
@@ -88,22 +104,63 @@ private:
   void fetch_commit() {
     ask<client::committed_fetched>(settings_.member, client::fetch_committed{settings_.partitions},
                                    [this](auto& found) {
-                                     if (failed("fetch the committed offsets", found.what))
-                                       return;
-                                     offsets_ = std::move(found.offsets);
-                                     for (const auto& one : settings_.partitions)
-                                       offsets_.try_emplace(one, client::group_offset{offset{0}});
-                                     if (!actor_.has_changelog())
-                                       return start_processing();
-                                     changelog_end_ = marked_changelog_end(settings_.changelog, offsets_);
-                                     settings_.history->status->set_state(instance_state::restoring);
-                                     restorer_ = read({{changelog_.topic, changelog_.partition}});
-                                     watch_restore();
+                                     if (!failed("fetch the committed offsets", found.what))
+                                       on_commit_fetched(std::move(found.offsets));
                                    });
+  }
+
+  void on_commit_fetched(client::offset_map found) {
+    has_commit_ = !found.empty();
+    offsets_ = std::move(found);
+    auto is_first = !std::exchange(settings_.history->has_loaded_crashes, true); // else this process has survived
+    for (const auto& one : settings_.partitions) {
+      auto [position, is_new] = offsets_.try_emplace(one, client::group_offset{offset{0}});
+      if (is_new || parse_crash_mark(position->second.metadata).unread)
+        unread_.insert(one);
+      if (is_first)
+        processor_.crashes().load(one, position->second);
+    }
+    if (!actor_.has_changelog())
+      return start_processing();
+    if (has_lost_changelog(settings_.changelog, offsets_))
+      return fail_without_state();
+    if (!has_commit_ && actor_.definition.inputs.empty() && !actor_.type.is_stateless()
+        && !settings_.deleted_changelog.is_zero()) {
+      // Its commit was deleted with the changelog. The new one makes the loss outlive this process.
+      offsets_.begin()->second.metadata = changelog_mark(settings_.deleted_changelog, offset{1});
+      return ask<client::offsets_committed>(settings_.member, client::commit_offsets{offsets_},
+                                            [this](const auto& outcome) {
+                                              if (!failed("commit", outcome.what))
+                                                fail_without_state();
+                                            });
+    }
+    changelog_end_ = marked_changelog_end(settings_.changelog, offsets_);
+    settings_.history->status->set_state(instance_state::restoring);
+    restorer_ = read({{changelog_.topic, changelog_.partition}});
+    watch_restore();
+  }
+
+  std::string reset_hint() const {
+    return "`troupe actor reset " + actor_.definition.name + "` starts again with empty stores";
+  }
+
+  void show_state_lost(bool is_lost) {
+    settings_.history->status->update([is_lost](instance_status& status) { status.is_state_lost = is_lost; });
+  }
+
+  void fail_without_state() {
+    auto why = "the state is lost: topic '" + changelog_.topic + "' was deleted; " + reset_hint();
+    show_state_lost(true);
+    settings_.history->failure_code = errc::not_found;
+    settings_.history->note_failure(why, std::nullopt);
+    quit(why);
   }
 
   supervision::child_id read(std::vector<client::assignment> assignments) {
     auto options = processor_consumer_options({.assignments = std::move(assignments)});
+    if (actor_.definition.inputs.size() > 1)
+      options.max_partition_fetch_bytes =
+          std::clamp<std::size_t>(merged_fetch_bytes / options.assignments.size(), 16 * limits::kib, limits::mib);
     options.isolation = client::isolation_level::read_committed;
     options.buffer_memory_bytes = 4 * limits::mib;
     options.max_unanswered_bytes = 2 * limits::mib;
@@ -119,13 +176,28 @@ private:
 
   void watch_restore() {
     supervision::run_after(self_, restore_stall_time, [this, before = restored_] {
-      if (restorer_ != 0 && restored_ == before)
-        quit("cannot restore the stores: " + changelog_.to_string() + " is readable up to offset "
-             + std::to_string(restored_.value()) + ", and the last commit needs "
-             + std::to_string(changelog_end_.value()));
-      else if (restorer_ != 0)
-        watch_restore();
+      if (restorer_ == 0)
+        return;
+      if (restored_ != before)
+        return watch_restore();
+      show_state_lost(has_seen_changelog_end_);
+      quit("cannot restore the stores: " + changelog_.to_string() + " is readable up to offset "
+           + std::to_string(restored_.value()) + ", and the last commit needs " + std::to_string(changelog_end_.value())
+           + (has_seen_changelog_end_ ? "; if its records are lost, " + reset_hint() : ""));
     });
+  }
+
+  void on_restored() {
+    children_.remove(std::exchange(restorer_, 0));
+    changelog_end_ = std::max(changelog_end_, restored_); // a reset of the offsets removes the mark
+    show_state_lost(false);
+    if (!has_commit_ && !actor_.definition.inputs.empty() && processor_.stores().size_bytes() > 0) {
+      auto text =
+          "it has state but no committed offsets, so inputs that it has handled may count twice; " + reset_hint();
+      spdlog::warn("actor {}: instance {}: {}", actor_.definition.name, settings_.number, text);
+      settings_.history->status->update([&](instance_status& status) { status.last_error = text; });
+    }
+    start_processing();
   }
 
   void on_batch(client::handed_batch& batch) {
@@ -144,11 +216,12 @@ private:
   void on_notice(const client::partition_notice& notice) {
     using enum client::partition_notice::kind;
     if (!is_changelog(notice.topic) || notice.what == stopped) {
-      if (auto taken = processor_.on_notice(notice); !taken)
+      if (auto taken = processor_.on_notice(notice, unread_.contains({notice.topic, notice.partition})); !taken)
         quit(taken.error().detail);
-    } else if (restorer_ != 0 && notice.what == end_of_partition && notice.next >= changelog_end_) {
-      children_.remove(std::exchange(restorer_, 0));
-      start_processing();
+    } else if (restorer_ != 0 && notice.what == end_of_partition) {
+      has_seen_changelog_end_ = true;
+      if (notice.next >= changelog_end_)
+        on_restored();
     }
   }
 
@@ -173,8 +246,10 @@ private:
   // --- committing ---
 
   void commit(const client::offset_map& offsets) override {
-    for (const auto& [input, position] : offsets)
+    for (const auto& [input, position] : offsets) {
       offsets_[input] = position;
+      unread_.erase(input);
+    }
     std::vector<client::new_record> changes;
     processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
       changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
@@ -196,19 +271,35 @@ private:
       processor_.advance();
   }
 
+  void mark_offsets() {
+    for (auto& [input, position] : offsets_) {
+      if (is_changelog(input.topic))
+        position.next = changelog_end_;
+      auto mark = processor_.crashes().mark(input, position.next);
+      mark.unread = unread_.contains(input) && !is_changelog(input.topic);
+      // A singleton's other partitions may get instances of their own, which start with an empty changelog partition.
+      auto end = input.partition == changelog_.partition ? changelog_end_ : offset{0};
+      position.metadata = (actor_.has_changelog() ? changelog_mark(settings_.changelog, end) : "") + to_words(mark);
+    }
+  }
+
+  /// The handler was running, so no commit is in flight and the offsets are the committed ones.
+  void on_crash(const handler_crashed& crash) {
+    if (!processor_.on_crash(crash))
+      return;
+    mark_offsets();
+    ask<client::offsets_committed>(settings_.member, client::commit_offsets{offsets_},
+                                   [report = crash.report](const auto&) {});
+  }
+
   void commit_offsets() {
+    mark_offsets();
     if (!transactions_)
       return ask<client::offsets_committed>(settings_.member, client::commit_offsets{offsets_},
                                             [this](const auto& outcome) {
                                               if (!failed("commit", outcome.what))
                                                 processor_.committed();
                                             });
-    for (auto& [input, position] : offsets_) {
-      if (actor_.has_changelog())
-        position.metadata = changelog_mark(settings_.changelog, changelog_end_);
-      if (is_changelog(input.topic))
-        position.next = changelog_end_;
-    }
     client::commit_transaction request{
         .offsets = offsets_, .group = settings_.identity, .keep_open_on_rebalance = true};
     ask<client::transaction_result>(transactions_, std::move(request), [this](const auto& outcome) {
@@ -244,8 +335,11 @@ private:
   supervision::child_id restorer_ = 0;
   std::vector<caf::actor_addr> readers_;
   client::offset_map offsets_;
+  client::partition_set unread_; ///< their offsets are placeholders
   offset restored_{0};
   offset changelog_end_{0};
+  bool has_commit_ = false;
+  bool has_seen_changelog_end_ = false;
   bool awaits_changelog_ = false;
 };
 
@@ -254,7 +348,7 @@ private:
 handler_settings handler_settings_of(const instance_settings& instance) {
   const auto& actor = *instance.actor;
   call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
-  return {actor.type, std::move(calls), instance.history, actor.has_own_threads};
+  return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
 }
 
 caf::actor spawn_instance(caf::actor_system& system, instance_settings settings) {

@@ -22,6 +22,7 @@ struct instance_settings {
   client::group_control member;
   client::group_identity identity;
   std::shared_ptr<instance_history> history;
+  topic_id deleted_changelog{}; ///< one that this node saw before the current one; zero: none
 };
 
 handler_settings handler_settings_of(const instance_settings& instance);

@@ -77,6 +77,10 @@ private:
 
   void check_topics() {
     auto missing = missing_changelog(*actor_, *image_);
+    if (has_topics_ && !missing && missing.error() == errc::unknown_topic_or_partition)
+      spdlog::warn("actor {}: a topic that it uses is gone: {}", actor_->definition.name, missing.error().detail);
+    if (configured_for_ && !configured_for_->is_zero() && *configured_for_ != changelog_id())
+      deleted_changelog_ = *configured_for_;
     has_topics_ = missing && !*missing && configured_for_ == changelog_id();
     if (!missing || has_topics_)
       show_obstacle(missing ? error{} : missing.error());
@@ -122,7 +126,10 @@ private:
     obstacle_ = nullptr;
     if (what.detail.empty())
       return;
-    obstacle_ = actor_->statuses->add({.actor = actor_->definition.name, .last_error = what.detail});
+    obstacle_ = actor_->statuses->add(
+        {.actor = actor_->definition.name,
+         .last_error = what.detail,
+         .needs_operator = what == errc::unknown_topic_or_partition || what == errc::invalid_partitions});
     supervision::run_after(self_, obstacle_patience, [this, what, shown = std::weak_ptr{obstacle_}] {
       if (shown.expired())
         return;
@@ -214,7 +221,8 @@ private:
     auto spawn = [this, number, &one]() -> result<caf::actor> {
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;
       one.running =
-          spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history});
+          spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
+                                      deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_});
       return one.running;
     };
     one.id = children_.add(supervision::tree::actor_instance,
@@ -270,8 +278,8 @@ private:
       if (!actor_->node)
         finish(has_failed ? error{one.history->failure_code, status.last_error} : error{});
       else if (has_failed)
-        spdlog::error("actor {0}: instance {1} failed ({2}): not restarting it until `troupe actor restart {0}`",
-                      status.actor, number, status.last_error);
+        spdlog::error("actor {}: instance {} failed ({}): not restarting it until `troupe actor {} {}`", status.actor,
+                      number, status.last_error, status.is_state_lost ? "reset" : "restart", status.actor);
     } else if (status.state != instance_state::restarting) {
       auto delay_ms = one.backoff.died(self_->clock().now().time_since_epoch() / std::chrono::milliseconds{1});
       one.history->note_failure(printable(reason.empty() ? why : reason), std::min(delay_ms, instance_backoff_max_ms));
@@ -308,6 +316,7 @@ private:
   std::map<std::int32_t, owned_instance> instances_;
   caf::error exit_reason_;
   std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
+  topic_id deleted_changelog_;
   bool has_topics_ = false;
   bool is_configuring_ = false;
   bool is_creating_ = false;

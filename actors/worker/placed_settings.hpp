@@ -4,6 +4,7 @@
 #include "actors/supervision/supervision_log.hpp"
 #include "actors/worker/status_table.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/trial_gate.hpp"
 
 #include <troupe/cluster_access.hpp>
 #include <troupe/handler.hpp>
@@ -21,7 +22,8 @@ struct placed_settings {
   std::int64_t session_timeout_ms = 10'000;
   std::int64_t stop_timeout_ms = 5'000; ///< for an instance to commit before it is killed
   bool is_local = false;                ///< cluster::work(): all instances run here, so no group divides them
-  std::map<std::string, std::string> group_configs{}; ///< of local workers
+  std::map<std::string, std::string> group_configs{};                  ///< of local workers
+  std::shared_ptr<trial_gate> trials = std::make_shared<trial_gate>(); ///< one for each node or job
 
   /// An actor without inputs needs one in any case: its group owns that partition.
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }

@@ -18,6 +18,8 @@ using client::acknowledge_type;
 
 /// A batch that takes this much longer than planned gives up its waiting records.
 constexpr std::int64_t batch_patience_ms = 1'000;
+/// For the other nodes to learn of a crash, before its record is released to them.
+constexpr std::chrono::milliseconds crash_announcement_time{500};
 
 /// An instance keeps its member id when it moves, and so its partitions.
 client::share_options share_options_of(const placed_settings& actor, std::int32_t number) {
@@ -75,6 +77,7 @@ public:
           advance();
         },
         [this](handler_step& step) { on_step(step); },
+        [this](const handler_crashed& crash) { on_crash(crash); },
         [this](client::share_consumer_drained) { enter(phase::drained); },
         [this](client::share_consumer_closed) { quit(); },
         [](const identity_changed&) {}, // acknowledgements carry no generation
@@ -136,8 +139,16 @@ private:
       return;
     if ((step_ != timers || !has_input()) && handler_.has_due_timer())
       run({timers});
-    else if (has_input())
+    else if (has_input() && may_handle(work_.next_waiting()))
       run({records, {}, batch_cursor{work_.begin(timer_.now_ms())}});
+  }
+
+  bool may_handle(const client::acquired_record& input) {
+    const record_id record{input.batch.topic(), input.batch.partition().value(), input.record->offset.value()};
+    if (actor_.trials->has_crashed(actor_.definition.name, record))
+      return handler_.enter_trial(record.to_string() + ": the handler has crashed a process", true);
+    handler_.leave_trial(true);
+    return true;
   }
 
   void run(handler_step step) {
@@ -153,8 +164,11 @@ private:
       return;
     if (step.failure) {
       auto type = step.failure->is_undecodable ? acknowledge_type::reject : acknowledge_type::release;
-      return on_failure(*step.failure, step.failure->input ? std::optional{type} : std::nullopt);
+      auto is_to_blame = step.failure->input && !step.failure->is_instance_fault;
+      return on_failure(*step.failure, is_to_blame ? std::optional{type} : std::nullopt);
     }
+    if (step.what == records)
+      handler_.leave_trial();
     auto& state = handler_.state();
     if (step.what == start) {
       has_flush_ = step.has_flush;
@@ -171,9 +185,9 @@ private:
     auto observe = [this, input](const client::delivery& delivery, const result<void>& outcome) {
       if (outcome)
         return;
-      work_.output_failed(input, delivery.is_collateral);
+      work_.output_failed(input, !is_fault_of_record(delivery));
       if (!delivery.is_collateral && has_started_)
-        output_failure_ = {.error = outcome.error().detail};
+        output_failure_ = {.error = outcome.error().detail, .is_instance_fault = !is_fault_of_record(delivery)};
     };
     for (auto& [topic, sent] : handler_.state().outputs.take())
       writer_.write(outputs_, topic, std::move(sent.records), observe);
@@ -181,8 +195,10 @@ private:
 
   /// `type` is for the record that the handler was given, if that is to blame.
   void on_failure(const handler_failure& failure, std::optional<acknowledge_type> type) {
+    handler_.leave_trial(true);
     work_.failed(type);
-    if (needs_flush_ && step_ != handler_step::kind::records) // repeating them could fail for ever
+    if (needs_flush_ && step_ != handler_step::kind::records
+        && !failure.is_instance_fault) // repeating them could fail for ever
       work_.output_failed(work_list::all_handled, false);
     if (std::exchange(needs_flush_, false))
       work_.repeat_handled();
@@ -190,7 +206,29 @@ private:
     output_failure_.reset();
     auto restarts = handler_.fail(failure, true);
     handler_.discard_state();
-    enter(restarts ? phase_ : phase::stopping);
+    auto would_never_drain = failure.is_instance_fault && phase_ != phase::running;
+    enter(restarts && !would_never_drain ? phase_ : phase::stopping);
+  }
+
+  /// The broker counts a delivery for good only once it is released, and it may be about to end with this process.
+  void on_crash(const handler_crashed& crash) {
+    std::optional<crashed_record> record;
+    if (crash.input)
+      record = crashed_record{system_clock{}.wall().value(),
+                              actor_.definition.name,
+                              {crash.input->topic, crash.input->partition.value(), crash.record_offset}};
+    actor_.trials->note_crash(std::move(record));
+    if (!handler_.is_current(crash) || std::exchange(phase_, phase::closing) == phase::closing)
+      return;
+    work_.failed(acknowledge_type::release);
+    if (!needs_flush_ && writer_.is_idle())
+      work_.settle();
+    auto delay = actor_.node ? crash_announcement_time : std::chrono::milliseconds{0};
+    supervision::run_after(self_, delay, [this, report = crash.report] {
+      acknowledge(false);
+      self_->request(consumer_, caf::infinite, client::close_share_consumer{})
+          .then([report](client::share_consumer_closed) {}, [](const caf::error&) {});
+    });
   }
 
   // --- acknowledgements ---

@@ -9,6 +9,8 @@
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
+#include <troupe/blocking.hpp>
+
 #include <spdlog/spdlog.h>
 
 namespace troupe::worker {
@@ -114,10 +116,18 @@ private:
     auto spawn = [this, &one]() -> result<caf::actor> {
       const auto& definition = one.definition;
       one.status = nullptr;
-      one.running = spawn_placed_actor({definition, settings_.types.types().at(definition.type),
-                                        settings_.connect(definition.principal), statuses_, settings_.has_own_threads,
-                                        settings_.node, settings_.log, settings_.session_timeout_ms,
-                                        settings_.stop_timeout_ms * 2 / 3});
+      one.running = spawn_placed_actor({definition,
+                                        settings_.types.types().at(definition.type),
+                                        settings_.connect(definition.principal),
+                                        statuses_,
+                                        settings_.has_own_threads,
+                                        settings_.node,
+                                        settings_.log,
+                                        settings_.session_timeout_ms,
+                                        settings_.stop_timeout_ms * 2 / 3,
+                                        false,
+                                        {},
+                                        trials_});
       return one.running;
     };
     auto on_end = [this, &one](const std::string& why) {
@@ -144,8 +154,11 @@ private:
   // --- reports: a message is a report, or empty to ask for one ---
 
   void report() {
-    if (auto instances = statuses_->list(); instances != report_.instances) {
-      report_.instances = std::move(instances);
+    node_report now{report_.node, report_.name, report_.types, statuses_->list()};
+    now.trial = trials_->update({report_.node, claims_, nodes_down()}, client::monotonic_ms(self_->system()));
+    now.crashed = trials_->crashed();
+    if (now != report_) {
+      report_ = std::move(now);
       settings_.board->set(report_);
       auto text = bytes::copy_of(encode_report(report_));
       for (auto node : connected_)
@@ -154,6 +167,21 @@ private:
     is_reporting_ = !hosted_.empty() || !report_.instances.empty();
     if (is_reporting_)
       supervision::run_after(self_, report_interval, [this] { report(); });
+  }
+
+  /// The nodes that must return before this one may risk a crash: the other brokers, and a voter's other voters.
+  std::vector<std::int32_t> nodes_down() const {
+    std::vector<std::int32_t> down;
+    auto check = [&](node_id node, bool is_fenced) {
+      if (node != settings_.node && (is_fenced || !connected_.contains(node)))
+        down.push_back(node.value());
+    };
+    if (settings_.is_broker)
+      image_->for_each_broker([&](const metadata::broker& one) { check(one.node, one.fenced); });
+    if (std::ranges::count(settings_.voters, settings_.node) > 0)
+      for (auto voter : settings_.voters)
+        check(voter, false);
+    return down;
   }
 
   void send_to(node_id node, bytes text) {
@@ -167,6 +195,7 @@ private:
       send_to(status.node, {}); // its first report may have arrived before this worker started
     } else if (connected_.erase(status.node) > 0) {
       settings_.board->erase(status.node.value());
+      claims_.erase(status.node.value());
       evict_disconnected();
     }
   }
@@ -178,7 +207,13 @@ private:
     if (!theirs)
       spdlog::warn("worker: node {} sent a malformed message: {}", received.from.value(), theirs.error().detail);
     else if (theirs->node == received.from.value() && connected_.contains(received.from))
-      settings_.board->set(std::move(*theirs));
+      take_report(std::move(*theirs));
+  }
+
+  void take_report(node_report theirs) {
+    claims_[theirs.node] = theirs.trial;
+    trials_->remember(theirs.crashed);
+    settings_.board->set(std::move(theirs));
   }
 
   caf::event_based_actor* self_;
@@ -190,6 +225,8 @@ private:
   std::map<std::string, metadata::actor_definition> wanted_;
   std::map<std::string, hosted_actor> hosted_;
   std::set<node_id> connected_;
+  std::shared_ptr<trial_gate> trials_ = std::make_shared<trial_gate>(settings_.gate != nullptr);
+  std::map<std::int32_t, trial_claim> claims_; ///< of the connected nodes
   std::optional<member_evictor> evictor_;
   bool is_reporting_ = false;
   bool is_finishing_ = false;

@@ -25,6 +25,7 @@ struct worker_settings {
   bool has_own_threads = true;
   std::int64_t session_timeout_ms = 0;
   std::int64_t stop_timeout_ms = 0;
+  std::vector<node_id> voters; ///< as configured
 };
 
 caf::actor spawn_worker(caf::actor_system& system, worker_settings settings);

@@ -1,7 +1,9 @@
 // Asks a cluster's nodes for what cluster_status.hpp describes.
+#include "actors/admin_client/actor_admin.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/common/outcome.hpp"
 #include "runtime/security/http_client.hpp"
+#include "runtime/topology/actor_status.hpp"
 
 #include <algorithm>
 #include <type_traits>
@@ -99,6 +101,10 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
       status.nodes.push_back(describe_node(connected.admin(), broker));
     else if (broker.replicas > 0)
       status.missing.push_back({broker.id, broker.host, broker.port, true, {}, {}});
+  // The list is empty on Apache Kafka, and fails for a user who may not see the actors.
+  if (auto actors = list_actors(connected.admin()); actors && !actors->empty())
+    if (auto workers = list_workers(connected.admin()))
+      status.actor_problems = topology::actor_problems(*workers);
   if (admin)
     status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());
   return status;

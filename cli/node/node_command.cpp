@@ -19,6 +19,7 @@ struct node_arguments {
   config::topology_request request;
   bool only_checks = false;
   bool without_topics = false;
+  bool without_actors = false;
 };
 
 int run_node_command(const node_arguments& arguments, const streams& to) {
@@ -36,10 +37,12 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
   }
   to.out.flush();
   // Not again when the node begins a new life: somebody may have deleted one of them.
-  return run_node(*options, program_types(), [&, is_first = true]() mutable {
+  auto when_ready = [&, is_first = true]() mutable {
     if (std::exchange(is_first, false) && file->declares_resources && !arguments.without_topics)
       apply_in_background(*file, arguments.file, *options);
-  });
+  };
+  return arguments.without_actors ? run_node_without_actors(*options, when_ready)
+                                  : run_node(*options, program_types(), when_ready);
 }
 
 } // namespace
@@ -59,6 +62,8 @@ void add_node_command(CLI::App& app, invocation& chosen) {
   node->add_flag("--check", arguments->only_checks, "Validate the configuration and exit");
   node->add_flag("--without-topics", arguments->without_topics,
                  "Do not create the topics, actors or other resources declared in the file");
+  node->add_flag("--no-actors", arguments->without_actors,
+                 "Run no actors on this node, for example while one of them crashes it");
   node->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_node_command(*arguments, to); }; });
 }

@@ -158,6 +158,23 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "An instance of {{ $labels.actor }} has failed and will not restart by itself."
+      - alert: TroupeActorStateLost
+        expr: sum by (job, actor) (troupe_placed_actor_state_lost) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Actor {{ $labels.actor }} has lost its state and waits for a reset."
+      - alert: TroupeActorInputLost
+        expr: sum by (job, actor) (increase(troupe_placed_actor_input_gaps_total[1h])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Input of {{ $labels.actor }} was deleted before it was read."
+      - alert: TroupeActorWaiting
+        expr: sum by (job, actor) (troupe_placed_actor_waiting) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Actor {{ $labels.actor }} waits for a missing topic or node."
       - alert: TroupeActorRestarting
         expr: sum by (job, actor) (increase(troupe_placed_actor_restarts_total[10m])) > 5
         for: 10m

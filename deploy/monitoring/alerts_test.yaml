@@ -258,6 +258,36 @@ tests:
             exp_annotations: {summary: "An instance of copier has failed and will not restart by itself."}
   - interval: 1m
     input_series:
+      - {series: 'troupe_placed_actor_state_lost{job="troupe",instance="n1",actor="copier"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeActorStateLost, eval_time: 30m}
+      - alertname: TroupeActorStateLost
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, actor: copier}
+            exp_annotations: {summary: "Actor copier has lost its state and waits for a reset."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_input_gaps_total{job="troupe",instance="n1",actor="copier"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeActorInputLost, eval_time: 30m}
+      - alertname: TroupeActorInputLost
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, actor: copier}
+            exp_annotations: {summary: "Input of copier was deleted before it was read."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_waiting{job="troupe",instance="n1",actor="copier"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeActorWaiting, eval_time: 30m}
+      - alertname: TroupeActorWaiting
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, actor: copier}
+            exp_annotations: {summary: "Actor copier waits for a missing topic or node."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_placed_actor_restarts_total{job="troupe",instance="n1",actor="copier"}', values: 3x30 4+1x60}
     alert_rule_test:
       - {alertname: TroupeActorRestarting, eval_time: 30m}

@@ -1,6 +1,7 @@
 // A program that runs actors of your own.
 //
-//     int main(int argc, char** argv) { return troupe::application{}.add<count_orders>("count_orders").run(argc, argv);
+//     int main(int argc, char** argv) {
+//       return troupe::application{}.add<count_orders>("count_orders").run(argc, argv);
 //     }
 #pragma once
 

@@ -1,7 +1,8 @@
 // What a handler can do: send records, keep state and set timers.
 //
 // Each call of a handler is atomic: if it throws, its sends and store changes are discarded. Use a context or a store
-// only during a call. A violated limit or precondition throws, which fails that call.
+// only during a call. A violated limit or precondition throws, which fails that call. That, and a store entry or
+// option that cannot be decoded, is not the fault of the record, so it never makes a dead letter.
 #pragma once
 
 #include <troupe/message.hpp>
@@ -18,7 +19,12 @@ class call_state;
 class state_table;
 } // namespace worker
 
+class context;
+
 namespace detail {
+
+/// Throws std::logic_error, for a mistake that is not the fault of the current record.
+[[noreturn]] void reject_use(const context& in, const std::string& why);
 
 class byte_store {
 public:
@@ -29,7 +35,20 @@ public:
   std::vector<std::string> keys() const;
   std::size_t size() const;
 
+  /// Decodes the key or the value of an entry.
+  template <class T>
+  T decode(std::string_view key, std::string_view data) const {
+    try {
+      return codec<T>::decode(data);
+    } catch (...) {
+      note_unreadable(key);
+      throw;
+    }
+  }
+
 private:
+  void note_unreadable(std::string_view key) const;
+
   worker::state_table* table_;
 };
 
@@ -46,8 +65,9 @@ public:
   explicit key_value_store(worker::state_table& table) : bytes_(table) {}
 
   std::optional<Value> get(detail::argument<Key> key) const {
-    const auto* found = bytes_.find(encoded(key));
-    return found ? std::optional<Value>{codec<Value>::decode(*found)} : std::nullopt;
+    const auto raw_key = encoded(key);
+    const auto* found = bytes_.find(raw_key);
+    return found ? std::optional<Value>{bytes_.decode<Value>(raw_key, *found)} : std::nullopt;
   }
   /// Throws std::length_error for an entry above 1,000,000 bytes, or if the stores would exceed store_max_bytes.
   void put(detail::argument<Key> key, detail::argument<Value> value) { bytes_.set(encoded(key), encoded(value)); }
@@ -59,7 +79,7 @@ public:
   void for_each(Visitor&& visit) const {
     for (const auto& key : bytes_.keys())
       if (const auto* value = bytes_.find(key))
-        visit(codec<Key>::decode(key), codec<Value>::decode(*value));
+        visit(bytes_.decode<Key>(key, key), bytes_.decode<Value>(key, *value));
   }
 
 private:
@@ -112,7 +132,12 @@ public:
   template <class T = std::string>
   std::optional<T> option(std::string_view key) const {
     auto found = options().find(key);
-    return found == options().end() ? std::nullopt : std::optional<T>{codec<T>::decode(found->second)};
+    try {
+      return found == options().end() ? std::nullopt : std::optional<T>{codec<T>::decode(found->second)};
+    } catch (...) {
+      note_unreadable_option(key);
+      throw;
+    }
   }
 
   /// With commit_policy::manual: commits the partition up to and including this record.
@@ -129,6 +154,9 @@ public:
   void renew();
 
 private:
+  friend void detail::reject_use(const context& in, const std::string& why);
+
+  void note_unreadable_option(std::string_view key) const;
   std::shared_ptr<void>& store_slot(std::string_view name, const std::type_info& type);
   worker::state_table& table(std::string_view name);
 

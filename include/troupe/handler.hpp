@@ -1,11 +1,15 @@
 // A handler is a lambda, or a struct with any of these members:
 //
-//     void operator()(const troupe::message&, troupe::context&);   // each record; the context is optional
-//     void start(troupe::context&);                                // first, with the stores restored
-//     void flush(troupe::context&);                                // before each commit; may send and change stores
-//     void assigned(std::string_view topic, std::int32_t partition); // in a consumer, may return the offset to start
-//     at void revoked(std::string_view topic, std::int32_t partition); static constexpr bool stateless = true; // uses
-//     no store, so needs no changelog topic
+// clang-format off
+//     void operator()(const troupe::message&, troupe::context&);      // each record
+//     void start(troupe::context&);                                   // first, with the stores restored
+//     void flush(troupe::context&);                                   // before each commit; may send and change stores
+//     void assigned(std::string_view topic, std::int32_t partition);  // in a consumer, may return the first offset
+//     void revoked(std::string_view topic, std::int32_t partition);
+//     static constexpr bool stateless = true;                         // uses no store, so needs no changelog topic
+// clang-format on
+//
+// Each context parameter may be left out.
 //
 // Each instance has its own handler object and thread, so a handler may block. One that throws is destroyed and
 // replaced. Its successor continues at the failed record or, if the type has flush(), at the last commit.
@@ -32,15 +36,13 @@ public:
   virtual void revoked(std::string_view, std::int32_t) {}
 };
 
+// clang-format off
 template <class T>
-concept has_start = requires(T& code, context& in) {
-  code.start(in);
-};
+concept has_start = requires(T& code, context& in) { code.start(in); } || requires(T& code) { code.start(); };
 
 template <class T>
-concept flushes = requires(T& code, context& in) {
-  code.flush(in);
-};
+concept flushes = requires(T& code, context& in) { code.flush(in); } || requires(T& code) { code.flush(); };
+// clang-format on
 
 template <class T>
 concept handler_code =
@@ -53,8 +55,10 @@ public:
   explicit handler_of(const Factory& make) : code_(make()) {}
 
   void start([[maybe_unused]] context& in) override {
-    if constexpr (has_start<T>)
+    if constexpr (requires { code_.start(in); })
       code_.start(in);
+    else if constexpr (has_start<T>)
+      code_.start();
   }
   void handle([[maybe_unused]] const message& input, [[maybe_unused]] context& in) override {
     if constexpr (std::invocable<T&, const message&, context&>)
@@ -62,11 +66,13 @@ public:
     else if constexpr (std::invocable<T&, const message&>)
       code_(input);
     else
-      throw std::logic_error{"the actor has inputs, but its type has no operator()(const troupe::message&)"};
+      reject_use(in, "the actor has inputs, but its type has no operator()(const troupe::message&)");
   }
   void flush([[maybe_unused]] context& in) override {
-    if constexpr (flushes<T>)
+    if constexpr (requires { code_.flush(in); })
       code_.flush(in);
+    else if constexpr (flushes<T>)
+      code_.flush();
   }
   bool has_flush() const override { return flushes<T>; }
   std::optional<std::int64_t> assigned([[maybe_unused]] std::string_view topic,

@@ -18,7 +18,7 @@ void actor_metrics::define(const metadata::actor_table& actors) {
 void actor_metrics::update(const std::vector<worker::instance_status>& instances) {
   std::lock_guard lock{mutex_};
   for (auto& [name, sum] : actors_) {
-    sum.store_bytes = 0;
+    sum.store_bytes = sum.state_lost = sum.waiting = 0;
     sum.states = {{worker::instance_state::running, 0}};
   }
   auto previous = std::exchange(counted_, {});
@@ -27,13 +27,17 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
     if (known == actors_.end())
       continue;
     auto& before = previous[{now.actor, now.instance}];
-    if (now.handled < before.handled || now.restarts < before.restarts || now.dead_letters < before.dead_letters)
+    if (now.handled < before.handled || now.restarts < before.restarts || now.dead_letters < before.dead_letters
+        || now.input_gaps < before.input_gaps)
       before = {}; // it was placed here again
     auto& sum = known->second;
     sum.handled += now.handled - before.handled;
     sum.restarts += now.restarts - before.restarts;
     sum.dead_letters += now.dead_letters - before.dead_letters;
+    sum.input_gaps += now.input_gaps - before.input_gaps;
     sum.store_bytes += now.store_bytes;
+    sum.state_lost += now.is_state_lost;
+    sum.waiting += now.needs_operator;
     ++sum.states[now.state];
     counted_[{now.actor, now.instance}] = now;
   }
@@ -55,6 +59,12 @@ void actor_metrics::collect(metrics::sink& to) const {
   by_actor("troupe_placed_actor_dead_letters_total", kind::counter, "Messages sent to the dead letter topic.",
            &totals::dead_letters);
   by_actor("troupe_placed_actor_store_bytes", kind::gauge, "Size of the stores on this node.", &totals::store_bytes);
+  by_actor("troupe_placed_actor_input_gaps_total", kind::counter, "Times that input was deleted before it was read.",
+           &totals::input_gaps);
+  by_actor("troupe_placed_actor_state_lost", kind::gauge, "Instances on this node whose state is lost.",
+           &totals::state_lost);
+  by_actor("troupe_placed_actor_waiting", kind::gauge, "Instances on this node that wait for a missing topic or node.",
+           &totals::waiting);
   if (to.family("troupe_placed_actor_instances", kind::gauge, "Instances on this node, by state."))
     for (const auto& [actor, sum] : actors_)
       for (auto [state, count] : sum.states)

@@ -36,6 +36,28 @@ std::string missing_host(const metadata::actor_definition& actor, const std::vec
 
 } // namespace
 
+std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers) {
+  std::map<std::string, std::string> by_actor;
+  std::map<std::string, std::string> gaps;
+  for (const auto& host : workers)
+    for (const auto& status : host.instances) {
+      auto subject = status.instance == worker::no_instance ? "" : "instance " + std::to_string(status.instance) + " ";
+      if (status.state == worker::instance_state::failed)
+        by_actor.emplace(status.actor, subject + "has failed: " + status.last_error);
+      else if (status.is_state_lost || status.needs_operator)
+        by_actor.emplace(status.actor, subject + "cannot continue: " + status.last_error);
+      else if (status.input_gaps > 0)
+        gaps.emplace(status.actor,
+                     subject + "has missed input that was deleted before it was read; `troupe actor describe "
+                         + status.actor + "` has details, and `troupe actor restart " + status.actor + "` clears this");
+    }
+  by_actor.merge(gaps);
+  std::vector<std::string> problems;
+  for (const auto& [actor, text] : by_actor)
+    problems.push_back("actor " + actor + ": " + text);
+  return problems;
+}
+
 nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                                     const std::vector<worker::node_report>& workers,
                                     const result<lag_by_instance>& lags) {
@@ -68,7 +90,13 @@ nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                     {"dead_letters", status.dead_letters},
                     {"store_bytes", status.store_bytes},
                     {"restarts", status.restarts},
-                    {"last_error", status.last_error}});
+                    {"last_error", status.last_error},
+                    {"input_gaps", status.input_gaps},
+                    {"state_lost", status.is_state_lost},
+                    {"blocked_at", status.blocked_at ? json{{"topic", status.blocked_at->topic},
+                                                            {"partition", status.blocked_at->partition},
+                                                            {"offset", status.blocked_at->offset}}
+                                                     : json()}});
     nodes.insert(one.node);
     states.insert(one.state());
     restarts += status.restarts;

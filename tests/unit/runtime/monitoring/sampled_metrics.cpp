@@ -118,3 +118,14 @@ CAF_TEST(the counters of an actor do not fall when its instances move) {
   actors.define({});
   CAF_CHECK_EQUAL(series(actors, "troupe_placed_actor_handled_total"), "");
 }
+
+CAF_TEST(lost state and input have metrics) {
+  monitoring::actor_metrics actors;
+  actors.define({{"a", {{"type", "copy"}}}});
+  actors.update({{.actor = "a", .instance = 0, .input_gaps = 2, .is_state_lost = true}});
+  CAF_CHECK_EQUAL(series(actors, "troupe_placed_actor_state_lost"), "a/1");
+  actors.update({{.actor = "a", .instance = 0, .needs_operator = true}});
+  CAF_CHECK_EQUAL(series(actors, "troupe_placed_actor_state_lost"), "a/0");
+  CAF_CHECK_EQUAL(series(actors, "troupe_placed_actor_waiting"), "a/1");
+  CAF_CHECK_EQUAL(series(actors, "troupe_placed_actor_input_gaps_total"), "a/2");
+}

@@ -1,0 +1,36 @@
+// Lets a process record why it dies. When a guarded thread gets a fatal signal, it waits in the signal handler while
+// the other threads commit the crash. The signal then takes its default action, so the exit status and the core dump
+// stay as they were. A signal for which the program has its own handler is left alone.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+namespace troupe::worker {
+
+/// The longest that a crashed process lives on. The crashed thread may hold a lock that the others need.
+constexpr std::int64_t crash_grace_ms = 3'000;
+
+struct fatal_signal {
+  int signal = 0;
+};
+/// The process ends when the last copy is destroyed.
+using crash_report = std::shared_ptr<const fatal_signal>;
+
+/// Guards the thread that creates and destroys it.
+class crash_guard {
+public:
+  /// `on_crash` is called on another thread.
+  explicit crash_guard(std::function<void(const crash_report&)> on_crash);
+  ~crash_guard();
+  crash_guard(const crash_guard&) = delete;
+  crash_guard& operator=(const crash_guard&) = delete;
+
+  struct thread_state;
+
+private:
+  std::unique_ptr<thread_state> state_;
+};
+
+} // namespace troupe::worker
