@@ -1,4 +1,5 @@
 // The admin client's group calls.
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/routing.hpp"
 #include "runtime/client/consumer_protocol.hpp"
 #include "runtime/wire/consumer_group_describe.hpp"
@@ -131,36 +132,57 @@ result<void> admin_client::delete_group(const std::string& group) {
   return call_group<wire::delete_groups_response>(*this, group, wire::delete_groups_request{{group}}, take);
 }
 
-result<admin_client::topic_offsets> admin_client::committed_offsets(const std::string& group) {
-  wire::offset_fetch_request request{group, std::nullopt, {{group, std::nullopt, -1, std::nullopt}}, false};
-  topic_offsets found;
+result<client::offset_map> fetch_group_commits(admin_client& admin, const std::string& group, bool require_stable) {
+  wire::offset_fetch_request request{group, std::nullopt, {{group, std::nullopt, -1, std::nullopt}}, require_stable};
+  client::offset_map found;
   auto collect = [&](const auto& from) {
     for (const auto& topic : from.topics)
       for (const auto& partition : topic.partitions)
         if (partition.committed_offset >= 0)
-          found[topic.name][partition_id{partition.partition_index}] = offset{partition.committed_offset};
-    return retriable_result(from.error_code);
+          found[{topic.name, partition_id{partition.partition_index}}] = {
+              offset{partition.committed_offset}, leader_epoch{partition.committed_leader_epoch},
+              partition.metadata.value_or("")};
+    return from.error_code == 0 && require_stable ? first_partition_error(from.topics)
+                                                  : retriable_result(from.error_code);
   };
   auto take = [&](const wire::offset_fetch_response& response) {
     return response.groups.empty() ? collect(response) : collect(response.groups.front());
   };
-  return call_group<wire::offset_fetch_response>(*this, group, request, take, offsets_by_name_version).map([&] {
+  return call_group<wire::offset_fetch_response>(admin, group, request, take, offsets_by_name_version).map([&] {
     return std::move(found);
   });
 }
 
-result<void> admin_client::commit_offsets(const std::string& group, const topic_offsets& offsets) {
+result<void> store_group_commits(admin_client& admin, const std::string& group, const client::offset_map& offsets) {
   wire::offset_commit_request request;
   request.group_id = group;
-  for (const auto& [topic, partitions] : offsets) {
-    request.topics.push_back({topic, {}, {}});
-    for (auto [partition, next] : partitions)
-      request.topics.back().partitions.push_back({partition.value(), next.value(), -1, ""});
+  for (const auto& [input, position] : offsets) {
+    if (request.topics.empty() || request.topics.back().name != input.topic)
+      request.topics.push_back({input.topic, {}, {}});
+    request.topics.back().partitions.push_back(
+        {input.partition.value(), position.next.value(), position.last_epoch.value(), position.metadata});
   }
   auto take = [](const wire::offset_commit_response& response) { return first_partition_error(response.topics); };
-  if (auto known = check_partitions_exist(*this, request.topics); !known)
+  if (auto known = check_partitions_exist(admin, request.topics); !known)
     return known;
-  return call_group<wire::offset_commit_response>(*this, group, request, take, offsets_by_name_version);
+  return call_group<wire::offset_commit_response>(admin, group, request, take, offsets_by_name_version);
+}
+
+result<admin_client::topic_offsets> admin_client::committed_offsets(const std::string& group) {
+  return fetch_group_commits(*this, group, false).map([](const client::offset_map& commits) {
+    topic_offsets found;
+    for (const auto& [input, position] : commits)
+      found[input.topic][input.partition] = position.next;
+    return found;
+  });
+}
+
+result<void> admin_client::commit_offsets(const std::string& group, const topic_offsets& offsets) {
+  client::offset_map commits;
+  for (const auto& [topic, partitions] : offsets)
+    for (auto [partition, next] : partitions)
+      commits[{topic, partition}] = {next};
+  return store_group_commits(*this, group, commits);
 }
 
 result<void> admin_client::delete_offsets(const std::string& group, const partitions_by_topic& partitions) {

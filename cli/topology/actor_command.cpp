@@ -4,6 +4,7 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
+#include "cli/topology/actor_recovery_command.hpp"
 #include "runtime/topology/actor_status.hpp"
 
 #include <ostream>
@@ -122,7 +123,7 @@ int request_control(const actor_arguments& arguments, const streams& to, admin_c
 } // namespace
 
 void add_actor_commands(CLI::App& app, invocation& chosen) {
-  auto* actor = add_command(app, "actor", "Inspect, pause, resume and restart the actors that a topology has placed.",
+  auto* actor = add_command(app, "actor", "Inspect, control and repair the actors that a topology has placed.",
                             "  troupe actor list\n");
   actor->require_subcommand(1);
   add_listing_command(*actor, chosen, "list", "List the actors with their state, nodes, lag, restarts and last error.",
@@ -138,6 +139,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
   add("resume", "Continue a paused actor from its commits.", request_control<actor_control::resume>);
   add("restart", "Restart every instance of an actor from its commits, failed ones too.",
       request_control<actor_control::restart>);
+  add_actor_recovery_commands(*actor, chosen);
 }
 
 } // namespace troupe::command

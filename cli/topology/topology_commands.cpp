@@ -1,5 +1,6 @@
 // troupe plan, apply and topology draw
 #include "cli/commands.hpp"
+#include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/config/cluster_file.hpp"
@@ -9,9 +10,7 @@
 #include "runtime/base/text.hpp"
 #include "runtime/topology/drawing.hpp"
 
-#include <iostream>
-
-#include <unistd.h>
+#include <ostream>
 
 namespace troupe::command {
 
@@ -146,11 +145,7 @@ private:
   }
 
   bool confirm() const {
-    if (arguments_.is_confirmed || ::isatty(STDIN_FILENO) != 1)
-      return arguments_.is_confirmed;
-    to_.err << "The marked changes discard data. Type yes to apply them: " << std::flush;
-    std::string typed;
-    return std::getline(std::cin, typed) && typed == "yes";
+    return arguments_.is_confirmed || ask_for_yes(to_, "The marked changes discard data. Type yes to apply them: ");
   }
 
   const topology_arguments& arguments_;

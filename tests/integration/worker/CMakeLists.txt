@@ -1,1 +1,1 @@
-troupe_test(worker ROOMS actors/testing)
+troupe_test(worker ROOMS actors/testing runtime/topology)

@@ -2,6 +2,7 @@
 import collections
 import itertools
 import pathlib
+import resource
 import signal
 import time
 
@@ -28,6 +29,7 @@ outputs = ["out"]
 dead_letter_topic = "dead"
 """
 cases = report.Cases("actors")
+resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
 
 
 def stop(program):
@@ -94,6 +96,49 @@ def failover():
             for i, (begin, end) in enumerate(outages):
                 pauses[i] = max([pauses[i], *(b - a for a, b in itertools.pairwise(times) if begin < b and a < end)])
         return f"pauses in ms: {pauses}"
+
+
+def await_crash(app):
+    """Restarts the node that crashes next, after the others have had time to follow it."""
+    process.wait_until(lambda: len(app.alive()) < len(app.members), 60, "a crash", 0.1)
+    time.sleep(2)
+    crashed = [member for member in app.members if member not in app.alive()]
+    check_equal(len(crashed), 1, "the nodes that are down")
+    crashed[0].start()
+
+
+@cases.case
+def crashing_records():
+    """A record aborts the handler of a stream, and then that of a queue. One node is down at a time."""
+    with Application(process.workdir("crashing"), UNRULY) as app:
+        app.apply(TOPOLOGY.replace('dead_letter_topic = "dead"', 'guarantee = "exactly-once"') + "max_attempts = 2\n")
+        app.await_spread("counter")
+        app.produce("in", [("x", value) for value in ("a", "abort", "b")])
+        await_crash(app)
+        await_crash(app)
+        failed = app.await_actor("counter", "a failed instance", lambda status: "failed" in status["state"])
+        check("offset 1: the handler crashed the process 2 times (signal 6)" in str(failed), f"the status: {failed}")
+        check(app.command("actor", "skip", "counter")[0].endswith("offset 1"), "the skipped record")
+        app.await_actor("counter", "all input")
+        check_equal(app.records("out"), [("x", "1"), ("x", "2")], "the counts")
+
+        app.apply(TOPOLOGY.replace("counter", "workers").replace("unruly", "fragile") + 'mode = "queue"\ninstances = 3\nmax_attempts = 2\n')
+        await_crash(app)
+        await_crash(app)
+        process.wait_until(lambda: ("x", "abort") in app.records("dead"), 60, "the dead letter", 0.5)
+        check_equal(len(app.alive()), 3, "the running nodes")
+
+
+@cases.case
+def crashing_consumer():
+    """A consumer's attempts are counted across its processes."""
+    with node.broker(process.workdir("consumer")) as broker:
+        kcat, log = ["kcat", "-b", broker.address, "-t"], broker.folder / "consumer.log"
+        broker.create_topic("dead")
+        process.run([*kcat, broker.create_topic("in"), "-P"], input=b"a\nabort\nb\n")
+        ends = [process.launch([UNRULY, "consumer", broker.address], log).wait(90) for _ in range(3)]
+        check_equal(ends, [-signal.SIGABRT, -signal.SIGABRT, 0], "the ends of the processes")
+        check_equal(process.run([*kcat, "dead", "-Ceq"]).stdout, b"abort\n", "the dead letters")
 
 
 @cases.case

@@ -2,8 +2,15 @@
 #include <troupe/troupe.hpp>
 
 #include <csignal>
+#include <cstdlib>
 
 #include <unistd.h>
+
+/// Ends the process with a signal that it can catch.
+void crash_on_request(const troupe::message& input) {
+  if (input.value() == "abort")
+    std::abort();
+}
 
 struct unruly_counter {
   void operator()(const troupe::message& input, troupe::context& context) {
@@ -17,6 +24,7 @@ struct unruly_counter {
       throw 42;
     if (input.value() == "crash")
       std::raise(SIGKILL);
+    crash_on_request(input);
   }
 };
 
@@ -36,6 +44,7 @@ void fragile_worker(const troupe::message& input, troupe::context& context) {
     std::raise(SIGKILL);
   if (input.value() == "throw" && input.delivery_count() < 3)
     throw std::runtime_error{"not yet"};
+  crash_on_request(input);
   context.send("out", input.value(), input.delivery_count());
 }
 
@@ -47,8 +56,18 @@ int main(int argc, char** argv) {
     return troupe::exit_status(troupe::cluster{argv[2]}
                                    .work({.group = "workers", .topics = {"in"}, .max_attempts = 4}, fragile_worker)
                                    .run_until_signal());
+  if (command == "consumer")
+    return troupe::exit_status(troupe::cluster{argv[2]}
+                                   .consume({.group = "consumer",
+                                             .topics = {"in"},
+                                             .until_end = true,
+                                             .dead_letter_topic = "dead",
+                                             .max_attempts = 2,
+                                             .membership = {.group_instance_id = "only"}},
+                                            crash_on_request)
+                                   .run_until_signal());
   if (command != "job")
-    return troupe::application{}.add<unruly_counter>("unruly").run(argc, argv);
+    return troupe::application{}.add<unruly_counter>("unruly").add("fragile", fragile_worker).run(argc, argv);
   const troupe::actor_definition counter{
       .name = "counter", .inputs = {"in"}, .guarantee = troupe::actor_guarantee::exactly_once};
   return troupe::exit_status(troupe::cluster{argv[2]}.run(counter, unruly_counter{}).run_until_signal());

@@ -1,0 +1,36 @@
+// Skips records and resets state. A placed actor is paused meanwhile. The name may also be that of a stopped
+// cluster::run(), and for a skip that of a stopped cluster::consume().
+#pragma once
+
+#include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/start_point.hpp"
+
+namespace troupe::command {
+
+/// Narrows the records to skip. With an offset it names one, which need not have failed yet.
+struct skip_filter {
+  std::optional<std::string> topic{};
+  std::optional<std::int32_t> partition{};
+  std::optional<std::int64_t> offset{};
+};
+
+/// The records that the actor's instances are failing on. Error: not_found if there is none.
+result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, const std::string& name,
+                                                       const skip_filter& filter);
+/// Each goes to the dead-letter topic, or is dropped, when its instance reaches it.
+result<void> skip_records(admin_client& admin, const std::string& name, const std::vector<worker::record_id>& records);
+
+struct actor_reset {
+  std::string name;
+  bool is_queue = false;
+  std::optional<admin_client::new_topic> changelog{};   ///< to delete and create again; empty: there is none
+  std::optional<admin_client::topic_offsets> offsets{}; ///< empty: keep the committed ones
+};
+
+/// Changes nothing. Without `where`, the offsets stay.
+result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& name,
+                                     const std::optional<start_point>& where);
+/// If it is interrupted, the actor reports lost state until the reset is repeated.
+result<void> reset_actor(admin_client& admin, const actor_reset& plan);
+
+} // namespace troupe::command

@@ -1,0 +1,122 @@
+#include "cli/topology/actor_recovery_command.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/confirmation.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/offsets.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+struct actor_recovery_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  bool only_shows = false;
+  std::string name;
+  skip_filter filter;
+  std::string where = "beginning";
+  bool keeps_offsets = false;
+  bool is_confirmed = false;
+};
+
+int skip_actor_records(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {
+  auto records = records_to_skip(admin, arguments.name, arguments.filter);
+  if (!records)
+    return report(to, records.error());
+  if (auto done = arguments.only_shows ? result<void>{} : skip_records(admin, arguments.name, *records); !done)
+    return report(to, done.error());
+  for (const auto& one : *records)
+    if (arguments.is_json)
+      to.out << to_line(json{{"name", arguments.name},
+                             {"topic", one.topic},
+                             {"partition", one.partition},
+                             {"offset", one.offset},
+                             {"changed", !arguments.only_shows}});
+    else
+      to.out << "actor " << arguments.name << (arguments.only_shows ? ": would skip " : ": will skip ")
+             << one.to_string() << '\n';
+  return exit_done;
+}
+
+void show_actor_reset(const actor_recovery_arguments& arguments, const streams& to, const actor_reset& plan) {
+  auto offsets = json::array();
+  for (const auto& [topic, partitions] : plan.offsets.value_or(admin_client::topic_offsets{}))
+    for (auto [partition, next] : partitions)
+      offsets.push_back({{"topic", topic}, {"partition", partition.value()}, {"offset", next.value()}});
+  if (arguments.is_json) {
+    to.out << to_line(json{{"name", plan.name},
+                           {"changelog", plan.changelog ? json(plan.changelog->name) : json()},
+                           {"offsets", offsets},
+                           {"changed", !arguments.only_shows}});
+    return;
+  }
+  auto subject = "actor " + plan.name + ": ";
+  if (plan.changelog)
+    to.out << subject << (arguments.only_shows ? "would delete" : "deleted") << " the state in " << plan.changelog->name
+           << '\n';
+  if (!plan.offsets)
+    to.out << subject << "keeps its offsets\n";
+  for (const auto& [topic, partitions] : plan.offsets.value_or(admin_client::topic_offsets{}))
+    to.out << subject << (arguments.only_shows ? "would move " : "moved ") << topic << " to " << arguments.where << " ("
+           << partitions.size() << (partitions.size() == 1 ? " partition)\n" : " partitions)\n");
+}
+
+int reset_actor_state(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {
+  auto where = parse_start(arguments.where);
+  if (!where)
+    return report_usage(to, where.error());
+  auto plan = plan_actor_reset(admin, arguments.name, arguments.keeps_offsets ? std::nullopt : std::optional{*where});
+  if (!plan)
+    return report(to, plan.error());
+  if (!arguments.only_shows) {
+    auto effect = std::string{"the reset discards the "}
+                  + (!plan->offsets    ? "state"
+                     : plan->changelog ? "state and offsets"
+                                       : "offsets")
+                  + " of '" + arguments.name + "'";
+    if (!arguments.is_confirmed && !ask_for_yes(to, "Warning: " + effect + ". Type yes to continue: "))
+      return report(to, "nothing was changed: " + effect + "; confirm it on a terminal or with --yes");
+    if (auto done = reset_actor(admin, *plan); !done)
+      return report(to, done.error());
+  }
+  show_actor_reset(arguments, to, *plan);
+  return exit_done;
+}
+
+} // namespace
+
+void add_actor_recovery_commands(CLI::App& actor, invocation& chosen) {
+  auto skip = add_listing_command(
+      actor, chosen, "skip",
+      "Skip the records that an actor's instances are failing on. They go to its dead-letter topic, or are\n"
+      "dropped if it has none. The actor is paused for a moment.",
+      "  troupe actor skip counter --dry-run\n  troupe actor skip counter --topic orders --partition 2 --offset 17\n",
+      skip_actor_records);
+  auto reset = add_listing_command(
+      actor, chosen, "reset",
+      "Delete an actor's state and move its input offsets, by default to the beginning. Its outputs stay,\n"
+      "and are written again. The actor is paused for a moment.",
+      "  troupe actor reset counter --yes\n  troupe actor reset counter --to end --dry-run\n", reset_actor_state);
+  for (const auto& added : {skip, reset}) {
+    added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
+    added->add_flag("--dry-run", added.arguments->only_shows, "Show what would change, and change nothing");
+  }
+  auto& filter = skip.arguments->filter;
+  skip->add_option("-t,--topic", filter.topic, "Only in this input")->type_name("TOPIC");
+  skip->add_option("-p,--partition", filter.partition, "Only in this partition")->type_name("N");
+  skip->add_option("--offset", filter.offset, "This record, whether or not it has failed")->type_name("N");
+  auto* where = reset
+                    ->add_option("--to", reset.arguments->where,
+                                 "beginning, end, an offset, @MILLISECONDS or @2026-01-31T12:00:00Z for a time, or the "
+                                 "last N of each partition: --to=-N")
+                    ->type_name("WHERE");
+  reset
+      ->add_flag("--keep-offsets", reset.arguments->keeps_offsets,
+                 "Continue at the committed offsets, with empty stores")
+      ->excludes(where);
+  reset->add_flag("-y,--yes", reset.arguments->is_confirmed, "Discard the state without asking");
+}
+
+} // namespace troupe::command

@@ -1,0 +1,241 @@
+// Nothing is lost or corrupted quietly: state, input, and records that are not at fault.
+#define CAF_SUITE losses
+#include "caf/test/unit_test.hpp"
+
+#include "tests/integration/worker/shop.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "runtime/topology/actor_status.hpp"
+
+using namespace troupe;
+using namespace troupe::test;
+using namespace std::chrono_literals;
+
+namespace {
+
+using pairs = std::vector<std::pair<std::string, std::string>>;
+
+pairs numbered(int count) {
+  pairs all;
+  for (int i = 0; i < count; ++i)
+    all.emplace_back(encoded(i), "");
+  return all;
+}
+
+std::string problems(shop& cluster) {
+  cluster.advance(500ms);
+  auto all = topology::actor_problems(command::list_workers(cluster.admin).value());
+  return all.empty() ? "" : all.at(0);
+}
+
+void reset(shop& cluster, std::optional<command::start_point> where) {
+  CAF_REQUIRE(command::reset_actor(cluster.admin, command::plan_actor_reset(cluster.admin, "a", where).value()));
+}
+
+void pause(shop& cluster) {
+  cluster.place([](auto& actor) { actor.paused = true; });
+  CAF_REQUIRE(cluster.reaches(instance_state::paused));
+  cluster.advance(500ms);
+}
+
+/// Entries expire after 30 s, and the timer is slower than the longest back-off.
+struct expiring {
+  void start(context& first) {
+    first.every(20s, [](context& now) {
+      auto& seen = now.store<std::string, std::int64_t>("seen");
+      seen.for_each([&](const std::string& key, std::int64_t expires) {
+        if (expires <= now.now())
+          seen.erase(key);
+      });
+    });
+  }
+  void operator()(const message& input, context& context) {
+    context.store<std::string, std::int64_t>("seen").put(input.key(), context.now() + 30'000);
+  }
+};
+
+struct expiring_with_flush : expiring {
+  void flush() {}
+};
+
+} // namespace
+
+CAF_TEST(unreadable state and our own limits make no dead letter) {
+  auto act = [](const message& input, context& context) {
+    context.store<int, std::string>("s").put(0, input.value() == "entry" ? std::string(1'000'001, 'x') : "text");
+    if (input.value() == "state")
+      context.store<int, int>("s").get(0);
+    if (input.value() == "option")
+      context.option<int>("limit");
+    if (input.value() == "output")
+      context.send("dead", "", "");
+    try {
+      if (input.value() == "wrapped")
+        context.store<int, int>("s").for_each([](int, int) {});
+    } catch (const decode_error&) {
+      throw std::runtime_error{"wrapped"};
+    }
+  };
+  shop cluster{{.handler = act, .partitions = 5}};
+  const pairs faults{{"state", "store 's' has an unreadable entry for key '0': cannot decode 'text'"},
+                     {"wrapped", "has an unreadable entry"},
+                     {"entry", "exceeds the limit"},
+                     {"option", "option 'limit': cannot decode"},
+                     {"output", "is not among the actor's outputs"}};
+  producer writer{cluster.client()};
+  for (std::int32_t i = 0; i < 5; ++i)
+    writer.send("in", {.value = faults[i].first, .partition = i});
+  cluster.place([](auto& actor) { actor.dead_letter_topic = "dead", actor.options = {{"limit", "many"}}; });
+  cluster.advance(3s);
+  CAF_CHECK(cluster.contents("dead").empty() && cluster.committed() == 0);
+  for (const auto& one : cluster.instances("a"))
+    CAF_CHECK(one.restarts > 3 && one.last_error.find(faults.at(one.instance).second) != std::string::npos);
+  CAF_CHECK_EQUAL(cluster.instances("a").size(), 5u);
+}
+
+CAF_TEST(a queue keeps a record that fails for a mistake in the definition) {
+  shop cluster{{[](const message& input, context& context) { context.send("late", input.forwarded()); }}};
+  cluster.write("in", {{"x", "1"}});
+  cluster.place([](auto& actor) { actor.mode = actor_mode::queue, actor.dead_letter_topic = "dead"; });
+  CAF_REQUIRE(cluster.reports("is not among the actor's outputs"));
+  cluster.advance(2s);
+  cluster.place([](auto& actor) { actor.outputs.clear(); });
+  CAF_REQUIRE(cluster.reports("cannot write to topic 'late'"));
+  cluster.advance(2s);
+  CAF_REQUIRE(cluster.admin.create_topic({.name = "late"}));
+  CAF_CHECK(cluster.run_until([&] { return !cluster.contents("late").empty(); }));
+  CAF_CHECK(cluster.contents("dead").empty());
+}
+
+CAF_TEST(a deleted changelog stops the actor until it is reset) {
+  for (auto keeps_offsets : {false, true}) {
+    shop cluster;
+    cluster.place();
+    cluster.write("in", {{"x", ""}, {"x", ""}});
+    CAF_REQUIRE(cluster.commits(2));
+    CAF_REQUIRE(cluster.admin.delete_topic("a-changelog"));
+    CAF_REQUIRE(cluster.reaches(instance_state::failed));
+    cluster.write("in", {{"x", ""}});
+    cluster.power_cut("n1");
+    cluster.start("n1");
+    CAF_REQUIRE(cluster.reaches(instance_state::failed));
+    CAF_CHECK(cluster.instances("a").at(0).is_state_lost);
+    CAF_CHECK(problems(cluster).starts_with("actor a: instance 0 has failed: the state is lost"));
+    CAF_REQUIRE(cluster.admin.alter_configs({.name = "a-changelog"}, {{"segment.ms", "777000"}}));
+    reset(cluster,
+          keeps_offsets ? std::nullopt : std::optional{command::start_point{command::start_point::kind::beginning}});
+    CAF_REQUIRE(cluster.commits(3));
+    CAF_CHECK_EQUAL(cluster.contents("out"),
+                    (keeps_offsets ? lines{"x=1", "x=2", "x=1"} : lines{"x=1", "x=2", "x=1", "x=2", "x=3"}));
+    CAF_CHECK_EQUAL(problems(cluster), "");
+    CAF_CHECK(std::ranges::any_of(cluster.admin.describe_configs({.name = "a-changelog"}).value(),
+                                  [](const auto& one) { return one.value == "777000"; }));
+  }
+}
+
+CAF_TEST(an actor without inputs notices a deleted changelog too) {
+  struct counting_starts {
+    void start(context& context) {
+      auto& starts = context.store<int, int>("starts");
+      starts.put(0, starts.get(0).value_or(0) + 1);
+    }
+  };
+  shop cluster{{counting_starts{}}};
+  cluster.place([](auto& actor) { actor.inputs.clear(); });
+  CAF_REQUIRE(cluster.reaches(instance_state::running));
+  cluster.advance(500ms);
+  CAF_REQUIRE(cluster.admin.delete_topic("a-changelog"));
+  CAF_REQUIRE(cluster.reaches(instance_state::failed));
+  cluster.place([](auto& actor) { ++actor.restart_epoch; });
+  cluster.advance(2s);
+  CAF_CHECK(cluster.instances("a").at(0).is_state_lost);
+  reset(cluster, command::start_point{});
+  CAF_REQUIRE(cluster.reaches(instance_state::running));
+  cluster.advance(500ms);
+  CAF_CHECK_EQUAL(cluster.contents("a-changelog"), lines{"starts/0=1"});
+}
+
+CAF_TEST(a job ends when its state is lost and can be reset by its name) {
+  shop cluster;
+  cluster.write("in", {{"x", ""}});
+  auto first = cluster.client().run(cluster.actor, counting{});
+  CAF_REQUIRE(cluster.commits(1) && first.stop());
+  CAF_REQUIRE(cluster.admin.delete_topic("a-changelog"));
+  auto outcome = cluster.client().run(cluster.actor, counting{}).wait(1min);
+  CAF_CHECK(!outcome && outcome.error().detail.starts_with("the state is lost"));
+  reset(cluster, command::start_point{command::start_point::kind::beginning});
+  auto second = cluster.client().run(cluster.actor, counting{});
+  CAF_CHECK(cluster.commits(1));
+}
+
+CAF_TEST(input that is deleted unread is reported and older deletions are not ) {
+  for (std::int64_t start : {0, 2}) {
+    shop cluster;
+    cluster.write("in", numbered(static_cast<int>(start)));
+    CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{0}, offset{start}}}));
+    cluster.place();
+    CAF_REQUIRE(cluster.reaches(instance_state::running));
+    CAF_CHECK_EQUAL(problems(cluster), "");
+    pause(cluster);
+    cluster.write("in", numbered(4));
+    CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{0}, offset{start + 3}}}));
+    cluster.place([](auto& actor) { actor.paused = false; });
+    CAF_CHECK(cluster.reports("offsets " + encoded(start) + " to " + encoded(start + 2) + " were deleted unread"));
+    CAF_CHECK(cluster.commits(start + 4) && cluster.instances("a").at(0).input_gaps == 1);
+    CAF_CHECK(problems(cluster).starts_with("actor a: instance 0 has missed input"));
+    CAF_REQUIRE(cluster.admin.delete_topic("in"));
+    CAF_CHECK(problems(cluster).starts_with("actor a: cannot continue: topic 'in' does not exist"));
+  }
+}
+
+CAF_TEST(a full store recovers once its timer has expired entries) {
+  for (const auto& type : {handler_type{expiring{}}, handler_type{expiring_with_flush{}}}) {
+    shop cluster{{type}};
+    cluster.write("in", numbered(15));
+    cluster.place([](auto& actor) { actor.store_max_bytes = 1'300, actor.dead_letter_topic = "dead"; });
+    CAF_CHECK(cluster.reports("store 'seen' is full"));
+    cluster.advance(45s);
+    CAF_CHECK(cluster.committed() == 15 && cluster.contents("dead").empty());
+  }
+}
+
+CAF_TEST(start and flush need no context) {
+  struct plain {
+    std::string* calls;
+    void start() { *calls += "s"; }
+    void operator()(const message&) { *calls += "r"; }
+    void flush() const { *calls += "f"; }
+  };
+  std::string calls;
+  shop cluster;
+  cluster.write("in", numbered(2));
+  CAF_CHECK(cluster.client().consume({.group = "a", .topics = {"in"}, .until_end = true}, plain{&calls}).wait(1min));
+  CAF_CHECK_EQUAL(calls, "srrf");
+}
+
+CAF_TEST(backlogs are merged by timestamp) {
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+    std::vector<std::int64_t> times;
+    shop cluster{
+        {.handler = [&](const message& input) { times.push_back(input.timestamp()); }, .partitions = 2, .seed = seed}};
+    producer writer{cluster.client()};
+    const std::string large(300'000, 'x'); // more than the consumer's credit lies ahead of the other input
+    for (std::int64_t time = 1; time <= 60; ++time)
+      writer.send(time > 40 || time % 3 == 0 ? "in" : "dead",
+                  {.value = time > 40 ? large : "", .timestamp = time, .partition = time > 40});
+    CAF_REQUIRE(writer.flush());
+    cluster.place([](auto& actor) { actor.inputs = {"in", "dead"}, actor.placement = actor_placement::singleton; });
+    CAF_REQUIRE(cluster.run_until([&] { return times.size() == 60; }, 5s));
+    CAF_CHECK(std::ranges::is_sorted(times));
+    CAF_CHECK(cluster.commits(33));
+  }
+}
+
+CAF_TEST(the instances that follow a singleton start without its state) {
+  shop cluster{{.partitions = 2}};
+  cluster.place([](auto& actor) { actor.placement = actor_placement::singleton; });
+  cluster.write("in", numbered(8));
+  CAF_REQUIRE(cluster.commits(8));
+  cluster.place([](auto& actor) { actor.placement = actor_placement::spread; });
+  CAF_CHECK(cluster.reaches(instance_state::running, 2));
+}
