@@ -146,7 +146,7 @@ CAF_TEST(a node that is killed during a call and stays down blames nothing) {
     cluster.kill(cluster.places().at(0));
     cluster.advance(2s);
     CAF_CHECK(cluster.committed() == 2 && cluster.contents("dead").empty());
-    CAF_CHECK_EQUAL(cluster.instances("a").at(0).last_error, "");
+    CAF_CHECK(cluster.instances("a").at(0).last_error.empty());
   }
 }
 
