@@ -23,7 +23,11 @@ public:
     write_response(request, response_, out);
   }
 
-  void on(const operation_context& context, controller_reply& reply) override {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<controller_reply, request_deadline>(*this, context);
+  }
+
+  void on(const operation_context& context, controller_reply& reply) {
     if (done_)
       return;
     fill(context, reply);
@@ -37,7 +41,7 @@ public:
   }
 
   // It may happen yet: that is what REQUEST_TIMED_OUT says.
-  void on(const operation_context&, request_deadline&) override {
+  void on(const operation_context&, request_deadline&) {
     if (!done_ && !filled_)
       refuse_all(errc::timed_out);
     done_ = true;

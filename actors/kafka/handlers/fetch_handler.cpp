@@ -57,7 +57,11 @@ public:
     settle(context);
   }
 
-  void on(const operation_context& context, fetch_reply& reply) override {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<fetch_reply, fetch_wakeup, request_deadline>(*this, context);
+  }
+
+  void on(const operation_context& context, fetch_reply& reply) {
     if (done_ || reply.tag.part >= parts_.size())
       return;
     auto& part = parts_[reply.tag.part];
@@ -72,12 +76,12 @@ public:
     settle(context);
   }
 
-  void on(const operation_context& context, fetch_wakeup& wakeup) override {
+  void on(const operation_context& context, fetch_wakeup& wakeup) {
     if (!done_ && wakeup.tag.part < parts_.size())
       ask(context, wakeup.tag.part);
   }
 
-  void on(const operation_context& context, request_deadline&) override {
+  void on(const operation_context& context, request_deadline&) {
     late_ = true;
     settle(context);
   }

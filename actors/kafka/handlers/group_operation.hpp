@@ -46,7 +46,11 @@ inline bytes copy_of(const bytes& part) { return bytes::copy_of(part.view()); }
 template <class Response>
 class group_operation : public operation {
 public:
-  void on(const operation_context& context, group_reply& reply) final {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<group_reply>(*this, context);
+  }
+
+  void on(const operation_context& context, group_reply& reply) {
     if (reply.tag.part < is_due_.size() && is_due_[reply.tag.part])
       settle(context, reply.tag.part, reply.code, reply.what);
   }

@@ -68,8 +68,12 @@ public:
     wait(context, creation_timeout);
   }
 
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<controller_reply, request_deadline>(*this, context);
+  }
+
   // A topic that was made is told only once this session can reach its partitions: see on_view.
-  void on(const operation_context& context, controller_reply& reply) override {
+  void on(const operation_context& context, controller_reply& reply) {
     if (auto* created = std::get_if<metadata::create_topics_reply>(&reply.what); created && reply.code == errc::none)
       for (auto& topic : created->topics)
         created_[topic.name] = topic.what.code == errc::topic_already_exists ? errc::none : topic.what.code;
@@ -90,7 +94,7 @@ public:
       complete(context);
   }
 
-  void on(const operation_context& context, request_deadline&) override {
+  void on(const operation_context& context, request_deadline&) {
     if (--deadlines_ > 0)
       return; // it waits for something else by now
     if (settles_ && !std::exchange(has_heard_, true) && is_unsettled(context))

@@ -61,7 +61,11 @@ public:
     }
   }
 
-  void on(const operation_context&, typename Api::reply& reply) override {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<typename Api::reply>(*this, context);
+  }
+
+  void on(const operation_context&, typename Api::reply& reply) {
     if (reply.tag.part >= places_.size() || places_[reply.tag.part].asked == 0)
       return;
     auto& answer = settle(places_[reply.tag.part], code_of(reply));

@@ -40,7 +40,11 @@ public:
     }
   }
 
-  void on(const operation_context& context, append_reply& reply) override {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<append_reply>(*this, context);
+  }
+
+  void on(const operation_context& context, append_reply& reply) {
     if (reply.tag.part >= parts_.size() || !settle(parts_[reply.tag.part]))
       return;
     auto& part = parts_[reply.tag.part];

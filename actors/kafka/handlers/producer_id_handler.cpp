@@ -26,7 +26,11 @@ public:
     context.wake_after(allocation_timeout);
   }
 
-  void on(const operation_context&, producer_id_reply& reply) override {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<producer_id_reply, request_deadline>(*this, context);
+  }
+
+  void on(const operation_context&, producer_id_reply& reply) {
     if (done_)
       return;
     done_ = true;
@@ -36,7 +40,7 @@ public:
       response_ = refusal(reply.code);
   }
 
-  void on(const operation_context&, request_deadline&) override {
+  void on(const operation_context&, request_deadline&) {
     if (!done_)
       response_ = refusal(errc::timed_out);
     done_ = true;

@@ -74,7 +74,11 @@ public:
       });
   }
 
-  void on(const operation_context&, partition_size_reply& reply) override {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<partition_size_reply>(*this, context);
+  }
+
+  void on(const operation_context&, partition_size_reply& reply) {
     if (reply.tag.part >= parts_.size() || std::exchange(parts_[reply.tag.part].asked, 0) == 0)
       return;
     parts_[reply.tag.part].size_bytes = reply.size_bytes;

@@ -26,9 +26,13 @@ class transaction_steps : public operation {
 public:
   using continuation = std::function<void(const operation_context&, transaction_reply&)>;
 
-  void on(const operation_context& context, transaction_reply& reply) final;
-  void on(const operation_context& context, append_reply& reply) final;
-  void on(const operation_context& context, producer_id_reply& reply) final;
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<transaction_reply, append_reply, producer_id_reply>(*this, context);
+  }
+
+  void on(const operation_context& context, transaction_reply& reply);
+  void on(const operation_context& context, append_reply& reply);
+  void on(const operation_context& context, producer_id_reply& reply);
   void on_tick(const operation_context& context, std::int64_t now_ns) final;
   bool done() const final { return steps_.empty(); }
 

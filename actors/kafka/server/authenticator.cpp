@@ -34,7 +34,11 @@ public:
   token_operation(wire::sasl_authenticate_response response, bool bare, bool delayed)
       : response_(std::move(response)), bare_(bare), delayed_(delayed) {}
 
-  void on(const operation_context&, request_deadline&) override { delayed_ = false; }
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<request_deadline>(*this, context);
+  }
+
+  void on(const operation_context&, request_deadline&) { delayed_ = false; }
   bool done() const override { return !delayed_; }
   void write(const wire::request_header& request, std::vector<char>& out) override {
     if (!bare_) {

@@ -5,6 +5,7 @@
 #include "actors/interface/controller_messages.hpp"
 #include "actors/interface/group_messages.hpp"
 #include "actors/interface/session_messages.hpp"
+#include "actors/kafka/server/any_reply.hpp"
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/error.hpp"
 #include "runtime/wire/header.hpp"
@@ -40,20 +41,8 @@ class operation {
 public:
   virtual ~operation() = default;
 
-  virtual void on(const operation_context&, append_reply&) {}
-  virtual void on(const operation_context&, fetch_reply&) {}
-  virtual void on(const operation_context&, fetch_wakeup&) {}
-  virtual void on(const operation_context&, list_offset_reply&) {}
-  virtual void on(const operation_context&, epoch_end_reply&) {}
-  virtual void on(const operation_context&, delete_records_reply&) {}
-  virtual void on(const operation_context&, partition_size_reply&) {}
-  virtual void on(const operation_context&, active_producers_reply&) {}
-  virtual void on(const operation_context&, controller_reply&) {}
-  virtual void on(const operation_context&, producer_id_reply&) {}
-  virtual void on(const operation_context&, group_reply&) {}
-  virtual void on(const operation_context&, transaction_reply&) {}
-  virtual void on(const operation_context&, share_reply&) {}
-  virtual void on(const operation_context&, request_deadline&) {}
+  /// A message of session_client with the tag of this request. Pick out the expected types with `reply.pass_to`.
+  virtual void on_reply(const operation_context&, any_reply /*reply*/) {}
   /// Every request before it is done. Comes once: for what has to see the effects of the others, as with a broker that
   /// takes one request after the other.
   virtual void on_turn(const operation_context&) {}

@@ -123,7 +123,7 @@ public:
       admission_.resume();
       receive_held();
     } else if (auto* work = find(request)) {
-      work->on(context_of(request), reply);
+      work->on_reply(context_of(request), any_reply::of(reply));
       check_finished(request);
     }
   }

@@ -114,7 +114,11 @@ public:
     settle(context);
   }
 
-  void on(const operation_context& context, share_reply& reply) override {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<share_reply, request_deadline>(*this, context);
+  }
+
+  void on(const operation_context& context, share_reply& reply) {
     auto& one = parts_.at(reply.tag.part);
     if (!std::exchange(one.is_due, false))
       return;
@@ -129,7 +133,7 @@ public:
     settle(context);
   }
 
-  void on(const operation_context&, request_deadline&) override { due_ = 0; }
+  void on(const operation_context&, request_deadline&) { due_ = 0; }
 
   void on_tick(const operation_context& context, std::int64_t now_ns) override {
     for (std::size_t i = 0; now_ns >= deadline_ns_ && i < parts_.size(); ++i) {

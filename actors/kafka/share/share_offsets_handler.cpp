@@ -27,15 +27,19 @@ public:
     }
   }
 
-  using group_operation::on;
-  void on(const operation_context&, list_offset_reply& reply) override {
+  void on_reply(const operation_context& context, any_reply reply) override {
+    if (!reply.pass_to<list_offset_reply, request_deadline>(*this, context))
+      group_operation::on_reply(context, reply);
+  }
+
+  void on(const operation_context&, list_offset_reply& reply) {
     auto found = lags_.extract(reply.tag.part);
     if (!found || reply.code != errc::none)
       return;
     auto [entry, finished_count] = found.mapped();
     entry->lag = std::max(reply.found.value() - entry->start_offset, finished_count) - finished_count;
   }
-  void on(const operation_context&, request_deadline&) override { lags_.clear(); }
+  void on(const operation_context&, request_deadline&) { lags_.clear(); }
   bool done() const override { return group_operation::done() && lags_.empty(); }
 
 private:
