@@ -1,10 +1,27 @@
 #include "actors/remote/link.hpp"
 
-#include <algorithm>
-#include <chrono>
+#include "actors/remote/link_threads.hpp"
+#include "actors/scheduler/migrating_actor.hpp"
+#include "runtime/net/stream.hpp"
 
-#include <caf/io/middleman.hpp>
+#include <chrono>
 #include <cstring>
+
+namespace troupe::remote {
+
+/// INTERNAL: the addresses of the node, from whoever asked the name service.
+struct link_resolved {
+  result<std::vector<socket_address>> addresses;
+};
+/// INTERNAL: an OAUTHBEARER token, from the thread that waited for it.
+struct link_token {
+  result<std::string> token;
+};
+
+} // namespace troupe::remote
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_resolved)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_token)
 
 namespace troupe::remote {
 
@@ -13,238 +30,285 @@ namespace {
 constexpr auto link_tick_interval = std::chrono::milliseconds{100};
 /// A node that was paused is quiet, and its connections stay: who waits so long for it asks who leads now.
 constexpr std::int64_t link_slow_ms = 500;
-// Reads begin small and grow while they come back full.
-constexpr std::size_t link_read_min_bytes = 4 * limits::kib;
-constexpr std::size_t link_read_max_bytes = 256 * limits::kib;
-/// So much lies in the socket's buffer here before requests wait as calls, which share their bytes.
-constexpr std::size_t link_unsent_max_bytes = 1 * limits::mib;
+/// About this much is encoded at a time. Further requests wait as calls, which share their bytes.
+constexpr std::size_t link_write_bytes = 256 * limits::kib;
+/// A link reads or writes about this much before the thread's other links get their turn.
+constexpr std::size_t link_turn_bytes = 1 * limits::mib;
 /// How long a closing link tries to send what it has.
 constexpr std::int64_t link_linger_ns = 2'000 * ns_per_ms;
+constexpr const char* link_not_needed = "the connection is no longer needed";
 
-std::int64_t now_ns(link_actor* self) {
-  return std::chrono::duration_cast<std::chrono::nanoseconds>(self->clock().now().time_since_epoch()).count();
-}
+class socket_link_state {
+public:
+  static inline const char* name = "remote_link";
 
-void lose_connection(link_actor* self, const std::string& why, errc code = errc::io_error) {
-  auto& state = self->state;
-  if (!state.core)
-    return;
-  if (std::exchange(state.connected, false))
-    self->close_hard(state.handle);
-  state.core.reset(); // fails what is under way
-  state.unsent_calls.clear();
-  self->send(state.settings.owner,
-             link_trouble{caf::actor_cast<link_handle>(self), state.settings.server.to_string() + ": " + why, code});
-  self->quit();
-}
+  explicit socket_link_state(caf::event_based_actor* self) : self_(self) {}
 
-void log_in_when_due(link_actor* self) {
-  auto& login = self->state.login;
-  if (!login || !self->state.core->is_ready() || !login->take_due(now_ns(self)))
-    return;
-  if (!login->needs_token()) {
-    login->start({}, now_ns(self));
-    return;
+  caf::behavior start(link_settings settings) {
+    settings_ = std::move(settings);
+    pipeline_.emplace(settings_.options, clock_ns());
+    auto thread = link_thread_for(self_->system(), settings_.server);
+    if (!thread) {
+      lose(thread.error().detail);
+      return {};
+    }
+    thread_ = std::move(*thread);
+    self_->set_exit_handler([this](caf::exit_msg&) { close(); });
+    self_->delayed_send(self_, link_tick_interval, caf::tick_atom::value);
+    look_up_server();
+    if (!pipeline_)
+      return {};
+    return {
+        [this](caf::get_atom) { on_readable(); },
+        [this](caf::put_atom) { on_writable(); },
+        [this](caf::flush_atom) {
+          pump_is_due_ = false;
+          pump();
+        },
+        [this](const link_call& m) { submit(m.call); },
+        [this](caf::tick_atom) { on_tick(); },
+        [this](link_leave) { is_leaving_ = true; },
+        [this](link_close) { close(); },
+        [this](link_token& m) {
+          login_->start(std::move(m.token), clock_ns());
+          pump();
+        },
+        [this](const link_resolved& m) { connect(m.addresses); },
+    };
   }
-  self->system().spawn<caf::detached>(
-      [from = self->state.settings.options.security, link = caf::actor_cast<caf::actor>(self)] {
-        caf::anon_send(link, link_token{from->settings.token()});
+
+  const loop_threads::lease& thread() const { return thread_; }
+
+private:
+  std::int64_t clock_ns() const { return std::chrono::nanoseconds{self_->clock().now().time_since_epoch()}.count(); }
+  caf::actor handle() const { return caf::actor_cast<caf::actor>(self_); }
+
+  // --- connecting ---
+
+  void look_up_server() {
+    if (auto addresses = resolve(settings_.server, false))
+      connect(addresses);
+    else
+      self_->system().spawn<caf::detached>(
+          [server = settings_.server, link = handle()] { caf::anon_send(link, link_resolved{resolve(server, true)}); });
+  }
+
+  void connect(const result<std::vector<socket_address>>& addresses) {
+    if (!addresses)
+      return lose(addresses.error().message());
+    net::ssl_ptr session;
+    if (const auto& wanted = settings_.options.security) {
+      if (!wanted->tls)
+        return lose(wanted->tls.error().detail, errc::authentication_failed);
+      if (*wanted->tls)
+        session = (*wanted->tls)->connecting(settings_.server.host);
+      if (uses_sasl(wanted->settings.protocol))
+        login_.emplace(*pipeline_, wanted->settings);
+    }
+    auto descriptor = begin_connect((*addresses)[settings_.attempt % addresses->size()]);
+    if (!descriptor)
+      return cannot_connect(descriptor.error().detail);
+    stream_.emplace(net::unique_socket{*descriptor}, std::move(session));
+    // CAF matches atoms faster than structs.
+    auto watch = net::socket_watch::create(thread_, *descriptor, [address = self_->address()](net::socket_event event) {
+      if (auto link = caf::actor_cast<caf::actor>(address); event == net::socket_event::readable)
+        caf::anon_send(link, caf::get_atom::value);
+      else
+        caf::anon_send(link, caf::put_atom::value);
+    });
+    if (!watch)
+      return cannot_connect(watch.error().detail);
+    watch_ = std::move(*watch);
+    await_writable();
+  }
+
+  void cannot_connect(const std::string& cause) { lose("cannot connect to the broker: " + cause); }
+
+  void log_in_when_due() {
+    if (!login_ || !pipeline_->is_ready() || !login_->take_due(clock_ns()))
+      return;
+    if (!login_->needs_token())
+      return login_->start({}, clock_ns());
+    self_->system().spawn<caf::detached>([from = settings_.options.security, link = handle()] {
+      caf::anon_send(link, link_token{from->settings.token()});
+    });
+  }
+
+  // --- responses ---
+
+  void on_readable() {
+    if (!read())
+      return;
+    watch_->wait(net::socket_event::readable);
+    if (pipeline_->is_ready() && (!login_ || login_->has_succeeded()) && !std::exchange(is_announced_, true))
+      self_->send(settings_.owner, link_up{caf::actor_cast<link_handle>(self_)});
+    pump();
+  }
+
+  /// False if the connection is lost.
+  bool read() {
+    result<void> taken;
+    result<std::size_t> size = net::stream::read_max_bytes;
+    for (std::size_t total = 0; taken && size && *size == net::stream::read_max_bytes && total < link_turn_bytes;
+         total += size.value_or(0))
+      size = stream_->read([&](std::string_view data) {
+        has_responses_ = is_announced_;
+        if (taken)
+          taken = pipeline_->receive(data, clock_ns());
       });
-}
-
-void write_requests(link_actor* self) {
-  auto& state = self->state;
-  if (state.unsent_bytes >= link_unsent_max_bytes)
-    return;
-  auto& out = self->wr_buf(state.handle);
-  auto before = out.size();
-  std::vector<call_ptr> one_way;
-  state.core->drain(out, link_unsent_max_bytes, now_ns(self), &one_way);
-  if (state.tls) {
-    state.tls->send({out.data() + before, out.size() - before});
-    out.resize(before);
-    out.insert(out.end(), state.tls->output().begin(), state.tls->output().end());
-    state.tls->output().clear();
+    if (!taken)
+      lose(taken.error().message(), taken.error().code);
+    else if (login_ && login_->failure()) // before the broker's close, which follows a rejection
+      lose(login_->failure()->detail, login_->failure()->code);
+    else if (!size && size.error() == errc::end_of_input)
+      lose(cause_of_close());
+    else if (!size)
+      lose(size.error().detail, is_announced_ ? errc::io_error : errc::authentication_failed);
+    return pipeline_.has_value();
   }
-  if (out.size() > before) {
-    state.unsent_bytes += out.size() - before;
-    state.buffered_bytes += out.size() - before;
-    self->flush(state.handle);
+
+  std::string cause_of_close() const {
+    return has_responses_ ? "the node closed the connection"
+                          : "the node closed the connection at once: check that security.protocol matches its listener";
   }
-  for (auto& call : one_way)
-    state.unsent_calls.emplace_back(state.buffered_bytes, std::move(call));
-}
 
-void note_sent(link_state& state, const caf::io::data_transferred_msg& progress) {
-  state.unsent_bytes = progress.remaining;
-  state.sent_bytes += progress.written;
-  state.has_sent = true;
-  for (auto& calls = state.unsent_calls; !calls.empty() && calls.front().first <= state.sent_bytes; calls.pop_front())
-    calls.front().second->sent();
-}
+  // --- requests ---
 
-void pump_link(link_actor* self) {
-  auto& state = self->state;
-  if (!state.core || !state.connected)
-    return;
-  log_in_when_due(self);
-  write_requests(self);
-  if (state.login && state.login->failure())
-    lose_connection(self, state.login->failure()->detail, state.login->failure()->code);
-  else if (state.close_by_ns
-           && ((state.unsent_bytes == 0 && !state.core->has_unwritten()) || now_ns(self) >= *state.close_by_ns))
-    lose_connection(self, "the connection is no longer needed");
-}
-
-// A request with acks=0 is never retried, so it gets some time to leave.
-void close_link(link_actor* self) {
-  auto& state = self->state;
-  if (!state.announced || !state.has_one_way_calls)
-    lose_connection(self, "the connection is no longer needed");
-  else if (!state.close_by_ns)
-    state.close_by_ns = now_ns(self) + link_linger_ns;
-  pump_link(self);
-}
-
-result<void> secure_link(link_state& state) {
-  const auto& wanted = state.settings.options.security;
-  if (!wanted)
-    return {};
-  if (!wanted->tls)
-    return fail(errc::authentication_failed, wanted->tls.error().detail);
-  if (*wanted->tls)
-    state.tls = std::make_unique<net::tls_channel>((*wanted->tls)->connecting(state.settings.server.host));
-  if (uses_sasl(wanted->settings.protocol))
-    state.login = std::make_unique<sasl_login>(*state.core, wanted->settings);
-  return {};
-}
-
-result<void> receive_responses(link_actor* self, std::string_view data) {
-  auto& state = self->state;
-  state.has_answers = state.announced;
-  if (!state.tls)
-    return state.core->receive(data, now_ns(self));
-  result<void> taken;
-  auto decrypted = state.tls->receive(data, [&](std::string_view plain) {
-    if (taken)
-      taken = state.core->receive(plain, now_ns(self));
-  });
-  if (!decrypted && decrypted.error() != errc::end_of_input) // after close_notify, the socket closes too
-    return fail(state.announced ? errc::io_error : errc::authentication_failed, decrypted.error().detail);
-  return taken;
-}
-
-std::string cause_of_close(const link_state& state) {
-  if (!state.has_sent)
-    return "cannot connect to the broker";
-  return state.has_answers
-             ? "the node closed the connection"
-             : "the node closed the connection at once: check that security.protocol matches its listener";
-}
-
-void set_link_read_size(link_actor* self, std::size_t size) {
-  self->state.read_size_bytes = size;
-  self->configure_read(self->state.handle, caf::io::receive_policy::at_most(size));
-}
-
-void connect_link(link_actor* self, const result<std::vector<socket_address>>& addresses) {
-  auto& state = self->state;
-  if (!addresses) {
-    lose_connection(self, addresses.error().message());
-    return;
+  /// The calls that are in the mailbox together leave in one write.
+  void submit(const call_ptr& call) {
+    has_one_way_calls_ |= !call->what().is_answered();
+    pipeline_->submit(call);
+    if (!awaits_writable_ && !std::exchange(pump_is_due_, true))
+      self_->send(self_, caf::flush_atom::value);
   }
-  if (auto secured = secure_link(state); !secured) {
-    lose_connection(self, secured.error().detail, secured.error().code);
-    return;
-  }
-  auto fd = begin_connect((*addresses)[state.settings.attempt % addresses->size()]);
-  net::unique_socket socket{fd.value_or(-1)};
-  if (auto problem = fd ? net::connect_error(*fd) : 0; !fd || problem != 0) {
-    lose_connection(self, "cannot connect to the broker: " + (fd ? std::strerror(problem) : fd.error().detail));
-    return;
-  }
-  // Still connecting: it can be written once it is connected, and is closed if it cannot be.
-  state.handle = self->add_scribe(socket.release());
-  state.connected = true;
-  self->ack_writes(state.handle, true);
-  set_link_read_size(self, link_read_min_bytes);
-  pump_link(self);
-}
 
-void resolve_elsewhere(link_actor* self) {
-  self->system().spawn<caf::detached>([server = self->state.settings.server, link = caf::actor_cast<caf::actor>(self)] {
-    caf::anon_send(link, link_resolved{resolve(server, true)});
-  });
-}
-
-void on_link_data(link_actor* self, const caf::io::new_data_msg& message) {
-  auto& state = self->state;
-  auto size = message.buf.size();
-  if (auto taken = receive_responses(self, {message.buf.data(), size}); !taken) {
-    lose_connection(self, taken.error().message(), taken.error().code);
-    return;
+  void await_writable() {
+    awaits_writable_ = true;
+    watch_->wait(net::socket_event::writable);
   }
-  if (state.core->is_ready() && (!state.login || state.login->has_succeeded()) && !std::exchange(state.announced, true))
-    self->send(state.settings.owner, link_up{caf::actor_cast<link_handle>(self)});
-  if (size >= state.read_size_bytes && size < link_read_max_bytes)
-    set_link_read_size(self, std::min(size * 4, link_read_max_bytes));
-  pump_link(self);
-}
 
-bool is_link_left(link_actor* self) { return self->state.leaving && self->state.core->is_idle(); }
-
-void on_link_tick(link_actor* self) {
-  if (auto fine = self->state.core->tick(now_ns(self)); !fine) {
-    lose_connection(self, fine.error().detail);
-    return;
+  void on_writable() {
+    awaits_writable_ = false;
+    if (!std::exchange(is_connected_, true)) {
+      if (auto problem = net::connect_error(stream_->descriptor()); problem != 0)
+        return cannot_connect(std::strerror(problem));
+      watch_->wait(net::socket_event::readable);
+    }
+    pump();
   }
-  if (self->state.core->late_ms(now_ns(self)) >= link_slow_ms)
-    self->send(self->state.settings.owner, link_slow{caf::actor_cast<link_handle>(self)});
-  is_link_left(self) ? close_link(self) : pump_link(self);
-  if (self->state.core)
-    self->delayed_send(self, link_tick_interval, link_tick{});
+
+  bool has_unsent() const { return written_bytes_ < out_.size() || stream_->buffered_bytes() > 0; }
+
+  /// False if the socket has failed.
+  bool write() {
+    for (std::size_t total = 0; !awaits_writable_;) {
+      if (!has_unsent()) {
+        for (auto& call : std::exchange(one_way_calls_, {}))
+          call->sent();
+        out_.clear();
+        written_bytes_ = 0;
+        if (total < link_turn_bytes)
+          pipeline_->drain(out_, link_write_bytes, clock_ns(), &one_way_calls_);
+        else
+          await_writable();
+        if (out_.empty())
+          break;
+      }
+      const std::string_view rest{out_.data() + written_bytes_, out_.size() - written_bytes_};
+      auto size = stream_->write({&rest, rest.empty() ? 0U : 1U});
+      if (!size)
+        return false;
+      written_bytes_ += *size;
+      total += *size;
+      if (has_unsent() && (*size == 0 || stream_->buffered_bytes() > 0 || total >= link_turn_bytes))
+        await_writable();
+    }
+    return true;
+  }
+
+  void pump() {
+    if (!is_connected_)
+      return;
+    log_in_when_due();
+    if (login_ && login_->failure()) {
+      lose(login_->failure()->detail, login_->failure()->code);
+    } else if (!write()) {
+      if (read()) // a TLS alert may say why
+        lose(cause_of_close());
+    } else if (close_by_ns_ && ((!has_unsent() && !pipeline_->has_unwritten()) || clock_ns() >= *close_by_ns_)) {
+      lose(link_not_needed);
+    }
+  }
+
+  // --- ending ---
+
+  void on_tick() {
+    if (auto in_time = pipeline_->tick(clock_ns()); !in_time)
+      return lose(in_time.error().detail);
+    if (pipeline_->late_ms(clock_ns()) >= link_slow_ms)
+      self_->send(settings_.owner, link_slow{caf::actor_cast<link_handle>(self_)});
+    if (out_.empty() && out_.capacity() > 2 * link_turn_bytes)
+      out_ = std::vector<char>{};
+    is_leaving_ && pipeline_->is_idle() ? close() : pump();
+    if (pipeline_)
+      self_->delayed_send(self_, link_tick_interval, caf::tick_atom::value);
+  }
+
+  // A request with acks=0 is never retried, so it gets some time to leave.
+  void close() {
+    if (!is_announced_ || !has_one_way_calls_)
+      return lose(link_not_needed);
+    if (!close_by_ns_)
+      close_by_ns_ = clock_ns() + link_linger_ns;
+    pump();
+  }
+
+  /// The actor handles no message afterwards.
+  void lose(const std::string& why, errc code = errc::io_error) {
+    watch_.reset();
+    stream_.reset();
+    pipeline_.reset(); // fails the calls in flight
+    one_way_calls_.clear();
+    self_->send(settings_.owner,
+                link_trouble{caf::actor_cast<link_handle>(self_), settings_.server.to_string() + ": " + why, code});
+    self_->quit();
+  }
+
+  caf::event_based_actor* self_;
+  link_settings settings_;
+  loop_threads::lease thread_;
+  std::optional<sasl_login> login_;  ///< empty without SASL
+  std::optional<pipeline> pipeline_; ///< empty once the connection is lost
+  std::optional<net::stream> stream_;
+  std::unique_ptr<net::socket_watch> watch_;
+  std::vector<char> out_;               ///< encoded requests
+  std::size_t written_bytes_ = 0;       ///< of out_
+  std::vector<call_ptr> one_way_calls_; ///< those in out_ with acks=0, which succeed when the socket has taken it all
+  std::optional<std::int64_t> close_by_ns_; ///< set: closes once all is sent
+  bool is_connected_ = false;
+  bool is_announced_ = false;
+  bool is_leaving_ = false;    ///< ends once nothing waits for a response
+  bool has_responses_ = false; ///< beyond ApiVersions and SASL
+  bool has_one_way_calls_ = false;
+  bool awaits_writable_ = false;
+  bool pump_is_due_ = false;
+};
+
+struct on_link_thread {
+  static wake_on of(const caf::type_erased_tuple&) { return wake_on::home_loop_always; }
+};
+
+caf::behavior socket_link(migrating_actor<caf::stateful_actor<socket_link_state>, on_link_thread>* self,
+                          link_settings settings) {
+  auto behavior = self->state.start(std::move(settings));
+  self->set_home(self->state.thread());
+  return behavior;
 }
 
 } // namespace
 
-caf::behavior link(link_actor* self, link_settings settings) {
-  auto& state = self->state;
-  state.settings = std::move(settings);
-  state.core = std::make_unique<pipeline>(state.settings.options, now_ns(self));
-  self->set_exit_handler([self](caf::exit_msg&) { close_link(self); });
-  self->delayed_send(self, link_tick_interval, link_tick{});
-  if (auto addresses = resolve(state.settings.server, false))
-    self->send(self, link_resolved{std::move(addresses)});
-  else
-    resolve_elsewhere(self);
-  return {
-      [self](const link_call& m) {
-        self->state.has_one_way_calls |= !m.call->what().is_answered();
-        self->state.core->submit(m.call);
-        pump_link(self);
-      },
-      [self](link_leave) { self->state.leaving = true; },
-      [self](link_close) { close_link(self); },
-      [self](link_token& m) {
-        self->state.login->start(std::move(m.token), now_ns(self));
-        pump_link(self);
-      },
-      [self](const caf::io::new_data_msg& m) { on_link_data(self, m); },
-      [self](const caf::io::data_transferred_msg& m) {
-        note_sent(self->state, m);
-        pump_link(self);
-      },
-      [self](const caf::io::connection_closed_msg&) {
-        self->state.connected = false;
-        lose_connection(self, cause_of_close(self->state));
-      },
-      [self](const link_resolved& m) { connect_link(self, m.addresses); },
-      [self](link_tick) { on_link_tick(self); },
-  };
-}
-
 link_handle open_link(caf::actor_system& system, link_settings settings) {
-  return caf::actor_cast<link_handle>(system.middleman().spawn_broker(link, std::move(settings)));
+  return caf::actor_cast<link_handle>(system.spawn(socket_link, std::move(settings)));
 }
 
 } // namespace troupe::remote

@@ -1,12 +1,10 @@
-// One connection to a node: the CAF broker (I/O actor) around a pipeline. When the connection is lost,
+// One connection to a node: the actor around a pipeline and a socket. When the connection is lost,
 // whatever has not been answered fails. The actor then ends, and later calls fail as they are dropped.
 #pragma once
 
-#include "actors/interface/io_actor.hpp"
 #include "actors/remote/link_security.hpp"
 #include "actors/remote/pipeline.hpp"
 #include "actors/remote/server_address.hpp"
-#include "runtime/net/tls_channel.hpp"
 
 #include <functional>
 #include <memory>
@@ -47,17 +45,6 @@ struct link_slow {
   link_handle link;
 };
 
-/// INTERNAL: the addresses of the node, from whoever asked the name service.
-struct link_resolved {
-  result<std::vector<socket_address>> addresses;
-};
-/// INTERNAL: an OAUTHBEARER token, from the thread that waited for it.
-struct link_token {
-  result<std::string> token;
-};
-/// INTERNAL: the link to itself: look for answers that take too long.
-struct link_tick {};
-
 struct link_settings {
   server_address server;
   pipeline_options options;
@@ -67,38 +54,9 @@ struct link_settings {
   std::int32_t node = -1; ///< the broker at `server`; -1: not known
 };
 
-struct link_state {
-  static inline const char* name = "remote_link";
-
-  link_state() = default; // no aggregate: CAF would pass itself as the first member
-
-  link_settings settings;
-  std::unique_ptr<net::tls_channel> tls; ///< null without TLS
-  std::unique_ptr<sasl_login> login;     ///< null without SASL
-  std::unique_ptr<pipeline> core;        ///< null once the connection is lost
-  caf::io::connection_handle handle;
-  bool connected = false; ///< `handle` means something
-  bool announced = false;
-  bool leaving = false; ///< ends once nothing waits for an answer
-  std::size_t read_size_bytes = 0;
-  std::size_t unsent_bytes = 0;
-  bool has_sent = false;
-  bool has_answers = false; ///< beyond ApiVersions
-  bool has_one_way_calls = false;
-  std::optional<std::int64_t> close_by_ns; ///< set: closes once all is sent
-  std::uint64_t buffered_bytes = 0;        ///< in all
-  std::uint64_t sent_bytes = 0;
-  /// Requests with acks=0, each with the `sent_bytes` at which the socket has taken it and it succeeds.
-  std::deque<std::pair<std::uint64_t, call_ptr>> unsent_calls;
-};
-
-using link_actor = caf::stateful_actor<link_state, io_actor>;
-
-/// Handles link_call, link_close, link_leave.
-caf::behavior link(link_actor* self, link_settings settings);
-
-/// How links are made: link() on a socket outside of tests.
+/// How links are made: by open_link(), or over a native stream.
 using link_factory = std::function<link_handle(caf::actor_system&, link_settings)>;
+/// A link on a socket. It runs on a thread of link_threads.hpp, as do the completions of its calls.
 link_handle open_link(caf::actor_system& system, link_settings settings);
 
 } // namespace troupe::remote
@@ -106,9 +64,6 @@ link_handle open_link(caf::actor_system& system, link_settings settings);
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_call)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_up)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_trouble)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_resolved)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_close)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_leave)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_slow)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_tick)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote::link_token)

@@ -19,8 +19,6 @@ public:
     gateway_settings settings;
     if (auto good = check(options); !good)
       wrong_ = good.error();
-    else if (!system.has_middleman())
-      wrong_ = {errc::invalid_argument, "connections need an actor system that has loaded caf::io::middleman"};
     if (wrong_.code == errc::none) { // else it knows nobody, and only waits for its end
       for (auto& text : options.servers)
         settings.servers.push_back(*server_address::parse(text));

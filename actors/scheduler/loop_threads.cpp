@@ -34,16 +34,22 @@ result<void> start_thread(caf::actor_system& system, std::shared_ptr<net::event_
 
 } // namespace
 
+result<loop_threads::lease> start_loop_thread(caf::actor_system& system, const std::string& name) {
+  auto loop = net::event_loop::create();
+  if (!loop)
+    return fail(std::move(loop));
+  loop_threads::lease first{loop->get(),
+                            [owner = *loop](net::event_loop*) mutable { std::exchange(owner, nullptr)->finish(); }};
+  return start_thread(system, *loop, first, name).map([&] { return first; });
+}
+
 result<void> loop_threads::resize(std::size_t count) {
   const std::lock_guard lock{mutex_};
   while (threads_.size() < count) {
-    auto loop = net::event_loop::create();
-    if (!loop)
-      return fail(std::move(loop));
-    lease first{loop->get(), [owner = *loop](net::event_loop*) mutable { std::exchange(owner, nullptr)->finish(); }};
-    if (auto started = start_thread(system_, *loop, first, name_ + "-" + std::to_string(threads_.size())); !started)
-      return started;
-    threads_.push_back(std::move(first));
+    auto started = start_loop_thread(system_, name_ + "-" + std::to_string(threads_.size()));
+    if (!started)
+      return fail(std::move(started));
+    threads_.push_back(std::move(*started));
   }
   threads_.resize(count);
   return {};

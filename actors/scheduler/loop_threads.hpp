@@ -31,4 +31,7 @@ private:
   std::vector<lease> threads_;
 };
 
+/// A thread outside any pool. `system` waits for it when it is destroyed. Errors: io_error.
+result<loop_threads::lease> start_loop_thread(caf::actor_system& system, const std::string& name);
+
 } // namespace troupe

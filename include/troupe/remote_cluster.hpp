@@ -24,8 +24,9 @@
 
 namespace troupe::remote {
 
-/// What an actor system needs to run clients: caf::io::middleman, and threads that sleep until there is work. CAF's
-/// default has them look for it, which takes a tenth of a processor and lets messages wait for up to 10 ms.
+/// Suits an actor system that runs clients: its threads sleep until there is work. CAF's default has them look for it,
+/// which takes a tenth of a processor and lets messages wait for up to 10 ms. It also loads caf::io::middleman, for
+/// programs that use it; clients do not.
 /// If you use another configuration, pass it to use_nonblocking_clock().
 struct client_system_config : caf::actor_system_config {
   client_system_config();
@@ -33,7 +34,7 @@ struct client_system_config : caf::actor_system_config {
 
 class remote_cluster {
 public:
-  /// Begins to connect; comes back at once. The system must outlive this and have loaded caf::io::middleman.
+  /// Begins to connect; comes back at once. The system must outlive this.
   remote_cluster(caf::actor_system& system, remote_options options);
   /// Closes all connections. What was on its way is answered with an error.
   ~remote_cluster();

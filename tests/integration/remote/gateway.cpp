@@ -274,6 +274,16 @@ CAF_TEST(a node that is started again is found again) {
   CAF_CHECK_EQUAL(asker->append("orders", "two").base_offset.value(), 1);
 }
 
+CAF_TEST(a client needs no middleman) {
+  caf::actor_system_config plain;
+  caf::actor_system own{plain};
+  remote::remote_cluster second{own, {.servers = {"127.0.0.1:" + std::to_string(outside)}}};
+  CAF_REQUIRE(second.wait(10s));
+  test::asker writer{own, second.access()};
+  CAF_REQUIRE(writer.create("orders") == errc::none);
+  CAF_CHECK_EQUAL(writer.append("orders", "one").base_offset.value(), 0);
+}
+
 CAF_TEST(trouble is said in one sentence) {
   remote::remote_cluster nobody{system, {.servers = {"127.0.0.1:" + std::to_string(test::free_port())}}};
   auto reached = nobody.wait(1s);

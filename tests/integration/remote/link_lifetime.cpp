@@ -7,16 +7,10 @@
 
 #include <filesystem>
 
-#include <caf/io/middleman.hpp>
-
 using namespace troupe;
 using namespace std::chrono_literals;
 
 namespace {
-
-struct networked_config : caf::actor_system_config {
-  networked_config() { load<caf::io::middleman>(); }
-};
 
 struct fixture {
   caf::actor open_link() {
@@ -27,7 +21,7 @@ struct fixture {
   }
 
   net::address server{"127.0.0.1", test::free_port()};
-  networked_config config;
+  caf::actor_system_config config;
   caf::actor_system system{config};
   caf::scoped_actor self{system};
 };
@@ -42,7 +36,7 @@ CAF_TEST(a link that has ended rejects messages) {
   auto link = f.open_link();
   f.self->wait_for(link);
 
-  f.self->request(link, 5s, remote::link_tick{})
+  f.self->request(link, 5s, remote::link_leave{})
       .receive([] { CAF_FAIL("the link has responded"); },
                [](const caf::error& error) { CAF_CHECK_EQUAL(error, caf::sec::request_receiver_down); });
 }
@@ -52,12 +46,7 @@ CAF_TEST(a link that ends as soon as it connects closes its socket) {
   {
     fixture f;
     test::relay listener{f.server.port, test::free_port()};
-    // Sent from the event loop, so that the link handles both in one turn.
-    f.system.middleman().backend().post([&f] {
-      auto link = f.open_link();
-      caf::anon_send(link, remote::link_resolved{remote::resolve(f.server, false)});
-      caf::anon_send(link, remote::link_close{});
-    });
+    caf::anon_send(f.open_link(), remote::link_close{});
     f.self->receive([](const remote::link_trouble& trouble) { CAF_CHECK(trouble.why.ends_with("no longer needed")); },
                     caf::after(20s) >> [] { CAF_FAIL("the link has not ended"); });
   }
