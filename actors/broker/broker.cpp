@@ -129,8 +129,8 @@ private:
     auto& host = plan_.transaction_host;
     host.partitions = manager_;
     plan_.sessions.transactions = host_transactions(self_->system(), host, plan_.transactions);
-    transaction_router_settings routing{
-        plan_.sessions.options->self, manager_, plan_.sessions.transactions, gate_, host.clock, host.seed};
+    transaction_router_settings routing{plan_.sessions.options->self, manager_, plan_.sessions.transactions, gate_,
+                                        host.clock};
     auto spawn = [=, this] { return transaction_router_.point_to(spawn_transaction_router(self_->system(), routing)); };
     children_.add(tree::transaction_router, {.start = spawn});
     start_service(tree::transaction_host, run_shard_host<tree::transaction_host>, host);
@@ -138,15 +138,10 @@ private:
 
   void start_shares() {
     auto& sessions = plan_.sessions;
-    share_manager_settings settings{sessions.options->self,
-                                    manager_,
-                                    sessions.groups,
-                                    gate_,
-                                    sessions.clock,
-                                    plan_.coordinators.seed,
-                                    sessions.options->defaults.node(),
-                                    plan_.shares,
-                                    plan_.supervision};
+    share_manager_settings settings{sessions.options->self, manager_,
+                                    sessions.groups,        gate_,
+                                    sessions.clock,         sessions.options->defaults.node(),
+                                    plan_.shares,           plan_.supervision};
     supervision::stable_address address{self_->system()};
     auto spawn = [=, this]() mutable { return address.point_to(spawn_share_manager(self_->system(), settings)); };
     children_.add(tree::share_manager, {.start = spawn});

@@ -18,20 +18,28 @@ constexpr auto longest_wait = std::chrono::milliseconds{10};
 /// Of this node's actors, and of all other nodes together.
 constexpr std::size_t questions_max = 10'000;
 
-/// For the questions of one millisecond; those before have the time of the start.
-constexpr int id_bits = 20;
+/// The part in the tag of a request that the local controller serves for another node.
+constexpr std::uint32_t foreign_part = 1;
 
 /// Who is asked the second time refuses a change of the voters that is done: and a leader that is removed hands over
 /// before its answer arrives.
 bool is_asked_once(const metadata::command& what) { return std::holds_alternative<metadata::change_quorum>(what); }
+
+controller_reply feature_update_refusal(node_id leader) {
+  controller_reply reply;
+  reply.what = metadata::update_features_reply{
+      {errc::invalid_argument,
+       "node " + std::to_string(leader.value())
+           + ", the active controller, does not support feature updates: run a newer release on it"}};
+  return reply;
+}
 
 } // namespace
 
 void controller_access_state::start(controller_access_settings settings) {
   settings_ = std::move(settings);
   wait_ = first_wait;
-  // Somebody who has stood still may yet answer what an earlier process of this node has asked.
-  next_id_ = static_cast<std::uint64_t>(std::max<std::int64_t>(settings_.clock->wall().value(), 1)) << id_bits;
+  calls_.emplace(self_, settings_.self, std::chrono::milliseconds{settings_.deadline_ms});
   if (settings_.gate)
     self_->send(settings_.gate, peer_subscription{peer_service::controller, self_});
   else
@@ -51,42 +59,30 @@ void controller_access_state::ask(controller_request& request) {
   question.request = std::move(request);
   question.give_up_ns = give_up_ns;
   dispatch(id, question);
-  refuse_unsendable();
   arm();
 }
 
-// What cannot be sent today cannot be sent tomorrow.
-void controller_access_state::refuse_unsendable() {
-  for (auto& [id, reply] : std::exchange(unsendable_, {}))
-    answer(id, std::move(reply));
-}
-
-/// A leader of an older release would drop a newer command without a reply.
-bool controller_access_state::leader_understands(std::uint64_t id, question& of) {
-  if (leader_ == settings_.self || !std::holds_alternative<metadata::update_features>(of.request.what))
-    return true;
-  auto shared = protocols_.find(leader_);
-  if (shared == protocols_.end())
-    of.asked = raft::no_node;
-  else if (shared->second >= peer_protocol::features)
-    return true;
-  else
-    unsendable_[id].what = metadata::update_features_reply{
-        {errc::invalid_argument,
-         "node " + std::to_string(leader_.value())
-             + ", the active controller, does not support feature updates: run a newer release on it"}};
-  return false;
-}
-
 void controller_access_state::dispatch(std::uint64_t id, question& of) {
-  of.asked = leader_;
-  if (leader_ == raft::no_node || !leader_understands(id, of))
+  of.asked = raft::no_node;
+  if (leader_ == raft::no_node)
     return;
-  auto message = metadata::encode(metadata::command_message{id, of.request.what});
+  // A leader of an older release would drop a newer command without a reply.
+  auto protocol = std::holds_alternative<metadata::update_features>(of.request.what) ? peer_protocol::features
+                                                                                     : peer_protocol::initial;
+  auto call = calls_->open({leader_, protocol, [this, id, node = leader_](result<controller_reply> reply) {
+                              on_answer(node, id, std::move(reply));
+                            }});
+  if (!call) {
+    if (call.error() == errc::unsupported_version)
+      answer(id, feature_update_refusal(leader_));
+    return;
+  }
+  of.asked = leader_;
+  auto message = metadata::encode(metadata::command_message{*call, of.request.what});
   if (!message) // what it leads to would not fit through the quorum either
-    unsendable_[id].code = errc::too_large;
+    calls_->complete(leader_, *call, {{}, errc::too_large, {}, {}});
   else if (leader_ == settings_.self)
-    self_->send(settings_.local, controller_request{{id, 0}, of.request.what, self_});
+    self_->send(settings_.local, controller_request{{*call, 0}, of.request.what, self_});
   else
     self_->send(settings_.gate, peer_send{leader_, peer_service::controller, std::move(*message), {}});
 }
@@ -102,21 +98,20 @@ void controller_access_state::answer(std::uint64_t id, controller_reply reply) {
 
 void controller_access_state::on_reply(controller_reply& reply) {
   auto id = reply.tag.request;
-  if (auto foreign = foreign_.find(id); foreign != foreign_.end()) {
-    answer_peer(foreign->second, reply);
-    foreign_.erase(foreign);
-  } else {
-    on_answer(settings_.self, id, std::move(reply));
-  }
+  if (reply.tag.part != foreign_part)
+    calls_->complete(settings_.self, id, std::move(reply));
+  else if (auto foreign = foreign_.extract(id))
+    answer_peer(foreign.mapped(), reply);
 }
 
-// Who does not lead any more, or not yet, has done nothing: the question waits for the next try.
-void controller_access_state::on_answer(node_id from, std::uint64_t id, controller_reply reply) {
+// Who does not lead any more, or not yet, has done nothing: the question waits for the next try, as it does when
+// the connection is lost.
+void controller_access_state::on_answer(node_id from, std::uint64_t id, result<controller_reply> reply) {
   auto found = questions_.find(id);
   if (found == questions_.end())
     return;
-  if (reply.code != errc::not_leader)
-    answer(id, std::move(reply));
+  if (reply && reply->code != errc::not_leader)
+    answer(id, std::move(*reply));
   else if (found->second.asked == from)
     found->second.asked = raft::no_node;
 }
@@ -125,12 +120,12 @@ void controller_access_state::on_leader(const quorum_leader& message) {
   if (!settings_.gate || message.leader == leader_)
     return;
   leader_ = message.leader;
-  for (auto& [id, question] : questions_) {
+  for (auto next = questions_.begin(); next != questions_.end();) {
+    auto& [id, question] = *next++;
     auto waits = question.asked != raft::no_node && is_asked_once(question.request.what);
     if (question.asked != leader_ && leader_ != raft::no_node && !waits)
       dispatch(id, question);
   }
-  refuse_unsendable();
   wait_ = first_wait;
   armed_ = false;
   arm();
@@ -149,10 +144,9 @@ void controller_access_state::look_again(look_at_questions message) {
   auto now_ns = settings_.clock->monotonic_ns();
   while (!questions_.empty() && questions_.begin()->second.give_up_ns <= now_ns)
     answer(questions_.begin()->first, {{}, errc::timed_out, {}, {}});
-  for (auto& [id, question] : questions_)
-    if (question.asked == raft::no_node)
+  for (auto next = questions_.begin(); next != questions_.end();)
+    if (auto& [id, question] = *next++; question.asked == raft::no_node)
       dispatch(id, question);
-  refuse_unsendable();
   arm();
 }
 
@@ -166,7 +160,7 @@ void controller_access_state::on_peer(const peer_received& message) {
   else if (auto* command = std::get_if<metadata::command_message>(&*read))
     on_question(message, command->correlation, std::move(command->what));
   else if (auto* reply = std::get_if<metadata::reply_message>(&*read))
-    on_answer(message.from, reply->correlation, {{}, reply->code, std::move(reply->what), reply->version});
+    calls_->complete(message.from, reply->correlation, {{}, reply->code, std::move(reply->what), reply->version});
 }
 
 void controller_access_state::on_question(const peer_received& message, std::uint64_t correlation,
@@ -178,7 +172,7 @@ void controller_access_state::on_question(const peer_received& message, std::uin
   }
   auto id = next_id_++;
   foreign_[id] = from;
-  self_->send(settings_.local, controller_request{{id, 0}, std::move(what), self_});
+  self_->send(settings_.local, controller_request{{id, foreign_part}, std::move(what), self_});
 }
 
 void controller_access_state::answer_peer(const foreign_question& to, const controller_reply& reply) {
@@ -191,25 +185,19 @@ void controller_access_state::answer_peer(const foreign_question& to, const cont
 
 // Answers that were under way from there do not come any more.
 void controller_access_state::on_peer_status(const peer_status& status) {
+  calls_->on(status);
   if (status.connected) {
-    protocols_[status.node] = status.protocol;
-    last_seen_[status.node] = status.incarnation;
     self_->send(settings_.local, node_heard{status.node, true, 0, status.incarnation.value(), status.features});
     return;
   }
-  protocols_.erase(status.node);
   if (status.silent_ms >= 0)
     self_->send(settings_.local, node_heard{status.node, false, status.silent_ms});
   // Where nobody listens any more, the process that did is dead: its broker need not miss heartbeats first.
   if (status.refused) {
-    auto known = last_seen_.find(status.node);
-    self_->send(settings_.local, process_ended{status.node, known == last_seen_.end() ? std::optional<std::uint64_t>{}
-                                                                                      : known->second.value()});
+    auto known = calls_->peers().last_incarnation(status.node);
+    self_->send(settings_.local, process_ended{status.node, known ? known->value() : std::optional<std::uint64_t>{}});
   }
   std::erase_if(foreign_, [&](auto& entry) { return entry.second.from == status.node; });
-  for (auto& [id, question] : questions_)
-    if (question.asked == status.node)
-      question.asked = raft::no_node;
 }
 
 controller_access_actor::behavior_type

@@ -7,12 +7,12 @@
 #pragma once
 
 #include "actors/controller/raft_messages.hpp"
-#include "actors/interface/peer_messages.hpp"
+#include "actors/interface/peer_call.hpp"
 #include "runtime/base/clock.hpp"
 
 #include <chrono>
 #include <map>
-#include <vector>
+#include <optional>
 
 namespace troupe {
 
@@ -61,13 +61,12 @@ private:
     std::uint64_t correlation = 0;
   };
 
+  /// May answer the question, which erases it.
   void dispatch(std::uint64_t id, question& of);
-  bool leader_understands(std::uint64_t id, question& of);
   void answer(std::uint64_t id, controller_reply reply);
   void answer_peer(const foreign_question& to, const controller_reply& reply);
   void on_question(const peer_received& message, std::uint64_t correlation, metadata::command what);
-  void on_answer(node_id from, std::uint64_t id, controller_reply reply);
-  void refuse_unsendable();
+  void on_answer(node_id from, std::uint64_t id, result<controller_reply> reply);
   void arm();
 
   controller_access_actor::pointer self_;
@@ -75,9 +74,7 @@ private:
   node_id leader_ = raft::no_node;
   std::map<std::uint64_t, question> questions_; ///< by id, and so by age
   std::map<std::uint64_t, foreign_question> foreign_;
-  std::map<node_id, peer_incarnation> last_seen_;        ///< of each node that was ever connected
-  std::map<node_id, std::int16_t> protocols_;            ///< shared with each connected node
-  std::map<std::uint64_t, controller_reply> unsendable_; ///< the replies to those of questions_
+  std::optional<peer_calls<controller_reply>> calls_; ///< one for each attempt to get a question answered
   std::uint64_t next_id_ = 1;
   std::uint64_t alarm_ = 0;
   bool armed_ = false;

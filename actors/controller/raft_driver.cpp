@@ -108,9 +108,9 @@ void raft_driver_state::on_peer(const peer_received& message) {
 
 // Whoever leads a process that has ended leads no more; and where nobody leads, the one that has come is one to ask.
 void raft_driver_state::on_peer_status(const peer_status& status) {
-  auto [known, is_new] = peers_.try_emplace(status.node, status);
-  auto is_another = !is_new && status.connected && known->second.incarnation != status.incarnation;
-  known->second = status;
+  auto previous = peers_.last_incarnation(status.node);
+  auto is_another = status.connected && previous && *previous != status.incarnation;
+  peers_.update(status);
   if (status.connected)
     core_->met(status.node);
   auto led = core_->current().leader == status.node;
@@ -123,10 +123,7 @@ void raft_driver_state::on_peer_status(const peer_status& status) {
 
 std::chrono::milliseconds raft_driver_state::campaign_wait() {
   auto& voters = core_->members().voters;
-  auto goes_first = [&](auto& v) {
-    auto known = peers_.find(v.node);
-    return v.node < node_ && known != peers_.end() && known->second.connected;
-  };
+  auto goes_first = [&](auto& v) { return v.node < node_ && peers_.contains(v.node); };
   auto before = std::count_if(voters.begin(), voters.end(), goes_first);
   return std::chrono::milliseconds{campaign_wait_ms + random_.below(campaign_wait_ms)
                                    + campaign_step_ms * static_cast<std::uint64_t>(before)};

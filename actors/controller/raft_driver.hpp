@@ -6,6 +6,7 @@
 
 #include "actors/controller/raft_messages.hpp"
 #include "actors/controller/raft_storage.hpp"
+#include "actors/interface/connected_peers.hpp"
 #include "runtime/base/random.hpp"
 
 #include <chrono>
@@ -62,7 +63,7 @@ private:
   std::shared_ptr<quorum_metrics> monitor_;
   node_id node_;
   random_source random_{0};
-  std::map<node_id, peer_status> peers_; ///< the latest of each
+  connected_peers peers_;
   std::vector<quorum_subscriber> subscribers_;
   raft::disk_id disk_;
   raft::snapshot newest_;

@@ -67,12 +67,7 @@ void peer_book::on_image(const metadata::metadata_image& image) {
   });
 }
 
-void peer_book::on_status(const peer_status& status) {
-  if (status.connected)
-    connected_.insert(status.node);
-  else
-    connected_.erase(status.node);
-}
+void peer_book::on_status(const peer_status& status) { connected_.update(status); }
 
 void peer_book::on_answer(node_id from, const directory_answer& answer) {
   std::erase_if(heard_, [&](auto& one) { return one.second.from == from; });

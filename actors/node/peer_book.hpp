@@ -3,11 +3,10 @@
 // socket.
 #pragma once
 
-#include "actors/interface/peer_messages.hpp"
+#include "actors/interface/connected_peers.hpp"
 #include "runtime/metadata/image.hpp"
 
 #include <map>
-#include <set>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -56,7 +55,7 @@ private:
   std::vector<seed_address> seeds_;
   std::map<node_id, peer_address> registered_;
   std::map<node_id, hearsay> heard_;
-  std::set<node_id> connected_;
+  connected_peers connected_;
   metadata::feature_levels finalized_;
 };
 

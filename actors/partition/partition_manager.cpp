@@ -136,7 +136,7 @@ partition_internal partition_manager_state::launch(const metadata::topic& topic,
   from->name = {topic.id, id};
   from->manager = self_->address();
   from->role = role_of(state);
-  from->connected.assign(connected_.begin(), connected_.end());
+  from->connected = connected_.nodes();
   from->revived = revived;
   from->options = options_of(topic);
   if (auto found = recovered_->find(from->name); found != recovered_->end()) {

@@ -2,6 +2,7 @@
 // where they are. Tells its partitions when to keep house.
 #pragma once
 
+#include "actors/interface/connected_peers.hpp"
 #include "actors/partition/partition.hpp"
 #include "actors/partition/proposal_desk.hpp"
 #include "actors/storage/log_cleaner.hpp"
@@ -90,7 +91,7 @@ private:
   std::vector<view_subscriber> subscribers_;
   std::int64_t last_expiry_ns_ = 0;
   bool plays_ = false; ///< an image that counts has come
-  std::set<node_id> connected_;
+  connected_peers connected_;
   proposal_desk proposals_;
   log_cleaner_actor cleaner_; ///< null: there was nothing to compact yet
 };

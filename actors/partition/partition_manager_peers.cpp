@@ -125,11 +125,11 @@ void partition_manager_state::refuse(node_id to, const replication::replica_fetc
 }
 
 void partition_manager_state::on_peer_status(const peer_status& status) {
-  auto was_connected = status.connected ? !connected_.insert(status.node).second : connected_.erase(status.node) > 0;
+  auto is_lost = connected_.update(status);
   auto& lost = settings_.environment.lost;
   if (lost && status.connected)
     lost->found(status.node, status.incarnation.value());
-  else if (lost && was_connected)
+  else if (lost && is_lost)
     lost->lost(status.node, settings_.environment.clock->monotonic_ns());
   // Also those that have no other replicas, or are none now: they may be given some, or be one again.
   for (auto& [name, child] : children_)

@@ -17,7 +17,6 @@ struct share_manager_settings {
   group_actor groups;
   peer_gate_actor gate; ///< null: the node has no peers
   const clock_port* clock = nullptr;
-  std::uint64_t seed = 0;
   metadata::broker_settings defaults; ///< of the group configs
   std::shared_ptr<share_metrics> metrics;
   supervision_log_ptr supervision;

@@ -14,8 +14,7 @@ using call_kind = share::peer_message::kind;
 constexpr std::uint32_t scan_tag = UINT32_MAX;
 
 share_router::share_router(caf::event_based_actor* self, const share_manager_settings& settings)
-    : self_(self), settings_(settings) {
-  requests_.start(settings.self, settings.seed, *settings.clock);
+    : self_(self), settings_(settings), requests_(self, settings.self) {
   caf::anon_send(settings.gate, peer_subscription{peer_service::share, caf::actor_cast<peer_client>(self)});
 }
 
@@ -101,7 +100,7 @@ void share_router::receive(node_id from, routed_call call) {
   const auto* log = view_->find(message.partition.topic, message.partition.partition.value());
   auto client = caf::actor_cast<partition_client>(self_);
   if (message.what == call_kind::response)
-    requests_.complete(message.number, message);
+    requests_.complete(from, message.number, message);
   else if (message.what == call_kind::update_state)
     caf::anon_send(settings_.groups,
                    group_request{tag, std::move(message.group),

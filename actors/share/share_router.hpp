@@ -60,7 +60,7 @@ private:
   caf::event_based_actor* self_;
   const share_manager_settings& settings_;
   view_ptr view_ = std::make_shared<broker_view>();
-  requests requests_{self_};
+  requests requests_;
   std::map<std::uint64_t, std::string> scanned_groups_; ///< by request number
   std::uint64_t scans_ = 0;
 };

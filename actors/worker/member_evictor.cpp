@@ -39,7 +39,7 @@ void member_evictor::describe() {
 
 void member_evictor::evict(const wire::describe_groups_response& described) {
   std::set<std::string> alive{member_name_of(here_)};
-  for (auto node : connected_)
+  for (auto node : connected_.nodes())
     alive.insert(member_name_of(node));
   for (const auto& group : described.groups) {
     if (wire::error_code{group.error_code} == wire::error_code::coordinator_load_in_progress)

@@ -3,6 +3,7 @@
 // other. A wrong eviction costs a rebalance and is safe, because commits are fenced.
 #pragma once
 
+#include "actors/interface/connected_peers.hpp"
 #include <troupe/cluster_access.hpp>
 
 #include <set>
@@ -16,7 +17,7 @@ namespace troupe::worker {
 class member_evictor {
 public:
   /// `connected` is kept up to date by the owner.
-  member_evictor(caf::event_based_actor* self, node_id here, const std::set<node_id>& connected,
+  member_evictor(caf::event_based_actor* self, node_id here, const connected_peers& connected,
                  std::shared_ptr<const cluster_access> cluster)
       : self_(self), here_(here), connected_(connected), cluster_(std::move(cluster)) {}
 
@@ -29,7 +30,7 @@ private:
 
   caf::event_based_actor* self_;
   node_id here_;
-  const std::set<node_id>& connected_;
+  const connected_peers& connected_;
   std::shared_ptr<const cluster_access> cluster_;
   std::vector<std::string> groups_;
   int rounds_left_ = 0;

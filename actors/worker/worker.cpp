@@ -161,7 +161,7 @@ private:
       report_ = std::move(now);
       settings_.board->set(report_);
       auto text = bytes::copy_of(encode_report(report_));
-      for (auto node : connected_)
+      for (auto node : connected_.nodes())
         send_to(node, text);
     }
     is_reporting_ = !hosted_.empty() || !report_.instances.empty();
@@ -189,11 +189,11 @@ private:
   }
 
   void on_peer_status(const peer_status& status) {
-    if (status.connected && status.protocol >= peer_protocol::features) {
-      connected_.insert(status.node);
+    auto is_lost = connected_.update(status);
+    if (connected_.contains(status.node)) {
       send_to(status.node, bytes::copy_of(encode_report(report_)));
       send_to(status.node, {}); // its first report may have arrived before this worker started
-    } else if (connected_.erase(status.node) > 0) {
+    } else if (is_lost) {
       settings_.board->erase(status.node.value());
       claims_.erase(status.node.value());
       evict_disconnected();
@@ -224,7 +224,7 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::map<std::string, metadata::actor_definition> wanted_;
   std::map<std::string, hosted_actor> hosted_;
-  std::set<node_id> connected_;
+  connected_peers connected_{peer_protocol::features};
   std::shared_ptr<trial_gate> trials_ = std::make_shared<trial_gate>(settings_.gate != nullptr);
   std::map<std::int32_t, trial_claim> claims_; ///< of the connected nodes
   std::optional<member_evictor> evictor_;

@@ -26,7 +26,8 @@ ROOMS = {
     "config": ["runtime/security", "runtime/base", "runtime/metadata", "runtime/net:address"],
     "actors/supervision": ["actors/scheduler", "runtime/base"],
     "actors/interface": ["runtime/share:outcome", "runtime/share:request", "runtime/memory",
-                         "runtime/security:principal", "runtime/net", "actors/supervision:supervision_log", "runtime/base", "runtime/record", "runtime/raft",
+                         "runtime/security:principal", "runtime/net", "actors/supervision:supervision_log",
+                         "actors/scheduler:deadline_timer", "runtime/base", "runtime/record", "runtime/raft",
                          "runtime/metadata", "runtime/coordinator"],
     "actors/security": ["runtime/base", "runtime/metadata", "runtime/net:subject", "runtime/security", "config"],
     "actors/scheduler": ["runtime/net"],
@@ -80,7 +81,7 @@ PUBLIC = {
     "actors/admin_client": ["admin", "security_admin"],
     "actors/remote": ["kafka_request", "remote_cluster"],
     "actors/node": ["embedded_node"],
-    "actors/worker": ["actors/scheduler", "actor_handler", "application", "boost_codec", "codec", "context", "handler", "json_codec", "message"],
+    "actors/worker": ["actor_handler", "application", "boost_codec", "codec", "context", "handler", "json_codec", "message"],
     "actors/application": ["cluster", "troupe"],
     "actors/testing": ["test_cluster", "test_node"],
 }

@@ -2,6 +2,7 @@
 
 #include "actors/admin/console/cluster_stats.hpp"
 #include "actors/admin/v1_pages.hpp"
+#include "actors/interface/peer_call.hpp"
 #include "runtime/base/cursor.hpp"
 
 #include <condition_variable>
@@ -51,6 +52,8 @@ namespace troupe::admin {
 
 namespace {
 
+constexpr std::chrono::seconds relay_timeout{2};
+
 class relay_state {
 public:
   static inline const char* name = "admin_relay";
@@ -61,14 +64,14 @@ public:
                       const metadata_cache_actor& cache) {
     environment_ = environment;
     gate_ = gate;
-    last_id_ = self_->id() << 32; // a response to the previous incarnation matches no request
+    calls_.emplace(self_, environment_.self, relay_timeout);
     if (gate_)
       self_->send(gate_, peer_subscription{peer_service::admin, caf::actor_cast<peer_client>(self_)});
     self_->send(cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
     return {
         [this](const relay_request& m) { collect(m); },
         [this](const peer_received& m) { on_received(m); },
-        [this](const peer_status& m) { on_status(m); },
+        [this](const peer_status& m) { calls_->on(m); },
         [this](const metadata_update& m) { view_.image = m.image; },
         [this](const view_subscription& m) {
           self_->send(m.subscriber, view_update{std::make_shared<broker_view>(view_)});
@@ -86,24 +89,19 @@ private:
   }
 
   void collect(const relay_request& request) {
-    std::erase_if(pending_, [](const auto& entry) { return entry.second.expired(); });
-    pending_[++last_id_] = request.pages;
-    std::vector<node_id> nodes;
-    if (!request.only)
-      for (const auto& entry : peers_)
-        nodes.push_back(entry.first);
+    auto nodes = request.only ? std::vector<node_id>{} : calls_->peers().nodes();
     nodes.push_back(request.only.value_or(environment_.self));
     request.pages->expect(nodes);
     for (auto node : nodes) {
-      auto peer = peers_.find(node);
+      auto set = [pages = request.pages, node](result<std::string> page) { pages->set(node, std::move(page)); };
       if (node == environment_.self)
-        request.pages->set(node, render(request.target));
-      else if (peer == peers_.end())
-        request.pages->set(node, fail(errc::io_error, "it is not connected to this node"));
-      else if (peer->second < peer_protocol::features)
-        request.pages->set(node, fail(errc::unsupported_version, "its release sends no statistics: upgrade it"));
+        set(render(request.target));
+      else if (auto id = calls_->open({node, peer_protocol::features, set}))
+        send(node, false, *id, request.target);
+      else if (id.error() == errc::unsupported_version)
+        set(fail(errc::unsupported_version, "its release sends no statistics: upgrade it"));
       else
-        send(node, false, last_id_, request.target);
+        set(fail(std::move(id)));
     }
   }
 
@@ -125,25 +123,14 @@ private:
       return;
     if (!is_response)
       return send(message.from, true, id, render(message.body.view()));
-    if (auto found = pending_.find(id); found != pending_.end())
-      if (auto pages = found->second.lock())
-        pages->set(message.from, std::string{message.body.view()});
-  }
-
-  void on_status(const peer_status& status) {
-    if (status.connected)
-      peers_[status.node] = status.protocol;
-    else
-      peers_.erase(status.node);
+    calls_->complete(message.from, id, std::string{message.body.view()});
   }
 
   caf::event_based_actor* self_;
   admin_environment environment_;
   peer_gate_actor gate_;
   broker_view view_;
-  std::map<node_id, std::int16_t> peers_;                           ///< the connected ones, with their protocols
-  std::map<std::uint64_t, std::weak_ptr<page_collection>> pending_; ///< one per waiting thread
-  std::uint64_t last_id_ = 0;
+  std::optional<peer_calls<std::string>> calls_;
 };
 
 } // namespace
@@ -157,7 +144,7 @@ caf::actor spawn_admin_relay(caf::actor_system& system, const admin_environment&
 pages_by_node fetch_pages(const caf::actor& relay, const std::string& target, std::optional<node_id> only) {
   auto pages = std::make_shared<page_collection>();
   caf::anon_send(relay, relay_request{target, only, pages});
-  return pages->wait(std::chrono::seconds{2});
+  return pages->wait(relay_timeout);
 }
 
 } // namespace troupe::admin

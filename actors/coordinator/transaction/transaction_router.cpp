@@ -20,7 +20,7 @@ public:
 
   caf::behavior start(transaction_router_settings settings) {
     settings_ = std::move(settings);
-    requests_.start(settings_.self, settings_.seed, *settings_.clock);
+    requests_.emplace(self_, settings_.self);
     caf::anon_send(settings_.partitions, view_subscription{caf::actor_cast<view_subscriber>(self_)});
     if (settings_.gate)
       caf::anon_send(settings_.gate,
@@ -33,7 +33,7 @@ public:
         [this](const transaction_reply& m) {
           respond(m.tag, {m.code, m.what.coordinator_epoch});
         },
-        [this](const peer_status& m) { requests_.on(m); },
+        [this](const peer_status& m) { requests_->on(m); },
         [this](const view_update& m) { on_view(m); },
     };
   }
@@ -49,7 +49,7 @@ private:
   void route(marker_request& request) {
     if (auto* state = view_->image->find_partition(request.partition))
       request.current_epoch = state->leader_epoch;
-    if (requests_.leader_of(request.partition) == settings_.self)
+    if (requests_->leader_of(request.partition) == settings_.self)
       return deliver(request);
     send_to_leader(
         request.partition,
@@ -71,7 +71,7 @@ private:
       return done({errc::coordinator_not_available});
     auto count = static_cast<std::int32_t>(log->partitions.size());
     topic_partition shard{log->id, partition_id{coordinator::partition_of(request.transactional_id, count)}};
-    if (requests_.leader_of(shard) == settings_.self)
+    if (requests_->leader_of(shard) == settings_.self)
       return deliver(std::move(request));
     send_to_leader(shard,
                    coordinator::peer_verification{request.partition, request.producer, request.adds_partition,
@@ -100,8 +100,8 @@ private:
   }
 
   void send_to_leader(const topic_partition& partition, auto what, auto done) {
-    if (auto number = requests_.open(partition, std::move(done)))
-      send(requests_.leader_of(partition), {*number, std::move(what)});
+    if (auto number = requests_->open(partition, std::move(done)))
+      send(requests_->leader_of(partition), {*number, std::move(what)});
   }
 
   /// The tag of a peer's request holds its number and its node, so serving it needs no state.
@@ -123,18 +123,18 @@ private:
       deliver(verification_request{tag, std::move(check->transactional_id), check->producer, check->partition,
                                    check->adds_partition, caf::actor_cast<transaction_client>(self_)});
     else
-      requests_.complete(message->request, std::get<coordinator::peer_response>(message->what));
+      requests_->complete(received.from, message->request, std::get<coordinator::peer_response>(message->what));
   }
 
   void on_view(const view_update& update) {
     view_ = update.view;
-    requests_.on(view_->image);
+    requests_->on(view_->image);
   }
 
   caf::event_based_actor* self_;
   transaction_router_settings settings_;
   view_ptr view_ = std::make_shared<broker_view>();
-  leader_requests<coordinator::peer_response> requests_{self_};
+  std::optional<leader_requests<coordinator::peer_response>> requests_;
 };
 
 caf::behavior transaction_router(caf::stateful_actor<transaction_router_state>* self,

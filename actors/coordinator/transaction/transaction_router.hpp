@@ -14,7 +14,6 @@ struct transaction_router_settings {
   transaction_actor coordinators;
   peer_gate_actor gate; ///< null: the node has no peers
   const clock_port* clock = nullptr;
-  std::uint64_t seed = 0; ///< differs between incarnations of the node
 };
 
 /// The actor implements transaction_router_actor.

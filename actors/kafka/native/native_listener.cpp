@@ -1,5 +1,6 @@
 #include "actors/kafka/native/native_listener.hpp"
 
+#include "actors/interface/connected_peers.hpp"
 #include "actors/kafka/native/native_connection.hpp"
 #include "runtime/client/stream_head.hpp"
 
@@ -93,8 +94,9 @@ private:
 
   node_id any_broker() {
     std::vector<node_id> usable;
-    for (auto& [node, protocol] : peers_)
-      if (auto* broker = image_->find_broker(node); broker && !broker->fenced && protocol >= peer_protocol::features)
+    for (auto node : peers_.nodes())
+      if (auto* broker = image_->find_broker(node);
+          broker && !broker->fenced && peers_.speaks(node, peer_protocol::features))
         usable.push_back(node);
     return broker_ || usable.empty() ? here_ : usable[rotation_++ % usable.size()];
   }
@@ -107,10 +109,9 @@ private:
         refuse(accepted.error().detail);
       return;
     }
-    auto peer = peers_.find(node);
-    if (peer == peers_.end())
+    if (!peers_.contains(node))
       return refuse("the peer link is down");
-    if (peer->second < peer_protocol::features)
+    if (!peers_.speaks(node, peer_protocol::features))
       return refuse("its release serves no clients over the peer link: upgrade it");
     stream_key key{node, request.client.id(), false};
     self_->monitor(request.client);
@@ -177,11 +178,8 @@ private:
   }
 
   void on_status(const peer_status& status) {
-    if (status.connected) {
-      peers_[status.node] = status.protocol;
+    if (!peers_.update(status))
       return;
-    }
-    peers_.erase(status.node);
     for (auto end = ends_.lower_bound({status.node}); end != ends_.end() && end->first.peer == status.node;)
       close_here(end++->first, "the peer link is down");
   }
@@ -199,7 +197,7 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::optional<serve_streams> broker_;
   std::map<caf::actor_id, caf::actor> connections_;
-  std::map<node_id, std::int16_t> peers_; ///< the connected ones, with their protocol versions
+  connected_peers peers_;
   std::map<stream_key, stream_end> ends_; ///< of streams that cross a peer link
   std::map<caf::actor_id, stream_key> keys_;
   std::size_t rotation_ = 0;
