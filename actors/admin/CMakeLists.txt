@@ -17,10 +17,10 @@ add_custom_command(OUTPUT ${embedded}
   COMMAND ${CMAKE_COMMAND} -D "NAMES=${names}" -D "FILES=${files}" -D OUT=${embedded} -P ${CMAKE_CURRENT_SOURCE_DIR}/embed.cmake
   DEPENDS ${files} embed.cmake VERBATIM)
 
-# Compiled alone: Boost.Beast is heavy and warns, and a change in web/ should rebuild nothing else.
-set_source_files_properties(http_session.cpp ${embedded} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Compiled alone: a change in web/ should rebuild nothing else.
+set_source_files_properties(${embedded} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_library(actors/admin
   SOURCES ${embedded}
-  DEPENDS actors/admin_client actors/interface actors/remote actors/security actors/supervision config runtime/base runtime/client
+  DEPENDS actors/admin_client actors/http actors/interface actors/remote actors/security actors/supervision config runtime/base runtime/client
           runtime/metadata runtime/metrics runtime/net runtime/record runtime/security runtime/topology runtime/wire runtime/worker
-  LINK CAF::io spdlog::spdlog nlohmann_json::nlohmann_json re2)
+  LINK spdlog::spdlog nlohmann_json::nlohmann_json re2)

@@ -9,7 +9,6 @@ namespace troupe::admin {
 
 namespace {
 
-constexpr std::string_view topic_path_prefix = "/v1/topics/";
 constexpr std::string_view audited_listener = "admin";
 
 /// The error's detail is for the client.
@@ -21,10 +20,10 @@ result<security::principal> identify(const admin_environment& environment, const
       environment.security->audit_login(principal, audited_listener, method);
     return principal;
   };
-  if (!request.authorization.empty()) {
+  if (auto authorization = request.header("authorization"); !authorization.empty()) {
     if (!client.uses_tls && !net::is_loopback(client.host))
       return fail(errc::authentication_failed, "credentials are accepted only over TLS or loopback");
-    auto step = environment.security->authenticate_http(request.authorization, image.security());
+    auto step = environment.security->authenticate_http(authorization, image.security());
     if (step.outcome == security::sasl_step::status::success)
       return accept(security::principal::of_user(step.session.user, client.host), "HTTP");
     report_failed_login(environment, client.host, step.session.user, "HTTP", step.reason);
@@ -44,7 +43,8 @@ result<security::principal> identify(const admin_environment& environment, const
 }
 
 std::optional<http_response> check_acls(const admin_environment& environment, const metadata::metadata_image& image,
-                                        const http_request& request, const security::principal& client) {
+                                        const http_request& request, const route_match& route,
+                                        const security::principal& client) {
   using metadata::acl_operation;
   using metadata::acl_resource;
   auto require = [&](acl_operation operation, acl_resource resource, std::string_view name,
@@ -54,27 +54,23 @@ std::optional<http_response> check_acls(const admin_environment& environment, co
     // An anonymous client is asked to log in.
     return refusal(has_credentials(request) ? 403 : 401, client.name + " is not authorized: this page needs " + needed);
   };
-  if (const auto* route = find_route(request.path); route && route->kind != route_kind::cluster_read)
-    return std::nullopt; // the brokers authorize its Kafka requests
+  if (route.target ? route.target->kind != route_kind::cluster_read : !route.allow.empty())
+    return std::nullopt; // the brokers authorize its Kafka requests, or check_method() refuses it
   if (find_asset(request.path) && has_credentials(request))
     return std::nullopt;
-  if (auto topic = topic_of_records(request.path); !topic.empty())
+  if (auto topic = topic_of_records(request); !topic.empty())
     return require(acl_operation::read, acl_resource::topic, topic, "Read on the topic");
-  if (request.path.starts_with(topic_path_prefix))
-    return require(acl_operation::describe, acl_resource::topic, request.path.substr(topic_path_prefix.size()),
-                   "Describe on the topic");
+  if (auto topic = topic_of_page(request); !topic.empty())
+    return require(acl_operation::describe, acl_resource::topic, topic, "Describe on the topic");
   return require(acl_operation::describe, acl_resource::cluster, {}, "Describe on the cluster");
 }
 
 std::optional<http_response> check_method(const admin_environment& environment, const http_request& request,
-                                          route_kind kind) {
-  if (auto takes_post = kind == route_kind::query || kind == route_kind::write; takes_post != request.is_post) {
-    auto refused = refusal(405, takes_post ? "this route needs POST" : "this route needs GET");
-    if (takes_post)
-      refused.allow = "POST";
-    return refused;
-  }
-  auto reason = kind == route_kind::write ? read_only_reason(environment, request) : std::nullopt;
+                                          const route_match& route) {
+  if (!route.allow.empty())
+    return method_refusal(route.allow, route.allow == "POST" ? "this route needs POST" : "this route needs GET");
+  auto is_write = route.target && route.target->kind == route_kind::write;
+  auto reason = is_write ? read_only_reason(environment, request) : std::nullopt;
   return reason ? std::optional{refusal(403, *reason)} : std::nullopt;
 }
 
@@ -91,25 +87,25 @@ bool is_safe_without_rules(const access_policy& access, const metadata::metadata
 
 tl::expected<security::principal, http_response>
 admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request) {
-  const auto* route = find_route(request.path);
+  auto route = find_route(request);
   security::principal client{.host = request.client.host};
   const auto& access = environment.access;
   auto needs_rules = !access.is_known && !is_safe_without_rules(access, image, request);
   if (access.requires_login || access.enforces_acls() || request.path == login_path
-      || ((route || !access.is_known) && has_credentials(request))) {
+      || ((route.target || !access.is_known) && has_credentials(request))) {
     if (!environment.security || environment.phase->load() == node_phase::starting || image.cluster_id().empty())
       return tl::unexpected{refusal(503, "the node has not loaded its users and ACLs yet")};
     auto identified = identify(environment, image, request);
     if (!identified)
       return tl::unexpected{refusal(401, identified.error().detail)};
     client = std::move(*identified);
-    if (auto refused = check_acls(environment, image, request, client))
+    if (auto refused = check_acls(environment, image, request, route, client))
       return tl::unexpected{std::move(*refused)};
   }
   if (needs_rules)
     return tl::unexpected{refusal(503, "this node has no Kafka listener, and the brokers have not reported yet whether "
                                        "they require a login; start a broker, log in, or retry later")};
-  if (auto refused = route ? check_method(environment, request, route->kind) : std::nullopt)
+  if (auto refused = check_method(environment, request, route))
     return tl::unexpected{std::move(*refused)};
   return client;
 }
@@ -124,7 +120,7 @@ bool is_authorized(const admin_environment& environment, const metadata::metadat
 }
 
 bool has_credentials(const http_request& request) {
-  return !request.authorization.empty() || request.client.certificate_subject;
+  return !request.header("authorization").empty() || request.client.certificate_subject;
 }
 
 std::optional<std::string> read_only_reason(const admin_environment& environment, const http_request& request) {
@@ -132,7 +128,8 @@ std::optional<std::string> read_only_reason(const admin_environment& environment
   if (access.is_read_only)
     return "changes are disabled by admin_read_only";
   // A listener beyond loopback is either insecure or requires a login.
-  if (has_credentials(request) || (!access.listener.insecure && !access.requires_login && request.is_addressed_locally))
+  if (has_credentials(request)
+      || (!access.listener.insecure && !access.requires_login && is_addressed_locally(request)))
     return std::nullopt;
   return "changes need a login, or a direct connection to an admin listener on loopback that is not marked insecure";
 }
@@ -144,14 +141,6 @@ void report_failed_login(const admin_environment& environment, const std::string
     environment.security->audit_login(user.empty() ? security::principal{.host = host}
                                                    : security::principal::of_user(user, host),
                                       audited_listener, method, cause);
-}
-
-std::string topic_of_records(const std::string& path) {
-  constexpr std::string_view suffix = "/records";
-  auto fixed_size = topic_path_prefix.size() + suffix.size();
-  if (!path.starts_with(topic_path_prefix) || !path.ends_with(suffix) || path.size() <= fixed_size)
-    return {};
-  return path.substr(topic_path_prefix.size(), path.size() - fixed_size);
 }
 
 } // namespace troupe::admin

@@ -28,7 +28,4 @@ std::optional<std::string> read_only_reason(const admin_environment& environment
 void report_failed_login(const admin_environment& environment, const std::string& host, const std::string& user,
                          std::string_view method, const std::string& cause);
 
-/// The name in "/v1/topics/NAME/records"; empty for another path.
-std::string topic_of_records(const std::string& path);
-
 } // namespace troupe::admin

@@ -8,7 +8,6 @@
 #include "runtime/metrics/connection_table.hpp"
 #include "runtime/metrics/partition_table.hpp"
 #include "runtime/metrics/registry.hpp"
-#include "runtime/net/tls.hpp"
 
 #include <atomic>
 #include <memory>
@@ -65,7 +64,6 @@ struct admin_environment {
   std::int64_t failed_login_delay_ms = 0;
   std::shared_ptr<const security::node_security> security{};
   std::shared_ptr<login_failure_log> failed_logins = std::make_shared<login_failure_log>();
-  net::tls_context_ptr tls{};                       ///< set by the listener for a new connection
   std::shared_ptr<const console_backend> console{}; ///< null until the node's actors run
 };
 

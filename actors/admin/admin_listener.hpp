@@ -1,11 +1,8 @@
 // Serves health, metrics, JSON and the console over HTTP on one address.
 #pragma once
 
-#include "actors/admin/admin_connection.hpp"
-#include "actors/interface/accept_pause.hpp"
-
-#include <optional>
-#include <set>
+#include "actors/admin/pages.hpp"
+#include "actors/http/server.hpp"
 
 namespace troupe::admin {
 
@@ -20,27 +17,31 @@ struct admin_settings {
 /// Starts to listen. The answer is the port, or an error.
 struct open_admin_listener {};
 
-struct admin_listener_state {
-  static inline const char* name = "admin_listener";
+struct admin_site;
 
-  admin_listener_state() = default; // no aggregate: CAF would pass itself as the first member
+class admin_listener_state {
+public:
+  admin_listener_state(caf::event_based_actor* self, loop_ptr loop, const admin_settings& settings,
+                       const admin_environment& environment);
+  ~admin_listener_state();
 
-  admin_settings settings;
-  admin_environment environment;
-  pages_actor pages;
-  std::set<caf::actor> connections;
-  std::optional<caf::io::accept_handle> doorman;
-  accept_pause pause;
-  std::optional<caf::error> ends_with; ///< set: it ends once its connections have
-  net::tls_context_ptr tls;
-  bool is_full = false; ///< a refusal has been logged since the listener was last uncrowded
+  caf::behavior start();
+  const http::server& server() const noexcept { return server_; }
+
+private:
+  caf::result<std::uint16_t> open();
+
+  caf::event_based_actor* self_;
+  std::shared_ptr<admin_site> site_;
+  http::server server_;
 };
 
-using admin_listener_actor = caf::stateful_actor<admin_listener_state, io_actor>;
+using admin_listener_actor = http::loop_actor<admin_listener_state>;
 
-/// Handles open_admin_listener (answers uint16_t), view_update, environment_update. If whoever makes its pages ends, so
-/// does it.
-caf::behavior admin_listener(admin_listener_actor* self, admin_settings settings, admin_environment environment);
+/// Starts the listener on a thread of its own. It handles open_admin_listener (answers uint16_t), view_update and
+/// environment_update, and ends if admin_pages does. Errors: io_error if the thread cannot start.
+result<caf::actor> spawn_admin_listener(caf::actor_system& system, const admin_settings& settings,
+                                        const admin_environment& environment);
 
 } // namespace troupe::admin
 

@@ -1,5 +1,7 @@
 #include "actors/admin/assets.hpp"
 
+#include "runtime/base/limits.hpp"
+
 #include <algorithm>
 
 namespace troupe::admin {
@@ -22,7 +24,13 @@ http_response asset_response(const asset& file) {
                                                                      {".svg", "image/svg+xml"},
                                                                      {"", "text/plain"}};
   const auto* type = std::ranges::find_if(types, [&](const auto& one) { return file.name.ends_with(one.first); });
-  return {200, std::string{type->second} + "; charset=utf-8", std::string{file.content}};
+  auto next = [rest = file.content]() mutable {
+    std::string piece{rest.substr(0, 64 * limits::kib)};
+    rest.remove_prefix(piece.size());
+    return piece;
+  };
+  return {.content_type = std::string{type->second} + "; charset=utf-8",
+          .stream = http::body_stream{next, file.content.size()}};
 }
 
 } // namespace troupe::admin

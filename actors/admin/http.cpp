@@ -1,11 +1,7 @@
 #include "actors/admin/http.hpp"
 
+#include "actors/http/router.hpp"
 #include "runtime/net/address.hpp"
-
-#include <algorithm>
-#include <array>
-#include <charconv>
-#include <ctime>
 
 #include <nlohmann/json.hpp>
 
@@ -13,59 +9,8 @@ namespace troupe::admin {
 
 namespace {
 
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9')
-    return c - '0';
-  if (c >= 'a' && c <= 'f')
-    return c - 'a' + 10;
-  return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
-}
-
-std::string_view reason_of(unsigned status) {
-  switch (status) {
-  case 200:
-    return "OK";
-  case 400:
-    return "Bad Request";
-  case 401:
-    return "Unauthorized";
-  case 403:
-    return "Forbidden";
-  case 404:
-    return "Not Found";
-  case 405:
-    return "Method Not Allowed";
-  case 408:
-    return "Request Timeout";
-  case 409:
-    return "Conflict";
-  case 411:
-    return "Length Required";
-  case 413:
-    return "Content Too Large";
-  case 415:
-    return "Unsupported Media Type";
-  case 429:
-    return "Too Many Requests";
-  case 431:
-    return "Request Header Fields Too Large";
-  case 503:
-    return "Service Unavailable";
-  case 504:
-    return "Gateway Timeout";
-  default:
-    return "Error";
-  }
-}
-
 bool is_port(std::string_view text) {
   return !text.empty() && text.size() <= 5 && text.find_first_not_of("0123456789") == text.npos;
-}
-
-std::string lower(std::string_view text) {
-  std::string out{text};
-  std::transform(out.begin(), out.end(), out.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; });
-  return out;
 }
 
 /// "host", "host:1" or "[::1]:1" without port and brackets; empty if it is none of these.
@@ -83,22 +28,25 @@ std::string host_name(std::string_view host) {
   }
   if (!port.empty() && (port.front() != ':' || !is_port(port.substr(1))))
     return {};
-  return lower(host);
+  return http::lower_case(host);
+}
+
+/// Whether a browser sent the request for a page of another origin.
+bool is_cross_origin(const http_request& request) {
+  if (auto site = request.header("sec-fetch-site"); !site.empty() && site != "same-origin" && site != "none")
+    return true;
+  auto origin = http::lower_case(request.header("origin"));
+  auto host = http::lower_case(request.header("host"));
+  // Either scheme, because a proxy may terminate TLS.
+  return !origin.empty() && origin != "http://" + host && origin != "https://" + host;
+}
+
+std::string topic_in(std::string_view pattern, const http_request& request) {
+  auto parameters = http::match_path(pattern, request);
+  return parameters ? parameters->at("topic") : std::string{};
 }
 
 } // namespace
-
-std::uint64_t http_request::number(const std::string& name, std::uint64_t otherwise, std::uint64_t max) const {
-  auto found = text(name);
-  std::uint64_t value = 0;
-  auto [end, wrong] = std::from_chars(found.data(), found.data() + found.size(), value);
-  return found.empty() || wrong != std::errc{} || end != found.data() + found.size() ? otherwise : std::min(value, max);
-}
-
-std::string_view http_request::text(const std::string& name) const {
-  auto found = query.find(name);
-  return found == query.end() ? std::string_view{} : std::string_view{found->second};
-}
 
 http_response json_response(const nlohmann::json& body, unsigned status) {
   return {status, "application/json", body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
@@ -106,105 +54,67 @@ http_response json_response(const nlohmann::json& body, unsigned status) {
 
 http_response refusal(unsigned status, std::string_view why) { return json_response({{"error", why}}, status); }
 
-bool decode_percent(std::string_view text, std::string& out) {
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out += text[i];
-      continue;
-    }
-    if (text.size() - i < 3)
-      return false;
-    auto high = hex_digit(text[i + 1]);
-    auto low = hex_digit(text[i + 2]);
-    if (high < 0 || low < 0 || (high == 0 && low == 0))
-      return false;
-    out += static_cast<char>(high * 16 + low);
-    i += 2;
-  }
-  return true;
+http_response method_refusal(std::string allow, std::string_view why) {
+  auto response = refusal(405, why);
+  response.headers.emplace_back("Allow", std::move(allow));
+  return response;
 }
 
-bool parse_target(std::string_view target, http_request& out) {
-  if (!target.starts_with('/'))
-    return false;
-  auto question = target.find('?');
-  if (!decode_percent(target.substr(0, question), out.path))
-    return false;
-  if (question == target.npos)
-    return true;
-  for (auto rest = target.substr(question + 1); !rest.empty();) {
-    auto end = std::min(rest.find('&'), rest.size());
-    auto pair = rest.substr(0, end);
-    auto equals = std::min(pair.find('='), pair.size());
-    std::string name;
-    std::string value;
-    if (!decode_percent(pair.substr(0, equals), name)
-        || !decode_percent(pair.substr(std::min(equals + 1, pair.size())), value))
-      return false;
-    out.query[std::move(name)] = std::move(value);
-    rest.remove_prefix(std::min(end + 1, rest.size()));
-  }
-  return true;
+std::optional<http_response> screen_request(const http_request& request, std::string_view allowed_hosts) {
+  auto is_api = request.path.starts_with(api_path_prefix);
+  auto is_post = is_api && request.method == "POST";
+  if (!is_post && request.method != "GET" && request.method != "HEAD")
+    return method_refusal("GET, HEAD", "only GET and HEAD are supported, and POST below /v2/");
+  if (!is_post && request.has_body)
+    return refusal(413, "only a POST may have a body");
+  if (request.header_count("host") > 0 && !is_monitoring_path(request.path)
+      && !is_own_host(request.header("host"), allowed_hosts))
+    return refusal(403, "host name not allowed: add it to admin_allowed_hosts, or use an IP address or localhost");
+  if (is_api && is_cross_origin(request))
+    return refusal(403, "cross-origin requests are not allowed; a proxy must pass the Host header unchanged");
+  // A browser sends this type to another origin only after a preflight request, which is refused above.
+  if (is_post && request.media_type() != "application/json")
+    return refusal(415, "a POST needs the header Content-Type: application/json");
+  if (is_post && (request.header_count("content-length") == 0 || request.header_count("transfer-encoding") > 0))
+    return refusal(411, "a POST needs a Content-Length header and no Transfer-Encoding");
+  return std::nullopt;
+}
+
+void add_security_headers(http_response& response) {
+  if (response.status == 401)
+    response.headers.emplace_back("WWW-Authenticate", R"(Basic realm="troupe", charset="UTF-8")");
+  // The console loads nothing from elsewhere, shows text that others have written, and must not be framed.
+  response.headers.insert(
+      response.headers.end(),
+      {{"Cache-Control", "no-store"},
+       {"X-Content-Type-Options", "nosniff"},
+       {"Referrer-Policy", "no-referrer"},
+       {"Cross-Origin-Resource-Policy", "same-origin"},
+       {"Content-Security-Policy",
+        "default-src 'none'; connect-src 'self'; script-src 'self'; style-src 'self'; img-src 'self'; "
+        "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'"}});
 }
 
 bool is_own_host(std::string_view host, std::string_view allowed) {
   auto name = host_name(host);
   if (name.empty() || name.find(',') != name.npos)
     return false;
-  auto names = ",localhost," + lower(allowed) + ',';
+  auto names = ",localhost," + http::lower_case(allowed) + ',';
   return net::canonical_ip(name) || names.find(',' + name + ',') != names.npos || names.find(",*,") != names.npos;
 }
 
-bool is_loopback_host(std::string_view host) {
-  auto name = host_name(host);
-  return name == "localhost" || (net::canonical_ip(name) && net::is_loopback(name));
-}
-
-bool is_cross_origin(std::string_view host, std::string_view origin, std::string_view fetch_site) {
-  if (!fetch_site.empty() && fetch_site != "same-origin" && fetch_site != "none")
-    return true;
-  // Either scheme, because a proxy may terminate TLS.
-  return !origin.empty() && lower(origin) != "http://" + lower(host) && lower(origin) != "https://" + lower(host);
-}
-
-bool is_json_type(std::string_view content_type) {
-  return lower(content_type.substr(0, content_type.find_first_of("; "))) == "application/json";
+bool is_addressed_locally(const http_request& request) {
+  auto name = host_name(request.header("host"));
+  return (name == "localhost" || (net::canonical_ip(name) && net::is_loopback(name)))
+         && request.header_count("forwarded") + request.header_count("x-forwarded-for") == 0;
 }
 
 bool is_monitoring_path(std::string_view path) {
   return path == "/metrics" || path == "/health" || path == "/health/live" || path == "/health/ready";
 }
 
-std::string http_date(timestamp_ms when) {
-  auto seconds = static_cast<std::time_t>(when.value() / 1000);
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  std::array<char, 40> text;
-  // The names of days and months are those of the C locale, which a node never leaves.
-  auto size = std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &parts);
-  return {text.data(), size};
-}
+std::string topic_of_page(const http_request& request) { return topic_in("/v1/topics/{topic}", request); }
 
-std::string to_bytes(const http_response& response, bool head, bool keep_alive, timestamp_ms now) {
-  std::string out = "HTTP/1.1 " + std::to_string(response.status) + ' ';
-  out.append(reason_of(response.status)).append("\r\nDate: ").append(http_date(now));
-  out.append("\r\nServer: troupe\r\nContent-Type: ").append(response.content_type);
-  out.append("\r\nContent-Length: ").append(std::to_string(response.body.size()));
-  out.append(keep_alive ? "\r\nConnection: keep-alive" : "\r\nConnection: close");
-  if (response.status == 401)
-    out.append("\r\nWWW-Authenticate: Basic realm=\"troupe\", charset=\"UTF-8\"");
-  if (response.status == 405)
-    out.append("\r\nAllow: ").append(response.allow);
-  // The page brings all that it needs with it, shows what strangers have written, and is nobody else's to embed.
-  out.append("\r\nCache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\nReferrer-Policy: no-referrer"
-             "\r\nCross-Origin-Resource-Policy: same-origin"
-             "\r\nContent-Security-Policy: default-src 'none'; connect-src 'self'; script-src 'self'; "
-             "style-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
-             "require-trusted-types-for 'script'"
-             "\r\n\r\n");
-  if (!head)
-    out.append(response.body);
-  return out;
-}
+std::string topic_of_records(const http_request& request) { return topic_in("/v1/topics/{topic}/records", request); }
 
 } // namespace troupe::admin

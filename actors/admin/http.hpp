@@ -1,86 +1,45 @@
-// The little of HTTP/1.1 (RFC 9110, RFC 9112) that an admin page needs: GET, HEAD and small POSTs.
+// The admin listener's conventions on top of actors/http: which requests it takes, its errors and its headers.
 #pragma once
 
-#include "runtime/base/types.hpp"
-#include "runtime/net/subject.hpp"
-
-#include <cstdint>
-#include <map>
-#include <optional>
-#include <string>
-#include <string_view>
+#include "actors/http/message.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 namespace troupe::admin {
 
+using http::http_request;
+using http::http_response;
+using http::parse_target;
+
 /// The console's API. Only these paths accept POST.
 constexpr std::string_view api_path_prefix = "/v2/";
-
-/// What the connection knows about the sender of a request.
-struct http_client {
-  std::string host = "127.0.0.1";
-  bool uses_tls = false;
-  std::optional<net::subject_names> certificate_subject{};
-  bool has_new_credentials = true; ///< not those of the connection's previous request
-};
-
-struct http_request {
-  std::string path; ///< decoded; begins with '/'
-  std::map<std::string, std::string> query;
-  bool head = false;           ///< the answer's body is left out
-  std::string authorization{}; ///< the header's value
-  http_client client{};
-  bool is_post = false;
-  std::string body{};
-  /// The Host header names loopback, and no header shows that a proxy forwarded the request.
-  bool is_addressed_locally = false;
-
-  /// The query's value as a number from 0 to `max`; `otherwise` if it is not there or is no number.
-  std::uint64_t number(const std::string& name, std::uint64_t otherwise, std::uint64_t max) const;
-  /// Empty if it is not there.
-  std::string_view text(const std::string& name) const;
-};
-
-struct http_response {
-  unsigned status = 200;
-  std::string content_type = "application/json";
-  std::string body;
-  std::string_view allow = "GET, HEAD"; ///< sent with status 405
-};
 
 /// Bytes that are not UTF-8 are replaced.
 http_response json_response(const nlohmann::json& body, unsigned status = 200);
 
 /// A refusal, as JSON with one member `error`.
 http_response refusal(unsigned status, std::string_view why);
+http_response method_refusal(std::string allow, std::string_view why);
 
-/// Whether `text` is "%41"-encoded properly; appends what it stands for.
-bool decode_percent(std::string_view text, std::string& out);
+/// Refuses, by its header alone, a request that no route takes or that another web site may have caused.
+/// `allowed_hosts` is as for is_own_host().
+std::optional<http_response> screen_request(const http_request& request, std::string_view allowed_hosts);
 
-/// "/v1/topics?limit=10" taken apart; false if it is no path of this server.
-bool parse_target(std::string_view target, http_request& out);
+/// Adds the login challenge to a 401, and to every response what browsers may do with it.
+void add_security_headers(http_response& response);
 
 /// Whether the Host header is an IP address, localhost, or one of the comma-separated `allowed` names ("*": any).
 /// Refusing other names stops a web page from reading records through DNS rebinding.
 bool is_own_host(std::string_view host, std::string_view allowed);
 
-/// Whether the Host header is localhost or a loopback address.
-bool is_loopback_host(std::string_view host);
-
-/// Whether a browser sent the request for a page of another origin, by the headers Host, Origin and Sec-Fetch-Site.
-bool is_cross_origin(std::string_view host, std::string_view origin, std::string_view fetch_site);
-
-/// A browser sends this Content-Type to another origin only after a preflight request, which the listener refuses.
-bool is_json_type(std::string_view content_type);
+/// Whether the Host header names loopback, and no header shows that a proxy forwarded the request.
+bool is_addressed_locally(const http_request& request);
 
 /// Health and metrics answer under any host name, because probes and Prometheus send their target's DNS name.
 bool is_monitoring_path(std::string_view path);
 
-/// "Sun, 06 Nov 1994 08:49:37 GMT"
-std::string http_date(timestamp_ms when);
-
-/// The response as it is sent.
-std::string to_bytes(const http_response& response, bool head, bool keep_alive, timestamp_ms now);
+/// The topic of the page /v1/topics/NAME, or of /v1/topics/NAME/records. Empty for another path.
+std::string topic_of_page(const http_request& request);
+std::string topic_of_records(const http_request& request);
 
 } // namespace troupe::admin

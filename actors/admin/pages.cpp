@@ -102,18 +102,15 @@ void pages_state::request(page_request& request) {
 }
 
 void pages_state::serve(page_request& request) {
-  auto respond = [to = request.reply_to, number = request.number](http_response response) {
-    caf::anon_send(to, page_reply{number, std::move(response)});
-  };
+  const auto& respond = request.respond;
   auto user = admit(environment_, *view_->image, request.what);
   if (!user && user.error().status == 401 && has_credentials(request.what))
-    self_->delayed_send(request.reply_to, std::chrono::milliseconds{environment_.failed_login_delay_ms},
-                        page_reply{request.number, std::move(user.error())});
+    respond(std::move(user.error()), std::chrono::milliseconds{environment_.failed_login_delay_ms});
   else if (!user)
     respond(std::move(user.error()));
-  else if (const auto* route = find_route(request.what.path))
+  else if (const auto* route = find_route(request.what).target)
     console_.submit({route, std::move(request.what), std::move(*user), environment_, view_, respond});
-  else if (auto topic = topic_of_records(request.what.path); !topic.empty())
+  else if (auto topic = topic_of_records(request.what); !topic.empty())
     start_search(request, topic);
   else
     respond(page(request.what));
@@ -127,9 +124,8 @@ void pages_state::start_search(page_request& request, const std::string& topic) 
                   : std::optional{static_cast<std::int64_t>(request.what.number("partition", 0, INT32_MAX))};
   auto starts = starts_of(*environment_.partitions, topic, known, only);
   if (!known || searches_.size() >= searches_max) {
-    auto response = known ? refusal(503, "too many concurrent record queries; retry later")
-                          : refusal(404, "there is no such topic");
-    self_->send(request.reply_to, page_reply{request.number, std::move(response)});
+    request.respond(known ? refusal(503, "too many concurrent record queries; retry later")
+                          : refusal(404, "there is no such topic"));
     return;
   }
   recent_records core{topic, starts, request.what.number("limit", records_default, recent_records::records_max)};
@@ -157,7 +153,7 @@ void pages_state::advance(std::uint64_t number, search& of) {
   }
   if (!of.core.done())
     return;
-  self_->send(of.asked.reply_to, page_reply{of.asked.number, json_response(of.core.to_json())});
+  of.asked.respond(json_response(of.core.to_json()));
   searches_.erase(number);
 }
 
@@ -176,7 +172,7 @@ void pages_state::give_up_old_searches() {
       ++one;
       continue;
     }
-    self_->send(asked.reply_to, page_reply{asked.number, refusal(504, "timed out reading from a partition")});
+    asked.respond(refusal(504, "timed out reading from a partition"));
     one = searches_.erase(one);
   }
 }

@@ -7,6 +7,7 @@
 #include "actors/admin/console/service.hpp"
 #include "actors/admin/http.hpp"
 #include "actors/admin/recent_records.hpp"
+#include "actors/http/site.hpp"
 #include "actors/interface/broker_view.hpp"
 
 #include <map>
@@ -14,26 +15,16 @@
 
 namespace troupe::admin {
 
-/// Answers page_request.
-struct page_reply {
-  std::uint64_t number = 0;
-  http_response response;
-};
-
-using page_client = caf::typed_actor<caf::reacts_to<page_reply>>;
-
-/// Asks for a page.
 struct page_request {
-  std::uint64_t number = 0; ///< the client's own
   http_request what;
-  page_client reply_to;
+  http::responder respond;
 };
 
 /// Comes about once a second: searches that take too long are given up. No alarm of its own: one that is set would keep
 /// the actor, and with it the process, until it rings.
 struct pages_tick {};
 
-/// Replaces what the listener, its connections and its pages report on. Sent each time the node has recovered.
+/// Replaces what the listener and its pages report on. Sent each time the node has recovered.
 struct environment_update {
   admin_environment environment;
 };
@@ -91,7 +82,6 @@ pages_actor::behavior_type pages(pages_actor::stateful_pointer<pages_state> self
 
 } // namespace troupe::admin
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::page_reply)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::page_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::pages_tick)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::admin::security_probed)

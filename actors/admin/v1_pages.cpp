@@ -286,10 +286,9 @@ constexpr std::array<std::pair<std::string_view, page_maker>, 10> pages_by_path{
                                                                                  {"/v1/events", events}}};
 
 std::optional<http_response> topic_page(const admin_environment& environment, const http_request& request) {
-  constexpr std::string_view prefix = "/v1/topics/";
-  if (!request.path.starts_with(prefix))
+  auto name = topic_of_page(request);
+  if (name.empty())
     return std::nullopt;
-  auto name = std::string_view{request.path}.substr(prefix.size());
   auto limit = request.number("limit", list_default, list_max);
   auto after = request.text("after");
   auto first = after.empty() ? 0 : request.number("after", 0, INT32_MAX) + 1;

@@ -47,8 +47,11 @@ void node_admin::show(view_ptr view) {
     caf::anon_send(listener_, view_update{view_});
 }
 
-caf::actor node_admin::open(const config::admin_address& where) {
-  listener_ = spawn_admin_listener(root_->system(), *parts_, where);
+result<caf::actor> node_admin::open(const config::admin_address& where) {
+  auto spawned = spawn_admin_listener(root_->system(), *parts_, where);
+  if (!spawned)
+    return spawned;
+  listener_ = std::move(*spawned);
   publish();
   show(view_);
   root_->request(listener_, caf::infinite, admin::open_admin_listener{})

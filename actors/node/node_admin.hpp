@@ -24,7 +24,7 @@ public:
   void connect(const metadata_actors& cluster);
 
 private:
-  caf::actor open(const config::admin_address& where);
+  result<caf::actor> open(const config::admin_address& where);
   void publish();
 
   node_supervisor_actor::pointer root_;

@@ -7,7 +7,6 @@
 #include "config/node/host_checks.hpp"
 #include "runtime/net/socket.hpp"
 
-#include <caf/io/middleman.hpp>
 #include <spdlog/spdlog.h>
 #include <sys/resource.h>
 
@@ -59,9 +58,11 @@ std::shared_ptr<admin_handover> open_admin_early(caf::actor_system& system, cons
   if (!where || !*where)
     return nullptr;
   auto listener = spawn_admin_listener(system, parts, **where);
-  auto handover = std::make_shared<admin_handover>(listener);
+  if (!listener)
+    return nullptr;
+  auto handover = std::make_shared<admin_handover>(*listener);
   caf::scoped_actor self{system};
-  self->request(listener, admin_open_timeout, admin::open_admin_listener{})
+  self->request(*listener, admin_open_timeout, admin::open_admin_listener{})
       .receive([](std::uint16_t) {}, [&handover](const caf::error&) { handover = nullptr; });
   return handover;
 }
@@ -73,14 +74,14 @@ admin_handover::~admin_handover() {
     caf::anon_send_exit(listener_, caf::exit_reason::user_shutdown);
 }
 
-caf::actor spawn_admin_listener(caf::actor_system& system, const node_parts& parts,
-                                const config::admin_address& where) {
+result<caf::actor> spawn_admin_listener(caf::actor_system& system, const node_parts& parts,
+                                        const config::admin_address& where) {
   admin::admin_settings settings{where.host, where.port};
   settings.connections_max = std::min(settings.connections_max, parts.ports.descriptors.admin_connections);
   settings.allowed_hosts = parts.options.admin_allowed_hosts;
   settings.tls = admin_tls_of(where, parts.options);
   parts.ports.certificates->follow("admin", settings.tls);
-  return system.middleman().spawn_broker(admin::admin_listener, std::move(settings), parts.watch);
+  return admin::spawn_admin_listener(system, settings, parts.watch);
 }
 
 result<node_parts> prepare_node(caf::actor_system& system, config::node_options options, node_ports ports) {

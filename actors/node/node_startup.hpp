@@ -21,7 +21,8 @@ private:
 };
 
 /// Spawns the admin listener. It opens its port when it receives admin::open_admin_listener.
-caf::actor spawn_admin_listener(caf::actor_system& system, const node_parts& parts, const config::admin_address& where);
+result<caf::actor> spawn_admin_listener(caf::actor_system& system, const node_parts& parts,
+                                        const config::admin_address& where);
 
 /// open_node() for a node with real sockets. Before recovery it divides the file descriptors, chooses the ports that
 /// are configured as 0, and opens the admin listener. Blocks: do not call it from an actor.

@@ -28,11 +28,18 @@ stream::stream(unique_socket socket, ssl_ptr session)
     : socket_(std::move(socket)), tls_(session ? std::make_unique<tls_channel>(std::move(session)) : nullptr) {}
 
 stream::~stream() {
+  close_output();
+  ::shutdown(socket_.get(), SHUT_RD);
+}
+
+void stream::close_output() {
+  if (std::exchange(is_output_closed_, true))
+    return;
   if (tls_) {
     tls_->close();
-    static_cast<void>(flush()); // includes the alert of a failed handshake
+    static_cast<void>(flush());
   }
-  ::shutdown(socket_.get(), SHUT_RDWR);
+  ::shutdown(socket_.get(), SHUT_WR);
 }
 
 result<std::size_t> stream::read(const std::function<void(std::string_view)>& deliver, std::size_t max_bytes) {

@@ -32,6 +32,8 @@ public:
   result<std::size_t> write(std::span<const std::string_view> parts);
   /// Ciphertext that the socket has not taken yet. Call write() again, with or without parts.
   std::size_t buffered_bytes() const noexcept { return tls_ ? tls_->output().size() - flushed_bytes_ : 0; }
+  /// Ends the sending side, with TLS's close_notify or the alert of a failed handshake if the socket takes it.
+  void close_output();
 
 private:
   result<std::size_t> send(std::span<const std::string_view> parts);
@@ -41,6 +43,7 @@ private:
   unique_socket socket_;
   std::unique_ptr<tls_channel> tls_;
   std::size_t flushed_bytes_ = 0; ///< of the channel's output
+  bool is_output_closed_ = false;
 };
 
 } // namespace troupe::net

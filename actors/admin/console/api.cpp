@@ -16,15 +16,17 @@ bool api_call::matches_filter(std::string_view name) const {
   return filter.empty() || !std::ranges::search(name, filter, is_same).empty();
 }
 
-const api_route* find_route(std::string_view path) {
-  static const std::array families{cluster_api(),     topic_api(),    record_api(),  group_api(),
-                                   transaction_api(), topology_api(), security_api()};
-  if (path.starts_with(api_path_prefix))
-    for (const auto& family : families)
+route_match find_route(const http_request& request) {
+  static const auto routes = [] {
+    http::router<api_route> all;
+    for (const auto& family :
+         {cluster_api(), topic_api(), record_api(), group_api(), transaction_api(), topology_api(), security_api()})
       for (const auto& route : family)
-        if (route.name == path.substr(api_path_prefix.size()))
-          return &route;
-  return nullptr;
+        all.add(route.kind == route_kind::query || route.kind == route_kind::write ? "POST" : "GET",
+                std::string{api_path_prefix}.append(route.name), route);
+    return all;
+  }();
+  return routes.find(request);
 }
 
 json traffic_json(const std::optional<traffic>& per_second) {

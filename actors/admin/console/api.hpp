@@ -4,6 +4,7 @@
 #include "actors/admin/console/arguments.hpp"
 #include "actors/admin/console/cluster_stats.hpp"
 #include "actors/admin/console/service.hpp"
+#include "actors/http/router.hpp"
 
 #include <nlohmann/json.hpp>
 #include <troupe/admin.hpp>
@@ -55,8 +56,8 @@ route_list transaction_api();
 route_list topology_api();
 route_list security_api();
 
-/// Null if the URL path names none.
-const api_route* find_route(std::string_view path);
+using route_match = http::router<api_route>::match;
+route_match find_route(const http_request& request);
 
 /// A topic's partitions, health, size and rates. Totals are null unless every leader has reported.
 json topic_summary(const metadata::topic& topic, const cluster_stats& stats);

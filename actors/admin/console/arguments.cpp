@@ -90,10 +90,11 @@ parsed_argument parse_argument(const parameter& wanted, const json& given) {
 } // namespace
 
 result<api_arguments> api_arguments::parse(const http_request& request, const std::vector<parameter>& parameters) {
-  if (request.is_post && !request.query.empty())
+  auto is_post = request.method == "POST";
+  if (is_post && !request.query.empty())
     return fail(errc::invalid_argument, "a POST takes its arguments in the body, not in the query");
   // Never copied or dumped: those recurse, and the client chooses the depth.
-  const auto given = request.is_post ? json::parse(request.body, nullptr, false) : json(request.query);
+  const auto given = is_post ? json::parse(request.body, nullptr, false) : json(request.query);
   if (!given.is_object())
     return fail(errc::invalid_argument, "the body must be a JSON object");
   api_arguments arguments;

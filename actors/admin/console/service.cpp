@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t console_threads_max = 4;
 constexpr std::size_t console_queue_max = 64;
-/// With a write's timeout, less than http_limits::page_ms: a change does not start after its client was given up.
+/// With a write's timeout, less than http_limits::handler_ms: a change does not start after its client was given up.
 constexpr std::chrono::seconds console_queue_timeout{4};
 constexpr admin_client_options console_write_options{.timeout_ms = 8'000};
 /// No retries: the browser polls, and should see the cause at once.

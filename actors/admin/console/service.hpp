@@ -4,6 +4,7 @@
 
 #include "actors/admin/admin_environment.hpp"
 #include "actors/admin/http.hpp"
+#include "actors/http/site.hpp"
 #include "actors/interface/broker_view.hpp"
 #include "runtime/security/principal.hpp"
 
@@ -25,7 +26,7 @@ struct console_request {
   security::principal user;
   admin_environment environment;
   view_ptr view;
-  std::function<void(http_response)> respond; ///< called on any thread
+  http::responder respond;
   std::chrono::steady_clock::time_point received = std::chrono::steady_clock::now();
 };
 

@@ -28,7 +28,7 @@ public:
         add(caf::actor_cast<caf::scheduled_actor*>(connection));
   }
 
-  /// For I/O brokers, which the scheduler does not run.
+  /// For actors that the scheduler does not run.
   static void add(caf::scheduled_actor* actor) {
     std::unique_lock lock{mutex_};
     auto& same_name = running_[actor->name()];

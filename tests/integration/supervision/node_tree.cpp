@@ -116,21 +116,22 @@ struct fixture {
     return found;
   }
 
-  /// Adds a listener and its connections to the census, and connects if it has none.
-  template <class Listener>
-  void visit(const child_spec& spec, std::uint16_t port) {
-    auto handle = find(spec);
+  /// Adds the admin listener and its connections to the census, and connects if it has none.
+  void visit_admin_listener() {
+    auto handle = find(tree::admin_listener);
     CAF_REQUIRE(handle != nullptr);
+    auto* listener = caf::actor_cast<admin::admin_listener_actor*>(handle);
     auto count = std::make_shared<std::promise<std::size_t>>();
     auto connections = count->get_future();
-    system.middleman().backend().post([count, listener = caf::actor_cast<Listener*>(handle)] {
+    run_on(listener->state->server().loop(), [count, listener] {
       actor_census::add(listener);
-      for (const auto& connection : listener->state.connections)
+      const auto& open = listener->state->server().connections();
+      for (const auto& connection : open)
         actor_census::add(caf::actor_cast<caf::scheduled_actor*>(connection));
-      count->set_value(listener->state.connections.size());
+      count->set_value(open.size());
     });
     if (connections.get() == 0)
-      connect(port);
+      connect(admin_port);
   }
 
   void connect(std::uint16_t port) {
@@ -156,7 +157,7 @@ struct fixture {
   bool populate() {
     if (!is_ready || log->count().waiting > 0)
       return false;
-    visit<admin::admin_listener_actor>(tree::admin_listener, admin_port);
+    visit_admin_listener();
     auto running = actor_census::running();
     auto lacks = [&](const child_spec* spec) { return running[std::string{spec->name}].empty(); };
     if (lacks(&tree::group_coordinator))

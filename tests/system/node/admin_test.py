@@ -215,6 +215,15 @@ def other_hosts_methods_and_garbage(admin):
 
 
 @cases.case
+def a_client_that_has_stopped_sending_gets_its_responses(admin):
+    s = admin.raw(b"".join(b"GET %s HTTP/1.1\r\nHost: localhost\r\n\r\n" % path for path in (b"/ui/lib/chart.min.js", b"/metrics", b"/health")))
+    s.shutdown(socket.SHUT_WR)
+    responses = everything(s)
+    check_equal(responses.count(b"HTTP/1.1 200 OK\r\n"), 3, "responses")
+    check(admin.get("/ui/lib/chart.min.js")[2] in responses, "the whole script")
+
+
+@cases.case
 def ten_megabytes_of_headers(admin):
     rss = process.rss_bytes(admin.node.pid)
     s = admin.raw(b"GET / HTTP/1.1\r\nHost: localhost\r\n")
@@ -390,6 +399,8 @@ def a_port_that_is_taken(admin):
         check_equal(c.getresponse().status, 200, "health")
     with node.Node(folder / "off", settings={"admin_listener": "off"}) as one:
         check("admin_listener" not in one.log_text(), one.log_text())
+        threads = {(task / "comm").read_text().strip() for task in pathlib.Path(f"/proc/{one.pid}/task").iterdir()}
+        check_equal(threads & {"http-0", "admin_pages", "console", "disk"}, {"disk"}, "threads")
 
 
 if __name__ == "__main__":

@@ -232,7 +232,7 @@ def a_cluster_advertises_by_listener_name_and_reloads_peer_certificates():
 def logins_stay_off_the_network_threads():
     with SecureNode(num_network_threads=2, num_io_threads=3) as one, one.connect_to("SASL_SSL") as client:
         before = cpu_ns_by_thread(one)
-        check({"network-0", "network-1", "login-0", "peer-io", "disk", "flusher", "raft_driver", "admin_pages"} <= set(before), before)
+        check({"network-0", "network-1", "login-0", "peer-io", "disk", "flusher", "raft_driver", "admin_pages", "http-0"} <= set(before), before)
         check_equal(sum(name.startswith("worker-") for name in before), 3 + 4, "workers, with those on standby")
         for _ in range(30):
             check_equal((log_in(client), log_in(one.connect_to("SASL_SSL"))), (0, 0), "a re-authentication and a login")

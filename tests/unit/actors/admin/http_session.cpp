@@ -2,9 +2,9 @@
 
 #include "caf/test/unit_test.hpp"
 
-#include "actors/admin/http_session.hpp"
+#include "actors/admin/http.hpp"
 #include "runtime/base/random.hpp"
-#include "tests/unit/actors/admin/manual_clock.hpp"
+#include "tests/support/http_session_client.hpp"
 
 using namespace troupe;
 using namespace troupe::admin;
@@ -13,31 +13,13 @@ namespace {
 
 const std::string simple = "GET /health HTTP/1.1\r\nHost: localhost:9644\r\n\r\n";
 
-struct client {
-  manual_clock clock;
-  http_session session{clock, "127.0.0.1"};
-
-  std::string reply; ///< the newest
-
-  /// Sends, and takes what comes back at once.
-  unsigned send(std::string_view text) {
-    session.receive(text);
-    return status();
+struct admin_rules : test::plain_site {
+  std::optional<http_response> screen(const http_request& request) const override {
+    return screen_request(request, "127.0.0.1");
   }
-  unsigned tick(std::int64_t ms) {
-    clock.advance_ms(ms);
-    session.tick();
-    return status();
-  }
-  /// 0: nothing was answered.
-  unsigned status() {
-    reply = session.take_output();
-    if (!reply.empty())
-      session.sent(0);
-    return reply.empty() ? 0 : static_cast<unsigned>(std::stoul(reply.substr(9, 3)));
-  }
-  bool closes() const { return session.is_last() || session.is_over(); }
 };
+
+using client = test::http_session_client<admin_rules>;
 
 /// What a fresh client is answered.
 unsigned answer_to(const std::string& text) {
@@ -55,13 +37,13 @@ CAF_TEST(a request is taken once and answered once) {
   auto request = one.session.take_request();
   CAF_REQUIRE(request.has_value());
   CAF_CHECK_EQUAL(request->path, "/health");
-  CAF_CHECK(!request->head);
+  CAF_CHECK_EQUAL(request->method, "GET");
   CAF_CHECK(!one.session.take_request());
-  one.session.answer({200, "text/plain", "fine"});
+  one.session.respond({200, "text/plain", "fine"});
   CAF_CHECK_EQUAL(one.status(), 200u);
   CAF_CHECK(one.reply.ends_with("\r\n\r\nfine"));
   CAF_CHECK(!one.closes());
-  one.session.answer({200, "text/plain", "again"});
+  one.session.respond({200, "text/plain", "again"});
   CAF_CHECK_EQUAL(one.status(), 0u);
 }
 
@@ -77,7 +59,7 @@ CAF_TEST(requests that are sent ahead are answered one after the other) {
   one.send(simple + "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n");
   CAF_CHECK(one.session.take_request().value().path == "/health");
   CAF_CHECK(!one.session.take_request());
-  one.session.answer({});
+  one.session.respond({});
   CAF_CHECK_EQUAL(one.status(), 200u);
   CAF_CHECK(one.session.take_request().value().path == "/metrics");
 }
@@ -85,8 +67,8 @@ CAF_TEST(requests that are sent ahead are answered one after the other) {
 CAF_TEST(HEAD brings the header alone) {
   client one;
   one.send("HEAD /x HTTP/1.1\r\nHost: localhost\r\n\r\n");
-  CAF_CHECK(one.session.take_request().value().head);
-  one.session.answer({200, "text/plain", "body"});
+  CAF_CHECK(one.session.take_request().value().method == "HEAD");
+  one.session.respond({200, "text/plain", "body"});
   CAF_CHECK_EQUAL(one.status(), 200u);
   CAF_CHECK(one.reply.ends_with("\r\n\r\n"));
 }
@@ -96,7 +78,7 @@ CAF_TEST(the connection ends when the client or its version wants that) {
     client one;
     one.send(text);
     CAF_REQUIRE(one.session.take_request().has_value());
-    one.session.answer({});
+    one.session.respond({});
     CAF_CHECK_EQUAL(one.status(), 200u);
     CAF_CHECK(one.closes());
     CAF_CHECK_EQUAL(one.send(simple), 0u);
@@ -107,6 +89,7 @@ CAF_TEST(the connection ends when the client or its version wants that) {
 CAF_TEST(other methods and bodies are refused) {
   for (std::string method : {"POST", "PUT", "DELETE", "OPTIONS", "CONNECT", "TRACE", "PATCH", "BREW"})
     CAF_CHECK_EQUAL(answer_to(method + " /health HTTP/1.1\r\nHost: localhost\r\n\r\n"), 405u);
+  CAF_CHECK_EQUAL(answer_to("OPTIONS * HTTP/1.1\r\nHost: localhost\r\n\r\n"), 405u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nhello"), 413u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n"), 413u);
 }
@@ -159,7 +142,7 @@ CAF_TEST(a large bearer token has a limit of its own) {
     auto text = with_token(size);
     CAF_CHECK_EQUAL(one.send(text.substr(0, size - 100)), 0u);
     CAF_CHECK_EQUAL(one.send(text.substr(size - 100)), 0u);
-    CAF_CHECK_EQUAL(one.session.take_request().value().authorization.size(), size + 7);
+    CAF_CHECK_EQUAL(one.session.take_request().value().header("authorization").size(), size + 7);
   }
   CAF_CHECK_EQUAL(answer_to(with_token(70'000)), 431u);
 }
@@ -183,20 +166,19 @@ CAF_TEST(a client that says nothing is let go without a word) {
   CAF_CHECK_EQUAL(one.tick(59'000), 0u);
   CAF_CHECK(!one.closes());
   CAF_CHECK_EQUAL(one.tick(2'000), 0u);
-  CAF_CHECK(one.session.is_over());
+  CAF_CHECK(one.session.is_aborted());
 }
 
 CAF_TEST(a client that does not read is given up) {
   client one;
   one.session.receive(simple);
   CAF_REQUIRE(one.session.take_request().has_value());
-  one.session.answer({200, "text/plain", std::string(100'000, 'x')});
-  CAF_CHECK(one.session.take_output().size() > 100'000);
+  one.session.respond({200, "text/plain", std::string(100'000, 'x')});
+  CAF_CHECK(one.session.output().size() > 100'000);
   // It takes a byte a second: it moves, but not for ever.
-  std::size_t left = 100'000;
   int seconds = 0;
-  while (!one.session.is_over() && seconds < 1'000) {
-    one.session.sent(--left);
+  while (!one.session.is_aborted() && seconds < 1'000) {
+    one.session.consume(1);
     one.clock.advance_ms(1'000);
     one.session.tick();
     ++seconds;
@@ -206,11 +188,11 @@ CAF_TEST(a client that does not read is given up) {
   client two;
   two.session.receive(simple);
   CAF_REQUIRE(two.session.take_request().has_value());
-  two.session.answer({});
-  CAF_CHECK(!two.session.take_output().empty());
+  two.session.respond({});
+  CAF_CHECK(!two.session.output().empty());
   two.clock.advance_ms(11'000);
   two.session.tick();
-  CAF_CHECK(two.session.is_over());
+  CAF_CHECK(two.session.is_aborted());
 }
 
 CAF_TEST(a page that is never made is answered 504) {
@@ -219,7 +201,7 @@ CAF_TEST(a page that is never made is answered 504) {
   CAF_REQUIRE(one.session.take_request().has_value());
   CAF_CHECK_EQUAL(one.tick(14'000), 0u);
   CAF_CHECK_EQUAL(one.tick(2'000), 504u);
-  one.session.answer({}); // too late
+  one.session.respond({}); // too late
   CAF_CHECK_EQUAL(one.status(), 0u);
 }
 
@@ -227,9 +209,9 @@ CAF_TEST(who sends far ahead is cut off) {
   client one;
   one.send(simple);
   CAF_REQUIRE(one.session.take_request().has_value());
-  for (int i = 0; i < 1'000 && !one.session.is_over(); ++i)
+  for (int i = 0; i < 1'000 && !one.session.is_aborted(); ++i)
     one.send(simple);
-  CAF_CHECK(one.session.is_over());
+  CAF_CHECK(one.session.is_aborted());
 }
 
 CAF_TEST(random bytes never do more than end the connection) {
@@ -272,9 +254,9 @@ CAF_TEST(a post is taken once its body is complete) {
   CAF_CHECK(!one.session.take_request());
   one.send(" }" + simple);
   auto request = one.session.take_request().value();
-  CAF_CHECK(request.is_post && request.is_addressed_locally);
+  CAF_CHECK(request.method == "POST" && is_addressed_locally(request));
   CAF_CHECK_EQUAL(request.body, "{  }");
-  one.session.answer({});
+  one.session.respond({});
   CAF_CHECK_EQUAL(one.status(), 200u);
   CAF_CHECK(one.session.take_request().value().path == "/health");
 }

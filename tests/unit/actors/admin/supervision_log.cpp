@@ -3,7 +3,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/supervision/supervision_log.hpp"
-#include "tests/unit/actors/admin/manual_clock.hpp"
+#include "tests/support/manual_clock.hpp"
 
 using namespace troupe;
 

@@ -1,0 +1,189 @@
+#include "actors/http/connection.hpp"
+
+#include "actors/http/session.hpp"
+#include "runtime/net/stream.hpp"
+
+#include <array>
+#include <cerrno>
+
+namespace troupe::http {
+
+/// INTERNAL: from a responder.
+struct response_ready {
+  std::uint64_t request = 0;
+  http_response response;
+  std::chrono::milliseconds delay{};
+};
+
+} // namespace troupe::http
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http::response_ready)
+
+namespace troupe::http {
+
+namespace {
+
+constexpr std::size_t read_bytes = 16 * limits::kib;
+/// A connection writes about this much before the others get their turn.
+constexpr std::size_t write_turn_bytes = limits::mib;
+/// Closing a socket with unread input resets it, and the client could lose the last response.
+constexpr std::int64_t linger_ms = 2'000;
+constexpr std::int64_t handshake_timeout_ms = 10'000;
+
+class connection {
+public:
+  connection(caf::event_based_actor* self, loop_ptr loop, connection_setup setup)
+      : self_(self), loop_(std::move(loop)), site_(std::move(setup.served)), clock_(*setup.clock),
+        host_(setup.client.from.host()),
+        stream_(std::move(setup.client.socket), setup.tls ? setup.tls->accepting() : nullptr),
+        session_(clock_, *site_, setup.limits), accepted_ns_(clock_.monotonic_ns()) {}
+
+  caf::behavior start() {
+    self_->set_exit_handler([this](caf::exit_msg&) { self_->quit(); });
+    auto watch =
+        net::socket_watch::create(loop_, stream_.descriptor(), [to = self_->address()](net::socket_event event) {
+          caf::anon_send(caf::actor_cast<caf::actor>(to), event == net::socket_event::readable
+                                                              ? caf::get_atom::get_value()
+                                                              : caf::put_atom::get_value());
+        });
+    if (!watch)
+      return {};
+    watch_ = std::move(*watch);
+    return {
+        [this](caf::get_atom) { on_readable(); },
+        [this](caf::put_atom) {
+          awaits_writable_ = false;
+          pump();
+        },
+        [this](response_ready& m) { on_response(m); },
+        [this](connection_tick m) { on_tick(m); },
+    };
+  }
+
+private:
+  void on_readable() {
+    if (linger_until_ns_)
+      return discard_input();
+    auto size = stream_.read([this](std::string_view data) { session_.receive(data); }, read_bytes);
+    if (!size && size.error() == errc::end_of_input) {
+      has_input_ended_ = true; // the client may still read
+      return pump();
+    }
+    watch_->wait(net::socket_event::readable);
+    if (size)
+      return pump();
+    site_->tls_failed(host_, size.error().detail);
+    linger();
+  }
+
+  void discard_input() {
+    std::array<char, read_bytes> ignored;
+    auto size = ::recv(stream_.descriptor(), ignored.data(), ignored.size(), 0);
+    if (size == 0 || (size < 0 && !net::would_block(errno)))
+      self_->quit();
+    else
+      watch_->wait(net::socket_event::readable);
+  }
+
+  void on_response(response_ready& ready) {
+    if (ready.request != requests_)
+      return;
+    if (auto delay = std::exchange(ready.delay, {}); delay.count() > 0)
+      return self_->delayed_send(self_, delay, std::move(ready));
+    session_.respond(std::move(ready.response));
+    pump();
+  }
+
+  void on_tick(connection_tick tick) {
+    auto now_ns = clock_.monotonic_ns();
+    if (linger_until_ns_) {
+      if (now_ns >= *linger_until_ns_)
+        self_->quit();
+    } else if (stream_.tls() && !stream_.tls()->is_established()
+               && now_ns - accepted_ns_ > handshake_timeout_ms * ns_per_ms) {
+      site_->tls_failed(host_, "the TLS handshake timed out");
+      self_->quit();
+    } else {
+      session_.tick(tick.is_crowded);
+      pump();
+    }
+  }
+
+  /// Writes what is ready, then starts the next request or closes.
+  void pump() {
+    if (linger_until_ns_)
+      return;
+    if (!write() || session_.is_aborted() || (has_input_ended_ && !session_.is_in_flight()))
+      self_->quit();
+    else if (session_.is_finished())
+      linger();
+    else if (auto request = session_.take_request())
+      handle(std::move(*request));
+  }
+
+  /// False if the connection is lost.
+  bool write() {
+    for (std::size_t total = 0; !awaits_writable_;) {
+      auto buffered = stream_.buffered_bytes();
+      auto output = session_.output();
+      if (output.empty() && buffered == 0)
+        break;
+      auto size = stream_.write({&output, buffered == 0 ? 1u : 0u});
+      if (!size)
+        return false;
+      total += *size;
+      encrypted_bytes_ += *size;
+      auto moved = *size > 0 || stream_.buffered_bytes() < buffered;
+      if (moved)
+        session_.consume(stream_.buffered_bytes() == 0 ? std::exchange(encrypted_bytes_, 0) : 0);
+      if (!moved || stream_.buffered_bytes() > 0 || total >= write_turn_bytes) {
+        awaits_writable_ = true;
+        watch_->wait(net::socket_event::writable);
+      }
+    }
+    return true;
+  }
+
+  void handle(http_request request) {
+    const auto* tls = stream_.tls();
+    std::string authorization{request.header("authorization")};
+    request.client = {host_, tls != nullptr, tls ? tls->peer_subject() : std::nullopt, authorization_ != authorization};
+    authorization_ = std::move(authorization);
+    auto send = [to = self_->address(), number = ++requests_](http_response response, std::chrono::milliseconds delay) {
+      caf::anon_send(caf::actor_cast<caf::actor>(to), response_ready{number, std::move(response), delay});
+    };
+    site_->handle(std::move(request), responder{std::move(send)});
+  }
+
+  void linger() {
+    stream_.close_output();
+    linger_until_ns_ = clock_.monotonic_ns() + linger_ms * ns_per_ms;
+  }
+
+  caf::event_based_actor* self_;
+  loop_ptr loop_;
+  std::shared_ptr<site> site_;
+  const clock_port& clock_;
+  std::string host_;
+  net::stream stream_;
+  std::unique_ptr<net::socket_watch> watch_;
+  http_session session_;
+  std::int64_t accepted_ns_;
+  std::optional<std::int64_t> linger_until_ns_;
+  std::optional<std::string> authorization_; ///< of the previous request
+  std::uint64_t requests_ = 0;
+  /// Of the session's output, taken by TLS but not by the socket yet. The session's time limits still apply to them.
+  std::size_t encrypted_bytes_ = 0;
+  bool awaits_writable_ = false;
+  bool has_input_ended_ = false;
+};
+
+} // namespace
+
+caf::actor spawn_connection(caf::actor_system& system, const char* name, const loop_ptr& loop, connection_setup setup) {
+  auto actor = spawn_on_loop<connection>(system, name, loop, std::move(setup));
+  caf::anon_send(actor, caf::get_atom::value);
+  return actor;
+}
+
+} // namespace troupe::http

@@ -1,0 +1,30 @@
+// One HTTP client: the actor between a socket and an http_session.
+#pragma once
+
+#include "actors/http/loop_actor.hpp"
+#include "actors/http/site.hpp"
+#include "runtime/base/clock.hpp"
+#include "runtime/net/socket.hpp"
+#include "runtime/net/tls.hpp"
+
+namespace troupe::http {
+
+/// INTERNAL: from the server, once a second.
+struct connection_tick {
+  bool is_crowded = false; ///< idle connections must make room
+};
+
+struct connection_setup {
+  net::accepted_socket client;
+  net::tls_context_ptr tls; ///< null: plain HTTP
+  std::shared_ptr<site> served;
+  const clock_port* clock = nullptr;
+  http_limits limits;
+};
+
+/// The connection closes at once when it is told to exit.
+caf::actor spawn_connection(caf::actor_system& system, const char* name, const loop_ptr& loop, connection_setup setup);
+
+} // namespace troupe::http
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http::connection_tick)

@@ -1,0 +1,150 @@
+#include "actors/http/message.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <ctime>
+
+namespace troupe::http {
+
+namespace {
+
+std::string_view reason_of(unsigned status) {
+  static const std::map<unsigned, std::string_view> reasons{{200, "OK"},
+                                                            {201, "Created"},
+                                                            {204, "No Content"},
+                                                            {400, "Bad Request"},
+                                                            {401, "Unauthorized"},
+                                                            {403, "Forbidden"},
+                                                            {404, "Not Found"},
+                                                            {405, "Method Not Allowed"},
+                                                            {408, "Request Timeout"},
+                                                            {409, "Conflict"},
+                                                            {411, "Length Required"},
+                                                            {413, "Content Too Large"},
+                                                            {415, "Unsupported Media Type"},
+                                                            {422, "Unprocessable Content"},
+                                                            {429, "Too Many Requests"},
+                                                            {431, "Request Header Fields Too Large"},
+                                                            {500, "Internal Server Error"},
+                                                            {501, "Not Implemented"},
+                                                            {503, "Service Unavailable"},
+                                                            {504, "Gateway Timeout"}};
+  auto found = reasons.find(status);
+  return found == reasons.end() ? "" : found->second;
+}
+
+/// Appends `text` with "%41" replaced by "A". False for a malformed escape or "%00".
+bool decode_percent(std::string_view text, std::string& out) {
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] != '%') {
+      out += text[i];
+      continue;
+    }
+    auto digits = text.substr(i + 1, 2);
+    std::uint8_t byte = 0;
+    if (std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16).ptr - digits.data() != 2 || byte == 0)
+      return false;
+    out += static_cast<char>(byte);
+    i += 2;
+  }
+  return true;
+}
+
+bool parse_query(std::string_view rest, std::map<std::string, std::string>& out) {
+  while (!rest.empty()) {
+    auto end = std::min(rest.find('&'), rest.size());
+    auto pair = rest.substr(0, end);
+    auto equals = std::min(pair.find('='), pair.size());
+    std::string name;
+    std::string value;
+    if (!decode_percent(pair.substr(0, equals), name)
+        || !decode_percent(pair.substr(std::min(equals + 1, pair.size())), value))
+      return false;
+    out[std::move(name)] = std::move(value);
+    rest.remove_prefix(std::min(end + 1, rest.size()));
+  }
+  return true;
+}
+
+/// "Sun, 06 Nov 1994 08:49:37 GMT"
+std::string http_date(timestamp_ms when) {
+  auto seconds = static_cast<std::time_t>(when.value() / 1000);
+  std::tm parts{};
+  ::gmtime_r(&seconds, &parts);
+  std::array<char, 40> text;
+  // The names of days and months are those of the C locale, which a node never leaves.
+  auto size = std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &parts);
+  return {text.data(), size};
+}
+
+} // namespace
+
+std::string_view http_request::header(std::string_view name) const {
+  auto found = std::ranges::find(headers, name, &header_fields::value_type::first);
+  return found == headers.end() ? std::string_view{} : std::string_view{found->second};
+}
+
+std::size_t http_request::header_count(std::string_view name) const {
+  return static_cast<std::size_t>(std::ranges::count(headers, name, &header_fields::value_type::first));
+}
+
+std::string http_request::media_type() const {
+  auto type = header("content-type");
+  return lower_case(type.substr(0, type.find_first_of("; ")));
+}
+
+std::uint64_t http_request::number(const std::string& name, std::uint64_t otherwise, std::uint64_t max) const {
+  auto found = text(name);
+  std::uint64_t value = 0;
+  auto [end, wrong] = std::from_chars(found.data(), found.data() + found.size(), value);
+  return found.empty() || wrong != std::errc{} || end != found.data() + found.size() ? otherwise : std::min(value, max);
+}
+
+std::string_view http_request::text(const std::string& name) const {
+  auto found = query.find(name);
+  return found == query.end() ? std::string_view{} : std::string_view{found->second};
+}
+
+bool parse_target(std::string_view target, http_request& out) {
+  auto path = target.substr(0, target.find('?'));
+  if (!path.starts_with('/') || !parse_query(target.substr(std::min(path.size() + 1, target.size())), out.query))
+    return false;
+  while (!path.empty()) {
+    auto end = std::min(path.find('/', 1), path.size());
+    if (!decode_percent(path.substr(1, end - 1), out.segments.emplace_back()))
+      return false;
+    out.path.append("/").append(out.segments.back());
+    path.remove_prefix(end);
+  }
+  return true;
+}
+
+std::string response_head(const http_response& response, body_framing framing, bool keep_alive, timestamp_ms now) {
+  auto out = "HTTP/1.1 " + std::to_string(response.status) + ' ' + std::string{reason_of(response.status)} + "\r\n";
+  auto add = [&out](std::string_view name, std::string value) {
+    std::ranges::replace_if(
+        value, [](char c) { return c == '\r' || c == '\n'; }, ' '); // it may cite the request
+    out.append(name).append(": ").append(value).append("\r\n");
+  };
+  add("Date", http_date(now));
+  add("Server", "troupe");
+  if (framing != body_framing::none)
+    add("Content-Type", response.content_type);
+  if (framing == body_framing::length)
+    add("Content-Length", std::to_string(response.stream ? response.stream->size_bytes.value() : response.body.size()));
+  if (framing == body_framing::chunked)
+    add("Transfer-Encoding", "chunked");
+  add("Connection", keep_alive ? "keep-alive" : "close");
+  for (const auto& [name, value] : response.headers)
+    add(name, value);
+  return out + "\r\n";
+}
+
+std::string lower_case(std::string_view text) {
+  std::string out{text};
+  std::transform(out.begin(), out.end(), out.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; });
+  return out;
+}
+
+} // namespace troupe::http

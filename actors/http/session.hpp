@@ -1,0 +1,65 @@
+// One HTTP client, from bytes to requests and from responses to bytes, one request at a time. It decides when the
+// client is too slow. It owns no socket and no thread.
+#pragma once
+
+#include "actors/http/request_reader.hpp"
+#include "runtime/base/clock.hpp"
+
+namespace troupe::http {
+
+class http_session {
+public:
+  /// `clock` and `served` outlive the session.
+  http_session(const clock_port& clock, const site& served, const http_limits& limits = {});
+
+  /// Bytes from the client. They may complete a request, or cause output.
+  void receive(std::string_view data);
+  /// The request to answer now; each is returned once.
+  std::optional<http_request> take_request();
+  /// Ignored unless a request is waiting for it.
+  void respond(http_response response);
+  /// The bytes to send next; valid until the next call of a function that is not const.
+  std::string_view output() const noexcept { return std::string_view{out_}.substr(sent_bytes_); }
+  /// The client has made progress, and has taken that much of output(). More output or a request may follow.
+  void consume(std::size_t size);
+  /// Applies the time limits.
+  void tick(bool is_crowded = false);
+
+  /// A request has been read whose response is not sent yet.
+  bool is_in_flight() const noexcept { return phase_ == phase::handler || phase_ == phase::response; }
+  /// The last response has been sent: close the sending side.
+  bool is_finished() const noexcept { return is_last_ && phase_ == phase::idle; }
+  /// Close now, whatever is unsent.
+  bool is_aborted() const noexcept { return is_aborted_; }
+
+private:
+  /// idle -> header -> body -> handler -> response -> idle. A refusal leads to response from anywhere.
+  enum class phase : std::uint8_t { idle, header, body, handler, response };
+
+  void read_head();
+  void read_body();
+  void refuse(http_response response);
+  void send(http_response response);
+  void pull_stream();
+  void enter(phase next);
+  bool exceeds(std::int64_t limit_ms, std::int64_t since_ns) const;
+
+  const clock_port& clock_;
+  const site& site_;
+  http_limits limits_;
+  request_reader reader_;
+  phase phase_ = phase::idle;
+  std::int64_t phase_since_ns_;
+  std::int64_t progress_ns_; ///< when the client last took a part of the response
+  std::string in_;
+  std::string out_;
+  std::size_t sent_bytes_ = 0; ///< of out_
+  std::optional<http_request> request_;
+  std::optional<body_stream> stream_; ///< its size is what remains
+  bool is_head_ = false;
+  bool is_http_1_1_ = true;
+  bool is_last_ = false; ///< the current request ends the connection
+  bool is_aborted_ = false;
+};
+
+} // namespace troupe::http

@@ -1,0 +1,57 @@
+// What an HTTP server serves. The server calls it on its own thread only, so no function may block.
+#pragma once
+
+#include "actors/http/message.hpp"
+#include "runtime/base/limits.hpp"
+
+#include <chrono>
+
+namespace troupe::http {
+
+struct http_limits {
+  std::size_t header_max_bytes = 8 * limits::kib; ///< without the Authorization field
+  /// A bearer token grows with the user's groups. Both limits stay below 64 KiB, the most that Boost.Beast holds.
+  std::size_t authorization_max_bytes = 60 * limits::kib;
+  std::size_t body_max_bytes = limits::mib;
+  /// What a client may send while its previous request is in flight; more ends the connection.
+  std::size_t ahead_max_bytes = 16 * limits::kib;
+  std::int64_t request_ms = 10'000;     ///< from the first to the last byte of a header, and again of a body
+  std::int64_t idle_ms = 60'000;        ///< between requests
+  std::int64_t crowded_idle_ms = 2'000; ///< replaces idle_ms while the server is nearly full
+  std::int64_t handler_ms = 15'000;     ///< for the site to respond
+  std::int64_t stall_ms = 10'000;       ///< without a byte of the response being read
+  std::int64_t response_ms = 60'000;    ///< for the client to read all of it
+};
+
+/// Sends the response to one request. May be called on any thread; a late or second call has no effect.
+class responder {
+public:
+  using sender = std::function<void(http_response, std::chrono::milliseconds)>;
+
+  responder() = default; ///< CAF needs it for messages; must not be called
+  explicit responder(sender send) : send_(std::move(send)) {}
+
+  void operator()(http_response response, std::chrono::milliseconds delay = {}) const {
+    send_(std::move(response), delay);
+  }
+
+private:
+  sender send_;
+};
+
+class site {
+public:
+  virtual ~site() = default;
+
+  /// Sees a request before its body is read and before `client` is set. A response refuses it and ends the connection.
+  virtual std::optional<http_response> screen(const http_request&) const { return std::nullopt; }
+  /// Gets each complete request of a connection once the previous one has been answered.
+  virtual void handle(http_request request, responder respond) = 0;
+  /// The response to a request that is malformed, too large or too slow, in the site's format.
+  virtual http_response error(unsigned status, std::string_view why) const = 0;
+  /// Adds the headers that all of the site's responses have.
+  virtual void add_headers(http_response&) const {}
+  virtual void tls_failed(const std::string& /*host*/, const std::string& /*cause*/) {}
+};
+
+} // namespace troupe::http

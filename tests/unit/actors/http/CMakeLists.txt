@@ -1,0 +1,1 @@
+troupe_test(http ROOMS actors/http)
