@@ -9,8 +9,9 @@
 
 namespace troupe::worker {
 
-/// The longest that a crashed process lives on. The crashed thread may hold a lock that the others need.
-constexpr std::int64_t crash_grace_ms = 3'000;
+/// The longest that a crashed process lives on, to commit and for other crashed nodes to restart. Its memory may be
+/// corrupt, and the crashed thread may hold a lock that the others need.
+constexpr std::int64_t crash_grace_ms = 10'000;
 
 struct fatal_signal {
   int signal = 0;

@@ -417,7 +417,7 @@ void processor::committed() {
 // --- crashes ---
 
 bool processor::on_crash(const handler_crashed& crash) {
-  settings_.handler.trials->note_crash();
+  settings_.handler.trials->note_crash(crash.report);
   if (phase_ == phase::ended || !handler_.is_current(crash))
     return false;
   crashes().crashed(crash.input, crash.record_offset, crash.report->signal);

@@ -217,7 +217,7 @@ private:
       record = crashed_record{system_clock{}.wall().value(),
                               actor_.definition.name,
                               {crash.input->topic, crash.input->partition.value(), crash.record_offset}};
-    actor_.trials->note_crash(std::move(record));
+    actor_.trials->note_crash(crash.report, std::move(record));
     if (!handler_.is_current(crash) || std::exchange(phase_, phase::closing) == phase::closing)
       return;
     work_.failed(acknowledge_type::release);

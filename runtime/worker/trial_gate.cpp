@@ -45,6 +45,8 @@ trial_claim trial_gate::update(const surroundings& around, std::int64_t now_ms) 
   is_peer_first_ = std::ranges::any_of(around.claims, [&](const auto& other) {
     return other.second == trial_claim::holding || (other.second == trial_claim::waiting && other.first < around.here);
   });
+  if (end_delay_)
+    end_in_turn(around, now_ms);
   auto first = first_ticket(now_ms);
   for (const auto& weak : tickets_)
     if (auto one = weak.lock())
@@ -54,11 +56,25 @@ trial_claim trial_gate::update(const surroundings& around, std::int64_t now_ms) 
   return first ? trial_claim::waiting : trial_claim::none;
 }
 
-void trial_gate::note_crash(std::optional<crashed_record> in_queue) {
+void trial_gate::end_in_turn(const surroundings& around, std::int64_t now_ms) {
+  auto goes_first = [&](const auto& other) {
+    return other.second == trial_claim::holding && other.first < around.here;
+  };
+  if (!around.down.empty() || std::ranges::any_of(around.claims, goes_first))
+    may_end_since_ms_.reset();
+  else if (!may_end_since_ms_)
+    may_end_since_ms_ = now_ms;
+  else if (now_ms - *may_end_since_ms_ >= crash_settle_ms)
+    end_delay_ = nullptr;
+}
+
+void trial_gate::note_crash(std::shared_ptr<const void> delay, std::optional<crashed_record> in_queue) {
   if (in_queue)
     remember({std::move(*in_queue)});
   std::lock_guard lock{mutex_};
   is_dying_ = true;
+  if (has_peers_)
+    end_delay_ = std::move(delay);
 }
 
 void trial_gate::remember(const std::vector<crashed_record>& records) {

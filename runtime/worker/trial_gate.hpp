@@ -4,6 +4,8 @@
 // The nodes announce their claims in their reports. A node enters after it has announced `waiting` for trial_settle_ms,
 // if no other node is holding and none with a lower id is waiting. The lock is advisory: across a network partition it
 // may admit two trials, which risks a crash and no data. Thread-safe; time is an argument.
+//
+// Nodes that crash at the same time also end in turn: each announces `holding`, and the lowest id goes first.
 #pragma once
 
 #include "runtime/worker/report.hpp"
@@ -18,6 +20,8 @@ namespace troupe::worker {
 constexpr std::int64_t trial_settle_ms = 1'000;
 /// How long a trial whose handler may be innocent waits for a node that is down.
 constexpr std::int64_t presumed_trial_patience_ms = 30'000;
+/// For a crashed node to hear of others that have crashed with it.
+constexpr std::int64_t crash_settle_ms = 500;
 constexpr std::size_t crashed_records_max = 64;
 
 class trial_gate {
@@ -45,8 +49,9 @@ public:
   /// Takes what the other nodes report, and returns the claim to announce.
   trial_claim update(const surroundings& around, std::int64_t now_ms);
 
-  /// This process is about to end, so no trial may start anywhere until it has.
-  void note_crash(std::optional<crashed_record> in_queue = {});
+  /// This process is about to end, so no trial may start anywhere until it has. The gate keeps `delay` until it is this
+  /// node's turn to end.
+  void note_crash(std::shared_ptr<const void> delay, std::optional<crashed_record> in_queue = {});
   /// Keeps the latest crashed_records_max.
   void remember(const std::vector<crashed_record>& records);
   std::vector<crashed_record> crashed() const;
@@ -54,6 +59,7 @@ public:
 
 private:
   bool is_safe(const ticket& which, std::int64_t now_ms) const;
+  void end_in_turn(const surroundings& around, std::int64_t now_ms);
   /// The one that has entered, or else the oldest that is safe.
   std::shared_ptr<ticket> first_ticket(std::int64_t now_ms);
 
@@ -64,6 +70,8 @@ private:
   std::set<crashed_record> crashed_;
   std::atomic<bool> has_crashed_records_{false};
   std::int64_t updated_ms_ = 0;
+  std::shared_ptr<const void> end_delay_;
+  std::optional<std::int64_t> may_end_since_ms_;
   bool is_peer_first_ = false;
   bool is_dying_ = false;
 };

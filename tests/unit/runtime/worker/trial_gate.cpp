@@ -58,8 +58,21 @@ CAF_TEST(only a presumed trial stops waiting for a node that is down) {
 CAF_TEST(a dying node holds the lock and the latest crashed records are kept) {
   trial_gate gate{true};
   for (std::int64_t time_ms = 0; time_ms <= static_cast<std::int64_t>(crashed_records_max); ++time_ms)
-    gate.note_crash(crashed_record{time_ms, "a", {"in", 0, time_ms}});
+    gate.note_crash(nullptr, crashed_record{time_ms, "a", {"in", 0, time_ms}});
   CAF_CHECK(gate.update({1}, 0) == trial_claim::holding);
   CAF_CHECK(!gate.has_crashed("a", {"in", 0, 0}) && gate.has_crashed("a", {"in", 0, 1}));
   CAF_CHECK(!gate.has_crashed("b", {"in", 0, 1}));
+}
+
+CAF_TEST(a crashed node ends after those with lower ids are back) {
+  trial_gate gate{true};
+  auto delay = std::make_shared<int>();
+  gate.note_crash(delay);
+  gate.update({2}, 0);
+  gate.update({2, {{1, trial_claim::holding}}}, 250);
+  gate.update({2, {}, {1}}, 2'000);
+  gate.update({2, {{3, trial_claim::holding}}}, 4'000);
+  CAF_CHECK_EQUAL(delay.use_count(), 2);
+  gate.update({2, {{3, trial_claim::holding}}}, 4'000 + crash_settle_ms);
+  CAF_CHECK_EQUAL(delay.use_count(), 1);
 }
