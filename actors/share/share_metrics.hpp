@@ -21,7 +21,7 @@ public:
   metrics::counter dead_letter_failures;
 
 private:
-  std::array<metrics::counter, 7> records_;
+  std::array<metrics::counter, 8> records_;
 };
 
 } // namespace troupe

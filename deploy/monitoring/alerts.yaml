@@ -169,6 +169,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Input of {{ $labels.actor }} was deleted before it was read."
+      - alert: TroupeQueueRecordsLost
+        expr: increase(troupe_share_records_lost_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Records of a queue on {{ $labels.instance }} were deleted before they were finished."
       - alert: TroupeActorWaiting
         expr: sum by (job, actor) (troupe_placed_actor_waiting) > 0
         for: 5m

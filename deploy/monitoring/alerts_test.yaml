@@ -278,6 +278,16 @@ tests:
             exp_annotations: {summary: "Input of copier was deleted before it was read."}
   - interval: 1m
     input_series:
+      - {series: 'troupe_share_records_lost_total{job="troupe",instance="n1"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeQueueRecordsLost, eval_time: 30m}
+      - alertname: TroupeQueueRecordsLost
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1}
+            exp_annotations: {summary: "Records of a queue on n1 were deleted before they were finished."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_placed_actor_waiting{job="troupe",instance="n1",actor="copier"}', values: 0x30 1x60}
     alert_rule_test:
       - {alertname: TroupeActorWaiting, eval_time: 30m}

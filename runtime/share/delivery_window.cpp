@@ -113,14 +113,18 @@ void delivery_window::extend(offset end) {
     runs_.emplace_hint(runs_.end(), end, run{std::exchange(end_, end), {}});
 }
 
-void delivery_window::skip(offset first, offset end) {
+std::uint64_t delivery_window::skip(offset first, offset end) {
   if (first >= end)
-    return;
+    return 0;
   extend(end);
-  change(first, end, [this](status& one, std::uint64_t) {
-    if (one.state != record_state::acquired && one.state != record_state::finished)
+  std::uint64_t skipped = 0;
+  change(first, end, [&](status& one, std::uint64_t size) {
+    if (one.state != record_state::acquired && one.state != record_state::finished) {
       finish(one);
+      skipped += size;
+    }
   });
+  return skipped;
 }
 
 void delivery_window::truncate(offset end) {

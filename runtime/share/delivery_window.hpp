@@ -34,6 +34,7 @@ struct delivery_counts {
   std::uint64_t expired = 0;
   std::uint64_t exhausted = 0;
   std::uint64_t dead_lettered = 0;
+  std::uint64_t lost = 0; ///< deleted from the log before they were finished
 };
 
 struct window_context {
@@ -72,8 +73,8 @@ public:
 
   /// The log has offsets up to `end`.
   void extend(offset end);
-  /// The log has nothing to deliver in [first, end). Locks stay.
-  void skip(offset first, offset end);
+  /// The log has nothing to deliver in [first, end). Locks stay. Returns how many offsets that finishes.
+  std::uint64_t skip(offset first, offset end);
   /// The log has lost the offsets from `end` on.
   void truncate(offset end);
   /// Locks [first, end), which is available.

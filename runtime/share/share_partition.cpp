@@ -138,7 +138,7 @@ void share_partition::was_read(const log_read& read, coordinator::moment now) {
     fail_waiters(read.code);
     return;
   }
-  window_->skip(window_->start(), read.log_start);
+  context().counts.lost += window_->skip(window_->start(), read.log_start);
   if (read.code == errc::offset_out_of_range && read_from_ > read.high_watermark)
     window_->truncate(read.high_watermark);
   readable_end_ = config_.reads_committed ? read.last_stable : read.high_watermark;

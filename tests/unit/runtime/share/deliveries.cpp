@@ -108,6 +108,7 @@ CAF_TEST(deleted and compacted offsets are skipped) {
   CAF_CHECK_EQUAL(fetch(), "3-3#2");
   CAF_CHECK(acknowledge(0, 0, accepted) == errc::none && acknowledge(3, 3, accepted) == errc::none);
   CAF_CHECK_EQUAL(fetch(), "1000000-1000000#1");
+  CAF_CHECK_EQUAL(lost, 2u); // neither the locked offset nor the compacted ones
 }
 
 CAF_TEST(a start beyond the log moves back to its end) {

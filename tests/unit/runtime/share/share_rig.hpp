@@ -57,6 +57,7 @@ struct share_rig {
     core.configure(config);
     for (auto end_ms = now.ms + for_ms;;) {
       auto out = core.poll(now);
+      lost += out.counts.lost;
       replies.insert(out.replies.begin(), out.replies.end());
       if (out.update)
         store(*out.update);
@@ -129,6 +130,7 @@ struct share_rig {
   std::int64_t min_bytes = 0;
   bool is_coordinator_up = true;
   int letters = 0;
+  std::uint64_t lost = 0;
   int letters_per_batch = 100;
 };
 
