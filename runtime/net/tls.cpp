@@ -22,9 +22,9 @@ std::string last_reason() {
 
 tl::unexpected<error> bad_source(const tls_settings& settings, const std::string& what, const std::string& source,
                                  const std::string& cause) {
+  const auto* hint = cause.ends_with("password") ? "" : " (`troupe cert` creates these files)";
   return fail(errc::invalid_argument, "cannot read the " + what + " of " + settings.owner + " from "
-                                          + (is_pem_text(source) ? "the configuration" : source) + ": " + cause
-                                          + " (`troupe cert` creates these files)");
+                                          + (is_pem_text(source) ? "the configuration" : source) + ": " + cause + hint);
 }
 
 std::int64_t seconds_of(const ASN1_TIME* time) {

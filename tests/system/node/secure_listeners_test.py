@@ -19,7 +19,7 @@ import process
 import secure_node
 import tls_files
 import wire
-from report import Cases, check, check_equal, main
+from report import Cases, Skip, check, check_equal, main
 from secure_node import PASSWORD, USER, SecureNode, log_in
 
 cases = Cases("secure_listeners")
@@ -156,6 +156,32 @@ def a_renewal_waits_until_it_is_valid_and_shows_in_the_metrics():
         check(is_served(one.connect_to, "SSL"), "the previous certificate")
         process.wait_until(lambda: days_left() == [90, 90], 20, "the renewal", 0.2)
         check(is_served(one.connect_to, "SSL"), "the renewed certificate")
+
+
+@cases.case
+def a_wildcard_takes_ipv6_in_a_kafka_file_and_not_in_toml():
+    def accepts(host, port):
+        with socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET) as client:
+            return client.connect_ex((host, port)) == 0
+
+    try:
+        socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+    except OSError:
+        raise Skip("the loopback interface has no IPv6") from None
+    authority = tls_files.Authority()
+    for name, quote, takes_ipv6 in (("server.properties", "", True), ("node.toml", '"', False)):
+        one = node.Node(process.workdir("wildcard"))
+        settings = {"listeners": f"SASL_SSL://0.0.0.0:{one.port}", "advertised.listeners": f"SASL_SSL://localhost:{one.port}",
+                    "ssl.keystore.location": authority.issue("server"), "log.dirs": one.data, "admin.listener": "off",
+                    "journal.file.bytes": "32MiB"}
+        (one.folder / name).write_text("".join(f"{key}={quote}{value}{quote}\n" for key, value in settings.items()))
+        one.argv = [node.BINARY, "node", str(one.folder / name)].copy
+        one.launch()
+        try:
+            process.wait_until(lambda one=one: "node: ready" in one.log_text(), 20, "the node")
+            check_equal([accepts("127.0.0.1", one.port), accepts("::1", one.port)], [True, takes_ipv6], name)
+        finally:
+            one.kill()
 
 
 @cases.case
