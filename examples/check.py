@@ -48,6 +48,11 @@ def hello(folder):
         must(broker.stop() == 0, "the node ends in order")
 
 
+def client_actors(folder):
+    for offset in range(2):
+        must(run("client_actors", folder / "data") == f"{offset}: 3 apples\n", "each run reads back its own record")
+
+
 def microservices(folder):
     with node.Node(folder) as broker:
         service = process.launch([PROGRAMS / "microservices", broker.address, "serve"], folder / "service.log")
