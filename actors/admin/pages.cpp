@@ -179,7 +179,7 @@ void pages_state::give_up_old_searches() {
 
 pages_actor::behavior_type pages(pages_actor::stateful_pointer<pages_state> self, admin_environment environment) {
   auto* state = &self->state;
-  if (self->getf(caf::abstract_actor::is_detached_flag))
+  if (environment.own_thread)
     name_thread(pages_state::name);
   state->start(std::move(environment));
   return {

@@ -1,6 +1,7 @@
 #include "actors/http/connection.hpp"
 
 #include "actors/http/session.hpp"
+#include "actors/scheduler/actor_callback.hpp"
 #include "runtime/net/stream.hpp"
 
 #include <array>
@@ -88,8 +89,11 @@ private:
   void on_response(response_ready& ready) {
     if (ready.request != requests_)
       return;
-    if (auto delay = std::exchange(ready.delay, {}); delay.count() > 0)
-      return self_->delayed_send(self_, delay, std::move(ready));
+    if (auto delay = std::exchange(ready.delay, {}); delay.count() > 0) {
+      caf::behavior respond{
+          [this, held = std::make_shared<response_ready>(std::move(ready))](caf::tick_atom) { on_response(*held); }};
+      return actor_callback{self_, std::move(respond)}.call_after(delay, caf::tick_atom_v);
+    }
     session_.respond(std::move(ready.response));
     pump();
   }

@@ -70,16 +70,14 @@ bool handler_slot::has_due_timer() {
   if (!due_ms)
     return false;
   auto wait_ms = *due_ms - state_->monotonic_ms();
-  if (wait_ms > 0 && (!wake_at_ms_ || *due_ms < *wake_at_ms_)) {
-    wake_at_ms_ = due_ms;
-    supervision::run_after(self_, std::chrono::milliseconds{wait_ms}, [this, due_ms] {
-      if (wake_at_ms_ == due_ms)
-        wake_at_ms_.reset();
-      interrupt();
-      tell_.wake();
-    });
-  }
+  if (wait_ms > 0)
+    timer_.set(due_ms);
   return wait_ms <= 0;
+}
+
+void handler_slot::on_timer() {
+  interrupt();
+  tell_.wake();
 }
 
 void handler_slot::run(handler_step step) {

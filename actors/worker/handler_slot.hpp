@@ -1,6 +1,7 @@
 // Supervises one handler: sends it steps, times them out, and replaces it after a failure.
 #pragma once
 
+#include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/handler_host.hpp"
 #include "actors/worker/status_table.hpp"
@@ -79,6 +80,7 @@ public:
 private:
   void watch(std::uint64_t progress, int checks);
   void time_out();
+  void on_timer();
 
   caf::event_based_actor* self_;
   supervision::supervisor& children_;
@@ -88,7 +90,7 @@ private:
   supervision::child_id id_ = 0;
   caf::actor host_;
   std::optional<client::named_partition> input_; ///< of the current step
-  std::optional<std::int64_t> wake_at_ms_;
+  deadline_timer timer_{self_, [this] { on_timer(); }, [this] { return state_->monotonic_ms(); }};
   std::shared_ptr<trial_gate::ticket> ticket_;
   std::string trial_status_;
   std::uint64_t steps_ = 0;
