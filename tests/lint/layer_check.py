@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fails on an include or a DEPENDS that the layer table (rooms.py) does not list.
+"""Fails on an include or a DEPENDS that the layer table (rooms.py) does not list, and on a use of CAF against runtime_rules.py.
 
     layer_check.py [ROOT]       check the tree
     layer_check.py --self-test  check the check: every planted violation must be found
@@ -11,6 +11,7 @@ import sys
 import tempfile
 
 from rooms import OUTSIDE, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of
+from runtime_rules import plain_structs, violations
 
 SOURCES = (".cpp", ".hpp")
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^">]+)[">]', re.M)
@@ -108,6 +109,13 @@ def check_includes(root, declared):
     return problems
 
 
+def check_runtime_rules(root):
+    texts = {path: read(root, path) for path in files(root, SOURCES) if not inside(path, USERS)}
+    plain = plain_structs(texts.values())
+    return [f"{path}:{line_of(text, position)}: {what}" for path, text in texts.items()
+            for position, what in violations(path, text, plain)]
+
+
 def check(root):
     problems, declared = [], {}
     for path in files(root, ("CMakeLists.txt",)):
@@ -119,7 +127,7 @@ def check(root):
             for other in others:
                 if other not in ROOMS or not may_link(room, other):
                     problems.append(f"{path}: {room} may not depend on {other}")
-    return problems + check_includes(root, declared) + check_public(root)
+    return problems + check_includes(root, declared) + check_public(root) + check_runtime_rules(root)
 
 
 def plant(root, path, text):
@@ -141,7 +149,10 @@ GOOD = {
     "actors/kafka/a.hpp": '#include "caf/all.hpp"\n#include "runtime/wire/a.hpp"\n',
     "actors/partition/a.hpp": '#include <caf/all.hpp>\n',
     "actors/node/a.hpp": '#include "actors/kafka/a.hpp"\n#include "actors/partition/a.hpp"\n',
-    "actors/client/producer_actor.hpp": "",
+    "actors/client/producer_actor.hpp": "struct tick {\n  int round = 0; // of caf::actor\n};\nstruct retired {\n  caf::actor proxy;\n};\n",
+    "actors/client/a.cpp": "self->delayed_send(self, f(1, 2), tick{1});\nif (cluster.run_until)\n  cluster.run_until(done);\n",
+    "actors/scheduler/a.hpp": "#include <caf/detail/private_thread.hpp>\nvoid enqueue(caf::mailbox_element_ptr) override;\n",
+    "actors/simulated/a.hpp": "#include <caf/scheduler/test_coordinator.hpp>\n",
     "cli/a.cpp": '#include <CLI/CLI.hpp>\n#include <troupe/producer.hpp>\n#include "runtime/wire/a.hpp"\n',
     "cli/CMakeLists.txt": "troupe_library(cli SOURCES a.cpp DEPENDS actors/client runtime/wire)\n",
     "tests/unit/runtime/wire/a.cpp": '#include "caf/test/unit_test.hpp"\n#include "runtime/wire/a.hpp"\n',
@@ -168,6 +179,20 @@ BAD = {
     "DEPENDS upwards": ("runtime/base/CMakeLists.txt", "troupe_library(runtime/base SOURCES a.cpp\n  DEPENDS runtime/record)\n"),
     "DEPENDS on nothing known": ("runtime/raft/CMakeLists.txt", "troupe_library(runtime/raft DEPENDS runtime/bse)\n"),
     "missing in DEPENDS": ("runtime/storage/CMakeLists.txt", "troupe_library(runtime/storage SOURCES a.cpp DEPENDS runtime/base)\n"),
+    "an enqueue override": ("actors/storage/b.hpp", "void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override;\n"),
+    "a call of enqueue": ("actors/worker/b.cpp", "actor->enqueue(nullptr, id, message, nullptr);\n"),
+    "an internal header of CAF": ("actors/storage/b.cpp", "#include <caf/detail/private_thread.hpp>\n"),
+    "an internal type of CAF": ("include/troupe/consumer.hpp", "using list = caf::detail::type_list<>;\n"),
+    "a mailbox": ("actors/peer/b.cpp", "auto is_last = self->mailbox().empty();\n"),
+    "a mailbox in the simulation": ("actors/simulated/b.cpp", "auto is_last = self->mailbox().empty();\n"),
+    "the scheduler": ("cli/b.cpp", "auto workers = system.scheduler().num_workers();\n"),
+    "a check for the test scheduler": ("actors/client/b.cpp", "dynamic_cast<caf::scheduler::test_coordinator*>(it);\n"),
+    "a check for virtual time": ("actors/application/b.cpp", "auto has_threads = !access->run_until;\n"),
+    "a check for a test build": ("runtime/base/b.cpp", "#ifdef TROUPE_TESTS\n#endif\n"),
+    "a check for a test's environment": ("cli/b.cpp", 'auto* quick = std::getenv("TROUPE_TEST");\n'),
+    "an actor in a delayed message": ("actors/remote/b.cpp", "caf::delayed_anon_send(owner(), wait, retired{proxy});\n"),
+    "a delayed message of unknown type": ("actors/storage/b.cpp", "self->delayed_send(self, wait, std::move(order));\n"),
+    "a delayed message that holds its sender": ("actors/admin/b.cpp", "self->delayed_send(other, wait, tick{});\n"),
     "a library of no room": ("actors/other/CMakeLists.txt", "troupe_library(actors/other SOURCES a.cpp)\n"),
 }
 
