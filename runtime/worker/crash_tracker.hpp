@@ -14,6 +14,8 @@
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/failure_tracker.hpp"
 
+#include <utility>
+
 namespace troupe::worker {
 
 constexpr std::int64_t probation_ms = 10'000;

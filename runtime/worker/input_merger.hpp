@@ -8,6 +8,7 @@
 #include <troupe/record_batch.hpp>
 
 #include <deque>
+#include <utility>
 
 namespace troupe::worker {
 
