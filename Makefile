@@ -86,10 +86,10 @@ failover: build ## test a cluster under crashes, pauses, power failures and netw
 	@$(call programs,system/faults)
 	@tests/system/faults/run.sh $(or $(CASES),failover cluster)
 
-upgrade: build ## test a rolling upgrade from the first release, back and forward again, under load
+upgrade: build ## test a rolling upgrade from each release, back and forward again, under load; CASES=0.2.0 for one
 	@$(install) upgrade
-	@cmake --build --preset release -j $(JOBS) --target faults-writer faults-verifier
-	@tests/system/upgrade/run.sh
+	@cmake --build --preset release -j $(JOBS) --target faults-writer faults-verifier example-count_orders
+	@tests/system/upgrade/run.sh $(CASES)
 
 soak: ## run the long form of every job that CI samples, and the rolling upgrade; takes hours
 	@.ci/run --soak

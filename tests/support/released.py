@@ -1,4 +1,4 @@
-"""The fixtures that the released version made (tests/system/release/make_fixtures.py), and steps that tests across versions share."""
+"""The fixtures that the released versions made (tests/system/release/make_fixtures.py), and steps that tests across versions share."""
 import contextlib
 import pathlib
 import tarfile
@@ -10,24 +10,27 @@ import wire
 from report import check, check_equal
 
 DATA = node.ROOT / "tests/system/release/data"
+FIRST, SECOND = RELEASES = ("0.1.0", "0.2.0")
 DATA_FIXTURES = ("single-stopped", "single-killed", "cluster-stopped", "cluster-killed")
 # Nothing in a fixture may expire, however old it gets, and no leader may move during a check.
 SETTINGS = {"log_retention_ms": -1, "offsets_retention_minutes": 2**31 - 1, "producer_id_expiration_ms": 10**14,
             "offsets_topic_num_partitions": 3, "group_initial_rebalance_delay_ms": 0, "auto_leader_rebalance_enable": "false"}
+SECOND_SETTINGS = {"transaction_state_log_num_partitions": 3, "authorizer_enable": "true"}
+SUPER_USERS = "User:ANONYMOUS;User:native"
 
 
-def unpack(name):
+def unpack(name, release=FIRST):
     folder = pathlib.Path(process.workdir(name))
-    with tarfile.open(DATA / f"{name}.tar.xz") as archive:
+    with tarfile.open(DATA / release / f"{name}.tar.xz") as archive:
         archive.extractall(folder)
     return folder
 
 
-def deployment(name, folder):
+def deployment(name, folder, release=FIRST):
     """The node or the cluster of a data fixture, not started."""
-    if name.startswith("cluster"):
-        return cluster.Cluster(folder, settings=SETTINGS)
-    return node.Node(folder, settings={**SETTINGS, "admin_listener": "off"})
+    is_cluster = name.startswith("cluster")
+    settings = SETTINGS if release == FIRST else {**SETTINGS, **SECOND_SETTINGS, "super_users": f'"{SUPER_USERS}"' if is_cluster else SUPER_USERS}
+    return cluster.Cluster(folder, settings=settings) if is_cluster else node.Node(folder, settings={**settings, "admin_listener": "off"})
 
 
 def nodes_of(broker):
@@ -63,8 +66,17 @@ def verify_files(one):
 
 
 @contextlib.contextmanager
-def restore(name):
+def restore(name, release=FIRST):
     """Runs the binary under test on a copy of a data fixture."""
-    with deployment(name, unpack(name)) as broker:
+    with deployment(name, unpack(name, release), release) as broker:
         await_settled(broker)
         yield broker
+
+
+def start_counter(one):
+    """Places the actor of the example count_orders, which the nodes must run, with exactly-once outputs."""
+    file = one.folder / "counter.toml"
+    file.write_text("""topic = [{name = "orders", partitions = 2}, {name = "order-counts", partitions = 2}]
+        actor = [{name = "counter", type = "count_orders", inputs = ["orders"], outputs = ["order-counts"], guarantee = "exactly-once"}]
+        """)
+    one.command("apply", file)

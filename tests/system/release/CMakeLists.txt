@@ -1,4 +1,4 @@
-# Compatibility with the released version, against the fixtures in data/ that make_fixtures.py has recorded from it.
+# Compatibility with the released versions, against the fixtures in data/ that make_fixtures.py has recorded from them.
 if(NOT TARGET troupe)
   return()
 endif()
@@ -9,4 +9,7 @@ add_test(NAME release/package COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/packag
   -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} "-DCMAKE_CXX_COMPILER_LAUNCHER=${CMAKE_CXX_COMPILER_LAUNCHER}")
 set_tests_properties(release/data release/surface release/package PROPERTIES TIMEOUT 600
   ENVIRONMENT "TROUPE_BIN=$<TARGET_FILE:troupe>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support")
-set_tests_properties(release/package PROPERTIES FIXTURES_REQUIRED installed)
+set_tests_properties(release/package PROPERTIES FIXTURES_REQUIRED installed TIMEOUT 1500)
+# The example has all of troupe's commands, and the type of the actor whose state is in the fixtures.
+set_tests_properties(release/data PROPERTIES
+  ENVIRONMENT "TROUPE_BIN=$<TARGET_FILE:example-count_orders>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support")

@@ -1,9 +1,10 @@
-"""Data directories that the release wrote open whole and take writes."""
+"""Data directories that the releases wrote open whole and take writes."""
 import functools
 import json
 
 import process
 import released
+import stored_features
 import stored_state
 from report import Cases, check_equal, main
 
@@ -33,12 +34,14 @@ def check_writes(one):
     check_equal((resumed["offset"], resumed["value"]), (50, "record"), "where the group resumes")
 
 
-def opens_whole(name):
-    with released.restore(name) as broker:
+def opens_whole(name, release):
+    with released.restore(name, release) as broker:
         expected = json.loads((broker.folder / "expected.json").read_text())
         first, *others = released.nodes_of(broker)
         check_state(first, expected["state"])
         check_producer_state(broker, expected["producer"], expected["state"]["topic idempotent"]["records"])
+        if release != released.FIRST:
+            stored_features.check_restored(broker, expected["features"])
         check_writes(first)
         written = stored_state.observe(first)
         check_equal(first.stop(), 0, "exit code")
@@ -51,10 +54,13 @@ def opens_whole(name):
         check_equal(broker.stop(), 0, "exit code")
         for one in (first, *others):
             released.verify_files(one)
+        if release != released.FIRST and not others:
+            stored_features.check_login(first)
 
 
-for fixture in released.DATA_FIXTURES:
-    cases.add(fixture, functools.partial(opens_whole, fixture))
+for version in released.RELEASES:
+    for fixture in released.DATA_FIXTURES:
+        cases.add(f"{version}/{fixture}", functools.partial(opens_whole, fixture, version))
 
 if __name__ == "__main__":
     main(cases)

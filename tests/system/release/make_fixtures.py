@@ -1,9 +1,9 @@
-"""Records the fixtures in data/ from the released version. Run it when a fixture must cover more, never to make a test pass.
+"""Records the fixtures in data/RELEASE from that release. Run it when a fixture must cover more, never to make a test pass.
 
-  tests/system/upgrade/build_release.sh
-  make -C build/released install PREFIX="$PWD/build/released/prefix"
-  TROUPE_BIN="$PWD/build/released/prefix/bin/troupe" PYTHONPATH=tests/support \\
-    python3 tests/system/release/make_fixtures.py build/released [part of a fixture's name ...]
+  tests/system/upgrade/build_release.sh 0.2.0
+  make -C build/released/0.2.0 install PREFIX="$PWD/build/released/0.2.0/prefix"
+  TROUPE_BIN="$(realpath build/released/0.2.0/program)" PYTHONPATH=tests/support \\
+    python3 tests/system/release/make_fixtures.py 0.2.0 build/released/0.2.0 [part of a fixture's name ...]
 """
 import functools
 import json
@@ -12,14 +12,15 @@ import pathlib
 import subprocess
 import sys
 
-import node
 import process
 import released
+import stored_features
 import stored_state
 import surface
 from report import Cases, check, check_equal
 
-SOURCE = pathlib.Path(sys.argv[1])
+RELEASE, SOURCE = sys.argv[1], pathlib.Path(sys.argv[2])
+DATA = released.DATA / RELEASE
 fixtures = Cases("fixtures")
 # The fixtures store listener ports; these are outside the range that running tests use.
 os.environ["TROUPE_TEST_PORTS"] = "30000-30999"
@@ -27,23 +28,24 @@ os.environ["TROUPE_TEST_PORTS"] = "30000-30999"
 
 def pack(name, folder, paths):
     subprocess.run(["tar", "--create", "--xz", "--sparse", "--hole-detection=raw", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",
-                    "--file", released.DATA / f"{name}.tar.xz", "--directory", folder, *(path.relative_to(folder) for path in paths)], check=True)
+                    "--file", DATA / f"{name}.tar.xz", "--directory", folder, *(path.relative_to(folder) for path in paths)], check=True)
 
 
 def record(part, lines):
     lines = set(lines)
     lines -= {line.rpartition(" ")[0] for line in lines if ": $" in line}  # a JSON key's type implies the key
-    (released.DATA / f"{part}.txt").write_text("".join(f"{line}\n" for line in sorted(lines)))
+    (DATA / f"{part}.txt").write_text("".join(f"{line}\n" for line in sorted(lines)))
 
 
 def data_directories(name):
-    with released.deployment(name, process.workdir(name)) as broker:
+    with released.deployment(name, process.workdir(name), RELEASE) as broker:
         nodes, producer = released.nodes_of(broker), stored_state.populate(broker)
+        features = None if RELEASE == released.FIRST else stored_features.populate(broker)
         with broker.connect_leader("idempotent") as c:
             for sequence in range(8):
                 check_equal(c.produce("idempotent", 0, stored_state.idempotent_batch(producer, sequence)), (0, sequence), "write")
         expected = broker.folder / "expected.json"
-        expected.write_text(json.dumps({"producer": producer, "state": stored_state.observe(nodes[0])}, indent=1))
+        expected.write_text(json.dumps({"producer": producer, "features": features, "state": stored_state.observe(nodes[0])}, indent=1))
         if name.endswith("stopped"):
             check_equal(broker.stop(), 0, "exit code")
     for one in nodes:  # leaving the block has killed them
@@ -55,12 +57,12 @@ def data_directories(name):
 
 for fixture in released.DATA_FIXTURES:
     fixtures.add(fixture, functools.partial(data_directories, fixture))
-fixtures.add("sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.cpp")), SOURCE / "examples/check.py",
-                                                         SOURCE / "config/topologies"]))
-fixtures.add("package", lambda: record("package", surface.package(pathlib.Path(node.BINARY).parents[1])))
-fixtures.add("command_line", lambda: record("command_line", surface.command_line()))
+fixtures.add("sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.cpp")), *sorted(SOURCE.glob("examples/*.toml")),
+                                                         SOURCE / "examples/check.py", SOURCE / "config/topologies"]))
+fixtures.add("package", lambda: record("package", surface.package(SOURCE / "prefix")))
+fixtures.add("command_line", lambda: record("command_line", surface.command_line(RELEASE)))
 # Only what every run shows: a key that depends on timing is no promise.
-fixtures.add("running_cluster", lambda: record("running_cluster", set.intersection(*(set(surface.running_cluster()) for _ in range(5)))))
+fixtures.add("running_cluster", lambda: record("running_cluster", set.intersection(*(set(surface.running_cluster(RELEASE)) for _ in range(5)))))
 
 if __name__ == "__main__":
-    sys.exit(fixtures.run(only=sys.argv[2:]))
+    sys.exit(fixtures.run(only=sys.argv[3:]))

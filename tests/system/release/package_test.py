@@ -1,7 +1,8 @@
-"""The installed package has the release's files and CMake targets, and the release's examples build against it and run.
+"""The installed package has the releases' files and CMake targets, and their examples build against it and run.
 
   package_test.py PREFIX WORK_DIRECTORY CMAKE [CMAKE_ARGUMENT ...]
 """
+import functools
 import pathlib
 import shutil
 import sys
@@ -27,22 +28,27 @@ def files_and_targets():
     return surface.check_superset("package", surface.package(PREFIX))
 
 
-@cases.case
-def examples_build():
-    shutil.rmtree(WORK, ignore_errors=True)
-    shutil.copytree(released.unpack("sources"), WORK)  # a fixed path, for the compiler cache
-    run(CMAKE, *CMAKE_ARGUMENTS, "-S", pathlib.Path(__file__).parent / "examples", "-B", WORK / "build", f"-DCMAKE_PREFIX_PATH={PREFIX}",
-        f"-DEXAMPLES={WORK / 'examples'}")
-    run(CMAKE, "--build", WORK / "build", "--parallel", 1)  # ctest runs other tests beside this one
+def examples_build(release):
+    work = WORK / release  # a fixed path, for the compiler cache
+    shutil.rmtree(work, ignore_errors=True)
+    shutil.copytree(released.unpack("sources", release), work)
+    run(CMAKE, *CMAKE_ARGUMENTS, "-S", pathlib.Path(__file__).parent / "examples", "-B", work / "build", f"-DCMAKE_PREFIX_PATH={PREFIX}",
+        f"-DEXAMPLES={work / 'examples'}")
+    run(CMAKE, "--build", work / "build", "--parallel", 1)  # ctest runs other tests beside this one
 
 
-@cases.case
-def examples_run():
-    checkers = dict.fromkeys(("hello", "embedded_node", "realtime_analytics", "test_your_actor"), WORK)
-    checkers["log_aggregation"] = node.ROOT  # the release's checker may rotate a file before the program has opened it
+def examples_run(release):
+    work = WORK / release
+    later = () if release == released.FIRST else ("count_orders", "event_sourcing", "message_queue", "microservices")
+    checkers = dict.fromkeys(("hello", "embedded_node", "realtime_analytics", "test_your_actor", *later), work)
+    checkers["log_aggregation"] = node.ROOT  # the first release's checker may rotate a file before the program has opened it
     for example, tree in checkers.items():
-        run(sys.executable, tree / "examples/check.py", example, WORK / "build", PREFIX / "bin/troupe")
+        run(sys.executable, tree / "examples/check.py", example, work / "build", PREFIX / "bin/troupe")
 
+
+for version in released.RELEASES:
+    for step in (examples_build, examples_run):
+        cases.add(f"{version}/{step.__name__}", functools.partial(step, version))
 
 if __name__ == "__main__":
     sys.exit(cases.run())

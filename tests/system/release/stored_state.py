@@ -4,6 +4,7 @@ import hashlib
 import compaction
 import process
 import released
+import stored_features
 import wire
 from report import check, check_equal
 
@@ -68,8 +69,11 @@ def observe_topic(one, topic):
 
 def observe(one):
     """Topics, records, configs and groups as the node reports them, without what a restart may change."""
-    state = {f"topic {topic['topic']}": observe_topic(one, topic) for topic in one.command("topic", "describe")}
+    state = {f"topic {topic['topic']}": observe_topic(one, topic) for topic in one.command("topic", "describe")
+             if topic["topic"] not in stored_features.TOPICS}
     for group in one.command("group", "describe"):
+        if group["group"] in stored_features.GROUPS:
+            continue
         state[f"group {group['group']}"] = {
             "state": group["state"], "members": [[member["member"], member["client"]] for member in group["members"]],
             "partitions": [[p.get(key) for key in ("topic", "partition", "committed_offset", "member")] for p in group["partitions"]]}

@@ -1,4 +1,4 @@
-"""What scripts and programs can rely on, as lines of text. data/PART.txt holds the release's; none may disappear."""
+"""What scripts and programs can rely on, as lines of text. data/RELEASE/PART.txt holds a release's; none may disappear."""
 import json
 import re
 
@@ -32,13 +32,27 @@ ON_FILES = ("log verify data --json", "log dump data --json", "log dump data --r
 OFFLINE = ("--version", "man", "completion bash", "no-such-command", "topic create", "topic list --no-such-flag", "config list --json",
            "config list --markdown", "config check wrong.toml --json", "config check missing.toml", "node wrong.toml --check",
            "node config/topologies/single.toml --check")
+# Since 0.2.0. app.toml declares APPLICATION.
+LATER_ONLINE = (
+    "plan app.toml", "apply app.toml", "actor list", "actor describe mirror", "actor describe missing", "actor pause mirror",
+    "actor resume mirror", "actor restart mirror", "user create alice --generate", "user create alice --generate", "user list",
+    "user delete alice", "quota set --user bob producer_byte_rate=10MiB", "quota list", "quota delete --user bob",
+    "group config workers --config share.auto.offset.reset=earliest", "consume orders --queue -g workers -c 1", "group describe workers",
+    "transaction list", "transaction describe missing", "cluster config alter --config log.retention.bytes=1GiB",
+    "cluster config describe", "cluster upgrade --dry-run", "cluster elect-leaders")
+LATER_ROUTES = ("/v2/session", "/v2/cluster", "/v2/topology", "/v2/users", "/v2/quotas", "/v2/node?id=1", "/v2/topics",
+                "/v2/topic?name=orders", "/v2/topic?name=missing", "/v2/configs?type=topic&name=orders", "/v2/groups",
+                "/v2/group?name=live", "/v2/actor?name=mirror", "/v2/transactions")
+APPLICATION = """topic = [{name = "copies", partitions = 3}]
+actor = [{name = "mirror", type = "copy", inputs = ["orders"], outputs = ["copies"]}]
+"""
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
 
 
-def check_superset(part, lines):
-    recorded = set((released.DATA / f"{part}.txt").read_text().splitlines())
+def check_superset(part, lines, releases=released.RELEASES):
+    recorded = {line for release in releases for line in (released.DATA / release / f"{part}.txt").read_text().splitlines()}
     missing = sorted(recorded - set(lines))
-    check(recorded and not missing, f"{len(missing)} of the release's {len(recorded)} lines are gone:\n" + "\n".join(missing))
+    check(recorded and not missing, f"{len(missing)} of {len(recorded)} released lines are gone:\n" + "\n".join(missing))
     return f"{len(recorded)} lines"
 
 
@@ -74,16 +88,16 @@ def flags(*command):
         yield from flags(*command, subcommand)
 
 
-def command_line():
+def command_line(release):
     """Commands, flags and options, and the commands that need no node."""
     yield from flags()
     for row in process.run([node.BINARY, "config", "list", "--json"]).stdout.splitlines():
         yield "option of a {of}: {name} ({unit})".format(**json.loads(row))
-    folder = released.unpack("sources")
+    folder = released.unpack("sources", release)
     (folder / "wrong.toml").write_text("no_such_option = 1\n")
     for line in (*OFFLINE, *(f"config check {file.relative_to(folder)}" for file in folder.glob("config/topologies/*.toml"))):
         yield from outcome(line, line, folder)
-    folder = released.unpack("single-killed")
+    folder = released.unpack("single-killed", release)
     for line in ON_FILES:
         yield from outcome(line, line, folder)
     segment = max(folder.glob("data/topics/*/*/*.log"), key=lambda file: file.stat().st_size)
@@ -97,8 +111,8 @@ def metrics(text):
         yield from (f"metric {name} has the label {label}" for label in re.findall(r'(\w+)="', labels))
 
 
-def routes(member):
-    for route in ROUTES:
+def routes(member, targets=ROUTES):
+    for route in targets:
         status, headers, body = admin_http.get(int(member.admin.split(":")[1]), route)
         yield f"GET {route}: {status} {headers.get_content_type()}"
         if headers.get_content_type() == "application/json":
@@ -107,7 +121,12 @@ def routes(member):
             yield from metrics(body.decode())
 
 
-def running_cluster():
+def has_caught_up(member):
+    (actor,) = member.command("actor", "describe", "mirror")
+    return actor["state"] == "running" and actor["lag"] == 0
+
+
+def running_cluster(release):
     """Exit codes, JSON keys, routes, metrics and Kafka APIs of three nodes: healthy, with one down, and stopped."""
     folder = process.workdir("surface")
     brokers = cluster.Cluster(folder, settings={**released.SETTINGS, "tls_directory": f'"{folder}/certs"', "log_format": '"json"'})
@@ -129,9 +148,17 @@ def running_cluster():
         log = brokers.folder / "member.log"
         consumer = process.launch([node.BINARY, "consume", "orders", "-g", "live", "-o", "beginning", "-b", first.address], log)
         process.wait_until(lambda: b"value" in log.read_bytes(), 30, "the group member's first record")
-        consumer.kill()
         released.await_settled(brokers)
         yield from commands(STATUS)
+        if release != released.FIRST:
+            (brokers.folder / "app.toml").write_text(APPLICATION)
+            for line in LATER_ONLINE:
+                yield from commands([line])
+                if line.startswith(("apply", "actor resume", "actor restart")):
+                    process.wait_until(lambda: has_caught_up(first), 60, "the actor to catch up", step_s=0.2)
+            released.await_settled(brokers)
+            yield from routes(first, LATER_ROUTES)
+        consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:
             yield from routes(member)

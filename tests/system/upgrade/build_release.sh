@@ -1,9 +1,14 @@
 #!/bin/bash
-# Builds the released commit from git history, once: build/released/build/release/troupe.
+# Builds a release from git history, once: build_release.sh RELEASE makes build/released/RELEASE/program. Since 0.2.0 that is
+# the example count_orders, which has all of troupe's commands and an actor with state.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-commit=b089012c5bba4f9ef6b507ed033d190d28a34207
-source=build/released
+case ${1:-} in
+  0.1.0) commit=b089012c5bba4f9ef6b507ed033d190d28a34207 target=troupe program=troupe ;;
+  0.2.0) commit=ae242ff4cb8e03a1cbd30cac79b7381fd7167b03 target=example-count_orders program=examples/count_orders ;;
+  *) echo "usage: $0 0.1.0|0.2.0" >&2; exit 2 ;;
+esac
+source=build/released/$1
 if [ "$(cat "$source/commit" 2> /dev/null)" != "$commit" ]; then
   git cat-file -e "$commit^{commit}" 2> /dev/null ||
     { echo "the released commit $commit is not in this clone: run git fetch --unshallow" >&2; exit 2; }
@@ -13,3 +18,5 @@ if [ "$(cat "$source/commit" 2> /dev/null)" != "$commit" ]; then
   echo "$commit" > "$source/commit"
 fi
 make -C "$source" build
+cmake --build "$source/build/release" -j "$(nproc)" --target "$target"
+ln -sf "build/release/$program" "$source/program"

@@ -1,6 +1,5 @@
-"""A rolling upgrade of three nodes under load: forward, back, forward, then finalized. run.sh starts it."""
+"""A rolling upgrade of three nodes under load: forward, back, forward, then finalized. run.sh starts it with a release and its program."""
 import hashlib
-import os
 import random
 import sys
 import time
@@ -12,13 +11,15 @@ import process
 import released
 import wire
 from confluent_kafka import KafkaError, KafkaException, Producer
+from feature_workload import FeatureWorkload
 from report import check, check_equal
 from workload import Workload, client_settings, read_all, send
 
-OLD, NEW = os.environ["TROUPE_RELEASED_BIN"], node.BINARY
+RELEASE, OLD, NEW = *sys.argv[1:], node.BINARY
+IS_FIRST = RELEASE == released.FIRST
 VERSION = {OLD: "old", NEW: "new"}
-RELEASED_LEVEL = 7
-LARGE_VALUE = random.Random(1).randbytes(10_000_000)  # the release stores batches of up to 8 MiB
+RELEASED_LEVEL = 7 if IS_FIRST else 8
+LARGE_VALUE = random.Random(1).randbytes(10_000_000)  # 0.1.0 stores batches of up to 8 MiB
 
 
 def file_digests(folder):
@@ -27,7 +28,7 @@ def file_digests(folder):
 
 class Upgrade:
     def __init__(self, brokers):
-        self.brokers, self.workload = brokers, Workload(brokers)
+        self.brokers, self.workload = brokers, Workload(brokers) if IS_FIRST else FeatureWorkload(brokers)
         self.topics = {}  # created along the way -> the values in partition 0
         self.mixed_controllers = set()
         self.began = time.monotonic()
@@ -84,6 +85,7 @@ class Upgrade:
             check_equal(len(found["partitions"]), 2, "partitions of an altered topic")
             check_equal({o["name"]: o["value"] for o in found["options"]}["retention.ms"], "3600000", "an altered config")
             member.command("topic", "delete", f"{topic}-deleted")
+        self.workload.administer()
         self.finalizing_is_refused()
         self.report("admin operations; finalizing is refused")
 
@@ -129,6 +131,8 @@ class Upgrade:
         return *outcome, 0
 
     def large_record_is_refused(self):
+        if not IS_FIRST:
+            return
         config_error, message, write_error = self.write_large_record()
         check_equal((config_error, write_error), (KafkaError.INVALID_CONFIG, KafkaError.MSG_SIZE_TOO_LARGE), "errors before finalizing")
         check("metadata.version" in message, f"the refusal does not name the feature level: {message}")

@@ -1,18 +1,22 @@
 #!/bin/bash
-# `make upgrade`: rolls three nodes from the released version to this one, back and forward again under load, then finalizes.
-# TROUPE_RELEASED_BIN names the released binary; without it, that is built from git history.
+# `make upgrade`: rolls three nodes from each release to this version, back and forward again under load, then finalizes.
+#
+#   run.sh [RELEASE...]     0.1.0 and 0.2.0 by default
+#
+# With one release, TROUPE_RELEASED_BIN may name its program; without it, that is built from git history.
 set -euo pipefail
 [ -z "${TROUPE_RELEASED_BIN:-}" ] || TROUPE_RELEASED_BIN=$(realpath -e "$TROUPE_RELEASED_BIN")
 cd "$(dirname "$0")/../../.."
+[ $# -gt 0 ] || set -- 0.1.0 0.2.0
+[ -z "${TROUPE_RELEASED_BIN:-}" ] || [ $# = 1 ] || { echo "upgrade: name the release that TROUPE_RELEASED_BIN is" >&2; exit 2; }
 build=$(realpath -m "${TROUPE_BUILD:-build/release}")
-export TROUPE_BIN="${TROUPE_BIN:-$build/troupe}" TROUPE_FAULTS_PROGRAMS="$build/tests/system/faults"
+export TROUPE_BIN="${TROUPE_BIN:-$build/examples/count_orders}" TROUPE_FAULTS_PROGRAMS="$build/tests/system/faults"
 for program in "$TROUPE_BIN" "$TROUPE_FAULTS_PROGRAMS"/faults-{writer,verifier}; do
   [ -x "$program" ] || { echo "upgrade: $program is not built: run make upgrade" >&2; exit 2; }
 done
-if [ -z "${TROUPE_RELEASED_BIN:-}" ]; then
-  tests/system/upgrade/build_release.sh
-  export TROUPE_RELEASED_BIN="$PWD/build/released/build/release/troupe"
-fi
 export PYTHONPATH="$PWD/tests/support:$PWD/tests/system/faults"
 python=$(python3 -c 'import packages; print(packages.confluent_python())')
-exec "$python" tests/system/upgrade/rolling_upgrade.py
+for release in "$@"; do
+  [ -n "${TROUPE_RELEASED_BIN:-}" ] || tests/system/upgrade/build_release.sh "$release"
+  "$python" tests/system/upgrade/rolling_upgrade.py "$release" "${TROUPE_RELEASED_BIN:-$PWD/build/released/$release/program}"
+done

@@ -133,6 +133,9 @@ class Workload:
         for client in (self.table, *self.members):
             client.advance(50)
 
+    def administer(self):
+        """Uses, through every node of a mixed cluster, what the release has beyond topics and groups."""
+
     def finish(self):
         """Stops the clients, and checks that nothing was lost or duplicated."""
         # The checks query end offsets, which librdkafka does not retry if a preferred leader takes over just then.
