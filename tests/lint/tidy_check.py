@@ -19,9 +19,8 @@ TEXT = CODE + (".py", ".sh", ".cmake", ".txt", ".md", ".toml", ".json", ".yml", 
 DATA = re.compile(r"^tests/.+/(data|golden|corpus)/|\.(lock|pcap)$|package-lock\.json$|^LICENSE$|^third_party/")
 
 # The rooms that decide: no clock, no thread, no randomness of their own, no order that a pointer or a hash gives.
-PURE = tuple(f"runtime/{room}/" for room in
-             ("base", "client", "record", "storage", "wire", "raft", "metadata", "replication", "coordinator", "security"))
-IMPURE = re.compile(r"^runtime/base/(clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/token_validator\.cpp$")
+PURE = "runtime/"  # all of it but IMPURE, so that a new room is covered
+IMPURE = re.compile(r"^runtime/net/|^runtime/base/(clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/token_validator\.cpp$")
 BANNED_PURE = [
     (r"\btime\s*\(\s*(?:nullptr|NULL|0|&)", "the time is passed in"),
     (r"\b(?:clock_gettime|gettimeofday|localtime|gmtime)\b", "the time is passed in"),
@@ -68,7 +67,8 @@ def everywhere(path, text):
 
 def loops_over_unordered(code, names):
     for match in re.finditer(r"\bfor\s*\([^;()]*:\s*(?:\w+(?:\.|->))*(\w+)\s*\)|\b(\w+)\.c?begin\s*\(", code):
-        if (match.group(1) or match.group(2)) in names:
+        is_sorted_next = "sort(" in "".join(code[match.start():].split("\n", 4)[:4])
+        if (match.group(1) or match.group(2)) in names and not is_sorted_next:
             yield match.start(), match.group(1) or match.group(2)
 
 

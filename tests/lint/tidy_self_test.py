@@ -42,6 +42,7 @@ BAD = {
     "random": ("runtime/metadata/a.cpp", "std::random_device d;\n", 1),
     "environment": ("runtime/wire/a.cpp", "auto x = std::getenv(a);\n", 1),
     "unordered": ("runtime/raft/a.cpp", "std::unordered_map<int, x> m;\nvoid f() {\n  for (auto& [a, b] : m)\n    g();\n}\n", 3),
+    "in any room": ("runtime/added/a.cpp", "std::thread t{f};\n", 1),
     "a long file": ("a.py", "x\n" * 801, 801),
     "a long function": ("a.cpp", "\nint f() " + body(70), 2),
 }
@@ -49,6 +50,7 @@ BAD = {
 GOOD = {
     "runtime/base/clock.cpp": "auto t = std::chrono::system_clock::now();\n",
     "runtime/storage/fs/posix_file.cpp": "std::thread t;\n",
+    "runtime/worker/b.cpp": "std::unordered_set<int> m;\nvoid f() {\n  for (auto a : m)\n    v.push_back(a);\n  std::ranges::sort(v);\n}\n",
     "actors/node/a.cpp": "auto x = std::getenv(a);\nstd::unordered_map<int, int> m;\n",
     "runtime/raft/b.cpp": "// std::thread t; sprintf(a)\nauto s = \"rand() getenv\";\nint timeout(int x);\n"
                           "std::map<int, int> o;\nvoid f() { for (auto& x : o) g(x); static_assert(true); }\n",
