@@ -1,6 +1,7 @@
 #include "actors/share/share_manager.hpp"
 
 #include "actors/share/acquisition_actor.hpp"
+#include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/text.hpp"
