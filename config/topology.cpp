@@ -109,7 +109,6 @@ void take_member(topology_reading& state, const toml::table& table) {
   member.node.options = state.top.options;
   member.node.inherited = state.top.set_at;
   auto& found = member.node.found;
-  member.node.topic_defaults = state.top.topic_defaults;
   member.node.kafka_network = state.top.kafka_network;
   member.node.tls_directory = state.top.tls_directory;
   member.node.host_name = state.top.host_name;
@@ -438,7 +437,6 @@ std::string topology::names() const {
 checked<topology> parse_topology(std::string_view text, const std::string& source, const topology_request& request) {
   topology_reading state;
   state.top.source = source;
-  state.top.topic_defaults = request.topic_defaults;
   state.top.host_name = request.host_name;
   state.variables = request.environment;
   auto parsed = read_document(state, text, source, request);

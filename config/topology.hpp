@@ -71,12 +71,6 @@ struct topology {
 using topic_option_reader =
     std::function<tl::expected<std::string, refusal>(std::string_view name, std::string_view value)>;
 
-/// Kafka's broker configs that give topics a default, such as log.cleanup.policy. Their table is in runtime/metadata.
-struct topic_default_reader {
-  std::vector<std::string_view> names; ///< with dots
-  topic_option_reader read;            ///< called only with one of `names`
-};
-
 struct overlay_file {
   std::string path;
   std::string text = {}; ///< load_topology reads it from the path
@@ -89,8 +83,6 @@ struct topology_request {
   /// Every node's data lies in a folder of its name below this, whatever the file says. Empty: as the file says.
   std::string data_base;
   topic_option_reader read_topic_option = [](std::string_view, std::string_view value) { return std::string{value}; };
-  /// Accepted besides the node options, and kept in node_options::broker_configs.
-  topic_default_reader topic_defaults = {};
   std::vector<overlay_file> overlays = {}; ///< later ones take precedence
   variable_lookup variables = environment_variable;
   /// The file is for a running cluster, which may have more brokers than it declares.
@@ -102,7 +94,7 @@ struct topology_request {
   bool selects_node = false;
 };
 
-/// Makes a request validate topic configs and their broker defaults, and convert units.
+/// Makes a request validate topic configs and convert units.
 topology_request with_topic_checks(topology_request request);
 
 /// Every mistake there is, in the order of the text; a name that no node has is one.

@@ -1,6 +1,4 @@
 find_package(nlohmann_json REQUIRED)
-# The command line uses this file, and its tests link their own run_node().
-set_source_files_properties(broker_settings.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_library(actors/node
   DEPENDS runtime/memory runtime/security actors/security actors/admin actors/broker actors/controller actors/coordinator actors/interface actors/kafka actors/partition actors/peer actors/remote actors/scheduler actors/storage actors/supervision config runtime/base runtime/net runtime/metadata runtime/metrics runtime/raft
           runtime/storage runtime/worker actors/worker actors/builtin actors/monitoring

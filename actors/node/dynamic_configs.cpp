@@ -2,8 +2,8 @@
 
 #include "actors/node/node_listeners.hpp"
 #include "actors/scheduler/worker_count.hpp"
-#include "config/kafka/kafka_names.hpp"
 #include "config/node/listener_security.hpp"
+#include "config/options/option_table.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
 
 #include <spdlog/spdlog.h>
@@ -17,16 +17,16 @@ constexpr std::size_t descriptors_per_thread = 3;
 
 constexpr const char* dedupe_buffer_key = "log.cleaner.dedupe.buffer.size";
 
-/// Sets the node option of the same name, if there is one. Topic defaults are applied elsewhere.
-std::optional<config::refusal> override_option(config::node_options& options, const std::string& key,
-                                               const std::string& value) {
+/// Sets the node option behind a broker config, if there is one. Topic defaults are applied elsewhere.
+result<void> override_option(config::node_options& options, const std::string& key, const std::string& value) {
   const auto* known = metadata::find_broker_option(key);
-  auto table = config::node_option_table();
-  auto row = std::ranges::find(table, config::with_underscores(key), &config::option<config::node_options>::name);
-  if (!known || known->topic || row == table.end())
-    return std::nullopt;
-  auto number = metadata::to_int64(value);
-  return config::assign(options, *row, number ? config::raw_value{*number} : config::raw_value{value});
+  const auto* row = known && !known->topic ? metadata::source_of(*known).node : nullptr;
+  if (!row)
+    return {};
+  auto valid = metadata::validate_value(known->is, value);
+  if (valid)
+    metadata::write_member(row->member, options, metadata::trimmed(value));
+  return valid;
 }
 
 } // namespace
@@ -45,15 +45,16 @@ void dynamic_configs::apply(const metadata::metadata_image& image, kafka::client
   auto before = std::exchange(current_, configured_);
   for (const auto* source : {&of_all_brokers_, &of_this_broker_})
     for (const auto& [key, value] : *source)
-      if (auto wrong = override_option(current_, key, value))
-        spdlog::warn("broker: cannot apply {}: {}", key, wrong->hint);
+      if (auto applied = override_option(current_, key, value); !applied)
+        spdlog::warn("broker: cannot apply {}", applied.error().detail);
   publish_limits();
   resize_threads(before, network);
   if (current_.log_level != before.log_level)
     spdlog::set_level(spdlog::level::from_str(current_.log_level));
-  for (const auto& row : config::node_option_table())
-    if (row.text_in(current_) != row.text_in(before))
-      spdlog::info("broker: {} is now {}", config::with_dots(row.name), row.text_in(current_));
+  for (const auto& option : metadata::broker_options_table())
+    if (const auto* row = metadata::source_of(option).node;
+        row && config::text_in(*row, current_) != config::text_in(*row, before))
+      spdlog::info("broker: {} is now {}", option.is.name, config::text_in(*row, current_));
 }
 
 void dynamic_configs::publish_limits() {
@@ -84,9 +85,7 @@ void dynamic_configs::resize_threads(const config::node_options& before, kafka::
 error check_dynamic_config(const std::string& key, const std::string& value) {
   if (key == "max.connections.per.ip.overrides" && !config::parse_connection_overrides(value))
     return {errc::invalid_config, key + " must be IP:COUNT, such as 10.0.0.7:200, or a list of them"};
-  config::node_options scratch;
-  auto wrong = override_option(scratch, key, value);
-  return wrong ? error{errc::invalid_config, key + ": " + wrong->hint} : error{};
+  return {};
 }
 
 } // namespace troupe

@@ -1,10 +1,10 @@
 #include "actors/node/node_parts.hpp"
 
-#include "actors/node/broker_settings.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/storage/disk_scheduler.hpp"
 #include "config/node/admin_listener.hpp"
+#include "config/node/broker_settings.hpp"
 #include "runtime/base/random.hpp"
 
 #include <algorithm>

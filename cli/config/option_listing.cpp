@@ -27,24 +27,6 @@ A name can be written with dots, as in Kafka, or with underscores: `log.retentio
 [Compatibility](compatibility.md) lists where an option differs from Kafka's.
 )";
 
-std::string_view unit_of(const metadata::config_option& option) {
-  using enum metadata::option_type;
-  if (option.name.ends_with(".ms"))
-    return "ms";
-  if (option.name.ends_with(".bytes"))
-    return "bytes";
-  switch (option.type) {
-  case boolean:
-    return "true or false";
-  case text:
-    return option.choices.empty() ? "text" : "word";
-  case list:
-    return "words";
-  default:
-    return "number";
-  }
-}
-
 std::string shown_default(const metadata::config_option& option) {
   auto value = std::string{option.default_value};
   if (config::parse_integer(value) == INT64_MAX)
@@ -64,8 +46,8 @@ config::listed_option in_words(const metadata::config_option& option) {
   std::string sentence{option.documentation};
   if (option.effect == metadata::option_effect::none)
     sentence += " Accepted for compatibility; has no effect.";
-  return {std::string{option.name}, shown_default(option), std::string{unit_of(option)},
-          metadata::allowed_values(option), sentence};
+  return {std::string{option.name}, shown_default(option),
+          std::string{config::unit_name(metadata::written_kind(option))}, metadata::allowed_values(option), sentence};
 }
 
 std::vector<config::listed_option> list_topic_options() {
@@ -85,25 +67,16 @@ std::vector<config::listed_option> list_actor_options() {
   return all;
 }
 
-/// The option in a node's file that a broker's option has its value from unless it is set; null if there is none.
-const config::listed_option* source_of(const metadata::broker_option& option) {
-  static const auto all = config::list_node_options();
-  auto* alias = config::find_kafka_alias(option.is.name);
-  auto name = config::with_underscores(alias ? alias->option : option.is.name);
-  auto found = std::find_if(all.begin(), all.end(), [&](auto& one) { return one.name == name; });
-  return found == all.end() ? nullptr : &*found;
-}
-
 std::vector<config::listed_option> list_broker_options() {
   std::vector<config::listed_option> all;
   for (auto& option : metadata::broker_options_table()) {
     if (!option.dynamic)
       continue;
     auto words = in_words(option.is);
-    if (auto* source = source_of(option)) {
+    if (auto* source = metadata::source_of(option).node) {
       if (option.is.default_value.empty())
-        words.default_value = source->default_value;
-      words.sentence += " Its default is the node's " + source->name + '.';
+        words.default_value = config::default_text(*source);
+      words.sentence += " Its default is the node's " + std::string{source->name} + '.';
     }
     words.sentence += option.topic
                           ? " Dynamic: applies to topics that do not set " + std::string{option.topic->name} + "."

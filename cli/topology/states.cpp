@@ -1,7 +1,7 @@
 #include "cli/topology/states.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
-#include "actors/node/broker_settings.hpp"
+#include "config/node/broker_settings.hpp"
 
 #include <algorithm>
 

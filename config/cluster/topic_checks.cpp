@@ -15,34 +15,16 @@ tl::expected<std::string, refusal> read_topic_option(std::string_view name, std:
   return value;
 }
 
-tl::expected<std::string, refusal> read_topic_default(std::string_view name, std::string_view text) {
-  auto value = plain_config_value(name, text);
-  auto& option = metadata::find_broker_option(name)->is;
-  if (metadata::validate_value(option, value))
-    return value;
-  return tl::unexpected(refusal{"'" + std::string{name} + "' is \"" + std::string{text} + '"',
-                                "it must be " + metadata::allowed_values(option)});
-}
-
 } // namespace
 
 std::string plain_config_value(std::string_view name, std::string_view value) {
   const auto* of_broker = metadata::find_broker_option(name);
   const auto* option = of_broker ? &of_broker->is : metadata::find_topic_option(name);
-  if (!option || option->choices.empty())
-    return plain_quantity(name, value);
-  std::string words;
-  for (auto word : split_trimmed(value, ','))
-    words.append(",").append(find_choice(metadata::split_list(option->choices), word).value_or(word));
-  return words.substr(1);
+  return option && !option->choices.empty() ? spelled_as_choices(option->choices, value) : plain_quantity(name, value);
 }
 
 topology_request with_topic_checks(topology_request request) {
   request.read_topic_option = read_topic_option;
-  request.topic_defaults.read = read_topic_default;
-  for (auto& option : metadata::broker_options_table())
-    if (option.topic)
-      request.topic_defaults.names.push_back(option.is.name);
   return request;
 }
 

@@ -6,7 +6,7 @@
 #include "config/node/listener_security.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
-#include "runtime/metadata/configs/config_option.hpp"
+#include "runtime/metadata/configs/broker_config.hpp"
 
 #include <array>
 #include <charconv>
@@ -170,7 +170,9 @@ std::vector<std::string_view> node_reading::known_keys() const {
   auto known = names(node_option_table());
   for (auto& alias : kafka_aliases())
     known.push_back(alias.name);
-  known.insert(known.end(), topic_defaults.names.begin(), topic_defaults.names.end());
+  for (const auto& topic : metadata::topic_rows())
+    if (!topic.broker_name.empty())
+      known.push_back(topic.broker_name);
   for (auto& key : kafka_network_keys())
     known.push_back(key.name);
   known.push_back("listen");
@@ -206,20 +208,21 @@ void node_reading::take_option(std::string_view name, const raw_value& value, co
 }
 
 bool node_reading::take_topic_default(std::string_view name, const std::optional<std::string>& value, const place& at) {
-  auto known = std::find(topic_defaults.names.begin(), topic_defaults.names.end(), with_dots(name));
-  if (known == topic_defaults.names.end())
+  const auto* known = metadata::find_broker_option(with_dots(name));
+  if (!known || !known->topic)
     return false;
   auto subject = "'" + std::string{name} + "'";
-  set_at[*known] = at;
-  if (!ranks.emplace(*known, 0).second && at.line > 0)
+  const std::string key{known->is.name};
+  set_at[known->is.name] = at;
+  if (!ranks.emplace(known->is.name, 0).second && at.line > 0)
     found.push_back({at, subject + " is set twice", "remove one of the spellings"});
   else if (!value)
     found.push_back(
         {at, subject + " has the wrong type", "write a string, a list of strings, a number, true or false"});
-  else if (auto plain = topic_defaults.read(*known, *value))
-    set_broker_config(options, std::string{*known}, std::move(*plain));
+  else if (auto plain = plain_config_value(key, *value); metadata::validate_value(known->is, plain))
+    set_broker_config(options, key, std::move(plain));
   else
-    found.push_back({at, plain.error().what, plain.error().hint});
+    found.push_back({at, "'" + key + "' is \"" + *value + '"', "it must be " + metadata::allowed_values(known->is)});
   return true;
 }
 

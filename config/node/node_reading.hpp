@@ -78,7 +78,6 @@ struct node_reading {
   /// What it has from the top of the file.
   std::map<std::string_view, place> inherited;
   mistakes found;
-  topic_default_reader topic_defaults = {};
   /// The options given in the current table, or on the command line, each with the rank of the name that was used.
   std::set<std::pair<std::string_view, int>> ranks = {};
   /// By dotted key: see kafka_network.hpp.

@@ -27,7 +27,7 @@ constexpr ordered_options option_orders[] = {
 void warn_of_ranges(const node_reading& node, mistakes& found) {
   auto compare = [&](const ordered_options& order) {
     auto number = [&](auto name) {
-      return std::get<std::int64_t>(find_node_option(name)->value_in(node.options).content);
+      return std::get<std::int64_t>(value_in(*find_node_option(name), node.options).content);
     };
     if (number(order.upper) > 0 && number(order.lower) > number(order.upper))
       found.push_back({node.where(node.said(order.lower) ? order.lower : order.upper),

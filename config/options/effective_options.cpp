@@ -1,5 +1,6 @@
 #include "config/options/effective_options.hpp"
 
+#include "config/node/broker_settings.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/node_reading.hpp"
@@ -16,13 +17,9 @@ std::map<std::string, std::string> composite_values(const node_options& node) {
   auto add = [&](const std::string& name, const std::string& entry) {
     values[name] += (values[name].empty() ? "" : ",") + entry;
   };
-  for (const auto& one : effective_listeners(node)) {
-    add("listeners", one.name + "://" + to_string(one));
-    add("advertised_listeners", one.name + "://"
-                                    + written_address(one.advertised_host.empty() ? one.host : one.advertised_host,
-                                                      one.advertised_port == 0 ? one.port : one.advertised_port));
-    add("listener_security_protocol_map", one.name + ':' + one.protocol);
-  }
+  for (const auto& [name, value] : listener_configs(node))
+    if (!value.empty())
+      values[with_underscores(name)] = value;
   for (const auto& voter : node.voters)
     add("controller_quorum_voters", std::to_string(voter.node_id) + '@' + written_address(voter.host, voter.port));
   for (const auto& option : metadata::broker_options_table())
@@ -53,9 +50,9 @@ std::vector<effective_option> effective_options(const topology& file, const node
       all.push_back({name, value, text, source});
   };
   for (const auto& row : node_option_table()) {
-    auto value = row.value_in(node);
-    auto text = row.text_in(node);
-    add(std::string{row.name}, value, text.starts_with('"') ? value.text() : text, text == row.default_value());
+    auto value = value_in(row, node);
+    auto text = text_in(row, node);
+    add(std::string{row.name}, value, text.starts_with('"') ? value.text() : text, text == default_text(row));
   }
   auto defaults = composite_values({});
   for (const auto& [name, value] : composite_values(node))

@@ -8,7 +8,18 @@ namespace troupe::config {
 
 namespace {
 
-std::string_view unit_of(option_kind kind) {
+template <class Struct>
+std::vector<listed_option> list_rows(std::span<const option<Struct>> table) {
+  std::vector<listed_option> all;
+  for (auto& row : table)
+    all.push_back({std::string{row.name}, default_text(row), std::string{unit_name(row.kind)},
+                   allowed_text(row, row.kind), std::string{row.documentation}});
+  return all;
+}
+
+} // namespace
+
+std::string_view unit_name(option_kind kind) {
   switch (kind) {
   case option_kind::boolean:
     return "true or false";
@@ -27,17 +38,6 @@ std::string_view unit_of(option_kind kind) {
   }
   return {};
 }
-
-template <class Struct>
-std::vector<listed_option> list_rows(std::span<const option<Struct>> table) {
-  std::vector<listed_option> all;
-  for (auto& row : table)
-    all.push_back({std::string{row.name}, row.default_value(), std::string{unit_of(row.kind)}, row.allowed(),
-                   std::string{row.sentence}});
-  return all;
-}
-
-} // namespace
 
 std::vector<listed_option> list_node_options() { return list_rows(node_option_table()); }
 

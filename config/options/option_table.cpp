@@ -1,7 +1,5 @@
 #include "config/options/option_table.hpp"
 
-#include "config/options/option_rows.hpp"
-
 #include <array>
 
 namespace troupe::config {
@@ -84,17 +82,6 @@ std::span<const option<cluster_options>> cluster_option_table() noexcept { retur
 std::span<const option<member_options>> member_option_table() noexcept { return member_rows; }
 
 std::span<const option<topic_entry>> topic_entry_table() noexcept { return topic_rows; }
-
-std::span<const option<node_options>> node_option_table() noexcept {
-  static const auto table = [] {
-    std::vector<option<node_options>> all;
-    for (auto part : {rows::general_options(), rows::network_options(), rows::security_options(),
-                      rows::storage_options(), rows::coordinator_options()})
-      all.insert(all.end(), part.begin(), part.end());
-    return all;
-  }();
-  return table;
-}
 
 std::span<const option<listener_options>> listener_option_table() noexcept { return listener_rows; }
 

@@ -1,8 +1,9 @@
-// One row for each option: what parsing, range checks, `troupe config list` and the documentation know of it.
+// Options as a file writes them. The declarations of node options are in runtime/metadata/configs.
 #pragma once
 
 #include "config/cluster_options.hpp"
 #include "config/node_options.hpp"
+#include "runtime/metadata/configs/option_tables.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -14,7 +15,8 @@
 
 namespace troupe::config {
 
-enum class option_kind { boolean, integer, size, duration, text, choice, list };
+using metadata::node_option_table;
+using metadata::option_kind;
 
 /// The words for a kind: "an integer", "a size in bytes, such as 1048576 or \"1MiB\"".
 std::string_view describe(option_kind kind) noexcept;
@@ -27,30 +29,23 @@ struct raw_value {
   std::string text() const;
 };
 
-/// An option of `Struct`. The default is what a new `Struct` has in that member.
 template <class Struct>
-struct option {
-  std::string_view name;
-  option_kind kind;
-  std::variant<bool Struct::*, std::uint16_t Struct::*, std::int32_t Struct::*, std::int64_t Struct::*,
-               std::string Struct::*>
-      member;
-  /// Both ends are allowed. Only for numbers.
-  std::int64_t min;
-  std::int64_t max;
-  /// What may be written, separated by one space each. Only for a choice.
-  std::string_view choices;
-  std::string_view sentence;
+using option = metadata::option_row<Struct>;
 
-  raw_value value_in(const Struct& values) const;
-  /// With a unit, or in quotation marks.
-  std::string text_in(const Struct& values) const;
-  std::string default_value() const;
-  /// "1 to 20000", "4KiB to 1GiB", "CreateTime or LogAppendTime"; empty if everything goes.
-  std::string allowed() const;
-};
+raw_value value_in(const option<node_options>& row, const node_options& values);
+/// With a unit, or in quotation marks.
+template <class Struct>
+std::string text_in(const option<Struct>& row, const Struct& values);
+template <class Struct>
+std::string default_text(const option<Struct>& row) {
+  static const Struct defaults;
+  return text_in(row, defaults);
+}
+/// "from 4KiB to 1GiB", "CreateTime or LogAppendTime"; empty if everything goes.
+std::string allowed_text(const metadata::config_option& row, option_kind kind);
+/// As listed_option::unit.
+std::string_view unit_name(option_kind kind);
 
-std::span<const option<node_options>> node_option_table() noexcept;
 std::span<const option<listener_options>> listener_option_table() noexcept;
 std::span<const option<cluster_options>> cluster_option_table() noexcept;
 std::span<const option<member_options>> member_option_table() noexcept;
@@ -72,7 +67,7 @@ struct listed_option {
   std::string name;
   std::string default_value; // "7d", "\"info\""
   std::string unit;          // "ms", "bytes", "true or false", "number", "text" or "word"
-  std::string allowed;       // as option::allowed(): empty if everything goes
+  std::string allowed;       // as allowed_text(): empty if everything goes
   std::string sentence;
 
   bool operator==(const listed_option&) const = default;

@@ -2,7 +2,7 @@
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 
-#include <type_traits>
+#include <set>
 
 namespace troupe::config {
 
@@ -19,15 +19,10 @@ std::string written(const raw_value& value) {
 }
 
 std::string join_choices(std::string_view choices) {
+  auto words = metadata::split_list(choices);
   std::string text;
-  while (!choices.empty()) {
-    auto end = choices.find(' ');
-    auto last = end == std::string_view::npos;
-    if (!text.empty())
-      text += last ? " or " : ", ";
-    text += choices.substr(0, end);
-    choices = last ? std::string_view{} : choices.substr(end + 1);
-  }
+  for (std::size_t i = 0; i < words.size(); ++i)
+    text.append(i == 0 ? "" : i + 1 == words.size() ? " or " : ", ").append(words[i]);
   return text;
 }
 
@@ -43,6 +38,34 @@ std::optional<std::int64_t> number_of(const raw_value& value, option_kind kind) 
 
 bool is_number(option_kind kind) {
   return kind == option_kind::integer || kind == option_kind::size || kind == option_kind::duration;
+}
+
+/// The value as Kafka's protocol has it. Nothing if it has another type than the option.
+std::optional<std::string> plain_value(const metadata::config_option& row, option_kind kind, const raw_value& value) {
+  if (is_number(kind)) {
+    auto number = number_of(value, kind);
+    return number ? std::optional{std::to_string(*number)} : std::nullopt;
+  }
+  if (kind == option_kind::boolean ? !std::holds_alternative<bool>(value.content)
+                                   : !std::holds_alternative<std::string>(value.content))
+    return std::nullopt;
+  return kind == option_kind::choice ? spelled_as_choices(row.choices, value.text()) : value.text();
+}
+
+bool is_allowed(const metadata::config_option& row, option_kind kind, const std::string& plain) {
+  if (kind == option_kind::text || kind == option_kind::list) // may be longer than a config, as PEM text is
+    return true;
+  auto words = metadata::split_list(plain);
+  return !words.empty() && std::set(words.begin(), words.end()).size() == words.size()
+         && metadata::validate_value(row, plain);
+}
+
+template <class Struct>
+raw_value typed_value(const option<Struct>& row, const Struct& values) {
+  auto plain = metadata::read_member(row.member, values);
+  if (row.kind == option_kind::boolean)
+    return {metadata::to_flag(plain)};
+  return is_number(row.kind) ? raw_value{metadata::to_int64(plain).value()} : raw_value{plain};
 }
 
 } // namespace
@@ -77,74 +100,42 @@ std::string raw_value::text() const {
   return std::visit(visitor{}, content);
 }
 
-template <class Struct>
-raw_value option<Struct>::value_in(const Struct& values) const {
-  return std::visit([&](auto pointer) { return raw_value{values.*pointer}; }, member);
-}
+raw_value value_in(const option<node_options>& row, const node_options& values) { return typed_value(row, values); }
 
 template <class Struct>
-std::string option<Struct>::text_in(const Struct& values) const {
-  auto value = value_in(values);
+std::string text_in(const option<Struct>& row, const Struct& values) {
+  auto value = typed_value(row, values);
   auto* number = std::get_if<std::int64_t>(&value.content);
-  return !number ? written(value) : *number == INT64_MAX ? "no limit" : written(*number, kind);
+  return !number ? written(value) : *number == INT64_MAX ? "no limit" : written(*number, row.kind);
 }
 
-template <class Struct>
-std::string option<Struct>::default_value() const {
-  static const Struct defaults;
-  return text_in(defaults);
-}
-
-template <class Struct>
-std::string option<Struct>::allowed() const {
+std::string allowed_text(const metadata::config_option& row, option_kind kind) {
   if (kind == option_kind::choice)
-    return join_choices(choices);
+    return (row.type == metadata::option_type::list ? "one or more of " : "") + join_choices(row.choices);
   if (!is_number(kind))
     return {};
-  if (max == INT64_MAX)
-    return "at least " + written(min, kind);
-  return "from " + written(min, kind) + " to " + written(max, kind);
+  if (row.most == INT64_MAX)
+    return "at least " + written(row.least, kind);
+  return "from " + written(row.least, kind) + " to " + written(row.most, kind);
 }
 
 template <class Struct>
 std::optional<refusal> assign(Struct& target, const option<Struct>& which, const raw_value& value) {
-  auto name = "'" + std::string{which.name} + "'";
-  auto shown = which.name.ends_with("_password") ? "not in quotation marks" : written(value);
-  auto wrong_type = refusal{name + " is " + shown, "it must be " + std::string{describe(which.kind)}};
-  auto visitor = [&](auto pointer) -> std::optional<refusal> {
-    auto& to = target.*pointer;
-    using type = std::remove_cvref_t<decltype(to)>;
-    if constexpr (std::is_same_v<type, bool> || std::is_same_v<type, std::string>) {
-      auto content = std::get_if<type>(&value.content);
-      if (!content)
-        return wrong_type;
-      if constexpr (std::is_same_v<type, std::string>)
-        if (which.kind == option_kind::choice) {
-          auto choice = find_choice(split_trimmed(which.choices, ' '), *content);
-          if (!choice)
-            return refusal{name + " is " + written(value), "it must be " + which.allowed()};
-          to = *choice;
-          return std::nullopt;
-        }
-      to = *content;
-    } else {
-      auto number = number_of(value, which.kind);
-      if (!number)
-        return wrong_type;
-      if (*number < which.min || *number > which.max)
-        return refusal{name + " is " + written(value), "it must be " + which.allowed()};
-      to = static_cast<type>(*number);
-    }
+  auto plain = plain_value(which, which.kind, value);
+  if (plain && is_allowed(which, which.kind, *plain)) {
+    metadata::write_member(which.member, target, *plain);
     return std::nullopt;
-  };
-  return std::visit(visitor, which.member);
+  }
+  auto shown = which.name.ends_with("_password") ? "not in quotation marks" : written(value);
+  return refusal{"'" + std::string{which.name} + "' is " + shown,
+                 "it must be " + (plain ? allowed_text(which, which.kind) : std::string{describe(which.kind)})};
 }
 
-template struct option<node_options>;
-template struct option<listener_options>;
-template struct option<cluster_options>;
-template struct option<member_options>;
-template struct option<topic_entry>;
+template std::string text_in(const option<node_options>&, const node_options&);
+template std::string text_in(const option<listener_options>&, const listener_options&);
+template std::string text_in(const option<cluster_options>&, const cluster_options&);
+template std::string text_in(const option<member_options>&, const member_options&);
+template std::string text_in(const option<topic_entry>&, const topic_entry&);
 template std::optional<refusal> assign(node_options&, const option<node_options>&, const raw_value&);
 template std::optional<refusal> assign(listener_options&, const option<listener_options>&, const raw_value&);
 template std::optional<refusal> assign(cluster_options&, const option<cluster_options>&, const raw_value&);

@@ -33,4 +33,11 @@ std::optional<std::string_view> find_choice(const std::vector<std::string_view>&
   return std::nullopt;
 }
 
+std::string spelled_as_choices(std::string_view choices, std::string_view value) {
+  std::string words;
+  for (auto word : split_trimmed(value, ','))
+    words.append(",").append(find_choice(split_trimmed(choices, ','), word).value_or(word));
+  return words.substr(1);
+}
+
 } // namespace troupe::config

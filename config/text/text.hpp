@@ -39,6 +39,10 @@ bool matches_any(std::string_view patterns, const std::string& text);
 /// The choice that `word` stands for, in any letter case. "warn" stands for "warning".
 std::optional<std::string_view> find_choice(const std::vector<std::string_view>& choices, std::string_view word);
 
+/// Each comma-separated word of `value` in the spelling that it has among the comma-separated `choices`, if it is
+/// there.
+std::string spelled_as_choices(std::string_view choices, std::string_view value);
+
 /// As a TOML string.
 inline std::string quoted_value(std::string_view text) {
   std::string quoted = "\"";

@@ -10,7 +10,7 @@ import re
 import sys
 import tempfile
 
-from rooms import OUTSIDE, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of
+from rooms import HEADER_ONLY, OUTSIDE, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of
 from runtime_rules import plain_structs, violations
 
 SOURCES = (".cpp", ".hpp")
@@ -104,7 +104,7 @@ def check_includes(root, declared):
                 problems.append(f"{where}: {room} must not use {header}")
             elif room is not None and not allowed(room, header):
                 problems.append(f"{where}: {room} may not include {header}")
-            elif room in declared and not linked(room, room_of(header), declared):
+            elif room in declared and (room, header) not in HEADER_ONLY and not linked(room, room_of(header), declared):
                 problems.append(f"{where}: {room} includes {header}, but does not name {room_of(header)} in DEPENDS")
     return problems
 

@@ -92,6 +92,9 @@ SERVER_ONLY = ("runtime/metadata/controller/controller_core", "runtime/raft/", "
                "actors/controller/", "actors/coordinator/", "actors/kafka/", "actors/node/", "actors/partition/",
                "actors/peer/", "actors/storage/")
 
+# A module, and a plain struct of a higher one that it includes without linking that library.
+HEADER_ONLY = {("runtime/metadata", "config/node_options.hpp")}
+
 # These use the rooms; no room uses them.
 USERS = ["tests", "examples"]
 
@@ -123,7 +126,7 @@ def allowed(room, header):
     other = room_of(header)
     if other is None:
         return False
-    if other == room:
+    if other == room or (room, header) in HEADER_ONLY:
         return True
     for rule in ROOMS[room]:
         name, _, prefix = rule.partition(":")

@@ -24,7 +24,8 @@ effective_config describe_one(const broker_option& option, const broker_settings
     add_override(shown.synonyms, option.is, dynamic.one, config_source::one_broker);
     add_override(shown.synonyms, option.is, dynamic.all, config_source::all_brokers);
   }
-  add_override(shown.synonyms, option.is, node.set, config_source::node);
+  if (auto set = node.set.find(option.is.name); set != node.set.end())
+    shown.synonyms.push_back({option.is.name, set->second, config_source::node});
   if (auto own = node.built_in.find(option.is.name); own != node.built_in.end())
     shown.synonyms.push_back({option.is.name, own->second, config_source::built_in});
   else

@@ -1,7 +1,10 @@
 #include "runtime/metadata/configs/group_config.hpp"
 
+#include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
+
+#include <deque>
 
 namespace troupe::metadata {
 
@@ -15,18 +18,19 @@ struct group_option {
   std::string_view most_from = {};
 };
 
-constexpr group_option group_options[] = {
+/// Type, default and range are those of the node option that `default_from` names.
+constexpr config_option inherited(std::string_view name, std::string_view documentation) {
+  return {name, option_type::int32, "", 0, 0, "", option_effect::full, documentation};
+}
+
+constexpr group_option group_rows[] = {
     {{"consumer.assignment.interval.ms", option_type::int32, "1000", 0, INT32_MAX, "", option_effect::none,
       "No effect: assignments are computed at once, or every 200 ms in a large group."}},
-    {{consumer_heartbeat_interval_config, option_type::int32, "5000", 1, INT32_MAX, "", option_effect::full,
-      "Heartbeat interval of the group's members."},
-     "group.consumer.heartbeat.interval.ms",
-     "group.consumer.min.heartbeat.interval.ms",
+    {inherited(consumer_heartbeat_interval_config, "Heartbeat interval of the group's members."),
+     "group.consumer.heartbeat.interval.ms", "group.consumer.min.heartbeat.interval.ms",
      "group.consumer.max.heartbeat.interval.ms"},
-    {{consumer_session_timeout_config, option_type::int32, "45000", 1, INT32_MAX, "", option_effect::full,
-      "A member that sends no heartbeat for this long is removed."},
-     "group.consumer.session.timeout.ms",
-     "group.consumer.min.session.timeout.ms",
+    {inherited(consumer_session_timeout_config, "A member that sends no heartbeat for this long is removed."),
+     "group.consumer.session.timeout.ms", "group.consumer.min.session.timeout.ms",
      "group.consumer.max.session.timeout.ms"},
     {{dead_letter_topic_config, option_type::text, "", 0, 0, "", option_effect::full,
       "Topic that gets a copy of each record that the share group rejects or delivers too often."}},
@@ -38,36 +42,46 @@ constexpr group_option group_options[] = {
       "The back-off stops doubling at this value."}},
     {{"share.delivery.backoff.ms", option_type::int32, "0", 0, INT32_MAX, "", option_effect::full,
       "Delay before the second delivery of a record; doubles with each further one."}},
-    {{"share.delivery.count.limit", option_type::int32, "5", 2, 25, "", option_effect::full,
-      "Maximum number of deliveries of a record."},
-     "group.share.delivery.count.limit",
-     "group.share.min.delivery.count.limit",
+    {inherited("share.delivery.count.limit", "Maximum number of deliveries of a record."),
+     "group.share.delivery.count.limit", "group.share.min.delivery.count.limit",
      "group.share.max.delivery.count.limit"},
-    {{share_heartbeat_interval_config, option_type::int32, "5000", 1, INT32_MAX, "", option_effect::full,
-      "Heartbeat interval of the share group's members."},
-     "group.share.heartbeat.interval.ms",
-     "group.share.min.heartbeat.interval.ms",
+    {inherited(share_heartbeat_interval_config, "Heartbeat interval of the share group's members."),
+     "group.share.heartbeat.interval.ms", "group.share.min.heartbeat.interval.ms",
      "group.share.max.heartbeat.interval.ms"},
     {{"share.isolation.level", option_type::text, "read_uncommitted", 0, 0, "read_committed,read_uncommitted",
       option_effect::full, "Whether the records of open and aborted transactions are withheld."}},
-    {{"share.partition.max.record.locks", option_type::int32, "2000", 100, 10'000, "", option_effect::full,
-      "How far the group may read past the oldest unfinished record of a partition."},
-     "group.share.partition.max.record.locks",
-     "group.share.min.partition.max.record.locks",
+    {inherited("share.partition.max.record.locks",
+               "How far the group may read past the oldest unfinished record of a partition."),
+     "group.share.partition.max.record.locks", "group.share.min.partition.max.record.locks",
      "group.share.max.partition.max.record.locks"},
-    {{"share.record.lock.duration.ms", option_type::int32, "30000", 1000, INT32_MAX, "", option_effect::full,
-      "How long a member holds a record before it is delivered again."},
-     "group.share.record.lock.duration.ms",
-     "group.share.min.record.lock.duration.ms",
+    {inherited("share.record.lock.duration.ms", "How long a member holds a record before it is delivered again."),
+     "group.share.record.lock.duration.ms", "group.share.min.record.lock.duration.ms",
      "group.share.max.record.lock.duration.ms"},
     {{"share.renew.acknowledge.enable", option_type::boolean, "true", 0, 0, "true,false", option_effect::full,
       "Whether members may renew their locks."}},
-    {{share_session_timeout_config, option_type::int32, "45000", 1, INT32_MAX, "", option_effect::full,
-      "A share group member that sends no heartbeat for this long is removed."},
-     "group.share.session.timeout.ms",
-     "group.share.min.session.timeout.ms",
-     "group.share.max.session.timeout.ms"},
+    {inherited(share_session_timeout_config, "A share group member that sends no heartbeat for this long is removed."),
+     "group.share.session.timeout.ms", "group.share.min.session.timeout.ms", "group.share.max.session.timeout.ms"},
 };
+
+struct group_table {
+  std::deque<std::string> defaults;
+  std::vector<group_option> options{std::begin(group_rows), std::end(group_rows)};
+
+  group_table() {
+    for (auto& option : options)
+      if (const auto* node = find_node_row(with_underscores(option.default_from))) {
+        option.is.type = node->type;
+        option.is.default_value = defaults.emplace_back(read_member(node->member, config::node_options{}));
+        option.is.least = node->least;
+        option.is.most = node->most;
+      }
+  }
+};
+
+const std::vector<group_option>& group_options() {
+  static const auto* const table = new group_table; // threads may still read it while the process exits
+  return table->options;
+}
 
 std::optional<std::int64_t> node_number(const broker_settings& node, std::string_view name) {
   for (const auto* values : {&node.set, &node.built_in})
@@ -104,7 +118,7 @@ result<void> validate_share_text(std::string_view name, std::string_view value) 
 } // namespace
 
 const config_option* find_group_option(std::string_view name) {
-  for (const auto& option : group_options)
+  for (const auto& option : group_options())
     if (option.is.name == name)
       return &option.is;
   return nullptr;
@@ -112,7 +126,7 @@ const config_option* find_group_option(std::string_view name) {
 
 error unknown_group_option(std::string_view name, bool with_hint, std::string_view value) {
   std::vector<std::string_view> names;
-  for (const auto& option : group_options)
+  for (const auto& option : group_options())
     names.push_back(option.is.name);
   return {errc::invalid_config, "there is no group config " + std::string{name.substr(0, 200)}
                                     + (with_hint ? hint_suffix(suggest_option(name, value, names)) : "")};
@@ -129,14 +143,14 @@ result<std::vector<effective_config>> describe_group_configs(const metadata_imag
   if (group.empty() || group.size() > INT16_MAX)
     return fail(errc::invalid_request, "a group id has 1 to 32767 bytes");
   std::vector<effective_config> all;
-  for (const auto& option : group_options)
+  for (const auto& option : group_options())
     all.push_back(resolve_group_option(option, group_overrides(image, group), node));
   return all;
 }
 
 result<void> validate_group_configs(const config_overrides& configs, const broker_settings& node) {
   std::map<std::string_view, std::int64_t> values;
-  for (const auto& option : group_options) {
+  for (const auto& option : group_options()) {
     auto config = resolve_group_option(option, configs, node);
     auto bounded = option.is;
     bounded.least = node_number(node, option.least_from).value_or(bounded.least);

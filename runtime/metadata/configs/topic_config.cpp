@@ -2,6 +2,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/configs/option_tables.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -48,27 +49,12 @@ public:
   }
   std::int64_t number(std::string_view name) const { return to_int64(text(name)).value(); }
   std::int32_t number32(std::string_view name) const { return static_cast<std::int32_t>(number(name)); }
-  bool listed(std::string_view name, std::string_view word) const {
-    auto value = text(name);
-    auto parts = split_list(value);
-    return std::find(parts.begin(), parts.end(), word) != parts.end();
-  }
 
 private:
   const config_overrides& topic_;
   broker_overrides dynamic_;
   const broker_settings& node_;
 };
-
-compression_option to_compression(std::string_view value) {
-  using enum compression_option;
-  constexpr std::pair<std::string_view, compression_option> names[] = {
-      {"gzip", gzip}, {"lz4", lz4}, {"snappy", snappy}, {"uncompressed", uncompressed}, {"zstd", zstd}};
-  for (auto& [name, option] : names)
-    if (name == trimmed(value))
-      return option;
-  return producer;
-}
 
 bool is_replica_list(const config_option& option) {
   return option.name == "leader.replication.throttled.replicas"
@@ -89,6 +75,17 @@ result<void> validate_replica_list(const config_option& option, std::string_view
     return {};
   return fail(errc::invalid_config, std::string{option.name} + " = " + std::string{value.substr(0, 200)}
                                         + ": must be * or a list of partition:broker, as in 0:1,0:2");
+}
+
+/// A program that fills node_options itself is not held to all the limits of a file.
+config_option range_in_code(const broker_option& option) {
+  auto is = option.is;
+  if (const auto* node = source_of(option).node) {
+    is.least = node->view.least_in_code.value_or(is.least);
+    if (!option.dynamic)
+      is.most = is.type == option_type::int32 ? INT32_MAX : INT64_MAX;
+  }
+  return is;
 }
 
 } // namespace
@@ -140,19 +137,16 @@ result<void> validate_topic_options(const config_overrides& overrides, bool with
 
 result<void> check_config_level(const config_overrides& overrides, metadata_level level) {
   constexpr std::int64_t initial_message_max_bytes = limits::batch_max_bytes;
-  constexpr std::string_view initially_dynamic[] = {
-      "follower.replication.throttled.rate", "leader.replication.throttled.rate", "max.connections",
-      "producer.id.expiration.ms", "replica.alter.log.dirs.io.max.bytes.per.second"};
-  if (level >= metadata_level::large_batches)
-    return {};
   auto refuse = [](const std::string& what) {
     return fail(errc::invalid_config, what + " needs a newer metadata.version: " + std::string{finalize_upgrade_hint});
   };
   for (auto& [key, value] : overrides) {
+    if (level < level_of_config(key))
+      return refuse("altering " + key); // an older broker would ignore it
+    if (level >= metadata_level::large_batches)
+      continue;
     auto* broker = find_broker_option(key);
     auto name = broker && broker->topic ? broker->topic->name : std::string_view{key};
-    if (broker && !broker->topic && std::ranges::count(initially_dynamic, key) == 0)
-      return refuse("altering " + key); // an older broker would ignore it
     if (name == "max.message.bytes" && to_int64(value) > initial_message_max_bytes)
       return refuse(key + " above " + std::to_string(initial_message_max_bytes));
     if (name == "cleanup.policy" && trimmed(value).empty())
@@ -171,7 +165,7 @@ result<topic_defaults> topic_defaults::make(broker_settings node) {
     auto* option = find_broker_option(key);
     if (!option)
       return tl::unexpected<error>(unknown_broker_option(key, true, value));
-    if (auto valid = validate_value(option->is, value); !valid)
+    if (auto valid = validate_value(range_in_code(*option), value); !valid)
       return fail(std::move(valid));
   }
   topic_defaults made;
@@ -187,32 +181,10 @@ bool topic_defaults::allows_topic_deletion() const {
 topic_options topic_defaults::resolve(const config_overrides& topic, broker_overrides dynamic) const {
   resolver from{topic, dynamic, node_};
   topic_options o;
-  o.retention_ms = from.number("retention.ms");
-  o.retention_bytes = from.number("retention.bytes");
-  o.segment_bytes = from.number32("segment.bytes");
-  o.segment_ms = from.number("segment.ms");
-  o.segment_jitter_ms = from.number("segment.jitter.ms");
-  o.index_interval_bytes = from.number32("index.interval.bytes");
-  o.max_message_bytes = from.number32("max.message.bytes");
-  o.message_timestamp_type = trimmed(from.text("message.timestamp.type")) == "LogAppendTime"
-                                 ? timestamp_type::log_append_time
-                                 : timestamp_type::create_time;
-  o.message_timestamp_before_max_ms = from.number("message.timestamp.before.max.ms");
-  o.message_timestamp_after_max_ms = from.number("message.timestamp.after.max.ms");
-  o.min_insync_replicas = from.number32("min.insync.replicas");
-  o.compression = to_compression(from.text("compression.type"));
-  o.gzip_level = from.number32("compression.gzip.level");
-  o.lz4_level = from.number32("compression.lz4.level");
-  o.zstd_level = from.number32("compression.zstd.level");
-  o.leader_throttled_replicas = from.text("leader.replication.throttled.replicas");
-  o.follower_throttled_replicas = from.text("follower.replication.throttled.replicas");
+  for (const auto& row : topic_rows())
+    if (!std::holds_alternative<std::monostate>(row.member))
+      write_member(row.member, o, from.text(row.is.name));
   o.producer_id_expiration_ms = dynamic_number("producer.id.expiration.ms", dynamic);
-  o.cleanup_delete = from.listed("cleanup.policy", "delete");
-  o.cleanup_compact = from.listed("cleanup.policy", "compact");
-  o.min_cleanable_dirty_ratio = to_float64(from.text("min.cleanable.dirty.ratio")).value();
-  o.min_compaction_lag_ms = from.number("min.compaction.lag.ms");
-  o.max_compaction_lag_ms = from.number("max.compaction.lag.ms");
-  o.delete_retention_ms = from.number("delete.retention.ms");
   return o;
 }
 

@@ -1,14 +1,16 @@
-// The table of all options. Sorted by name.
+// The declarations of the topic options, sorted by name.
+#include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 
 #include <algorithm>
-#include <array>
+#include <deque>
 #include <limits>
 
 namespace troupe::metadata {
 
 namespace {
 
+using config::node_options;
 using enum option_type;
 using enum option_effect;
 
@@ -30,79 +32,165 @@ constexpr config_option words(std::string_view name, option_type type, std::stri
   return {name, type, value, 0, 0, choices, effect, documentation};
 }
 
-constexpr std::array topic_table{
-    words("cleanup.policy", list, "delete", "compact,delete", full,
-          "delete removes old segments by age and size; compact keeps the latest record for each key and rejects "
-          "records without a key. An empty list keeps every record."),
-    number("compression.gzip.level", int32, "-1", -1, 9, full,
-           "Compression level for recompressing batches when compression.type is gzip; -1: the codec's default."),
-    number("compression.lz4.level", int32, "9", 1, 17, full,
-           "Compression level for recompressing batches when compression.type is lz4."),
-    words("compression.type", text, "producer", "gzip,lz4,producer,snappy,uncompressed,zstd", full,
-          "The codec of stored batches. producer keeps the producer's codec; any other value converts batches that use "
-          "a different one."),
-    number("compression.zstd.level", int32, "3", -131072, 22, full,
-           "Compression level for recompressing batches when compression.type is zstd."),
-    number("delete.retention.ms", int64, "86400000", 0, any64, full,
-           "How long a tombstone is retained after compaction; slower consumers may miss it."),
-    number("file.delete.delay.ms", int64, "60000", 0, any64, none,
-           "Delay before a removed segment file is deleted. Troupe's readers do not need one."),
-    number("flush.messages", int64, "9223372036854775807", 1, any64, none,
-           "Records between fsyncs. Troupe syncs every record before acknowledging it."),
-    number("flush.ms", int64, "9223372036854775807", 0, any64, none,
-           "Time between fsyncs. Troupe syncs every record before acknowledging it."),
-    words("follower.replication.throttled.replicas", list, "", "", full,
-          "Replicas whose replication is throttled on the follower until they are in sync: partition:broker,... or *."),
-    number("index.interval.bytes", int32, "4096", 0, any32, full,
-           "The bytes of a segment between two entries of its index."),
-    words("leader.replication.throttled.replicas", list, "", "", full,
-          "Replicas whose replication to out-of-sync followers is throttled on the leader: partition:broker,... or *."),
-    number("local.retention.bytes", int64, "-2", -2, any64, none, "For tiered storage, which is not supported."),
-    number("local.retention.ms", int64, "-2", -2, any64, none, "For tiered storage, which is not supported."),
-    number("max.compaction.lag.ms", int64, "9223372036854775807", 1, any64, full,
-           "The age at which a record becomes eligible for compaction regardless of the dirty ratio."),
-    number("max.message.bytes", int32, "1048588", 0, any32, full,
-           "The largest record batch that is accepted, as it is on the wire. A batch must also fit into a request "
-           "(socket.request.max.bytes)."),
-    number("message.timestamp.after.max.ms", int64, "3600000", 0, any64, full,
-           "How far a record's timestamp may be ahead of the broker's clock."),
-    number("message.timestamp.before.max.ms", int64, "9223372036854775807", 0, any64, full,
-           "How far a record's timestamp may be behind the broker's clock."),
-    words("message.timestamp.type", text, "CreateTime", "CreateTime,LogAppendTime", full,
-          "Whether record timestamps are set by the producer or by the broker on append."),
-    number("min.cleanable.dirty.ratio", float64, "0.5", 0, 1, full,
-           "A log is compacted when its uncompacted fraction exceeds this ratio."),
-    number("min.compaction.lag.ms", int64, "0", 0, any64, full, "The age below which no record is compacted."),
-    number("min.insync.replicas", int32, "0", 1, any32, full,
-           "Minimum number of in-sync replicas for a write with acks=all. Defaults to a majority of the replicas."),
-    flag("preallocate", "false", none, "Whether segment files are allocated in advance."),
-    flag("remote.log.copy.disable", "false", none, "For tiered storage, which is not supported."),
-    flag("remote.log.delete.on.disable", "false", none, "For tiered storage, which is not supported."),
-    words("remote.storage.enable", boolean, "false", "false", none, "Tiered storage is not supported."),
-    number("retention.bytes", int64, "-1", -1, any64, full,
-           "The size of a partition beyond which its oldest segments are deleted; -1: no limit."),
-    number("retention.ms", int64, "604800000", -1, any64, full,
-           "The age beyond which a partition's segments are deleted; -1: no limit."),
-    number("segment.bytes", int32, "1073741824", 1024 * 1024, any32, full, "The size at which a segment is rolled."),
-    number("segment.index.bytes", int32, "10485760", 4, any32, none,
-           "Maximum size of a segment's index. Troupe's indexes grow as needed."),
-    number("segment.jitter.ms", int64, "0", 0, any64, full,
-           "The largest random time subtracted from segment.ms, so that partitions do not roll together."),
-    number("segment.ms", int64, "604800000", 1, any64, full, "The age at which a segment is rolled."),
-    flag("unclean.leader.election.enable", "false", full,
-         "Whether an out-of-sync replica may be elected leader as a last resort, at the risk of data loss."),
+void set_cleanup_policy(topic_options& to, std::string_view value) {
+  auto parts = split_list(value);
+  to.cleanup_delete = std::ranges::count(parts, "delete") > 0;
+  to.cleanup_compact = std::ranges::count(parts, "compact") > 0;
+}
+
+compression_option to_compression(std::string_view value) {
+  using enum compression_option;
+  constexpr std::pair<std::string_view, compression_option> names[] = {
+      {"gzip", gzip}, {"lz4", lz4}, {"snappy", snappy}, {"uncompressed", uncompressed}, {"zstd", zstd}};
+  for (auto& [name, option] : names)
+    if (name == trimmed(value))
+      return option;
+  return producer;
+}
+
+void set_compression(topic_options& to, std::string_view value) { to.compression = to_compression(value); }
+
+void set_timestamp_type(topic_options& to, std::string_view value) {
+  to.message_timestamp_type =
+      trimmed(value) == "LogAppendTime" ? timestamp_type::log_append_time : timestamp_type::create_time;
+}
+
+/// The default is that of the row's member of node_options.
+constexpr std::string_view of_node;
+
+constexpr topic_row topic_table[] = {
+    {words("cleanup.policy", list, "delete", "compact,delete", full,
+           "delete removes old segments by age and size; compact keeps the latest record for each key and rejects "
+           "records without a key. An empty list keeps every record."),
+     "log.cleanup.policy", set_cleanup_policy},
+    {number("compression.gzip.level", int32, "-1", -1, 9, full,
+            "Compression level for recompressing batches when compression.type is gzip; -1: the codec's default."),
+     "compression.gzip.level", &topic_options::gzip_level},
+    {number("compression.lz4.level", int32, "9", 1, 17, full,
+            "Compression level for recompressing batches when compression.type is lz4."),
+     "compression.lz4.level", &topic_options::lz4_level},
+    {words(
+         "compression.type", text, "producer", "gzip,lz4,producer,snappy,uncompressed,zstd", full,
+         "The codec of stored batches. producer keeps the producer's codec; any other value converts batches that use "
+         "a different one."),
+     "compression.type", set_compression},
+    {number("compression.zstd.level", int32, "3", -131072, 22, full,
+            "Compression level for recompressing batches when compression.type is zstd."),
+     "compression.zstd.level", &topic_options::zstd_level},
+    {number("delete.retention.ms", int64, "86400000", 0, any64, full,
+            "How long a tombstone is retained after compaction; slower consumers may miss it."),
+     "log.cleaner.delete.retention.ms", &topic_options::delete_retention_ms},
+    {number("file.delete.delay.ms", int64, "60000", 0, any64, none,
+            "Delay before a removed segment file is deleted. Troupe's readers do not need one."),
+     "log.segment.delete.delay.ms"},
+    {number("flush.messages", int64, "9223372036854775807", 1, any64, none,
+            "Records between fsyncs. Troupe syncs every record before acknowledging it."),
+     "log.flush.interval.messages"},
+    {number("flush.ms", int64, "9223372036854775807", 0, any64, none,
+            "Time between fsyncs. Troupe syncs every record before acknowledging it."),
+     "log.flush.interval.ms"},
+    {words(
+         "follower.replication.throttled.replicas", list, "", "", full,
+         "Replicas whose replication is throttled on the follower until they are in sync: partition:broker,... or *."),
+     "", &topic_options::follower_throttled_replicas},
+    {number("index.interval.bytes", int32, of_node, 0, any32, full,
+            "The bytes of a segment between two entries of its index."),
+     "log.index.interval.bytes", &topic_options::index_interval_bytes, &node_options::log_index_interval_bytes},
+    {words(
+         "leader.replication.throttled.replicas", list, "", "", full,
+         "Replicas whose replication to out-of-sync followers is throttled on the leader: partition:broker,... or *."),
+     "", &topic_options::leader_throttled_replicas},
+    {number("local.retention.bytes", int64, "-2", -2, any64, none, "For tiered storage, which is not supported."),
+     "log.local.retention.bytes"},
+    {number("local.retention.ms", int64, "-2", -2, any64, none, "For tiered storage, which is not supported."),
+     "log.local.retention.ms"},
+    {number("max.compaction.lag.ms", int64, "9223372036854775807", 1, any64, full,
+            "The age at which a record becomes eligible for compaction regardless of the dirty ratio."),
+     "log.cleaner.max.compaction.lag.ms", &topic_options::max_compaction_lag_ms},
+    {number("max.message.bytes", int32, of_node, 0, any32, full,
+            "The largest record batch that is accepted, as it is on the wire. A batch must also fit into a request "
+            "(socket.request.max.bytes)."),
+     "message.max.bytes", &topic_options::max_message_bytes, &node_options::message_max_bytes},
+    {number("message.timestamp.after.max.ms", int64, of_node, 0, any64, full,
+            "How far a record's timestamp may be ahead of the broker's clock."),
+     "log.message.timestamp.after.max.ms", &topic_options::message_timestamp_after_max_ms,
+     &node_options::log_message_timestamp_after_max_ms},
+    {number("message.timestamp.before.max.ms", int64, of_node, 0, any64, full,
+            "How far a record's timestamp may be behind the broker's clock."),
+     "log.message.timestamp.before.max.ms", &topic_options::message_timestamp_before_max_ms,
+     &node_options::log_message_timestamp_before_max_ms},
+    {words("message.timestamp.type", text, of_node, "CreateTime,LogAppendTime", full,
+           "Whether record timestamps are set by the producer or by the broker on append."),
+     "log.message.timestamp.type", set_timestamp_type, &node_options::log_message_timestamp_type},
+    {number("min.cleanable.dirty.ratio", float64, "0.5", 0, 1, full,
+            "A log is compacted when its uncompacted fraction exceeds this ratio."),
+     "log.cleaner.min.cleanable.ratio", &topic_options::min_cleanable_dirty_ratio},
+    {number("min.compaction.lag.ms", int64, "0", 0, any64, full, "The age below which no record is compacted."),
+     "log.cleaner.min.compaction.lag.ms", &topic_options::min_compaction_lag_ms},
+    {number("min.insync.replicas", int32, of_node, 1, any32, full,
+            "Minimum number of in-sync replicas for a write with acks=all. Defaults to a majority of the replicas, "
+            "which a node's file writes as 0."),
+     "min.insync.replicas", &topic_options::min_insync_replicas, &node_options::min_insync_replicas},
+    {flag("preallocate", "false", none, "Whether segment files are allocated in advance."), "log.preallocate"},
+    {flag("remote.log.copy.disable", "false", none, "For tiered storage, which is not supported.")},
+    {flag("remote.log.delete.on.disable", "false", none, "For tiered storage, which is not supported.")},
+    {words("remote.storage.enable", boolean, "false", "false", none, "Tiered storage is not supported.")},
+    {number("retention.bytes", int64, of_node, -1, any64, full,
+            "The size of a partition beyond which its oldest segments are deleted; -1: no limit."),
+     "log.retention.bytes", &topic_options::retention_bytes, &node_options::log_retention_bytes},
+    {number("retention.ms", int64, of_node, -1, any64, full,
+            "Records older than this are deleted, by whole segments; -1 keeps them forever."),
+     "log.retention.ms", &topic_options::retention_ms, &node_options::log_retention_ms},
+    {number("segment.bytes", int32, of_node, 1024 * 1024, any32, full, "The size at which a segment is rolled."),
+     "log.segment.bytes", &topic_options::segment_bytes, &node_options::log_segment_bytes},
+    {number("segment.index.bytes", int32, "10485760", 4, any32, none,
+            "Maximum size of a segment's index. Troupe's indexes grow as needed."),
+     "log.index.size.max.bytes"},
+    {number("segment.jitter.ms", int64, of_node, 0, any64, full,
+            "The largest random time subtracted from the age at which a segment is rolled, so that partitions do not "
+            "roll together."),
+     "log.roll.jitter.ms", &topic_options::segment_jitter_ms, &node_options::log_roll_jitter_ms},
+    {number("segment.ms", int64, of_node, 1, any64, full,
+            "The age at which a segment is rolled, so that retention can delete it."),
+     "log.roll.ms", &topic_options::segment_ms, &node_options::log_roll_ms},
+    {flag("unclean.leader.election.enable", "false", full,
+          "Whether an out-of-sync replica may be elected leader as a last resort, at the risk of data loss."),
+     "unclean.leader.election.enable"},
 };
 
-static_assert(std::is_sorted(topic_table.begin(), topic_table.end(), [](auto& a, auto& b) { return a.name < b.name; }));
+static_assert(std::ranges::is_sorted(topic_table, {}, [](const topic_row& row) { return row.is.name; }));
+
+/// The rows with the defaults of node_options filled in.
+struct completed_topic_table {
+  std::deque<std::string> defaults;
+  std::vector<topic_row> declared{std::begin(topic_table), std::end(topic_table)};
+  std::vector<config_option> options;
+
+  completed_topic_table() {
+    const node_options node;
+    for (auto& row : declared) {
+      if (!std::holds_alternative<std::monostate>(row.node_member))
+        row.is.default_value = defaults.emplace_back(read_member(row.node_member, node));
+      options.push_back(row.is);
+    }
+  }
+};
+
+const completed_topic_table& completed_topics() {
+  static const auto* const table = new completed_topic_table; // threads may still read it while the process exits
+  return *table;
+}
 
 } // namespace
 
-std::span<const config_option> topic_options_table() { return topic_table; }
+std::span<const topic_row> topic_rows() { return completed_topics().declared; }
+
+std::span<const config_option> topic_options_table() { return completed_topics().options; }
 
 const config_option* find_topic_option(std::string_view name) {
-  auto found = std::lower_bound(topic_table.begin(), topic_table.end(), name,
-                                [](auto& option, auto wanted) { return option.name < wanted; });
-  return found != topic_table.end() && found->name == name ? &*found : nullptr;
+  auto table = topic_options_table();
+  auto found = std::ranges::lower_bound(table, name, {}, &config_option::name);
+  return found != table.end() && found->name == name ? &*found : nullptr;
 }
 
 } // namespace troupe::metadata

@@ -1,6 +1,7 @@
 // The commands that concern topics. The checks and their order are Kafka's; what is wrong with one topic does
 // not touch the others of its request.
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/controller/placement.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -171,6 +172,8 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
   made.partitions = static_cast<std::int32_t>(placed->size());
   made.replication_factor = static_cast<std::int16_t>(placed->front().size());
   made.configs = config_.defaults.describe(*overrides, made.replication_factor, tentative_->overrides_of(config_.self));
+  // The broker that forwarded the request refuses a reply with a name that it does not know.
+  std::erase_if(made.configs, [&](auto& one) { return level_of_config(one.option->name) > tentative_->level(); });
   std::vector<record> records{topic_record{wanted.name, made.id}};
   for (auto& [key, value] : *overrides)
     records.push_back(topic_config_record{made.id, key, value});

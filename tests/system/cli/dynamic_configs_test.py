@@ -90,7 +90,7 @@ def the_log_level_changes(broker):
 
 @cases.case
 def bad_values_are_refused(broker):
-    for setting, cause in {"num.network.threads=257": "1 to 256", "log.cleaner.threads=0": "1 to 16", "log.cleaner.dedupe.buffer.size=5": "1MiB",
+    for setting, cause in {"num.network.threads=257": "1 to 256", "log.cleaner.threads=0": "1 to 16", "log.cleaner.dedupe.buffer.size=5": "from 1048576",
                            "max.connections.per.ip.overrides=host": "IP:COUNT", "max.connections.per.ip=0": "only together"}.items():
         said = refused(broker, "cluster", "config", "alter", "--broker=1", "-c", setting)
         check(cause in said, said)

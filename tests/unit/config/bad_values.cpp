@@ -94,10 +94,10 @@ void check_ranges(std::span<const option<Struct>> table) {
   for (auto& row : table) {
     if (!is_number(row.kind))
       continue;
-    if (row.min != INT64_MIN)
-      check_refused(row, std::to_string(row.min - 1));
-    if (row.max != INT64_MAX)
-      check_refused(row, std::to_string(row.max + 1));
+    if (row.least != INT64_MIN)
+      check_refused(row, std::to_string(row.least - 1));
+    if (row.most != INT64_MAX)
+      check_refused(row, std::to_string(row.most + 1));
     check_refused(row, "-9223372036854775808");
   }
 }
@@ -168,7 +168,7 @@ CAF_TEST(both ends of every range are allowed) {
   for (auto& row : node_option_table()) {
     if (!is_number(row.kind))
       continue;
-    for (auto value : {row.min, row.max}) {
+    for (auto value : {row.least, row.most}) {
       node_options options;
       CAF_CHECK(!assign(options, row, raw_value{value}).has_value());
     }
@@ -179,13 +179,13 @@ CAF_TEST(on the command line as in the file) {
   for (auto& row : node_option_table()) {
     std::vector<std::string> wrong;
     if (is_number(row.kind)) {
-      wrong = {"", "x", "1.5.2", "0x10", "1 2", "--5", "1e3", "99999999999999999999", std::to_string(row.min - 1)};
-      if (row.max != INT64_MAX)
-        wrong.push_back(std::to_string(row.max + 1));
+      wrong = {"", "x", "1.5.2", "0x10", "1 2", "--5", "1e3", "99999999999999999999", std::to_string(row.least - 1)};
+      if (row.most != INT64_MAX)
+        wrong.push_back(std::to_string(row.most + 1));
     } else if (row.kind == option_kind::boolean) {
       wrong = {"", "1", "0", "yes", "no", "Truth", "FALS", "tru"};
     } else if (row.kind == option_kind::choice) {
-      wrong = {"", "x", "1", std::string{row.choices}, " ", "TEXTS"};
+      wrong = {"", "x", "1", std::string{row.choices} + ',' + std::string{row.choices}, " ", "TEXTS"};
     }
     for (auto& value : wrong) {
       overrides changes;

@@ -13,7 +13,6 @@ namespace {
 checked<topology> read_typed(std::string_view text, std::vector<std::string> settings) {
   topology_request request;
   request.changes.settings = std::move(settings);
-  request.topic_defaults = {{"log.cleanup.policy"}, request.read_topic_option};
   request.read_topic_option = [](std::string_view name, std::string_view value) -> tl::expected<std::string, refusal> {
     if (name == "replicas" || name == "num.partitions")
       return tl::unexpected(refusal{"unknown", {}});
@@ -60,7 +59,7 @@ CAF_TEST(a time keeps its unit in every spelling and place) {
 
 CAF_TEST(every numeric option can be written with dots) {
   for (const auto& row : node_option_table()) {
-    auto value = " = " + std::to_string(row.max);
+    auto value = " = " + std::to_string(row.most);
     if (auto expected = read_typed(std::string{row.name} + value, {}))
       CAF_CHECK(first_node(with_dots(row.name) + value) == expected->nodes.front());
   }

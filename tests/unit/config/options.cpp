@@ -93,8 +93,8 @@ CAF_TEST(every default is allowed and every option has a sentence) {
   for (auto& row : node_option_table()) {
     CAF_MESSAGE(row.name);
     CAF_CHECK(seen.insert(row.name).second);
-    CAF_CHECK(row.sentence.ends_with('.'));
-    auto text = row.default_value();
+    CAF_CHECK(row.documentation.ends_with('.'));
+    auto text = default_text(row);
     if (text == "no limit")
       continue;
     overrides changes;
@@ -125,7 +125,7 @@ CAF_TEST(the listing has every option in words) {
   };
   CAF_CHECK(find("log_retention_ms")
             == (listed_option{"log_retention_ms", "7d", "ms", "at least -1",
-                              "Records older than this are deleted; -1 keeps them forever."}));
+                              "Records older than this are deleted, by whole segments; -1 keeps them forever."}));
   CAF_CHECK_EQUAL(find("log_segment_bytes").allowed, "from 1MiB to 2147483647");
   CAF_CHECK_EQUAL(find("log_format").allowed, "text or json");
   CAF_CHECK_EQUAL(list_listener_options().size(), listener_option_table().size());

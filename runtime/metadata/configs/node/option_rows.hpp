@@ -1,17 +1,22 @@
 // The parts of node_option_table(), one per subject.
 #pragma once
 
-#include "config/options/option_table.hpp"
+#include "runtime/metadata/configs/option_tables.hpp"
 
-namespace troupe::config::rows {
+namespace troupe::metadata::rows {
 
+using config::node_options;
 using enum option_kind;
-using node_row = option<node_options>;
+using enum config_access;
+using enum metadata_level;
 
 constexpr std::int64_t int32_max = INT32_MAX;
 constexpr std::int64_t int64_max = INT64_MAX;
 constexpr auto kib = static_cast<std::int64_t>(limits::kib);
 constexpr auto gib = static_cast<std::int64_t>(limits::gib);
+
+constexpr broker_view described{read_only};
+constexpr broker_view dynamic_since(metadata_level level) { return {dynamic, level}; }
 
 std::span<const node_row> general_options() noexcept;
 std::span<const node_row> network_options() noexcept;
@@ -19,4 +24,4 @@ std::span<const node_row> security_options() noexcept;
 std::span<const node_row> storage_options() noexcept;
 std::span<const node_row> coordinator_options() noexcept;
 
-} // namespace troupe::config::rows
+} // namespace troupe::metadata::rows

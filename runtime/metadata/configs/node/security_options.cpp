@@ -1,7 +1,7 @@
 // The options for TLS, authentication and authorization.
-#include "config/options/option_rows.hpp"
+#include "runtime/metadata/configs/node/option_rows.hpp"
 
-namespace troupe::config::rows {
+namespace troupe::metadata::rows {
 
 namespace {
 
@@ -67,7 +67,8 @@ constexpr node_row security_rows[] = {
     node_row{"ssl_truststore_password", text, &node_options::ssl_truststore_password, 0, 0, "",
              "Password of ssl_ca_file, if that is a PKCS #12 or JKS store."},
     node_row{"connections_max_reauth_ms", duration, &node_options::connections_max_reauth_ms, 0, int32_max, "",
-             "SASL clients must re-authenticate within this time; with 0, only when their token expires."},
+             "SASL clients must re-authenticate within this time; with 0, only when their token expires.",
+             broker_view{.access = read_only, .type = option_type::int64}},
     node_row{"connection_authentication_timeout_ms", duration, &node_options::connection_authentication_timeout_ms, 100,
              60 * 60 * 1000, "", "Time limit for a client's TLS handshake and SASL exchange together."},
     node_row{"connection_failed_authentication_delay_ms", duration,
@@ -84,4 +85,4 @@ constexpr node_row security_rows[] = {
 
 std::span<const node_row> security_options() noexcept { return security_rows; }
 
-} // namespace troupe::config::rows
+} // namespace troupe::metadata::rows

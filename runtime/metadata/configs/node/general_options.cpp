@@ -1,15 +1,16 @@
 // The options for a node's identity, its place in the cluster and its process.
-#include "config/options/option_rows.hpp"
+#include "runtime/metadata/configs/node/option_rows.hpp"
 
-namespace troupe::config::rows {
+namespace troupe::metadata::rows {
 
 namespace {
 
 constexpr node_row general_rows[] = {
     node_row{"node_id", integer, &node_options::node_id, 0, int32_max, "",
-             "The node's id, unique within the cluster; \"hostname\" takes 2 from the host name kafka-2."},
+             "The node's id, unique within the cluster; \"hostname\" takes 2 from the host name kafka-2.",
+             broker_view{identity}},
     node_row{"name", text, &node_options::name, 0, 0, "", "The node's name; defaults to n followed by its id."},
-    node_row{"roles", choice, &node_options::roles, 0, 0, "both controller broker worker",
+    node_row{"roles", choice, &node_options::roles, 0, 0, "both,controller,broker,worker",
              "Whether the node is a controller, a broker, both, or a worker that only runs actors. If only workers set "
              "it, the first 1, 3 or 5 other nodes are both and the rest are brokers."},
     node_row{
@@ -33,20 +34,26 @@ constexpr node_row general_rows[] = {
              "Comma-separated peer listeners (HOST:PORT) of a running cluster for this broker to join. The existing "
              "nodes need no configuration change."},
     node_row{"broker_session_timeout_ms", duration, &node_options::broker_session_timeout_ms, 100, 60 * 60 * 1000, "",
-             "A broker that sends no heartbeat for this long is fenced."},
+             "A broker that sends no heartbeat for this long is fenced.",
+             broker_view{.access = read_only, .least_in_code = 1}},
     node_row{"broker_heartbeat_interval_ms", duration, &node_options::broker_heartbeat_interval_ms, 10, 10 * 60 * 1000,
-             "", "The time between a broker's heartbeats to the controller."},
+             "", "The time between a broker's heartbeats to the controller.",
+             broker_view{.access = read_only, .least_in_code = 1}},
     node_row{"replica_lag_time_max_ms", duration, &node_options::replica_lag_time_max_ms, 100, int64_max, "",
-             "A follower that has not caught up for this long is removed from the ISR."},
+             "A follower that has not caught up for this long is removed from the ISR.",
+             broker_view{.access = read_only, .least_in_code = 1}},
     node_row{"auto_leader_rebalance_enable", boolean, &node_options::auto_leader_rebalance_enable, 0, 0, "",
-             "Move leadership back to preferred replicas automatically; the active controller's value applies."},
+             "Move leadership back to preferred replicas automatically; the active controller's value applies.",
+             described},
     node_row{"num_io_threads", integer, &node_options::num_io_threads, 0, 1024, "",
-             "Threads that run partitions, coordinators and the controller; 0 uses one fewer than the available CPUs."},
+             "Threads that run partitions, coordinators and the controller; 0 uses one fewer than the available CPUs.",
+             broker_view{.access = dynamic, .since = large_batches, .least_dynamic = 1}},
     node_row{"shutdown_timeout_ms", duration, &node_options::shutdown_timeout_ms, 1, 24 * 60 * 60 * 1000, "",
-             "Time limit for a graceful shutdown after SIGTERM; the process then exits regardless."},
-    node_row{"log_level", choice, &node_options::log_level, 0, 0, "trace debug info warning error",
-             "Minimum severity of logged messages."},
-    node_row{"log_format", choice, &node_options::log_format, 0, 0, "text json", "Format of log messages."},
+             "Time limit for a graceful shutdown after SIGTERM; the process then exits regardless.",
+             broker_view{.access = read_only, .type = option_type::int64}},
+    node_row{"log_level", choice, &node_options::log_level, 0, 0, "trace,debug,info,warning,error",
+             "Minimum severity of logged messages.", dynamic_since(large_batches)},
+    node_row{"log_format", choice, &node_options::log_format, 0, 0, "text,json", "Format of log messages.", described},
     node_row{"advertised_peer_listener", text, &node_options::advertised_peer_listener, 0, 0, "",
              "HOST:PORT at which the other nodes reach this one, if that is not peer_listener."},
     node_row{"host_lookup_timeout_ms", duration, &node_options::host_lookup_timeout_ms, 0, int32_max, "",
@@ -57,7 +64,8 @@ constexpr node_row general_rows[] = {
              "Groups with their own label in /metrics; the rest are summed as _other."},
     node_row{"memory_bytes", size, &node_options::memory_bytes, 0, int64_max, "",
              "The node's memory budget for caches, buffers and queues, at least 128MiB; 0 selects three quarters "
-             "of the cgroup's memory limit or, without one, a quarter of the machine's memory."},
+             "of the cgroup's memory limit or, without one, a quarter of the machine's memory.",
+             described},
     node_row{"admin_read_only", boolean, &node_options::admin_read_only, 0, 0, "",
              "Refuse every change made through the admin listener: the console can then only read."},
 };
@@ -66,4 +74,4 @@ constexpr node_row general_rows[] = {
 
 std::span<const node_row> general_options() noexcept { return general_rows; }
 
-} // namespace troupe::config::rows
+} // namespace troupe::metadata::rows
