@@ -394,7 +394,10 @@ checked<toml_text> read_document(topology_reading& state, std::string_view text,
       return toml_text{};
     });
   }
-  auto expanded = expand_variables(text, source, [&](const std::string& name) {
+  std::string lines{text};
+  if (lines.find('\n') == lines.npos)
+    std::ranges::replace(lines, '\r', '\n');
+  auto expanded = expand_variables(lines, source, [&](const std::string& name) {
     state.variables.erase(name);
     return request.variables(name);
   });

@@ -31,9 +31,11 @@ std::optional<std::int64_t> number_of(const raw_value& value, option_kind kind) 
   if (auto number = std::get_if<std::int64_t>(&value.content))
     return *number;
   auto text = std::get_if<std::string>(&value.content);
-  if (text && kind == option_kind::size)
+  if (!text)
+    return std::nullopt;
+  if (kind == option_kind::size)
     return parse_size_bytes(*text);
-  return text && kind == option_kind::duration ? parse_duration_ms(*text) : std::nullopt;
+  return kind == option_kind::duration ? parse_duration_ms(*text) : parse_integer(*text);
 }
 
 bool is_number(option_kind kind) {

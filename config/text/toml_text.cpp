@@ -135,6 +135,16 @@ std::optional<unsigned> stray_character(std::string_view line) {
   return std::nullopt;
 }
 
+/// What to type for the characters that word processors and web pages put in.
+std::string plain_form(std::string_view rest) {
+  if (rest.starts_with("\u00A0"))
+    return "replace the non-breaking space with a space";
+  for (const auto* quote : {"\u2018", "\u2019", "\u201C", "\u201D", "\u201E"})
+    if (rest.starts_with(quote))
+      return "replace the typographic quotation mark with \"";
+  return {};
+}
+
 } // namespace
 
 toml_entries flatten(const toml::table& table, const std::vector<std::string_view>& known) {
@@ -163,7 +173,8 @@ toml_text parse_toml(std::string_view text, const std::string& source) {
   const auto lines = split_lines(text);
   for (unsigned i = 0; i < lines.size(); ++i)
     if (auto column = stray_character(lines[i])) {
-      out.found.push_back({{source, i + 1, *column}, "non-ASCII character outside a string", ""});
+      out.found.push_back(
+          {{source, i + 1, *column}, "non-ASCII character outside a string", plain_form(lines[i].substr(*column - 1))});
       return out;
     }
   auto readable = lines;

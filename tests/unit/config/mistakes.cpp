@@ -156,3 +156,12 @@ CAF_TEST(characters that are not ASCII belong into strings and comments) {
                   "non-ASCII character outside a string at line 1, column 22 of node.toml");
   CAF_CHECK(parse_node_options("data_directory = \"/caf\xc3\xa9\" # d\xc3\xa9j\xc3\xa0\n", "node.toml").has_value());
 }
+
+CAF_TEST(files as editors and templates write them) {
+  CAF_CHECK_EQUAL(parse_node_options("# a node\rnode_id = 2\rnum_partitions = 3\r", "node.toml").value().num_partitions,
+                  3);
+  CAF_CHECK_EQUAL(parse_node_options("num_partitions = \"3\"", "node.toml").value().num_partitions, 3);
+  CAF_CHECK(only_mistake("num_partitions = \"0\"").ends_with("it must be from 1 to 20000"));
+  CAF_CHECK(only_mistake("rack\u00A0= 'a'").ends_with("replace the non-breaking space with a space"));
+  CAF_CHECK(only_mistake("rack = \u201Ca\u201D").ends_with("replace the typographic quotation mark with \""));
+}
