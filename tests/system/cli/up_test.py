@@ -129,6 +129,21 @@ def a_node_that_is_killed_is_started_again(folder):
 
 
 @cases.case
+def data_that_a_new_node_leaves_unused_is_named(folder):
+    with node.Node(pathlib.Path(folder) / "single", settings={"admin_listener": "off"}) as single:
+        single.stop()
+    for name, warnings in (("beside", 1), ("beside-again", 0)):
+        with Up(folder, name, alone(process.free_port()), "--plain", data=single.data) as up:
+            up.wait_for("all nodes are ready")
+            up.signal()
+            check_equal((up.code(), up.text().count(f"warning: {single.data} holds a single node's data")), (0, warnings), up.text())
+    check_equal(up.log("n1").count("holds a single node's data"), 1, "warnings in the node's log")
+    (single.data / "n1").rename(up.folder / "n1")
+    with node.Node(pathlib.Path(folder) / "above", data=up.folder, settings={"admin_listener": "off"}) as above:
+        check(f"{up.folder}/n1 holds the data of a cluster's node" in above.log_text(), above.log_text())
+
+
+@cases.case
 def nodes_die_with_up(folder):
     with Up(folder, "dies", alone(process.free_port()), "--plain") as up:
         pid = up.pid_of("n1")

@@ -85,6 +85,33 @@ CAF_TEST(an unprotected listener leaves loopback only when that is allowed) {
   CAF_CHECK_EQUAL(shown("peer_listener"), "127.0.0.1:9093");
 }
 
+CAF_TEST(bootstrap servers on other loopback addresses are other controllers) {
+  auto controller = [&](const std::string& host, const std::string& servers) {
+    return load("listeners=PLAINTEXT://localhost:9092,CONTROLLER://" + host
+                + ":9093\ncontroller.quorum.bootstrap.servers=" + servers);
+  };
+  for (const auto* host : {"", "localhost", "127.0.0.1", "127.0.0.2"})
+    check_contains(controller(host, "127.0.0.1:9093,127.0.0.2:9093,127.0.0.3:9093"), "other controllers");
+  check_contains(controller("127.0.0.2", "localhost:9093"), "other controllers");
+  check_contains(controller("127.0.0.1", "127.0.0.2:9093"), "other controllers");
+  for (auto& [host, servers] : text_cases{{"", "localhost:9093"},
+                                          {"", "127.0.0.2:9093"},
+                                          {"127.0.0.1", "localhost:9093"},
+                                          {"127.0.0.2", "127.0.0.2:9093"}})
+    CAF_CHECK_EQUAL(controller(host, servers), "");
+}
+
+CAF_TEST(the default replication factor grows unless it is set or the quorum is in Kafka keys) {
+  auto grows = [&](const std::string& text, const std::string& source) {
+    CAF_REQUIRE_EQUAL(load(text, source), "");
+    return file.nodes.at(0).default_replication_factor_grows;
+  };
+  CAF_CHECK(grows("peer_listener = '127.0.0.1:9192'", "troupe.toml"));
+  CAF_CHECK(grows("[[node]]\nname = 'n1'", "troupe.toml"));
+  CAF_CHECK(!grows("default_replication_factor = 1", "troupe.toml"));
+  CAF_CHECK(!grows(two_listeners + "controller.quorum.voters=1@localhost:9093", "server.properties"));
+}
+
 CAF_TEST(security settings carry over) {
   CAF_REQUIRE_EQUAL(
       load("listeners=MY_APPS://:1\nlistener.security.protocol.map=MY_APPS:SSL\nssl.keystore.type=PEM\n"

@@ -63,6 +63,19 @@ CAF_TEST(a topic gets the defaults it does not name) {
   CAF_CHECK_EQUAL(p.leader_epoch.value(), 0);
 }
 
+CAF_TEST(the default replication factor rises as brokers join) {
+  controller_config config;
+  config.default_replication_factor_max = 3;
+  controller_fixture grown{config};
+  for (int brokers = 1; brokers <= 4; ++brokers) {
+    grown.add_broker(brokers);
+    CAF_CHECK_EQUAL(grown.create(numbered("t", brokers)).replication_factor, std::min(brokers, 3));
+  }
+  grown.fence(3);
+  grown.fence(4);
+  CAF_CHECK_EQUAL(grown.create("while-down").replication_factor, 3);
+}
+
 CAF_TEST(who does not know how many brokers there are makes what is possible by default) {
   controller_config config;
   config.default_replication_factor = 3;
