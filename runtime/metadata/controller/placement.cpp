@@ -45,13 +45,12 @@ public:
       take(c);
   }
 
-  /// Goes round the ring from `start`: first those on racks that have no replica yet, then anybody.
+  /// Goes round the ring from `start`, again and again. Round N lets a rack have N replicas.
   void fill(const std::vector<candidate>& ring, std::size_t start) {
-    for (auto fresh_racks_only : {true, false})
+    for (std::size_t per_rack = 1; per_rack <= wanted_ && nodes.size() < wanted_; ++per_rack)
       for (std::size_t i = 0; i < ring.size() && nodes.size() < wanted_; ++i) {
-        auto& c = ring[(start + i) % ring.size()];
-        auto known_rack = std::find(racks_.begin(), racks_.end(), c.rack) != racks_.end();
-        if (std::find(nodes.begin(), nodes.end(), c.node) == nodes.end() && !(fresh_racks_only && known_rack))
+        const auto& c = ring[(start + i) % ring.size()];
+        if (in_rack_[c.rack] < per_rack && !contains(nodes, c.node))
           take(c);
       }
   }
@@ -61,11 +60,11 @@ public:
 private:
   void take(const candidate& c) {
     nodes.push_back(c.node);
-    racks_.push_back(c.rack);
+    ++in_rack_[c.rack];
   }
 
   std::size_t wanted_;
-  std::vector<std::string> racks_;
+  std::map<std::string, std::size_t> in_rack_;
 };
 
 std::string too_few(std::int32_t wanted, std::int32_t ready, std::size_t registered) {

@@ -1,5 +1,5 @@
 // Where the replicas of new partitions go: leaders are spread over the brokers, and the replicas of a
-// partition over the racks.
+// partition evenly over the racks.
 #pragma once
 
 #include "runtime/base/error.hpp"
@@ -16,8 +16,8 @@ namespace troupe::metadata {
 result<std::vector<std::vector<node_id>>> place(const metadata_image& image, std::int32_t partitions,
                                                 std::int32_t replication_factor, random_source& random);
 
-/// `replicas` followed by more, up to `replication_factor`, from `candidates` (registered brokers), on other racks
-/// where possible. Consecutive values of `turn` spread the additions over the candidates.
+/// `replicas` followed by more, up to `replication_factor`, from `candidates` (registered brokers), on the racks
+/// that have the fewest. Consecutive values of `turn` spread the additions over the candidates.
 std::vector<node_id> add_replicas(const metadata_image& image, const std::vector<node_id>& replicas,
                                   const std::vector<node_id>& candidates, std::size_t replication_factor,
                                   std::size_t turn);

@@ -71,6 +71,34 @@ CAF_TEST(replicas are on different racks as far as there are racks) {
     CAF_CHECK_EQUAL(racks_of(replicas), 3u);
 }
 
+CAF_TEST(no rack has two replicas more than another and brokers share the load) {
+  for (int racks = 2; racks <= 3; ++racks)
+    for (int factor = 1; factor <= 3 * racks; ++factor) {
+      controller_fixture c;
+      std::vector<node_id> brokers;
+      for (int n = 0; n < 3 * racks; ++n) {
+        c.add_broker(n, numbered("rack", n / 3));
+        brokers.emplace_back(n);
+      }
+      auto check_racks = [racks](const std::vector<node_id>& replicas) {
+        std::map<node_id, int> in_rack;
+        for (auto r : replicas)
+          ++in_rack[node_id{r.value() / 3}];
+        CAF_REQUIRE(spread(in_rack, static_cast<std::size_t>(racks)) <= 1);
+      };
+      random_source random{static_cast<std::uint64_t>(factor)};
+      std::map<node_id, int> holds;
+      std::size_t turn = 0;
+      for (auto& replicas : placed(c, 72, factor, random)) {
+        check_racks(replicas);
+        check_racks(add_replicas(c.image(), {replicas.front()}, brokers, replicas.size(), turn++));
+        for (auto r : replicas)
+          ++holds[r];
+      }
+      CAF_CHECK_EQUAL(spread(holds, brokers.size()), 0);
+    }
+}
+
 CAF_TEST(a small rack still gives every partition two racks) {
   controller_fixture c;
   c.add_broker(1, "a");

@@ -114,6 +114,16 @@ CAF_TEST(partitions get as many replicas as are wanted) {
             != std::string::npos);
 }
 
+CAF_TEST(a plan evens out the replicas of each partition over two racks) {
+  std::vector<spread_partition> three_to_one(12, {0, {node_id{1}, node_id{3}, node_id{5}, node_id{2}}});
+  for (const auto& before : {three_to_one, topics(2, 6, 1, 6), topics(2, 6, 6, 6), topics(2, 6, 4, 8)}) {
+    auto after = spread(brokers(6, 2), before, 4).value();
+    for (const auto& replicas : after)
+      CAF_CHECK_EQUAL(std::ranges::count_if(replicas, [](node_id node) { return node.value() % 2 == 0; }), 2);
+    CAF_CHECK_EQUAL(unevenness(count(after).holds, 6), 0);
+  }
+}
+
 CAF_TEST(whatever there was becomes even and lies in different racks) {
   random_source random{11};
   for (int round = 0; round < 300; ++round) {
