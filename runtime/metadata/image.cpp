@@ -3,6 +3,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/metadata/archive/framing.hpp"
 #include "runtime/metadata/features.hpp"
+#include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -169,6 +170,9 @@ public:
       return contradiction("unregistration with an unknown id or epoch for broker", std::to_string(r.node.value()));
     changed_brokers_.insert(r.node);
     brokers_.erase(r.node);
+    for (auto name : {offsets_topic_name, transaction_topic_name})
+      if (const auto* t = image_->find_topic(name); t && contains(t->excluded_brokers, r.node))
+        std::erase(edit(t->id)->excluded_brokers, r.node);
     return {};
   }
 
@@ -207,8 +211,22 @@ public:
       return contradiction("change record for unknown partition", topic_partition{r.topic, r.partition}.to_string());
     if (r.leader_epoch < known->leader_epoch || r.partition_epoch <= known->partition_epoch)
       return contradiction("stale epoch for partition", topic_partition{r.topic, r.partition}.to_string());
-    edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())] = state_in(r);
+    auto shrinks = r.replicas.size() - r.removing.size() < known->replicas.size() - known->removing.size();
+    auto t = edit(r.topic);
+    t->partitions[static_cast<std::size_t>(r.partition.value())] = state_in(r);
+    if (shrinks && is_internal_topic(t->name)) {
+      t->excluded_brokers.clear();
+      image_->for_each_broker([&t](const broker& b) { t->excluded_brokers.push_back(b.node); });
+    }
     changes_[r.topic].partitions.insert(r.partition);
+    return {};
+  }
+
+  result<void> on(const excluded_brokers_record& r) {
+    auto t = edit(r.topic);
+    if (!t)
+      return contradiction("excluded brokers of unknown topic", r.topic.to_string());
+    t->excluded_brokers = r.brokers;
     return {};
   }
 
@@ -415,6 +433,8 @@ bytes encode_snapshot(const metadata_image& image) {
     }
     for (auto& [key, value] : t.configs)
       records.push_back(topic_config_record{t.id, key, value});
+    if (!t.excluded_brokers.empty() && image.level() >= metadata_level::release_0_3)
+      records.push_back(excluded_brokers_record{t.id, t.excluded_brokers});
   });
   for (auto& [name, configs] : image.actors())
     records.push_back(actor_record{name, {configs.begin(), configs.end()}});

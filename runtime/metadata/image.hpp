@@ -57,6 +57,9 @@ struct topic {
   topic_id id;
   std::vector<partition> partitions; // by partition id
   config_overrides configs;
+  /// Of an internal topic: the brokers that were registered when an operator last reduced its replicas, ascending. The
+  /// topic does not grow onto them, or a broker could never be drained. Unregistering a broker removes it from here.
+  std::vector<node_id> excluded_brokers = {};
 
   /// Nothing if there is no such partition.
   const partition* find_partition(partition_id id) const;

@@ -94,6 +94,11 @@ void serialize(Archive& archive, client_metrics_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, excluded_brokers_record& r, unsigned version) {
+  fields<excluded_brokers_record>(archive, version, r.topic, r.brokers);
+}
+
+template <class Archive>
 void serialize(Archive& archive, group_config_record& r, unsigned version) {
   fields<group_config_record>(archive, version, r.group, r.key, r.value);
 }
@@ -171,6 +176,7 @@ TROUPE_ARCHIVED_CLASS(topic_config_record, 1)
 TROUPE_ARCHIVED_CLASS(producer_ids_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_config_record, 1)
 TROUPE_ARCHIVED_CLASS(client_metrics_record, 1)
+TROUPE_ARCHIVED_CLASS(excluded_brokers_record, 1)
 TROUPE_ARCHIVED_CLASS(group_config_record, 1)
 TROUPE_ARCHIVED_CLASS(shut_down_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)

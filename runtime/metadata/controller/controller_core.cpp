@@ -16,7 +16,7 @@ constexpr std::size_t hints_max = 16;
 
 controller_core::controller_core(controller_config options)
     : config_(std::move(options)), random_(config_.seed), committed_(metadata_image::empty()), tentative_(committed_),
-      watch_(config_.session_timeout_ms), growth_(config_.internal_topics), features_(config_.self) {}
+      watch_(config_.session_timeout_ms), features_(config_.self) {}
 
 void controller_core::restore(image_ptr image) {
   committed_ = std::move(image);
@@ -78,7 +78,6 @@ void controller_core::count_hint(const error& what) {
 void controller_core::draft(decision& into, std::vector<record> more) {
   auto next = apply(tentative_, more, tentative_->version());
   CHECK(next.has_value(), "the controller contradicts itself");
-  growth_.observe(*tentative_, *next->image);
   tentative_ = std::move(next->image);
   into.records.insert(into.records.end(), std::make_move_iterator(more.begin()), std::make_move_iterator(more.end()));
 }
@@ -87,7 +86,6 @@ result<metadata_delta> controller_core::replay(std::span<const record> records, 
   auto next = apply(committed_, records, version);
   if (!next)
     return fail(std::move(next));
-  growth_.observe(*committed_, *next->image);
   committed_ = std::move(next->image);
   for (auto& r : records)
     note(r, version);

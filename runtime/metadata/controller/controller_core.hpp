@@ -87,7 +87,7 @@ public:
   /// Partitions that are to go back to their preferred leaders.
   std::vector<named_partition> elections_due(std::int64_t now_ms) const;
   /// Reassignments that bring internal topics closer to their configured replication factor.
-  alter_reassignments growth_due() const { return growth_.due(*tentative_); }
+  alter_reassignments growth_due() const { return internal_topic_growth_due(*tentative_, config_.internal_topics); }
 
   /// A committed batch. The delta leads from the image before to the image after. Error corrupt: see apply().
   result<metadata_delta> replay(std::span<const record> records, metadata_version version);
@@ -163,7 +163,6 @@ private:
   std::size_t pending_ = 0;    // decisions with records that have not come back through replay()
   std::int64_t now_ms_ = 0;    // of the command that is being decided
   broker_watch watch_;
-  internal_topic_growth growth_;
   feature_control features_;
   /// Of brokers in the image: the version at which they registered, and at which they began to shut down.
   std::map<node_id, metadata_version> registered_at_;

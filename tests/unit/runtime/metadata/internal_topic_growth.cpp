@@ -19,6 +19,7 @@ struct early_topics : controller_fixture {
   }
 
   early_topics() : controller_fixture(factor_of_three()) {
+    run<form_cluster_reply>(form_cluster{});
     add_broker(1, "a");
     create(offsets, 6, 1);
     create("user", 1, 1);
@@ -27,6 +28,14 @@ struct early_topics : controller_fixture {
   std::vector<node_id> grow() {
     run<alter_reassignments_reply>(core.growth_due());
     return first(offsets).replicas;
+  }
+
+  void drain_broker_3() {
+    add_broker(2);
+    add_broker(3);
+    grow();
+    alter(offsets, {1, 2, 3});
+    move_to({1, 2});
   }
 
   void move_to(std::vector<int> replicas) {
@@ -69,14 +78,36 @@ CAF_TEST(growth leaves a move in progress alone) {
 }
 
 CAF_TEST(a drained broker stays empty and its replacement gets the replicas) {
-  add_broker(2);
-  add_broker(3);
-  grow();
-  alter(offsets, {1, 2, 3});
-  move_to({1, 2});
+  drain_broker_3();
   CAF_CHECK(grow() == nodes({1, 2}));
   add_broker(4);
   CAF_CHECK(grow() == nodes({1, 2, 4}));
+}
+
+CAF_TEST(a drained broker stays empty when it and the controller restart) {
+  drain_broker_3();
+  core.restore(decode_snapshot(encode_snapshot(image()).view()).value());
+  auto epoch = epoch_of(3);
+  fence(3);
+  CAF_REQUIRE(add_broker(3, std::nullopt, false, 2) > epoch);
+  CAF_CHECK(grow() == nodes({1, 2}));
+}
+
+CAF_TEST(a broker that was unregistered counts as new) {
+  drain_broker_3();
+  fence(3);
+  now_ms += 60'000;
+  CAF_REQUIRE(run<unregister_broker_reply>(unregister_broker{node_id{3}}).what.code == errc::none);
+  add_broker(3, std::nullopt, false, 2);
+  CAF_CHECK(grow() == nodes({1, 2, 3}));
+}
+
+CAF_TEST(a snapshot for older releases omits the excluded brokers) {
+  drain_broker_3();
+  commit({feature_level_record{std::string{metadata_version_feature}, 8}});
+  CAF_CHECK(image().find_topic(offsets)->excluded_brokers == nodes({1, 2, 3}));
+  auto restored = decode_snapshot(encode_snapshot(image()).view()).value();
+  CAF_CHECK(restored->find_topic(offsets)->excluded_brokers.empty());
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

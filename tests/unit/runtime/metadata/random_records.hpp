@@ -88,6 +88,8 @@ public:
       return quota_record{{rack(), rack(), rack()}, quota_type::request_percentage, number()};
     case 21:
       return client_metrics_record{text(), {{text(), text()}}};
+    case 22:
+      return excluded_brokers_record{id(), nodes()};
     }
     CHECK(false, "a kind that there is not");
   }
