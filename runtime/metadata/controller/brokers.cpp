@@ -8,6 +8,7 @@
 // partition_change.hpp for what becomes of partitions.
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/node_list.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 #include <set>
@@ -18,6 +19,9 @@ namespace {
 
 constexpr std::size_t endpoints_max = 16;
 constexpr std::size_t host_max_bytes = 255;
+/// How long a stopping broker stays in Metadata, so that transactional producers hear NOT_COORDINATOR from it.
+/// librdkafka 2.10 and later block in send_offsets_to_transaction if their cached group coordinator vanishes instead.
+constexpr std::int64_t coordinator_linger_ms = 1'000;
 
 error check_form(const register_broker& what) {
   if (what.node.value() < 0)
@@ -184,7 +188,10 @@ bool controller_core::everybody_knows_shutdown(const broker& known) {
   auto& of = found->second;
   if (of.waits_until_ms == 0)
     of.waits_until_ms = now_ms_ + config_.session_timeout_ms;
-  auto all = true;
+  auto asked_at_ms = of.waits_until_ms - config_.session_timeout_ms;
+  auto lingers = now_ms_ < asked_at_ms + coordinator_linger_ms && tentative_->find_topic(offsets_topic_name)
+                 && tentative_->find_topic(transaction_topic_name) && others_serve(known);
+  auto all = !lingers;
   tentative_->for_each_broker([&](const broker& b) {
     auto has = watch_.version_of(b.node, b.epoch);
     all = all && (b.fenced || (has && *has >= of.since));

@@ -305,6 +305,24 @@ CAF_TEST(controlled shutdown hands leaderships over and then leaves the in sync 
   CAF_CHECK(!is_fenced(1) && !image().find_broker(node_id{1})->shutting_down);
 }
 
+CAF_TEST(a stopping broker stays listed for a second if clients use groups and transactions) {
+  spread("__consumer_offsets", {1, 2, 3});
+  spread("__transaction_state", {1, 2, 3});
+  heartbeat(1, true);
+  CAF_CHECK_EQUAL(first("__consumer_offsets").leader.value(), 2);
+  heartbeat(2);
+  heartbeat(3);
+  CAF_CHECK(!heartbeat(1, true).should_shutdown);
+  now_ms += 999;
+  CAF_CHECK(!heartbeat(1, true).should_shutdown);
+  now_ms += 1;
+  CAF_CHECK(heartbeat(1, true).should_shutdown);
+  heartbeat(2, true);
+  heartbeat(3, true);
+  heartbeat(2, true);
+  CAF_CHECK(heartbeat(3, true).should_shutdown); // no broker is left for clients to move to
+}
+
 CAF_TEST(who lives and takes no metadata does not hold up a shutdown for ever) {
   spread("a", {1, 2, 3});
   heartbeat(1, true);
