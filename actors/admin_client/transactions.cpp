@@ -19,6 +19,8 @@ admin_client::list_transactions(const std::vector<std::string>& states, std::int
     return {};
   };
   wire::list_transactions_request request{states, {}, min_duration_ms, std::nullopt};
+  if (states.empty() && min_duration_ms >= 0) // a completed transaction keeps its start time
+    request.state_filters = {"Ongoing", "PrepareCommit", "PrepareAbort"};
   return admin_routing{*this}.to_all_brokers<wire::list_transactions_response>(request, take).map([&] {
     return sorted_values(std::move(found));
   });

@@ -109,6 +109,10 @@ void controller_state::replay(const raft::entry& entry) {
   }
   if (delta->cluster && before->features() != core_->image()->features() && !accept_levels())
     return;
+  if (leading_)
+    for (const auto& topic : delta->removed_topics)
+      spdlog::info("controller: deleted topic {} (id {}, {} partition(s))", topic->name, topic->id.to_string(),
+                   topic->partitions.size());
   self_->send(settings_.cache,
               metadata_update{core_->image(), std::make_shared<metadata::metadata_delta>(std::move(*delta))});
   release_replies();

@@ -115,10 +115,7 @@ int list_transactions(const transaction_arguments& arguments, const streams& to,
     print_transactions(arguments, to, json_array(*open, of_partition));
     return exit_done;
   }
-  auto states = arguments.states;
-  if (states.empty() && arguments.older_than_ms > 0) // a completed transaction keeps its start time
-    states = {"Ongoing", "PrepareCommit", "PrepareAbort"};
-  auto all = client.list_transactions(states, arguments.older_than_ms > 0 ? arguments.older_than_ms : -1);
+  auto all = client.list_transactions(arguments.states, arguments.older_than_ms > 0 ? arguments.older_than_ms : -1);
   if (!all)
     return report(to, all.error());
   print_transactions(arguments, to, json_array(*all, listing_as_json));

@@ -192,6 +192,8 @@ error transaction_core::take(const wire::txn_offset_commit_response& response) {
 
 error transaction_core::take(const wire::end_txn_response& response) {
   auto what = broker_error(response.error_code);
+  if (phase_ == phase::committing && is_version_2_ && what == errc::invalid_txn_state)
+    return {errc::producer_fenced, "the coordinator has aborted the transaction; it may have exceeded its timeout"};
   auto never_began = phase_ == phase::aborting && what == errc::invalid_txn_state;
   if (what.code != errc::none && !never_began)
     return what;

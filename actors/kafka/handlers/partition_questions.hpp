@@ -17,6 +17,10 @@ struct questions_by_name {
   static auto& topic_name(auto& topic) { return topic.name; }
   static const auto& partitions(const auto& topic) { return topic.partitions; }
   static std::int32_t partition(const auto& of) { return of.partition_index; }
+  /// The replica that answers.
+  static partition_match find(const broker_view& view, const topic_match& topic, std::int32_t partition) {
+    return find_partition(view, topic, partition);
+  }
   /// Whether this may be asked at all.
   static errc check(const auto&, wire::api_version) { return errc::none; }
   /// The same for a whole topic, whether or not this broker leads its partitions.
@@ -43,7 +47,7 @@ public:
       for (auto& wanted : Api::partitions(topic)) {
         places_.push_back({response_.topics.size() - 1, answers.partitions.size()});
         auto& mine = answers.partitions.emplace_back(Api::unanswered(wanted));
-        auto [partition, code] = find_partition(context.view, match, Api::partition(wanted));
+        auto [partition, code] = Api::find(context.view, match, Api::partition(wanted));
         if (code == errc::none)
           code = Api::check(wanted, version);
         if (code != errc::none) {
@@ -80,7 +84,7 @@ public:
         continue;
       auto& topic = response_.topics[place.topic];
       auto match = find_topic(context.view, Api::topic_name(topic));
-      auto [partition, code] = find_partition(context.view, match, Api::partition(topic.partitions[place.partition]));
+      auto [partition, code] = Api::find(context.view, match, Api::partition(topic.partitions[place.partition]));
       if (code != errc::none || (*partition)->id() != place.asked)
         settle(place, code == errc::none ? errc::not_leader : code);
     }

@@ -47,6 +47,9 @@ struct describe_producers_api : questions_by_name {
   static const auto& partitions(const request::topic_request& topic) { return topic.partition_indexes; }
   static std::int32_t partition(std::int32_t index) { return index; }
   static std::int32_t partition(const response::partition_response& of) { return of.partition_index; }
+  static partition_match find(const broker_view& view, const topic_match& topic, std::int32_t index) {
+    return find_replica_here(view, topic, index); // KIP-664: followers answer too
+  }
   static response::partition_response unanswered(std::int32_t index) { return {index, 0, std::nullopt, {}}; }
   static void ask(const partition_actor& partition, std::int32_t, request_tag tag, const session_client& self) {
     caf::anon_send(admin_of(partition), active_producers_request{tag, self});

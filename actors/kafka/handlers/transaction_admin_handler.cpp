@@ -114,10 +114,11 @@ public:
 private:
   static constexpr std::size_t pattern_max_bytes = 4 * limits::kib;
 
+  /// As in Kafka, the duration counts from the start of the last transaction, even a completed one.
   bool matches(const std::string& id, const coordinator::transaction_state& state, timestamp_ms now) const {
     return (states_.empty() || states_.contains(coordinator::status_name(state.status)))
            && (producers_.empty() || producers_.contains(state.producer.id.value()))
-           && (longer_than_ms_ < 0 || (coordinator::is_open(state.status) && now - state.started_at > longer_than_ms_))
+           && (longer_than_ms_ < 0 || now - state.started_at > longer_than_ms_)
            && (!pattern_ || RE2::FullMatch(id, *pattern_));
   }
 

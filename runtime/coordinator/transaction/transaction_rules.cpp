@@ -70,7 +70,7 @@ transition apply_end(transaction_state& state, const end_transaction& command, t
       state.status == (command.commits ? transaction_status::complete_commit : transaction_status::complete_abort);
   if (command.bumps_epoch && is_previous(state, command.producer)) {
     if (!has_outcome)
-      return {state.status == transaction_status::complete_commit ? errc::invalid_txn_state : errc::producer_fenced};
+      return {state.status == transaction_status::empty ? errc::producer_fenced : errc::invalid_txn_state};
     if (state.producer.epoch > last_producer_epoch) // a timeout took the last epoch
       state.producer = {command.unused_id, producer_epoch{0}};
     return {.writes = true};

@@ -157,9 +157,10 @@ std::int64_t client_kit::committed(const std::string& topic, std::int32_t partit
   return response && response->error_code == 0 ? response->topics.at(0).partitions.at(0).committed_offset : -2;
 }
 
-transactional_producer_actor client_kit::transactional(const std::string& id, producer_options wanted) {
+transactional_producer_actor client_kit::transactional(const transaction_options& transaction,
+                                                       producer_options wanted) {
   wanted.topic_per_message = true;
-  return keep(spawn_transactional_producer(access.system(), access, wanted, {id}));
+  return keep(spawn_transactional_producer(access.system(), access, wanted, transaction));
 }
 
 bool client_kit::eventually(const std::function<bool()>& condition) {

@@ -75,7 +75,8 @@ public:
   /// Of the group that is named like the topic; -1: none.
   std::int64_t committed(const std::string& topic, std::int32_t partition = 0);
 
-  client::transactional_producer_actor transactional(const std::string& id, client::producer_options wanted = {});
+  client::transactional_producer_actor transactional(const client::transaction_options& transaction,
+                                                     client::producer_options wanted = {});
 
   template <class Response, class Handle, class Message>
   Response ask(const Handle& to, Message message) {

@@ -25,8 +25,9 @@ void with_each_version(const std::function<void(client_kit&)>& body) {
 }
 
 struct transactor {
-  transactor(client_kit& on, const std::string& id, const producer_options& options = {})
-      : kit(on), actor(on.transactional(id, options)) {}
+  transactor(client_kit& on, const std::string& id, const producer_options& options = {},
+             std::int64_t timeout_ms = 60'000)
+      : kit(on), actor(on.transactional({id, timeout_ms}, options)) {}
 
   void send(const std::string& topic, const std::string& value, std::int32_t partition = 0) const {
     caf::anon_send(actor, client_kit::record(topic, value, partition));
@@ -93,6 +94,18 @@ CAF_TEST(a new producer fences the old one and a close aborts) {
     kit.ask<producer_closed>(heir.actor, close_producer{});
     kit.write(topic, {"b"});
     CAF_CHECK(kit.sees(kit.read(topic, isolation_level::read_committed), {"a", "b"}));
+  });
+}
+
+CAF_TEST(a commit after the timeout reports a fenced producer) {
+  with_each_version([](client_kit& kit) {
+    auto topic = kit.topic(1);
+    const transactor slow{kit, topic, {}, 1'000};
+    slow.send(topic, "late");
+    slow.flush();
+    kit.write(topic, {"plain"});
+    CAF_CHECK(kit.sees(kit.read(topic, isolation_level::read_committed), {"plain"}));
+    CAF_CHECK_EQUAL(slow.commit(), "fatal producer_fenced");
   });
 }
 

@@ -52,7 +52,10 @@ private:
   }
 
   void failed(wire::error_code code) {
-    if (code != wire::error_code::producer_fenced && code != wire::error_code::invalid_producer_epoch)
+    auto commits_too_late =
+        code == wire::error_code::invalid_txn_state && is_v2_ && current_ && current_->now == phase::commit_requested;
+    if (code != wire::error_code::producer_fenced && code != wire::error_code::invalid_producer_epoch
+        && !commits_too_late)
       wrong("unexpected " + status());
     after(draw(8'000), [this] { init(random_.one_in(3) ? session_ : takeover); });
   }

@@ -12,6 +12,7 @@ from transaction_wire import CONTROL, FIND_COORDINATOR, TRANSACTIONAL, Producer
 
 cases = Cases("transactions")
 INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, INVALID_MAPPING, INVALID_TIMEOUT, INVALID_RECORD, PRODUCER_FENCED = 47, 48, 49, 50, 87, 90
+DESCRIBE_PRODUCERS, LIST_TRANSACTIONS = 61, 66
 SETTINGS = {"transaction_state_log_num_partitions": 1}
 
 
@@ -72,6 +73,17 @@ def a_fenced_producer_changes_nothing(broker):
 
 
 @cases.case
+def a_duration_filter_also_lists_completed_transactions(broker):
+    def is_listed(duration_ms):
+        with broker.connect() as connection:  # no tagged fields, no filters by state or producer
+            return b"timed-writer" in connection.call(LIST_TRANSACTIONS, 1, b"\0\1\1" + struct.pack(">qb", duration_ms, 0)).data
+    Producer(broker, broker.create_topic("timed")).run(True)
+    process.wait_until(lambda: broker.command("transaction", "describe", "timed-writer")[0]["state"] == "CompleteCommit", 10, "the commit")
+    check_equal([is_listed(0), is_listed(3_600_000)], [True, False], "ListTransactions")
+    check("timed-writer" not in str(broker.command("transaction", "list", "--older-than=1ms")), "--older-than lists a completed transaction")
+
+
+@cases.case
 def list_offsets_stops_at_an_open_transaction(broker):
     producer = Producer(broker, broker.create_topic("listed")).run(None)
     check_equal([stable_offset(broker, "listed", at) for at in (-1, 0)], [0, -1], "the latest offset, and one by time")
@@ -88,6 +100,7 @@ def a_deleted_topic_does_not_block_the_commit(broker):
         connection.delete_topic("deleted")
     producer.run(True, True)
     await_read(broker, "kept", (4, 4, [], [0, 1, 2, 3]))
+    check("controller: deleted topic deleted " in broker.log_text(), "the deletion is not logged")
 
 
 @cases.case
@@ -142,6 +155,19 @@ def a_marker_that_was_corrupt_at_recovery_counts_after_its_repair(broker):
         process.wait_until(lambda: "rebuilt the transaction index" in victim.log_text(), 60, "the rescan", step_s=0.1)
         process.wait_until(lambda: nodes.leaders("t")[0] == victim.node_id, 60, "the preferred leader", step_s=0.2)
         await_read(nodes, "t", (4, 4, [0], [0, 1, 2, 3]))
+
+
+@cases.case
+def every_replica_describes_its_producers(broker):
+    with cluster.Cluster(broker.folder / "followers", settings=SETTINGS) as nodes:
+        producer = Producer(nodes, nodes.create_topic("t", replicas=2)).run(None)
+
+        def described(member):
+            with member.connect() as connection:
+                r = connection.call(DESCRIBE_PRODUCERS, 0, b"\0\2\2t\2" + struct.pack(">ibb", 0, 0, 0))
+            r.take(13)
+            return r.number("h"), struct.pack(">q", producer.identity[0]) in r.data
+        check_equal(sorted(map(described, nodes.members)), [(0, True), (0, True), (6, False)], "two replicas and another broker")
 
 
 @cases.case

@@ -154,7 +154,8 @@ CAF_TEST(a timeout survives a failover and its producer may start again) {
   CAF_CHECK_EQUAL(stored(), "Ongoing");
   pass(1);
   CAF_CHECK_EQUAL(stored(), "CompleteAbort");
-  CAF_CHECK_EQUAL(end(first, true, true), "producer_fenced");
+  CAF_CHECK_EQUAL(end(first, true, true), "invalid_txn_state");
+  CAF_CHECK_EQUAL(end(first, true, false), "producer_fenced");
   for (auto attempt = 0; attempt < 2; ++attempt) {
     init(first);
     CAF_CHECK(given() == identity(1, 2));
