@@ -33,7 +33,7 @@ void follower_feed::send(const replication::follower_answer& answer) {
     if (is_behind && plan)
       charge->window = way_to(answer.to).take(answer.to, plan->segment ? max_bytes : plan->size_bytes);
     if (!plan) {
-      spdlog::error("partition {}: failed to read the log for a follower: {}", context_.name.to_string(),
+      spdlog::error("partition {}: failed to read the log for a follower: {}", context_.label(),
                     plan.error().message());
       message.code = replication::replica_code::failed;
     } else if (charge && *charge->allowance <= 0) {
@@ -41,7 +41,7 @@ void follower_feed::send(const replication::follower_answer& answer) {
       message.code = replication::replica_code::failed; // the follower backs off and retries
     } else if (plan->segment) {
       context_.self->spawn(charged_replica_read, context_.environment, std::move(*plan->segment), answer.to, message,
-                           pays, partition_internal{context_.self}, charge);
+                           pays, partition_internal{context_.self}, context_.label(), charge);
       return;
     } else {
       if (charge) {

@@ -30,6 +30,7 @@ replication::follower_start follower_start_of(const partition_context& context, 
   start.first_round = std::max(last_round + 1, static_cast<std::uint64_t>(context.now_ns()));
   start.connected = context.is_connected(context.role.state.leader);
   start.seed = start.first_round;
+  start.discards_log = replica.may_miss_markers();
   return start;
 }
 
@@ -142,6 +143,12 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
     case kind::begin_at:
       begin_cut(effect.at, true);
       break;
+    case kind::discard:
+      context_.log_event(partition_event::copy_restarted,
+                         fmt::format("restarting the copy from broker {}: the local log ends inside a transaction",
+                                     context_.role.state.leader.value()));
+      truncation_.begin(effect.at, false);
+      break;
     case kind::ask_again_at:
       timer_.cancel(); // of this follower there is one alarm
       timer_.set(core_.wake_at_ms());
@@ -149,17 +156,19 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
     case kind::loses_committed:
       spdlog::critical(
           "partition {}: log diverges from the leader of epoch {}; committed records from offset {} on are lost",
-          context_.name.to_string(), context_.role.state.leader_epoch.value(), effect.at.value());
+          context_.label(), context_.role.state.leader_epoch.value(), effect.at.value());
       break;
     case kind::refused_answer:
-      spdlog::error("partition {}: invalid fetch response from broker {}: {}", context_.name.to_string(),
-                    context_.role.state.leader.value(), core_.complaint());
+      context_.log_event(partition_event::invalid_response,
+                         fmt::format("invalid fetch response from broker {}: {}", context_.role.state.leader.value(),
+                                     core_.complaint()));
       break;
     }
 }
 
 void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
   auto now = context_.wall();
+  replica_.copied_from(context_.role.state.leader);
   for (auto& batch : batches)
     replica_.append(std::move(batch.data), batch.facts, now);
   replica_.write_out();
@@ -172,10 +181,10 @@ void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
 // The core asks for nothing else meanwhile, and roles wait.
 void follower_role::begin_cut(offset at, bool anew) {
   // Truncating unacknowledged records is routine after a failover. A loss of committed ones has been logged already.
-  spdlog::log(anew ? spdlog::level::warn : spdlog::level::info,
-              "partition {}: {} offset {} (log end offset {}) to match the leader of epoch {}",
-              context_.name.to_string(), anew ? "truncating fully and starting at" : "truncating to", at.value(),
-              log().log_end().value(), context_.role.state.leader_epoch.value());
+  context_.log_event(anew ? partition_event::truncated_fully : partition_event::truncated,
+                     fmt::format("{} offset {} (log end offset {}) to match the leader of epoch {}",
+                                 anew ? "truncating fully and starting at" : "truncating to", at.value(),
+                                 log().log_end().value(), context_.role.state.leader_epoch.value()));
   truncation_.begin(at, anew);
 }
 

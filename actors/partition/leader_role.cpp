@@ -99,9 +99,11 @@ void leader_role::carry_out(replication::effects effects) {
       propose();
       break;
     case kind::lost_records:
-      spdlog::error("partition {}: broker {} lost records that it had acknowledged; its log ends at offset {} and it "
-                    "no longer counts as in sync",
-                    context_.name.to_string(), effect.who, effect.at.value());
+      context_.log_event(
+          partition_event::follower_lost_records,
+          fmt::format("broker {} lost records that it had acknowledged; its log ends at offset {} and it "
+                      "no longer counts as in sync",
+                      effect.who, effect.at.value()));
       break;
     }
 }
@@ -263,7 +265,21 @@ void leader_role::call_followers() {
       answer_replica({node, core_.epoch(), 0, replication::replica_code::ask_again, {}, {}, {}});
 }
 
+void leader_role::share_replicated_end() {
+  if (!context_.expires_markers() || !context_.is_replicated() || !log().transactions().is_used())
+    return;
+  // Only compacted markers can go, so this bound loses little and changes once for each compaction.
+  auto end = std::min(core_.end_on_all_replicas(), log().compacted_end());
+  replica_.set_replicated_end(end);
+  if (std::exchange(shared_end_, end) == end || !context_.environment.gate)
+    return;
+  for (auto node : context_.role.state.replicas)
+    if (node != context_.environment.self)
+      context_.send_to_replica(node, replication::replicated_end{context_.name, core_.epoch(), end});
+}
+
 void leader_role::on_connection(const replica_connection& message) {
+  shared_end_ = no_offset;
   feed_.release(message.node);
   if (!context_.is_replicated())
     return;
@@ -297,6 +313,7 @@ void leader_role::on_alarm() {
 }
 
 void leader_role::metadata_changed() {
+  shared_end_ = no_offset; // a follower may have restarted
   if (context_.is_replicated()) {
     replica_.settle(core_.high_watermark());
     carry_out(core_.brokers(context_.role.brokers, context_.now_ms()));

@@ -51,6 +51,8 @@ public:
   // --- followers and the controller ---
 
   void on_fetch(const replication::replica_fetch& fetch);
+  /// Tells the local log and the followers how far compaction may remove the markers of expired producers.
+  void share_replicated_end();
   void on_connection(const replica_connection& message);
   void on_proposal(const isr_answered& message);
   void on_alarm();
@@ -85,6 +87,7 @@ private:
   follower_feed feed_{context_, replica_, core_};
   deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
   std::vector<append_request> held_; ///< until enough replicas are in sync, or it seems that there will not be
+  offset shared_end_ = no_offset;    ///< what the followers were last told by share_replicated_end()
   std::vector<deletion> deletions_;  ///< not durable yet on all replicas that may lead
 };
 

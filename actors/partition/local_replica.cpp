@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <spdlog/spdlog.h>
+
 namespace troupe {
 
 namespace {
@@ -46,6 +48,7 @@ void local_replica::open(storage::recovered_partition recovered) {
   log_.emplace(context_.name, log_options_of(context_.options, context_.environment.log), std::move(recovered));
   high_watermark_ = begins_at.value_or(std::clamp(settled, log_->log_start(), log_->log_end()));
   log_->settle(high_watermark_);
+  is_new_ = log_->log_start() == log_->log_end();
   unflushed_.emplace(context_.environment.cache->unflushed(), context_.self->address());
 }
 
@@ -56,6 +59,19 @@ void local_replica::attach() {
   touch();
   if (log_->unflushed_bytes() > 0)
     context_.self->send(context_.environment.disk, journal_member{context_.name, context_.self});
+}
+
+void local_replica::assignment_changed() {
+  log_->may_be_cut(context_.is_replicated());
+  if (std::ranges::count(context_.role.state.isr, context_.environment.self) > 0)
+    is_new_ = false;
+}
+
+bool local_replica::may_miss_markers() const {
+  const auto& state = context_.role.state;
+  auto is_among = [this](const auto& nodes) { return std::ranges::count(nodes, context_.environment.self) > 0; };
+  return context_.expires_markers() && (is_new_ || is_among(state.adding)) && !is_among(state.isr)
+         && !is_among(state.elr) && source_ != state.leader && !log_->transactions().open().empty();
 }
 
 // --- the journal and the flusher ---
@@ -143,7 +159,7 @@ void local_replica::expire_if_due(bool leads) {
 void local_replica::compact_if_due() {
   replace_compacted(); // after a failure
   auto now = context_.wall();
-  auto order = log_->next_compaction(now, high_watermark());
+  auto order = log_->next_compaction(now, high_watermark(), replicated_end_);
   if (!order)
     return;
   if (auto manager = caf::actor_cast<compaction_sink>(context_.manager))
@@ -154,10 +170,14 @@ void local_replica::compact_if_due() {
 
 void local_replica::on_compacted(segment_compacted& message) {
   auto now = context_.wall();
-  if (!message.segment)
-    log_->compaction_failed(message.round, now);
-  else
+  if (message.segment) {
     log_->add_compacted(std::move(*message.segment), now);
+    return;
+  }
+  log_->compaction_failed(message.round, now);
+  // Retention may have removed the segment first. The supervisor logs a failure of the log cleaner itself.
+  if (const auto& why = message.segment.error(); why != errc::not_found && why != errc::shutting_down)
+    spdlog::warn("log_cleaner: failed to compact partition {}: {}", context_.label(), why.message());
 }
 
 // --- memory and metrics ---

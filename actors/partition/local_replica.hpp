@@ -24,7 +24,7 @@ public:
   /// Joins the cache budget and the journal, after the first role has been applied.
   void attach();
   void options_changed() { log_->options(log_options_of(context_.options, context_.environment.log)); }
-  void assignment_changed() { log_->may_be_cut(context_.is_replicated()); }
+  void assignment_changed();
   const storage::partition_log& log() const { return *log_; }
 
   // --- replication ---
@@ -39,6 +39,12 @@ public:
   void settle(offset end) { log_->settle(end); }
   void start_epoch(leader_epoch epoch) { log_->start_epoch(epoch); }
   void stop_leading() { log_->stop_leading(); }
+  /// Every replica has the log below `end`. Holds for the current role.
+  void set_replicated_end(offset end) { replicated_end_ = end; }
+  void copied_from(node_id leader) { source_ = leader; }
+  /// Whether this is a new replica's partial copy that the current leader may be unable to continue: it ends inside a
+  /// transaction whose marker that leader may have removed before this replica was added.
+  bool may_miss_markers() const;
 
   // --- the journal and the flusher ---
 
@@ -96,7 +102,10 @@ private:
   const partition_context& context_;
   std::optional<storage::partition_log> log_;
   offset high_watermark_;
-  bool has_room_ = true; ///< in the journal
+  offset replicated_end_;
+  node_id source_ = metadata::no_leader; ///< of the last replicated batch, if this process knows it
+  bool is_new_ = false;                  ///< the log started empty, and has not been in sync since
+  bool has_room_ = true;                 ///< in the journal
   cache_budget::share_ptr memory_;
   std::optional<unflushed_budget::account> unflushed_;
   bool flush_failed_ = false;

@@ -21,8 +21,9 @@ void log_truncation::empty_former_replica() {
   if (context_.is_replica() || !is_settled || (is_empty && is_clean()))
     return;
   if (!is_empty)
-    spdlog::info("partition {}: this broker is no longer a replica; deleting the local log up to offset {}",
-                 context_.name.to_string(), log().log_end().value());
+    context_.log_event(partition_event::replica_removed,
+                       fmt::format("this broker is no longer a replica; deleting the local log up to offset {}",
+                                   log().log_end().value()));
   replica_.set_high_watermark(log().log_start());
   begin(log().log_start(), false);
 }
@@ -73,7 +74,7 @@ void log_truncation::defer(flush_now how) {
 }
 
 log_truncation::progress log_truncation::fail(const error& why) const {
-  spdlog::critical("partition {}: failed to truncate the log: {}", context_.name.to_string(), why.message());
+  spdlog::critical("partition {}: failed to truncate the log: {}", context_.label(), why.message());
   return progress::failed;
 }
 

@@ -13,6 +13,7 @@ namespace troupe {
 void partition_state::start(partition_environment environment, partition_start from) {
   context_.environment = std::move(environment);
   context_.name = from.name;
+  context_.topic_name = std::move(from.topic_name);
   context_.manager = from.manager;
   context_.options = from.options;
   context_.counters = std::move(from.counters);
@@ -20,6 +21,8 @@ void partition_state::start(partition_environment environment, partition_start f
   resumes_ = from.revived;
   auto begins_at = from.recovered.begins_at;
   replica_.open(std::move(from.recovered));
+  if (from.revived) // the leader may already count what this log has
+    replica_.copied_from(from.role.state.leader);
   clear_leader_metrics(); // an earlier actor may have crashed as the leader
   if (begins_at)          // first of all: its role waits
     truncation_.begin(*begins_at, true);
@@ -59,6 +62,7 @@ bool partition_state::is_same_part(const partition_role& role) const {
 }
 
 void partition_state::leave_role() {
+  replica_.set_replicated_end(offset{0});
   forwarder_.give_up();
   if (follower_) {
     rounds_ = follower_->resign();
@@ -189,6 +193,11 @@ void partition_state::on_answer(const replica_answered& message) {
     follower_->on_answer(message);
 }
 
+void partition_state::on_replicated_end(const replication::replicated_end& message) {
+  if (follower_ && message.epoch == context_.role.state.leader_epoch)
+    replica_.set_replicated_end(message.end);
+}
+
 /// From the append_forwarder of a former leader.
 void partition_state::on_late_append(const late_append_asked& message) {
   auto& what = message.what;
@@ -303,8 +312,10 @@ void partition_state::keep_house(const housekeep& message) {
   replica_.schedule_housekeeping(message);
   if (truncation_.active())
     return;
-  if (leader_)
+  if (leader_) {
     leader_->expire_verifications();
+    leader_->share_replicated_end();
+  }
   rescan_.advance();
   replica_.run_housekeeping(leader_.has_value());
   account_for_memory();
@@ -388,6 +399,7 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const late_append_asked& m) { state->on_late_append(m); },
       [state](const late_append_answered& m) { state->on_late_answer(m.answer); },
       [state](late_append_overdue m) { state->on_late_overdue(m); },
+      [state](const replicated_end_told& m) { state->on_replicated_end(m.what); },
   };
 }
 

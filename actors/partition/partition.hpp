@@ -23,6 +23,7 @@ namespace troupe {
 /// What it is made from.
 struct partition_start {
   topic_partition name;
+  std::string topic_name;
   caf::actor_addr manager; ///< the partition ends with it, whatever it dies of
   partition_role role;
   std::vector<node_id> connected; ///< of the nodes with other replicas
@@ -62,6 +63,7 @@ public:
   void play(const partition_role& role);
   void on_fetch(const replica_asked& message);
   void on_answer(const replica_answered& message);
+  void on_replicated_end(const replication::replicated_end& message);
   void on_connection(const replica_connection& message);
   void on_proposal(const isr_answered& message);
   void on_cut(const cut_done& message) { on_truncation(truncation_.on_cut(message)); }

@@ -4,6 +4,7 @@
 #include "actors/interface/broker_lease.hpp"
 #include "actors/interface/lost_peers.hpp"
 #include "actors/partition/catch_up_window.hpp"
+#include "actors/partition/event_summary.hpp"
 #include "actors/partition/replication_quota.hpp"
 #include "actors/storage/cache_budget.hpp"
 #include "actors/storage/disk_messages.hpp"
@@ -41,6 +42,9 @@ struct partition_environment {
   /// Whether metadata.version allows producing large batches. Set by the partition manager.
   std::shared_ptr<std::atomic<bool>> large_batches = std::make_shared<std::atomic<bool>>(false);
   transaction_router_actor transactions = {}; ///< null: transactional batches are refused
+  /// Whether metadata.version allows replicated logs to drop expired producers' markers. Set by the partition manager.
+  std::shared_ptr<std::atomic<bool>> expires_markers = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<event_summary> events = std::make_shared<event_summary>();
 };
 
 /// Written only by the partition actor. Its components hold a const reference.
@@ -50,11 +54,18 @@ struct partition_context {
   partition_internal::pointer self;
   partition_environment environment;
   topic_partition name;
+  std::string topic_name;
   caf::actor_addr manager;
   metadata::topic_options options;
   partition_role role;
   std::vector<node_id> connected; ///< of the nodes with other replicas
   metrics::partition_counters_ptr counters;
+
+  /// "orders-3", for the node's log.
+  std::string label() const { return topic_name + '-' + std::to_string(name.partition.value()); }
+  void log_event(partition_event event, const std::string& text) const {
+    environment.events->log(event, topic_name, name.partition.value(), text);
+  }
 
   timestamp_ms wall() const { return environment.clock->wall(); }
   std::int64_t now_ns() const { return environment.clock->monotonic_ns(); }
@@ -62,6 +73,7 @@ struct partition_context {
 
   bool is_replicated() const { return role.state.replicas.size() > 1; }
   bool is_replica() const { return std::ranges::count(role.state.replicas, environment.self) > 0; }
+  bool expires_markers() const { return options.cleanup_compact && *environment.expires_markers; }
   bool is_connected(node_id node) const { return std::ranges::count(connected, node) > 0; }
 
   /// Whether `replicas`, the value of a *.replication.throttled.replicas option, lists the replica on `node`.

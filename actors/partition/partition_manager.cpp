@@ -40,6 +40,7 @@ void partition_manager_state::update(const metadata_update& update) {
     return;
   auto before = std::exchange(next_.image, update.image);
   *settings_.environment.large_batches = update.image->level() >= metadata::metadata_level::large_batches;
+  *settings_.environment.expires_markers = update.image->level() >= metadata::metadata_level::release_0_3;
   if (!plays_ || update.delta->everything || update.delta->broker_configs)
     set_quotas();
   if (!std::exchange(plays_, true) || update.delta->everything)
@@ -134,6 +135,7 @@ partition_internal partition_manager_state::launch(const metadata::topic& topic,
                                                    const metadata::partition& state, bool revived) {
   auto from = std::make_shared<partition_start>();
   from->name = {topic.id, id};
+  from->topic_name = topic.name;
   from->manager = self_->address();
   from->role = role_of(state);
   from->connected = connected_.nodes();
@@ -187,6 +189,9 @@ void partition_manager_state::remove_topic(const metadata::topic& topic) {
     child_ids_.erase(name);
   }
   next_.erase_routes(topic.id);
+  if (!leaves->gone.partitions.empty())
+    spdlog::info("partition_manager: topic {} was deleted; removing its {} local partition(s)", topic.name,
+                 leaves->gone.partitions.size());
   if (leaves->running == 0 && !leaves->gone.partitions.empty())
     self_->send(settings_.environment.flusher, std::move(leaves->gone));
 }
@@ -220,7 +225,13 @@ void partition_manager_state::subscribe(const view_subscription& subscription) {
   self_->send(subscription.subscriber, view_update{view_});
 }
 
+void partition_manager_state::stop(const caf::error& reason) {
+  settings_.environment.events->flush();
+  self_->quit(reason);
+}
+
 void partition_manager_state::tick() {
+  settings_.environment.events->flush();
   auto now = settings_.environment.clock->monotonic_ns();
   auto expire = (now - last_expiry_ns_) / ns_per_ms >= settings_.retention_check_interval_ms;
   if (expire)
@@ -267,17 +278,18 @@ void partition_manager_state::restart(partition_recalled& message) {
   if (child == children_.end() || !topic)
     return; // deleted meanwhile
   if (!message.state) {
-    spdlog::critical("partition_manager: partition {} cannot be recovered: {}", message.partition.to_string(),
-                     message.state.error().message());
+    spdlog::critical("partition_manager: partition {}-{} cannot be recovered: {}", topic->name,
+                     message.partition.partition.value(), message.state.error().message());
     stop(caf::exit_reason::unhandled_exception);
     return;
   }
   auto& state = *topic->find_partition(message.partition.partition);
   // Followers may have what is lost here, in this same leader epoch: only another one tells both apart.
   if (message.lost_some && state.leader == settings_.environment.self && state.replicas.size() > 1) {
-    spdlog::critical("partition_manager: partition {} cannot remain leader: the full journal lost records that other "
-                     "replicas may have",
-                     message.partition.to_string());
+    spdlog::critical(
+        "partition_manager: partition {}-{} cannot remain leader: the full journal lost records that other "
+        "replicas may have",
+        topic->name, message.partition.partition.value());
     stop(caf::exit_reason::unhandled_exception);
     return;
   }

@@ -51,7 +51,7 @@ public:
   void pass_on(compaction_wanted& order);
   void ask_controller();
   void on_answer(const controller_reply& reply);
-  void stop(const caf::error& reason) { self_->quit(reason); }
+  void stop(const caf::error& reason);
 
 private:
   void set_quotas();

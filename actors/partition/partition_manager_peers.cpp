@@ -109,6 +109,8 @@ void partition_manager_state::on_peer(const peer_received& message) {
     self_->send(child->second, repair_answered{message.from, *repaired, message.body});
   } else if (auto* late = std::get_if<replication::late_append>(&*decoded)) {
     self_->send(child->second, late_append_asked{message.from, *late, message.body});
+  } else if (auto* end = std::get_if<replication::replicated_end>(&*decoded)) {
+    self_->send(child->second, replicated_end_told{*end});
   } else {
     self_->send(child->second, late_append_answered{std::get<replication::late_appended>(*decoded)});
   }

@@ -19,14 +19,15 @@ std::uint32_t count_batches(const std::vector<bytes>& slices) {
 
 partition_client::behavior_type replica_read(partition_client::pointer self, const partition_environment& environment,
                                              storage::segment_read read, node_id to, batches_answer answer, bool pays,
-                                             partition_internal owner) {
-  return charged_replica_read(self, environment, std::move(read), to, answer, pays, std::move(owner), nullptr);
+                                             partition_internal owner, std::string label) {
+  return charged_replica_read(self, environment, std::move(read), to, answer, pays, std::move(owner), std::move(label),
+                              nullptr);
 }
 
 partition_client::behavior_type charged_replica_read(partition_client::pointer self,
                                                      const partition_environment& environment,
                                                      storage::segment_read read, node_id to, batches_answer answer,
-                                                     bool pays, partition_internal owner,
+                                                     bool pays, partition_internal owner, std::string label,
                                                      std::shared_ptr<catch_up_window::charge> charge) {
   self->monitor(environment.reader);
   self->set_down_handler([self](const caf::down_msg& down) { self->quit(down.reason); });
@@ -34,7 +35,7 @@ partition_client::behavior_type charged_replica_read(partition_client::pointer s
                                             charge ? charge->allowance : nullptr});
   return {
       [](const append_reply&) {},
-      [self, to, answer, pays, charge, gate = environment.gate, reader = environment.reader,
+      [self, to, answer, pays, charge, label = std::move(label), gate = environment.gate, reader = environment.reader,
        quotas = environment.quotas, clock = environment.clock](fetch_reply& read) mutable {
         if (charge) // the reader has taken it from the allowance
           std::exchange(charge, nullptr)->spent_bytes = static_cast<std::int64_t>(read.size_bytes);
@@ -42,8 +43,8 @@ partition_client::behavior_type charged_replica_read(partition_client::pointer s
             [&](auto& all) {
               if (read.code != errc::none || read.batches.empty()) {
                 if (read.code != errc::none || read.from_disk) // otherwise the allowance was used up
-                  spdlog::error("replica_read: failed to read partition {} for another replica: {}",
-                                all.partition.to_string(), read.message);
+                  spdlog::error("replica_read: failed to read partition {} for another replica: {}", label,
+                                read.message);
                 all.code = replication::replica_code::failed;
                 read.batches.clear();
                 read.size_bytes = 0;

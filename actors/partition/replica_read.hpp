@@ -14,12 +14,12 @@ using batches_answer = std::variant<replication::replica_records, replication::r
 /// and rot to `owner`, the partition.
 partition_client::behavior_type replica_read(partition_client::pointer self, const partition_environment& environment,
                                              storage::segment_read read, node_id to, batches_answer answer, bool pays,
-                                             partition_internal owner);
+                                             partition_internal owner, std::string label);
 /// The same within the allowance of `charge`, which may be null. If that is used up, the follower is told to retry.
 partition_client::behavior_type charged_replica_read(partition_client::pointer self,
                                                      const partition_environment& environment,
                                                      storage::segment_read read, node_id to, batches_answer answer,
-                                                     bool pays, partition_internal owner,
+                                                     bool pays, partition_internal owner, std::string label,
                                                      std::shared_ptr<catch_up_window::charge> charge);
 
 } // namespace troupe

@@ -37,8 +37,8 @@ void segment_repair::on_corruption(const rot_found& message) {
   rot_ = where;
   spdlog::warn("partition {}: offsets {} to {} are corrupt ({} bytes of segment {} at position {}); fetching them from "
                "another replica",
-               context_.name.to_string(), where.from.value(), where.end.value(), where.size_bytes,
-               where.segment.base.value(), where.position);
+               context_.label(), where.from.value(), where.end.value(), where.size_bytes, where.segment.base.value(),
+               where.position);
   ask_for_lost(question);
 }
 
@@ -70,7 +70,7 @@ void segment_repair::serve(const repair_asked& message, bool truncating) const {
                                         : result<storage::read_plan>{storage::read_plan{}};
   if (plan && plan->segment) {
     context_.self->spawn(replica_read, context_.environment, std::move(*plan->segment), message.from, answer, false,
-                         partition_internal{context_.self});
+                         partition_internal{context_.self}, context_.label());
     return;
   }
   if (plan && !plan->batches.empty()) {
@@ -92,7 +92,7 @@ void segment_repair::on_response(const repair_answered& message) {
   auto place =
       core_.place(extents, message.body.size(), [&](offset at) { return log().epoch_at(std::max(at, start)); });
   if (!place) {
-    spdlog::warn("partition {}: broker {} cannot supply offsets {} to {} for repair", context_.name.to_string(),
+    spdlog::warn("partition {}: broker {} cannot supply offsets {} to {} for repair", context_.label(),
                  message.from.value(), rot_.from.value(), rot_.end.value());
     ask_for_lost(core_.refused(context_.now_ms()));
     return;
@@ -107,9 +107,9 @@ void segment_repair::on_response(const repair_answered& message) {
 void segment_repair::on_patch(const patch_done& message) {
   core_.patched(message.round, message.outcome.has_value(), context_.now_ms());
   if (message.outcome)
-    spdlog::info("partition {}: repaired a corrupt segment from another replica", context_.name.to_string());
+    spdlog::info("partition {}: repaired a corrupt segment from another replica", context_.label());
   else
-    spdlog::error("partition {}: failed to repair a corrupt segment: {}", context_.name.to_string(),
+    spdlog::error("partition {}: failed to repair a corrupt segment: {}", context_.label(),
                   message.outcome.error().message());
 }
 

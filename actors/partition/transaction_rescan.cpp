@@ -14,7 +14,7 @@ void transaction_rescan::advance() {
   if (!scan_) {
     spdlog::warn("partition {}: transactions from offset {} on are unknown because of corrupt batches; read_committed "
                  "consumers wait until those are repaired or deleted",
-                 context_.name.to_string(), gap->value());
+                 context_.label(), gap->value());
     scan_ = std::make_unique<scan>(scan{log.transactions().as_of(*gap), *gap});
   }
   if (scan_->next < log.log_start())
@@ -34,7 +34,7 @@ void transaction_rescan::advance() {
   }
   take(plan->batches);
   replica_.restore_transactions(std::move(std::exchange(scan_, nullptr)->index));
-  spdlog::info("partition {}: rebuilt the transaction index", context_.name.to_string());
+  spdlog::info("partition {}: rebuilt the transaction index", context_.label());
 }
 
 void transaction_rescan::on_read(const fetch_reply& reply) {

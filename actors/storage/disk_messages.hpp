@@ -80,6 +80,11 @@ struct replica_answered {
   bytes body;
 };
 
+/// From the leader.
+struct replicated_end_told {
+  replication::replicated_end what;
+};
+
 /// A connection between this node and another one with a replica came or went.
 struct replica_connection {
   node_id node;
@@ -173,7 +178,7 @@ using partition_internal = partition_actor::extend<
     caf::reacts_to<cut_done>, caf::reacts_to<rot_found>, caf::reacts_to<repair_asked>, caf::reacts_to<repair_answered>,
     caf::reacts_to<repair_late>, caf::reacts_to<patch_done>, caf::reacts_to<segment_compacted>,
     caf::reacts_to<late_append_asked>, caf::reacts_to<late_append_answered>, caf::reacts_to<late_append_overdue>,
-    caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>>;
+    caf::reacts_to<replicated_end_told>, caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>>;
 
 /// A partition as it is on disk, for an actor that takes the place of one that died.
 struct partition_recalled {
@@ -367,6 +372,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::repair_answered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::repair_late)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::late_append_asked)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::late_append_answered)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replicated_end_told)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::late_append_overdue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::patch_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::patch_order)

@@ -6,8 +6,6 @@
 #include <algorithm>
 #include <future>
 
-#include <spdlog/spdlog.h>
-
 namespace troupe {
 
 void log_cleaner_state::start(storage::file_system& files, storage::compaction_options options,
@@ -98,8 +96,6 @@ void log_cleaner_state::count(const storage::compaction_run& run) {
 // The log stays as it is, and the partition will ask again.
 void log_cleaner_state::give_up(const job& failed, const error& why) {
   auto& [reply_to, run] = failed;
-  if (why != errc::not_found) // retention was quicker, or the topic is deleted
-    spdlog::warn("log_cleaner: failed to compact partition {}: {}", run->order().partition.to_string(), why.message());
   if (run->rot())
     self_->send(reply_to, rot_found{*run->rot()});
   self_->send(reply_to, segment_compacted{run->order().round, tl::unexpected<error>(why)});

@@ -20,9 +20,9 @@ void follower_core::go_on(std::int64_t now_ms) {
   // What a former life as a leader appended may be on its way to the disk.
   if (!know_.connected || know_.durable_end < know_.log_end)
     return;
-  if (now_ms < held_until_ms_) {
+  if (now_ms < held_until_ms_ || know_.discards_log) { // tick() discards: no other storage work follows it
     state_ = follower_state::resting;
-    wake_at_ms_ = held_until_ms_;
+    wake_at_ms_ = std::max(held_until_ms_, now_ms + 1);
     emit(kind::ask_again_at);
     return;
   }
@@ -85,7 +85,9 @@ follower_effects follower_core::log_start_durable(offset at, std::int64_t now_ms
 follower_effects follower_core::tick(std::int64_t now_ms) {
   effects_.clear();
   auto waits = state_ == follower_state::resting || (state_ == follower_state::fetching && know_.repeat_ms > 0);
-  if (waits && now_ms >= wake_at_ms_)
+  if (waits && now_ms >= wake_at_ms_ && know_.discards_log)
+    discard_log();
+  else if (waits && now_ms >= wake_at_ms_)
     go_on(now_ms);
   else if (waits)
     emit(kind::ask_again_at); // too early, by this clock
@@ -260,6 +262,14 @@ void follower_core::order_cut(kind what, offset at) {
     know_.log_end = at;
   }
   emit(what, at);
+}
+
+void follower_core::discard_log() {
+  know_.discards_log = false;
+  state_ = follower_state::truncating;
+  know_.high_watermark = know_.log_start;
+  emit(kind::high_watermark, know_.log_start);
+  emit(kind::discard, know_.log_start);
 }
 
 follower_effects follower_core::truncated(offset end, leader_epoch last_epoch, std::int64_t now_ms) {

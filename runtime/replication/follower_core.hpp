@@ -44,6 +44,7 @@ struct follower_start {
   bool connected = false;
   std::int64_t repeat_ms = 0; ///< ask again if no answer has come for so long; 0: never, connections tell of losses
   std::uint64_t seed = 1;     ///< of the pauses
+  bool discards_log = false;  ///< truncate to `log_start` before the first fetch, so that the leader counts none of it
 };
 
 enum class follower_state : std::uint8_t { waiting, fetching, storing, truncating, resting, stopped };
@@ -56,6 +57,7 @@ struct follower_effect {
     begin_at,       // drop everything: the log begins and ends at `at`; tell `truncated`
     high_watermark, // it is `at`
     log_start,      // everything below `at` may go; tell `log_start_durable`
+    discard,        // as `truncate`, because of `discards_log`
     ask_again_at,   // call `tick` at wake_at_ms()
     // For people:
     loses_committed, // what is cut off reaches below the high watermark, down to `at`: an unclean election, or worse
@@ -129,6 +131,7 @@ private:
   void cut(const replica_records& answer, epoch_end own, std::int64_t now_ms);
   void begin_anew(const replica_records& answer, std::int64_t now_ms);
   void order_cut(follower_effect::kind what, offset at);
+  void discard_log();
   const char* find_fault(std::span<const batch_extent> batches) const;
   void emit(follower_effect::kind what, offset at = {}) { effects_.push_back({what, at}); }
 

@@ -90,6 +90,12 @@ void leader_core::lower(replica& follower, offset durable_end, broker_epoch life
   follower.durable_end = durable_end;
 }
 
+offset leader_core::end_on_all_replicas() const {
+  auto end = high_watermark_;
+  for_each_follower([&end](node_id, offset durable_end) { end = std::min(end, durable_end); });
+  return std::max(end, offset{0});
+}
+
 void leader_core::reply(follower_answer answer) {
   effects_.push_back({effect::kind::answer_replica, errc::none, static_cast<token>(answers_.size()), {}});
   answers_.push_back(answer);

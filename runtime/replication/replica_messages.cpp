@@ -16,6 +16,7 @@ constexpr std::uint8_t repair_fetch_kind = 3;
 constexpr std::uint8_t repair_records_kind = 4;
 constexpr std::uint8_t late_append_kind = 5;
 constexpr std::uint8_t late_appended_kind = 6;
+constexpr std::uint8_t replicated_end_kind = 7;
 constexpr std::size_t message_max_bytes = 128;
 
 constexpr std::array<std::string_view, static_cast<std::size_t>(replica_code::last_code) + 1> code_names{
@@ -195,6 +196,13 @@ result<replica_message> read_late_appended(read_cursor& in, const common_part& c
   return finish(in, common, m);
 }
 
+result<replica_message> read_replicated_end(read_cursor& in, const common_part& common, std::size_t body_size) {
+  replicated_end m{common.partition, common.epoch, take<offset>(in)};
+  if (in.ok() && (common.round != 0 || body_size != 0 || m.end < offset{0}))
+    return malformed("a replicated end with a round, a body or a negative offset");
+  return finish(in, common, m);
+}
+
 } // namespace
 
 std::string_view name(replica_code code) noexcept { return code_names[static_cast<std::size_t>(code)]; }
@@ -243,6 +251,12 @@ bytes encode(const late_appended& m) {
   return out.finish();
 }
 
+bytes encode(const replicated_end& m) {
+  message_writer out{replicated_end_kind, m.partition, m.epoch, 0};
+  out.put(m.end);
+  return out.finish();
+}
+
 result<replica_message> decode(std::string_view head, std::size_t body_size) {
   read_cursor in{head};
   auto version = in.number<std::uint8_t>();
@@ -264,6 +278,8 @@ result<replica_message> decode(std::string_view head, std::size_t body_size) {
     return read_late_append(in, common, body_size);
   if (kind == late_appended_kind)
     return read_late_appended(in, common, body_size);
+  if (kind == replicated_end_kind)
+    return read_replicated_end(in, common, body_size);
   return malformed("unknown message type");
 }
 

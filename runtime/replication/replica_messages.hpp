@@ -16,6 +16,8 @@
 //                    acks i16 | zstd u8
 //   late_appended    version u8 = 1 | kind u8 = 6 | topic 16 B | partition i32 | leader epoch i32 | round u64 |
 //                    code u8 | base offset i64 | append time i64 | log start i64
+//   replicated_end   version u8 = 1 | kind u8 = 7 | topic 16 B | partition i32 | leader epoch i32 | round u64 = 0 |
+//                    end i64
 // clang-format on
 //
 // The batches themselves follow in the envelope's body: `batches` of them, `size` bytes in all, uncopied.
@@ -138,8 +140,18 @@ struct late_appended {
   friend bool operator==(const late_appended&, const late_appended&) = default;
 };
 
-using replica_message =
-    std::variant<replica_fetch, replica_records, repair_fetch, repair_records, late_append, late_appended>;
+/// Leader to follower, without a response: every replica has the log below `end`, so compaction may remove the markers
+/// of expired producers there. Since peer protocol 6.
+struct replicated_end {
+  topic_partition partition;
+  leader_epoch epoch;
+  offset end;
+
+  friend bool operator==(const replicated_end&, const replicated_end&) = default;
+};
+
+using replica_message = std::variant<replica_fetch, replica_records, repair_fetch, repair_records, late_append,
+                                     late_appended, replicated_end>;
 
 bytes encode(const replica_fetch& message);
 bytes encode(const replica_records& message);
@@ -147,6 +159,7 @@ bytes encode(const repair_fetch& message);
 bytes encode(const repair_records& message);
 bytes encode(const late_append& message);
 bytes encode(const late_appended& message);
+bytes encode(const replicated_end& message);
 
 /// `body_size`: of the envelope's body, which must be as long as the head says. Errors: unsupported_version,
 /// end_of_input, malformed.

@@ -139,6 +139,8 @@ struct compaction_order {
   finished_transactions aborted = {}; ///< every other transaction in `segments` is committed
   bool has_markers = false;
   bool is_replicated = false;
+  offset replicated_end = {};                     ///< every replica has the log below it
+  std::vector<producer_id> active_producers = {}; ///< those that have not expired; ascending
 };
 
 /// A file that takes the place of some segments. It is synced, and waits for its name: see new_segment_path().

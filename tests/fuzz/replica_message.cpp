@@ -39,6 +39,8 @@ void check(const late_appended& m, std::size_t body_size) {
   CHECK(m.base_offset >= no_offset && !name(m.code).empty());
 }
 
+void check(const replicated_end& m, std::size_t body_size) { CHECK(body_size == 0 && m.end >= offset{0}); }
+
 } // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

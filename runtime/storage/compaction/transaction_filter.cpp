@@ -1,5 +1,7 @@
 #include "runtime/storage/compaction/transaction_filter.hpp"
 
+#include <algorithm>
+
 namespace troupe::storage {
 
 transaction_filter::transaction_filter(const compaction_order& order) : order_(order) {
@@ -31,6 +33,12 @@ bool transaction_filter::is_last_of_run(const batch_facts& marker) const {
   return latest == latest_.end() || latest->second.at <= marker.base || before_other_outcome_.contains(marker.base);
 }
 
+bool transaction_filter::is_needed_by_replicas(const batch_facts& marker) const {
+  const auto& active = order_.active_producers;
+  return order_.is_replicated && is_last_of_run(marker)
+         && (marker.base >= order_.replicated_end || std::binary_search(active.begin(), active.end(), marker.producer));
+}
+
 bool transaction_filter::removes(const batch_facts& batch) {
   if (batch.part == transaction_part::none)
     return false;
@@ -39,7 +47,7 @@ bool transaction_filter::removes(const batch_facts& batch) {
     return is_aborted(batch);
   }
   auto ends_records = has_records_.erase(batch.producer) > 0;
-  return !ends_records && batch.base < order_.tombstones_end && !(order_.is_replicated && is_last_of_run(batch));
+  return !ends_records && batch.base < order_.tombstones_end && !is_needed_by_replicas(batch);
 }
 
 } // namespace troupe::storage

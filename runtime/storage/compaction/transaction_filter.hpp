@@ -3,7 +3,7 @@
 //
 // Another replica may still hold those records, and copy the rest of the log from here. For that replica the
 // transaction lasts until the producer's next marker. So a replicated log drops a marker only if the next one has the
-// same outcome.
+// same outcome, or if the producer has expired and every replica has the marker.
 #pragma once
 
 #include "runtime/storage/disk_orders.hpp"
@@ -35,6 +35,7 @@ private:
   };
 
   bool is_last_of_run(const batch_facts& marker) const;
+  bool is_needed_by_replicas(const batch_facts& marker) const;
 
   const compaction_order& order_;
   std::map<std::pair<producer_id, offset>, offset> aborted_; ///< the first offset, by producer and marker

@@ -210,8 +210,8 @@ public:
   // --- compaction ---
 
   /// What is to be compacted now, if it is worth it; only below the last stable offset. One at a time: until its last
-  /// segment is in its place, or compaction_failed() was told.
-  std::optional<compaction_order> next_compaction(timestamp_ms now, offset high_watermark);
+  /// segment is in its place, or compaction_failed() was told. Every replica has the log below `replicated_end`.
+  std::optional<compaction_order> next_compaction(timestamp_ms now, offset high_watermark, offset replicated_end = {});
   /// A part of what was ordered is done.
   void add_compacted(compacted_segment part, timestamp_ms now);
   /// Of that round; 0: of any. There will be another one after a while.

@@ -17,7 +17,8 @@ constexpr std::int64_t pause_ms = 60'000;
 } // namespace
 
 // The last segment is written to. Of the others, those that nobody can cut off any more and that are old enough.
-std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now, offset high_watermark) {
+std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now, offset high_watermark,
+                                                               offset replicated_end) {
   auto is_busy = compaction_ || is_cutting_ || (outstanding_ && outstanding_->replaced_end > offset{0});
   if (!options_.compacts || is_busy || now < compaction_rests_until_)
     return std::nullopt;
@@ -47,13 +48,17 @@ std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now,
   for (auto& mark : compacted_)
     if (now - mark.at >= options_.delete_retention_ms)
       order.tombstones_end = mark.end;
-  for (auto& [id, producer] : producers_.producers())
+  for (auto& [id, producer] : producers_.producers()) {
+    order.active_producers.push_back(id);
     for (auto& batch : producer.batches)
       order.remembered.push_back(batch.base);
+  }
+  std::sort(order.active_producers.begin(), order.active_producers.end());
   std::sort(order.remembered.begin(), order.remembered.end());
   order.aborted = transactions_.aborted();
   order.has_markers = transactions_.is_used();
   order.is_replicated = may_be_cut_;
+  order.replicated_end = replicated_end;
   order.epochs = epochs_.starts();
   order.segment_bytes = options_.segment_bytes;
   order.index_interval_bytes = options_.index_interval_bytes;

@@ -49,6 +49,13 @@ controller_actor::behavior_type controller(controller_actor::pointer,
   return {[ask](const controller_request& m) { ask(m); }};
 }
 
+transaction_router_actor::behavior_type agreeing_coordinator(transaction_router_actor::pointer) {
+  return {
+      [](const marker_request&) {},
+      [](const verification_request& m) { caf::anon_send(m.reply_to, transaction_reply{m.tag}); },
+  };
+}
+
 } // namespace
 
 struct replica_workshop::system_config : caf::actor_system_config {
@@ -255,6 +262,8 @@ void replica_workshop::start(int id) {
   environment.lag_max_ms = lag_max_ms;
   environment.catching_up = catching_up;
   environment.log = log_options;
+  environment.transactions = system.spawn(agreeing_coordinator);
+  settings.retention_check_interval_ms = retention_check_interval_ms;
   std::vector<peer_address> peers;
   for (auto& [other, unused] : nodes_)
     peers.push_back({node_id{other}, "", 1});
@@ -285,8 +294,8 @@ void replica_workshop::start(int id) {
   n.viewer = system.spawn(viewer, &n.mail);
   auto of = [](auto& actor) { return caf::actor_cast<caf::strong_actor_ptr>(actor); };
   n.parts = {
-      of(settings.controller), of(environment.disk), of(environment.reader), of(environment.flusher), of(n.client),
-      of(n.administrator),     of(n.viewer)};
+      of(settings.controller), of(environment.disk), of(environment.reader),      of(environment.flusher), of(n.client),
+      of(n.administrator),     of(n.viewer),         of(environment.transactions)};
   auto recovered = std::make_shared<recovered_partitions>(std::move(n.directory.partitions));
   n.manager = spawn_partition_manager(system, std::move(settings), recovered);
   caf::anon_send(n.manager, view_subscription{n.viewer});

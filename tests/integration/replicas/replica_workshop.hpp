@@ -87,6 +87,9 @@ public:
   std::int64_t write_batch(const std::vector<std::string>& values);
   /// One record with a key, as of now; no value: a tombstone.
   std::int64_t put(const std::string& key, std::optional<std::string_view> value);
+  /// Opens a transaction of a new producer with one record. Its coordinator always agrees.
+  std::int64_t put_in_transaction(std::int64_t producer, const std::string& key);
+  std::int64_t commit(std::int64_t producer);
   /// DeleteRecords at the leader, and waits: where the log starts then, or -1.
   std::int64_t delete_before(std::int64_t before);
   /// All values that are readable at the leader.
@@ -122,6 +125,7 @@ public:
 
   storage::log_options log_options;
   std::int64_t lag_max_ms = 1000;
+  std::int64_t retention_check_interval_ms = partition_manager_settings{}.retention_check_interval_ms;
   std::shared_ptr<catch_up_window> catching_up = std::make_shared<catch_up_window>();
   std::string topic_name = "t"; ///< of make_topic()
 
@@ -155,6 +159,7 @@ private:
   void tell_everybody();
   const partition_actor* partition_at(int id);
   std::int64_t write(bytes batch, std::int16_t acks);
+  std::int64_t write(append_request request);
   void ask(int from, const controller_request& request);
   bool open(node& n, int id);
 

@@ -2,6 +2,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/record/record_view.hpp"
+#include "runtime/record/transactional_producer_id.hpp"
 #include "tests/integration/replicas/replica_workshop.hpp"
 
 namespace troupe {
@@ -57,13 +58,37 @@ std::int64_t replica_workshop::put(const std::string& key, std::optional<std::st
   return write(builder.build(), -1);
 }
 
+std::int64_t replica_workshop::put_in_transaction(std::int64_t producer, const std::string& key) {
+  record::batch_options options;
+  options.producer_id = record::transactional_producer_id(producer_id{producer});
+  options.producer_epoch = producer_epoch{0};
+  options.base_sequence = 0;
+  options.is_transactional = true;
+  record::batch_builder builder{options};
+  CHECK(builder.add(timestamp_ms{now_ms()}, key, "value"));
+  append_request request{{0, 1}, builder.build(), -1, true, {}};
+  request.transactional_id = "id";
+  return write(std::move(request));
+}
+
+std::int64_t replica_workshop::commit(std::int64_t producer) {
+  marker_request request;
+  request.marker = {record::transactional_producer_id(producer_id{producer}), producer_epoch{0}, true, 0};
+  return write(marker_append(request, timestamp_ms{now_ms()}));
+}
+
 std::int64_t replica_workshop::write(bytes batch, std::int16_t acks) {
+  return write(append_request{{0, acks == -1 ? 1u : 0u}, std::move(batch), acks, true, {}});
+}
+
+std::int64_t replica_workshop::write(append_request request) {
   auto id = leader();
   auto* to = id < 0 ? nullptr : partition_at(id);
   if (!to)
     return -1;
   auto count = mail(id).appended.size();
-  caf::anon_send(*to, append_request{{0, acks == -1 ? 1u : 0u}, std::move(batch), acks, true, nodes_.at(id)->client});
+  request.reply_to = nodes_.at(id)->client;
+  caf::anon_send(*to, std::move(request));
   pass_until([&] { return mail(id).appended.size() > count; }, std::chrono::seconds{5});
   if (mail(id).appended.size() == count || mail(id).appended.back().code != errc::none)
     return -1;

@@ -43,6 +43,10 @@ std::string words(const replication::late_appended& m) {
          + std::string{replication::name(m.code)} + " at " + number(m.base_offset.value());
 }
 
+std::string words(const replication::replicated_end& m) {
+  return "replicated end " + m.partition.to_string() + " at " + number(m.end.value());
+}
+
 result<replication::replica_message> read_replication(const peer_send& what) {
   std::size_t size = 0;
   for (auto& part : what.body)

@@ -63,6 +63,9 @@ public:
       case kind::truncate:
         out << "truncate " << e.at.value();
         break;
+      case kind::discard:
+        out << "discard " << e.at.value();
+        break;
       case kind::begin_at:
         out << "begin " << e.at.value();
         break;
@@ -111,6 +114,18 @@ CAF_TEST(records are stored before the next fetch) {
   CAF_CHECK_EQUAL(s.core.fetch().durable_end.value(), 14);
   CAF_CHECK_EQUAL(s.core.fetch().high_watermark.value(), 8);
   CAF_CHECK_EQUAL(s.answer(records(3, 99, 4)), "hw 14, start 4, fetch 4 from 14 of 7");
+}
+
+CAF_TEST(a log is discarded once it is durable and before the leader hears of it) {
+  auto start = following(10);
+  start.durable_end = start.high_watermark = offset{8};
+  start.discards_log = true;
+  story s{start};
+  CAF_CHECK_EQUAL(s.begin(), "");
+  CAF_CHECK_EQUAL(s.durable(10), "rest");
+  CAF_CHECK_EQUAL(s.connected(true), "rest");
+  CAF_CHECK_EQUAL(s.wake(), "hw 0, discard 0");
+  CAF_CHECK_EQUAL(s.truncated(0, -1), "fetch 2 from 0 of -1");
 }
 
 CAF_TEST(new marks alone are no answer) {

@@ -366,6 +366,7 @@ void replica_cluster::carry_out(replica_node& n, follower_effects list, const pa
       n.undead.clear();
       carry_out(n, n.follower->truncated(e.at, no_leader_epoch, now_ms_), nullptr);
       break;
+    case kind::discard:
     case kind::truncate:
       ++seen.cuts;
       n.undead.insert(n.undead.begin(), n.log.records.begin() + e.at.value(), n.log.records.end());

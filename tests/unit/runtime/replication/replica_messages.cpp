@@ -83,6 +83,14 @@ CAF_TEST(what was written of a late append is read) {
   CAF_CHECK(code_of(encode(answer).view(), 1) == errc::malformed);
 }
 
+CAF_TEST(a replicated end has an offset and no body) {
+  replicated_end end{some_partition(), leader_epoch{4}, offset{7}};
+  CAF_CHECK(std::get<replicated_end>(decode(encode(end).view(), 0).value()) == end);
+  CAF_CHECK(code_of(encode(end).view(), 1) == errc::malformed);
+  end.end = no_offset;
+  CAF_CHECK(code_of(encode(end).view(), 0) == errc::malformed);
+}
+
 CAF_TEST(the bytes are fixed) {
   auto head = encode(some_fetch());
   CAF_CHECK_EQUAL(head.size(), 82u);

@@ -79,8 +79,11 @@ struct script {
     return made;
   }
 
-  script compacted(bool is_replicated, std::int64_t aged_end) const {
+  script compacted(bool is_replicated, std::int64_t aged_end, std::int64_t replicated_end = 0,
+                   std::vector<producer_id> active = {}) const {
     compaction_order order;
+    order.replicated_end = offset{replicated_end};
+    order.active_producers = std::move(active);
     order.aborted = index().aborted();
     order.has_markers = true;
     order.is_replicated = is_replicated;
@@ -158,12 +161,21 @@ CAF_TEST(a marker goes once its records are gone and it has aged) {
   CAF_CHECK_EQUAL(script{"aC.C.C.A.A.C"}.compacted(true, 12).letters, "aC...C...A.C");
 }
 
+CAF_TEST(the last markers of an expired producer go once every replica has them) {
+  const script log{"aC.C.C.A.A.C"};
+  CAF_CHECK_EQUAL(log.compacted(true, 12, 12).letters, "aC..........");
+  CAF_CHECK_EQUAL(log.compacted(true, 12, 11).letters, "aC.........C");
+  CAF_CHECK_EQUAL(log.compacted(true, 11, 12).letters, "aC.........C");
+  CAF_CHECK_EQUAL(log.compacted(true, 12, 12, {writer(0)}).letters, "aC...C...A.C");
+}
+
 CAF_TEST(a replica that was away learns the outcome of every record it holds) {
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     random_source random{seed};
     auto written = script::drawn(random, 60);
     auto leader = written.compacted(true, 0).compacted(true, 30).compacted(true, 60);
     for (std::size_t left_at = 0; left_at < written.letters.size(); ++left_at) {
+      leader = leader.compacted(true, 60, static_cast<std::int64_t>(left_at));
       script replica{written.letters.substr(0, left_at) + leader.letters.substr(left_at), written.producers};
       for (std::int64_t at = 0; at < replica.size(); ++at)
         if (replica.is_record(at) && replica.letter(replica.marker_for(at)) != written.letter(written.marker_for(at)))
