@@ -210,7 +210,9 @@ CAF_TEST(start and flush need no context) {
   shop cluster;
   cluster.write("in", numbered(2));
   CAF_CHECK(cluster.client().consume({.group = "a", .topics = {"in"}, .until_end = true}, plain{&calls}).wait(1min));
-  CAF_CHECK_EQUAL(calls, "srrf");
+  CAF_CHECK_EQUAL(std::exchange(calls, {}), "srrf");
+  auto placed = cluster.client().run({.name = "b", .inputs = {"in"}}, plain{&calls});
+  CAF_CHECK(cluster.run_until([&] { return calls == "srrf"; }));
 }
 
 CAF_TEST(backlogs are merged by timestamp) {
@@ -228,6 +230,25 @@ CAF_TEST(backlogs are merged by timestamp) {
     CAF_REQUIRE(cluster.run_until([&] { return times.size() == 60; }, 5s));
     CAF_CHECK(std::ranges::is_sorted(times));
     CAF_CHECK(cluster.commits(33));
+  }
+}
+
+CAF_TEST(a stream finds the rows of a table that was written before it) {
+  auto join = [](const message& input, context& context) {
+    auto& rows = context.store<std::string, bool>("rows");
+    if (input.topic() == "dead")
+      rows.put(input.key(), true);
+    else
+      context.send("out", "found", rows.get(input.key()).has_value());
+  };
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    shop cluster{{join, "{count = 3}", 1, seed}};
+    cluster.write("dead", numbered(100));
+    cluster.advance(10ms);
+    cluster.write("in", numbered(100));
+    cluster.place([](auto& actor) { actor.inputs = {"in", "dead"}, actor.guarantee = actor_guarantee::exactly_once; });
+    CAF_REQUIRE(cluster.commits(100));
+    CAF_CHECK_EQUAL(cluster.contents("out"), lines(100, "found=true"));
   }
 }
 

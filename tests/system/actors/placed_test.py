@@ -113,7 +113,7 @@ def crashing_records():
     with Application(process.workdir("crashing"), UNRULY) as app:
         app.apply(TOPOLOGY.replace('dead_letter_topic = "dead"', 'guarantee = "exactly-once"') + "max_attempts = 2\n")
         app.await_spread("counter")
-        app.produce("in", [("x", value) for value in ("a", "abort", "b")])
+        app.produce("in", [("x", value) for value in ("a", "boom", "b")])
         await_crash(app)
         await_crash(app)
         failed = app.await_actor("counter", "a failed instance", lambda status: "failed" in status["state"])
@@ -125,7 +125,7 @@ def crashing_records():
         app.apply(TOPOLOGY.replace("counter", "workers").replace("unruly", "fragile") + 'mode = "queue"\ninstances = 3\nmax_attempts = 2\n')
         await_crash(app)
         await_crash(app)
-        process.wait_until(lambda: ("x", "abort") in app.records("dead"), 60, "the dead letter", 0.5)
+        process.wait_until(lambda: ("x", "boom") in app.records("dead"), 60, "the dead letter", 0.5)
         check_equal(len(app.alive()), 3, "the running nodes")
 
 
@@ -135,10 +135,10 @@ def crashing_consumer():
     with node.broker(process.workdir("consumer")) as broker:
         kcat, log = ["kcat", "-b", broker.address, "-t"], broker.folder / "consumer.log"
         broker.create_topic("dead")
-        process.run([*kcat, broker.create_topic("in"), "-P"], input=b"a\nabort\nb\n")
+        process.run([*kcat, broker.create_topic("in"), "-P"], input=b"a\nboom\nb\n")
         ends = [process.launch([UNRULY, "consumer", broker.address], log).wait(90) for _ in range(3)]
         check_equal(ends, [-signal.SIGABRT, -signal.SIGABRT, 0], "the ends of the processes")
-        check_equal(process.run([*kcat, "dead", "-Ceq"]).stdout, b"abort\n", "the dead letters")
+        check_equal(process.run([*kcat, "dead", "-Ceq"]).stdout, b"boom\n", "the dead letters")
 
 
 @cases.case

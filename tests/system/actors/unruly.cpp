@@ -8,7 +8,7 @@
 
 /// Ends the process with a signal that it can catch.
 void crash_on_request(const troupe::message& input) {
-  if (input.value() == "abort")
+  if (input.value() == "boom")
     std::abort();
 }
 
@@ -44,7 +44,6 @@ void fragile_worker(const troupe::message& input, troupe::context& context) {
     std::raise(SIGKILL);
   if (input.value() == "throw" && input.delivery_count() < 3)
     throw std::runtime_error{"not yet"};
-  crash_on_request(input);
   context.send("out", input.value(), input.delivery_count());
 }
 
@@ -67,7 +66,7 @@ int main(int argc, char** argv) {
                                             crash_on_request)
                                    .run_until_signal());
   if (command != "job")
-    return troupe::application{}.add<unruly_counter>("unruly").add("fragile", fragile_worker).run(argc, argv);
+    return troupe::application{}.add<unruly_counter>("unruly").add("fragile", crash_on_request).run(argc, argv);
   const troupe::actor_definition counter{
       .name = "counter", .inputs = {"in"}, .guarantee = troupe::actor_guarantee::exactly_once};
   return troupe::exit_status(troupe::cluster{argv[2]}.run(counter, unruly_counter{}).run_until_signal());
