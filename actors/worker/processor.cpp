@@ -384,13 +384,17 @@ bool processor::take_checkpoint() {
 }
 
 bool processor::commit_crash_marks() {
+  auto is_urgent = crashes().take_change();
   if (started_ms_ && !settings_.keeps_batches) {
-    auto running_ms = timer_.now_ms() - *started_ms_;
-    crashes().running_for(running_ms);
+    crashes().running_for(timer_.now_ms() - *started_ms_);
+    if (crashes().take_change()) { // clearing a mark can wait for the commit interval
+      has_uncommitted_ = true;
+      schedule_checkpoint();
+    }
     if (auto next_ms = crashes().next_review_ms())
       timer_.set(*started_ms_ + *next_ms);
   }
-  if (!crashes().take_change())
+  if (!is_urgent)
     return false;
   has_uncommitted_ = is_checkpoint_due_ = true;
   return take_checkpoint();
