@@ -72,7 +72,7 @@ struct exit_fixture {
   void run_actors(const cluster_access& access, std::uint64_t seed) {
     test::client_kit kit{access};
     kit.write("wide", std::vector<std::string>(wide_partitions, "value"));
-    auto transactional = kit.transactional("exits");
+    auto transactional = kit.transactional({"exits"});
     caf::anon_send(transactional, test::client_kit::record("narrow", "open"));
     kit.read("wide", client::isolation_level::read_committed);
     kit.join(kit.options("narrow"));
