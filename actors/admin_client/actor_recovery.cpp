@@ -16,6 +16,10 @@ struct recovery_target {
 
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name) {
   auto placed = find_actor(admin, name);
+  if (!placed && placed.error() == errc::permission_denied)
+    return fail(errc::permission_denied,
+                "cannot read actor '" + name
+                    + "' without the ACL DescribeConfigs on the cluster: " + placed.error().detail);
   if (placed || placed.error() != errc::not_found)
     return placed.map([](const metadata::actor_definition& actor) { return recovery_target{actor}; });
   auto committed = admin.committed_offsets(name);
@@ -51,7 +55,8 @@ result<void> while_stopped(admin_client& admin, const std::string& name, const s
     return fail(std::move(target));
   auto must_pause = target->is_placed && !target->actor.paused;
   if (auto paused = must_pause ? control_actor(admin, name, actor_control::pause) : result<void>{}; !paused)
-    return paused;
+    return fail(paused.error().code,
+                "nothing was changed: cannot pause actor '" + name + "': " + paused.error().detail);
   auto changed = await_no_members(admin, *target).and_then(change);
   if (auto resumed = must_pause ? control_actor(admin, name, actor_control::resume) : result<void>{}; !resumed)
     return fail(resumed.error().code, (changed ? "" : changed.error().detail + "; ")
