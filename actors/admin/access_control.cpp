@@ -79,8 +79,10 @@ bool is_safe_without_rules(const access_policy& access, const metadata::metadata
                            const http_request& request) {
   if (has_credentials(request))
     return access.own.enforces_acls || image.security().acl_count() == 0;
-  // Without brokers, the metrics are only about this process.
-  return is_monitoring_path(request.path) && (access.listener.insecure || image.broker_count() == 0);
+  if (access.listener.insecure && is_monitoring_path(request.path))
+    return true;
+  // Only the API reaches other nodes. The other pages show this image, so without brokers they describe only this node.
+  return image.broker_count() == 0 && image.topic_count() == 0 && !request.path.starts_with(api_path_prefix);
 }
 
 } // namespace

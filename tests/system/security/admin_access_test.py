@@ -60,7 +60,7 @@ class Nodes(cluster.Cluster):
     def __init__(self, roles=ROLES):
         super().__init__(process.workdir("admin-access"), len(roles))
         (self.folder / "password").write_text(PASSWORD)
-        for member, role in zip(self.members, roles):
+        for member, role in zip(self.members, roles, strict=True):
             member.role, member.admin_port = role, self.fresh_port()
 
     def configure(self, listeners, everywhere, on_brokers, flag=""):
@@ -100,14 +100,14 @@ def anonymous(member):
     """The statuses, once none is 503."""
     def attempt():
         console = Console(member.admin_port)
-        seen = [status(member, "/metrics"), status(member, "/v1/cluster"),
-                console.send("POST", "records/search", '{"topic": "t"}')[0], console.send("POST", "topics/delete", '{"name": "t"}')[0]]
+        api = [console.send("POST", "records/search", '{"topic": "t"}')[0], console.send("POST", "topics/delete", '{"name": "t"}')[0]]
+        seen = [status(member, "/metrics"), status(member, "/v1/cluster"), *api]  # the API is closed until the rules are known
         return 503 not in seen and seen
     return process.wait_until(attempt, 60, f"the rules of {member.role}", 0.05)
 
 
 def every_role_agrees(listeners, everywhere, on_brokers, outcomes):
-    for flag, wanted in zip(("", ",insecure"), outcomes):
+    for flag, wanted in zip(("", ",insecure"), outcomes, strict=True):
         with Nodes().configure(listeners, everywhere, on_brokers, flag) as nodes:
             await_ready(*nodes.members)
             for member in nodes.members:
@@ -127,7 +127,7 @@ def brokers_of_release_0_2_are_followed():
     stricter = {"optional_client_certificates": NEEDS_LOGIN, "sasl_and_acls_on_brokers": (NEEDS_LOGIN[0], [401] * 4),
                 "sasl_and_acls_on_every_node": (NEEDS_LOGIN[0], [401] * 4)}
     for name, (*options, outcomes) in WAYS.items():
-        for flag, wanted in zip(("", ",insecure"), stricter.get(name, outcomes)):
+        for flag, wanted in zip(("", ",insecure"), stricter.get(name, outcomes), strict=True):
             nodes = Nodes(("both", "worker")).configure(*options, flag)
             nodes.members[0].binary = released
             with nodes:
@@ -139,8 +139,12 @@ def brokers_of_release_0_2_are_followed():
 def a_controller_is_closed_while_no_broker_has_reported():
     nodes = Nodes(("broker", "controller"))
     broker, controller = nodes.members
-    with nodes.configure([None], {}, {}):
-        await_ready(broker, controller)
+    with contextlib.ExitStack() as running:
+        nodes.configure([None], {}, {})
+        running.push(nodes)
+        await_ready(controller.launch())
+        check_equal([status(controller, path) for path in ("/v1/overview", "/v2/topics")], [200, 503], "before the first broker")
+        await_ready(broker.launch())
         check_equal(anonymous(controller), OPEN[0], "an open cluster")
         broker.kill()
         check_equal(status(controller, "/v1/cluster"), 200, "by the broker's last report")
