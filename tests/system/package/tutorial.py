@@ -50,7 +50,9 @@ def follow(folder, options):
             process.wait_until(lambda describe=describe: "with-leader" in terminal.run(describe), 60, "the new placement", step_s=0.2)
         else:
             terminal.run(command)
-    terminal.run(manual.Command("build/orders plan orders.toml --check"))
+    plan = manual.Command("build/orders plan orders.toml --check && echo matches || true")
+    # A restarted node is ready shortly before it is unfenced, and until then the plan lists it as missing.
+    process.wait_until(lambda: terminal.run(plan).endswith("matches\n"), 60, "the cluster to match its file", step_s=0.2)
     code = up.interrupt()
     check(code == 0, f"up exited with {code}: {up.log.read_text()[-2000:]}")
 
