@@ -123,7 +123,9 @@ void peer_link_state::end_if_drained() {
 }
 
 void peer_link_state::announce(bool connected, bool refused, std::string why, std::int64_t silent_ms) {
-  if (announced_ && announced_->connected == connected && announced_->refused == refused)
+  // The door appends a hint to a cause that repeats.
+  auto adds_hint = announced_ && !connected && why.starts_with(announced_->why + " (");
+  if (announced_ && announced_->connected == connected && announced_->refused == refused && !adds_hint)
     return;
   auto incarnation = connection_  ? connection_->who.incarnation
                      : announced_ ? announced_->incarnation
