@@ -152,7 +152,8 @@ void node_reading::check_join() {
 void node_reading::check() {
   auto has_kafka_quorum = has("controller_quorum_voters") || kafka_network.contains("controller.quorum.voters")
                           || kafka_network.contains("controller.quorum.bootstrap.servers");
-  options.default_replication_factor_grows = !said("default_replication_factor") && !has_kafka_quorum;
+  options.default_replication_factor_grows =
+      !options.peer_listener.empty() && !said("default_replication_factor") && !has_kafka_quorum;
   options.offsets_topic_replication_factor_is_set = said("offsets_topic_replication_factor");
   options.transaction_state_log_replication_factor_is_set = said("transaction_state_log_replication_factor");
   if (options.data_directory.empty())

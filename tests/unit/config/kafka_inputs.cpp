@@ -107,8 +107,8 @@ CAF_TEST(the default replication factor grows unless it is set or the quorum is 
     return file.nodes.at(0).default_replication_factor_grows;
   };
   CAF_CHECK(grows("peer_listener = '127.0.0.1:9192'", "troupe.toml"));
-  CAF_CHECK(grows("[[node]]\nname = 'n1'", "troupe.toml"));
-  CAF_CHECK(!grows("default_replication_factor = 1", "troupe.toml"));
+  CAF_CHECK(grows("[[node]]\nname = 'n1'\n[[node]]\nname = 'n2'", "troupe.toml"));
+  CAF_CHECK(!grows("peer_listener = '127.0.0.1:9192'\ndefault_replication_factor = 1", "troupe.toml"));
   CAF_CHECK(!grows(two_listeners + "controller.quorum.voters=1@localhost:9093", "server.properties"));
 }
 
