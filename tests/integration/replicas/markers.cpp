@@ -18,6 +18,8 @@ struct transactional_topic : replica_workshop {
     log_options.flush_ms = 1;
     log_options.producer_expiration_ms = 1'000;
     retention_check_interval_ms = 200;
+    // Records carry now_ms(), and an empty batch its time of arrival. Segments roll only if both clocks agree.
+    set_clock_back(std::chrono::milliseconds{neighbours_of(1).clock->wall().value() - now_ms()});
     for (int id : {1, 2, 3}) {
       crash(id);
       start(id);
