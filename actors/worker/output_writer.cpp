@@ -10,6 +10,12 @@ constexpr std::size_t output_window_chunks = 128;
 
 } // namespace
 
+bool is_fault_of_record(const client::delivery& failed) {
+  return !failed.is_collateral
+         && (failed.what == errc::too_large || failed.what == errc::batch_beyond_segment
+             || failed.what == errc::invalid_record || failed.what == errc::invalid_timestamp);
+}
+
 // The writer's window bounds the memory. The producer's own limit only has to admit the largest record without credit.
 client::producer_options output_writer::suitable(client::producer_options options) {
   options.topic_per_message = true;

@@ -9,6 +9,9 @@
 
 namespace troupe::worker {
 
+/// Whether an output was rejected for its own content.
+bool is_fault_of_record(const client::delivery& failed);
+
 class output_writer {
 public:
   /// `first_id` counts the records of one write() from 0.

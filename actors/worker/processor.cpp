@@ -4,12 +4,6 @@
 
 namespace troupe::worker {
 
-bool is_fault_of_record(const client::delivery& failed) {
-  return !failed.is_collateral
-         && (failed.what == errc::too_large || failed.what == errc::batch_beyond_segment
-             || failed.what == errc::invalid_record || failed.what == errc::invalid_timestamp);
-}
-
 client::producer_options processor_producer_options() {
   return output_writer::suitable({.max_request_size_bytes = call_output_max_bytes}); // the topic's own limit applies
 }

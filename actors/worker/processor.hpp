@@ -32,8 +32,6 @@ struct processor_settings {
   std::vector<client::named_partition> merged_inputs{}; ///< by timestamp; empty: batches are handled as they arrive
 };
 
-/// Whether an output was rejected for its own content.
-bool is_fault_of_record(const client::delivery& failed);
 /// Of the producers behind a processor.
 client::producer_options processor_producer_options();
 /// Of the consumer in front of a processor, which times its handler itself.
