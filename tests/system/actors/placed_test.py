@@ -55,6 +55,11 @@ def worker_only_node():
         app.produce("in", [("x", "crash")])
         check_equal(process.launch([UNRULY, "node", file], log).wait(60), -signal.SIGKILL, "the worker's end")
         check_equal(app.await_actor("counter", "no owner", lambda status: not status["nodes"])["lag"], 1, "the lag")
+        log = app.folder / "idle.log"
+        worker = process.launch([UNRULY, "node", file, "--no-actors"], log)
+        process.wait_until(lambda: "node: ready" in log.read_text(), 30, "the worker without actors")
+        check("none of its nodes" in app.await_actor("counter", "a status", bool)["last_error"], "a node has the actor's type")
+        stop(worker)
 
 
 @cases.case
