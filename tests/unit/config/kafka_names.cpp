@@ -111,7 +111,7 @@ CAF_TEST(following a hint keeps the meaning of the value) {
   CAF_CHECK_EQUAL(hints_for("retention.hours = 7"), "did you mean 'log_retention_hours'?");
   CAF_CHECK_EQUAL(hints_for("offsets_retention_ms = 120000"), "did you mean 'offsets_retention_minutes=2'?");
   CAF_CHECK_EQUAL(hints_for("log_retention = 7"), "did you mean 'log_retention_ms'? Its value is in milliseconds");
-  CAF_CHECK_EQUAL(hints_for("log.local.retention.ms = 7"), "`troupe config list` lists all of them");
+  CAF_CHECK_EQUAL(hints_for("log.remote.retention.ms = 7"), "`troupe config list` lists all of them");
 }
 
 CAF_TEST(common slips name their fix) {

@@ -194,7 +194,7 @@ CAF_TEST(every option of a broker can be set or says that it cannot) {
       continue;
     }
     auto has_no_default = option.is.default_value.empty() || name == "min.insync.replicas";
-    std::string value{has_no_default ? std::string_view{"5"} : option.is.default_value};
+    auto value = has_no_default ? std::to_string(option.is.least + 5) : std::string{option.is.default_value};
     if (has_no_default && !option.is.choices.empty())
       value = split_list(option.is.choices).front();
     if (name == "min.insync.replicas") { // the controller goes by it, too
