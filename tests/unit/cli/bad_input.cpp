@@ -58,6 +58,9 @@ const words no_acks{"", "2", "-2", "some"};
 const refusals client_refusals[] = {
     {{"consume", "x"}, "--until", {"yesterday", "@-soon"}},
     {{"consume", "x", "--queue"}, "--acknowledge", {"", "renew"}},
+    {{"actor", "skip", "x"}, "--partition", {"x"}},
+    {{"actor", "skip", "x"}, "--offset", {"x"}},
+    {{"actor", "reset", "x"}, "--to", {"never"}},
     {{"group", "config", "x"}, "--config", no_setting},
     {{"consume", "x"}, "--isolation", {"", "serializable"}},
     {{"produce", "x"}, "--input-format", {"", "xml"}},
@@ -179,6 +182,7 @@ const std::vector<refusals>& free_options() {
       {{"config", "show"}, "--data", {}},
       {{"config", "check"}, "--config", {}},
       {{"config", "check"}, "--overlay", {}},
+      {{"actor", "skip"}, "--topic", {}},
       {{"topic", "alter"}, "--reset", {}},
       {{"group", "reset-offsets"}, "--topic", {}},
       {{"group", "delete-offsets"}, "--topic", {}},
