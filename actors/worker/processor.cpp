@@ -381,7 +381,8 @@ bool processor::commit_crash_marks() {
   auto is_urgent = crashes().take_change();
   if (started_ms_ && !settings_.keeps_batches) {
     crashes().running_for(timer_.now_ms() - *started_ms_);
-    if (crashes().take_change()) { // clearing a mark can wait for the commit interval
+    if (crashes().take_change()) {
+      is_urgent |= !needs_flush_; // clearing a mark is no reason to call flush() early
       has_uncommitted_ = true;
       schedule_checkpoint();
     }
