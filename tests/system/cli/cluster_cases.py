@@ -96,15 +96,15 @@ def an_explicit_offsets_factor_waits_for_its_brokers(broker):
 def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
     with node.Node(broker.folder / "leveled", settings={"admin_listener": "off"}) as single:
         check_equal(troupe(single, "cluster", "upgrade"),
-                    "group.version        already at 1\nmetadata.version     already at 8\n"
+                    "group.version        already at 1\nmetadata.version     already at 9\n"
                     "share.version        already at 1\ntransaction.version  already at 2\n", "the text")
         check_equal(json.loads(troupe(single, "cluster", "upgrade", "--dry-run", "--json")),
                     {"dry_run": True, "features": [{"name": "group.version", "from": 1, "to": 1},
-                                                   {"name": "metadata.version", "from": 8, "to": 8},
+                                                   {"name": "metadata.version", "from": 9, "to": 9},
                                                    {"name": "share.version", "from": 1, "to": 1},
                                                    {"name": "transaction.version", "from": 2, "to": 2}]}, "the JSON")
     meta = single.data / "meta"
-    lines = meta.read_bytes().split(b"checksum ")[0].replace(b"metadata.version=8", b"metadata.version=99")
+    lines = meta.read_bytes().split(b"checksum ")[0].replace(b"metadata.version=9", b"metadata.version=99")
     meta.write_bytes(lines + b"checksum %08x\n" % wire.crc32c(lines))
     said = "".join(run(*single.argv()[1:], code=1))
     check("does not support metadata.version 99" in said, said)
