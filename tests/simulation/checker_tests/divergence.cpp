@@ -78,6 +78,23 @@ CAF_TEST(who is no replica any more may give up everything) {
   CAF_CHECK(report.failed());
 }
 
+CAF_TEST(only a compacted replica that cannot be elected may restart its whole copy) {
+  auto is_refused = [](const std::string& policy, std::vector<node_id> isr, std::vector<node_id> elr, std::int64_t at) {
+    fixture one;
+    one.checks->on(one.metadata.cleanup_policy(policy));
+    one.checks->on(one.metadata.in_sync(std::move(isr), std::move(elr)));
+    one.knows(1, 4);
+    one.checks->on(log_cut{node_id{1}, one.where, at});
+    one.checks->on(one.metadata.in_sync({node_id{3}}));
+    return one.report.failed();
+  };
+  CAF_CHECK(!is_refused("compact", {node_id{2}}, {}, 0));
+  CAF_CHECK(is_refused("delete", {node_id{2}}, {}, 0));
+  CAF_CHECK(is_refused("compact", {node_id{2}, node_id{1}}, {}, 0));
+  CAF_CHECK(is_refused("compact", {node_id{2}}, {node_id{1}}, 0));
+  CAF_CHECK(is_refused("compact", {node_id{2}}, {}, 2));
+}
+
 CAF_TEST(a new disk has a new log) {
   knows(1, 2);
   checks->on(node_wiped{node_id{1}});

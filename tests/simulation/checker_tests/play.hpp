@@ -77,6 +77,11 @@ public:
     return seen();
   }
 
+  metadata_seen cleanup_policy(const std::string& policy) {
+    now_.push_back(metadata::topic_config_record{topic_, "cleanup.policy", policy});
+    return seen();
+  }
+
   metadata_seen fenced(std::int32_t node) {
     now_.push_back(metadata::fence_broker_record{node_id{node}, image_->find_broker(node_id{node})->epoch});
     return seen();

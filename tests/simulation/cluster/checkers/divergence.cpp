@@ -1,5 +1,6 @@
 // Below what they know to be committed, the logs of a partition's replicas are the same, batch by batch, and nothing of
 // it is ever cut off, as long as they are replicas. Once all is at rest, they are the same to their ends.
+// The exception is a compacted topic's replica that is neither in sync nor eligible: it may restart its whole copy.
 #include "tests/simulation/cluster/checker.hpp"
 
 #include <algorithm>
@@ -50,6 +51,10 @@ public:
     auto& known = found->second;
     if (event.at >= known.high_watermark || known.suspect_in)
       return;
+    if (restarts_copy(event)) {
+      known = {.since = known.since};
+      return;
+    }
     known.suspect_in = state_of(event.where)->partition_epoch;
     known.suspicion = "divergence: node " + std::to_string(event.node.value()) + " cuts " + event.where.to_string()
                       + " to " + std::to_string(event.at) + ", and knew that it is committed up to "
@@ -88,6 +93,15 @@ private:
     synced_batch what;
   };
   using batches = std::map<std::int64_t, seen>;
+
+  bool restarts_copy(const log_cut& event) {
+    const auto& configs = newest_->find_topic(event.where.topic)->configs;
+    const auto& state = *state_of(event.where);
+    auto policy = configs.find("cleanup.policy");
+    return policy != configs.end() && policy->second.find("compact") != std::string::npos
+           && std::ranges::count(state.isr, event.node) + std::ranges::count(state.elr, event.node) == 0
+           && batches_of(event.node, event.where, 0, event.at).empty();
+  }
 
   void judge(replica& known) {
     if (std::exchange(known.suspect_in, std::nullopt))
