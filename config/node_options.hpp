@@ -1,5 +1,5 @@
 // Everything that a node can be told, as plain values: what the parser produces and the node is built from.
-// The members' initialisers are the defaults; option_rows_*.cpp describe each of them once more, in words.
+// The members' initialisers are the defaults; runtime/metadata/configs/node declares the options that set them.
 #pragma once
 
 #include "runtime/base/limits.hpp"
