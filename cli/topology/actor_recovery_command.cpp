@@ -105,8 +105,10 @@ void add_actor_recovery_commands(CLI::App& actor, invocation& chosen) {
   }
   auto& filter = skip.arguments->filter;
   skip->add_option("-t,--topic", filter.topic, "Only in this input")->type_name("TOPIC");
-  skip->add_option("-p,--partition", filter.partition, "Only in this partition")->type_name("N");
-  skip->add_option("--offset", filter.offset, "This record, whether or not it has failed")->type_name("N");
+  skip->add_option("-p,--partition", filter.partition, "Only in this partition")->check(non_negative())->type_name("N");
+  skip->add_option("--offset", filter.offset, "This record, whether or not it has failed")
+      ->check(non_negative())
+      ->type_name("N");
   auto* where = reset
                     ->add_option("--to", reset.arguments->where,
                                  "beginning, end, an offset, @MILLISECONDS or @2026-01-31T12:00:00Z for a time, or the "
