@@ -6,6 +6,7 @@
 #include "config/node/admin_listener.hpp"
 #include "config/node/broker_settings.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/raft/membership.hpp"
 
 #include <algorithm>
 #include <future>
@@ -66,6 +67,24 @@ storage_metrics_ptr first_metrics(const storage::recovery_report& report, std::i
   metrics->recovery_replayed_bytes.set(static_cast<std::int64_t>(report.journal_bytes));
   metrics->recovery_duration_ns.set(duration_ns);
   return metrics;
+}
+
+/// A node without peers would wait forever for the other voters that its metadata log names.
+result<void> check_voters_reachable(const config::node_options& options, const raft::restored& stored) {
+  if (has_peers(options))
+    return {};
+  auto members = stored.snap.members;
+  for (const auto& entry : stored.entries)
+    if (entry.kind == raft::entry_kind::members && entry.at.index > stored.snap.at.index)
+      members = raft::decode_membership(entry.payload.view()).value_or(members);
+  std::string others;
+  for (const auto& voter : members.voters)
+    if (voter.node != node_id{options.node_id})
+      others += (others.empty() ? "" : ", ") + std::to_string(voter.node.value());
+  if (others.empty())
+    return {};
+  return fail(errc::invalid_argument, options.data_directory + " belongs to a cluster with other controllers (nodes "
+                                          + others + "), but this node has no peer listener: set peer_listener");
 }
 
 } // namespace
@@ -140,6 +159,8 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   auto raft = opened_raft.get();
   if (!raft)
     return fail(std::move(raft));
+  if (auto reachable = check_voters_reachable(options, raft->restored); !reachable)
+    return fail(std::move(reachable));
   parts.cluster_id = directory->meta.cluster_id;
   // A directory knows its cluster only since its broker was registered: whoever had lost everything, and died before
   // that, has still to say so.

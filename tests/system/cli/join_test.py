@@ -151,6 +151,17 @@ def a_node_joins_with_certificates(folder):
             process.wait_until(lambda: states() == [(n, 4) for n in (1, 2, 3, 4)], 30, "each to lead one, and all to be in sync")
 
 
+@cases.case
+def a_member_without_its_peer_listener_is_refused(folder):
+    with cluster.Cluster(pathlib.Path(folder) / "forgotten") as made:
+        first = made.members[0]
+        made.create_topic("kept")
+        check_equal(first.stop(), 0, "exit code")
+        said = "".join(troupe("node", "--data", first.data, "--listen", first.address, "--set", "admin_listener=off", code=1))
+        check("other controllers (nodes 2, 3), but this node has no peer listener" in said, said)
+        first.start()
+
+
 if __name__ == "__main__":
     os.environ.pop("TROUPE_SERVER", None)
     main(cases, process.workdir("joining"))
