@@ -104,7 +104,7 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
   // The list is empty on Apache Kafka, and fails for a user who may not see the actors.
   if (auto actors = list_actors(connected.admin()); actors && !actors->empty())
     if (auto workers = list_workers(connected.admin()))
-      status.actor_problems = topology::actor_problems(*workers);
+      status.actor_problems = topology::actor_problems(*workers, *actors);
   if (admin)
     status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());
   return status;

@@ -36,7 +36,8 @@ std::string missing_host(const metadata::actor_definition& actor, const std::vec
 
 } // namespace
 
-std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers) {
+std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
+                                        const std::map<std::string, metadata::actor_definition>& actors) {
   std::map<std::string, std::string> by_actor;
   std::map<std::string, std::string> gaps;
   for (const auto& host : workers)
@@ -51,6 +52,9 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
                      subject + "has missed input that was deleted before it was read; `troupe actor describe "
                          + status.actor + "` has details, and `troupe actor restart " + status.actor + "` clears this");
     }
+  for (const auto& [name, actor] : actors)
+    if (auto reason = missing_host(actor, workers); !reason.empty() && !actor.paused)
+      by_actor.emplace(name, reason + "; start a program that has it, without --no-actors");
   by_actor.merge(gaps);
   std::vector<std::string> problems;
   for (const auto& [actor, text] : by_actor)

@@ -11,8 +11,10 @@ namespace troupe::topology {
 /// A queue's instances share one lag, which is under worker::no_instance.
 using lag_by_instance = std::map<std::int32_t, std::int64_t>;
 
-/// One sentence for each actor that has failed, has lost state or input, or waits for a topic or node.
-std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers);
+/// One sentence for each actor that has failed, has lost state or input, or waits for a topic or node, and
+/// for each of `actors` that is not paused and that no node can run.
+std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
+                                        const std::map<std::string, metadata::actor_definition>& actors = {});
 
 nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                                     const std::vector<worker::node_report>& workers,
