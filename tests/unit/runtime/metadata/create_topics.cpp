@@ -69,7 +69,7 @@ CAF_TEST(the default replication factor rises as brokers join) {
   controller_fixture grown{config};
   for (int brokers = 1; brokers <= 4; ++brokers) {
     grown.add_broker(brokers);
-    CAF_CHECK_EQUAL(grown.create(numbered("t", brokers)).replication_factor, std::min(brokers, 3));
+    CAF_CHECK_EQUAL(grown.create(numbered("t", brokers)).replication_factor, brokers < 3 ? brokers : 3);
   }
   grown.fence(3);
   grown.fence(4);
