@@ -60,7 +60,7 @@ def worker_only_node():
         process.wait_until(lambda: "node: ready" in log.read_text(), 30, "the worker without actors")
         check("none of its nodes" in app.await_actor("counter", "a status", bool)["last_error"], "a node has the actor's type")
         status = process.run([app.program, "status", "--admin", "none", "--server", app.address])
-        check(status.returncode == 1 and b"actor counter: none of its nodes" in status.stdout, status)
+        check(status.returncode == 1 and b"actor counter: none of its nodes" in status.stderr, status)
         stop(worker)
 
 
