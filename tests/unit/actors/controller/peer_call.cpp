@@ -20,7 +20,7 @@ peer_status down(int node) { return {node_id{node}, false, {}, false, {}}; }
 struct fixture : test_coordinator_fixture<> {
   fixture() { restart(); }
 
-  ~fixture() {
+  ~fixture() override {
     caf::anon_send_exit(owner, caf::exit_reason::kill);
     sched.run();
   }
