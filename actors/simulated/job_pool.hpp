@@ -29,6 +29,9 @@ public:
     return f();
   }
 
+  /// The actors spawned since the last job ended belong to the node. For a job that is suspended before its end.
+  void adopt(int node);
+
   /// Runs one job, chosen at random, of a node that is not paused; nothing if there is none. -1: it was nobody's.
   std::optional<int> run_one(random_source& random);
   /// False: they do not come to an end.
@@ -47,7 +50,6 @@ private:
 
   int owner_of(caf::resumable* job) const;
   void run_front(int node);
-  void adopt(int node);
 
   caf::actor_system& system_;
   caf::scheduler::test_coordinator& scheduler_;
