@@ -92,6 +92,16 @@ struct report_room {
   bool has_room = true;
 };
 
+/// A broker is sick. Repeat it about once a second while that lasts, because other replicas may catch up meanwhile.
+/// The cause network does not replace another cause. Answered with a fencing_reply. Since metadata.version 9.
+/// Errors: unknown_broker, stale_broker_epoch, unsupported_version.
+struct report_sickness {
+  node_id node;
+  broker_epoch epoch;
+  sickness what;
+  bool recovered = false; ///< from `what.cause`; a sickness with another cause stays
+};
+
 /// Forgets a broker for good. Errors: unknown_broker; invalid_request: it is alive.
 struct unregister_broker {
   node_id node;
@@ -358,7 +368,7 @@ struct alter_security_reply {
 using command = std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
                              create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat,
                              unregister_broker, alter_partition, elect_leaders, alter_reassignments, describe_quorum,
-                             change_quorum, report_room, update_features, alter_security>;
+                             change_quorum, report_room, update_features, alter_security, report_sickness>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,

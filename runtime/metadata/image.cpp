@@ -161,7 +161,13 @@ public:
   }
 
   result<void> on(const broker_room_record& r) {
-    return change_broker(r.node, r.epoch, [&r](broker& b) { b.full = !r.has_room; });
+    return on(broker_sickness_record{r.node, r.epoch, {r.has_room ? sickness_cause::none : sickness_cause::full_disk}});
+  }
+  result<void> on(const broker_sickness_record& r) {
+    return change_broker(r.node, r.epoch, [&r](broker& b) {
+      b.sickness = r.what;
+      b.full = r.what.cause == sickness_cause::full_disk;
+    });
   }
 
   result<void> on(const unregister_broker_record& r) {
@@ -406,7 +412,9 @@ bytes encode_snapshot(const metadata_image& image) {
         register_broker_record{b.node, b.incarnation, b.epoch, b.endpoints, b.rack, b.fenced, b.served_epoch});
     if (b.shutting_down)
       records.push_back(shut_down_broker_record{b.node, b.epoch});
-    if (b.full)
+    if (b.is_sick() && image.level() >= metadata_level::release_0_3)
+      records.push_back(broker_sickness_record{b.node, b.epoch, b.sickness});
+    else if (b.full)
       records.push_back(broker_room_record{b.node, b.epoch, false});
     largest = std::max(largest, b.epoch);
   });

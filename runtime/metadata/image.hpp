@@ -21,10 +21,13 @@ struct broker {
   std::vector<endpoint> endpoints;
   std::optional<std::string> rack;
   bool fenced = true;
-  bool shutting_down = false;     // in good order: is given no more leaderships
-  broker_epoch served_epoch = {}; // in which it was last unfenced; 0: not known
-  bool full = false;              // its disk has no room: it leads only what nobody else in sync can lead
+  bool shutting_down = false;       // in good order: is given no more leaderships
+  broker_epoch served_epoch = {};   // in which it was last unfenced; 0: not known
+  bool full = false;                // its disk has no room: it leads only what nobody else in sync can lead
+  metadata::sickness sickness = {}; ///< `full` is set exactly if the cause is full_disk
 
+  /// It should get no new replicas. For leadership, see steps_aside() in partition_queries.hpp.
+  bool is_sick() const { return static_cast<bool>(sickness); }
   /// Nothing if the broker has no listener of that name.
   const endpoint* find_endpoint(std::string_view listener) const;
   friend bool operator==(const broker&, const broker&) = default;
@@ -181,7 +184,7 @@ struct metadata_delta {
   bool broker_configs = false;
   std::vector<topic_change> topics;
   std::vector<topic_ptr> removed_topics; // as they were
-  std::vector<node_id> brokers;          // registered, fenced, unfenced, full or not, stopping or forgotten
+  std::vector<node_id> brokers;          // registered, fenced, unfenced, sick or not, stopping or forgotten
   bool actors = false;
   bool security = false;
 

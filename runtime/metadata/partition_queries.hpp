@@ -9,6 +9,10 @@
 
 namespace troupe::metadata {
 
+/// The broker is sick and leaves its work to healthy ones. A slow disk does not count while most brokers are sick:
+/// moving their work to the few others would make things worse.
+bool steps_aside(const metadata_image& image, const broker& which);
+
 /// Partitions whose first replica is in sync and ready, and may lead as the caller sees it, but does not: what
 /// elect_leaders can be asked for.
 std::vector<named_partition> preferred_leaders_due(

@@ -124,6 +124,11 @@ void serialize(Archive& archive, broker_room_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, broker_sickness_record& r, unsigned version) {
+  fields<broker_sickness_record>(archive, version, r.node, r.epoch, r.what.cause, r.what.detail);
+}
+
+template <class Archive>
 void serialize(Archive& archive, actor_record& r, unsigned version) {
   fields<actor_record>(archive, version, r.name, r.configs);
 }
@@ -182,6 +187,7 @@ TROUPE_ARCHIVED_CLASS(shut_down_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_epoch_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_room_record, 1)
+TROUPE_ARCHIVED_CLASS(broker_sickness_record, 1)
 TROUPE_ARCHIVED_CLASS(actor_record, 1)
 TROUPE_ARCHIVED_CLASS(acl_binding, 1)
 TROUPE_ARCHIVED_CLASS(acl_record, 1)

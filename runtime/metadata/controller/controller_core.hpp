@@ -119,6 +119,7 @@ private:
   decision on(const describe_quorum& what);
   decision on(const change_quorum& what);
   decision on(const report_room& what);
+  decision on(const report_sickness& what);
   decision on(const update_features& what);
   decision on(const alter_security& what);
   void bootstrap_users(decision& into);

@@ -1,6 +1,7 @@
 #include "runtime/metadata/controller/partition_change.hpp"
 
 #include "runtime/metadata/node_list.hpp"
+#include "runtime/metadata/partition_queries.hpp"
 
 #include <algorithm>
 
@@ -12,8 +13,8 @@ std::int32_t min_insync_of(const replica_rules& rules, const partition& p) {
 }
 
 broker_standing::broker_standing(const metadata_image& image) {
-  image.for_each_broker([this](const broker& b) {
-    brokers_.push_back({b.node, !b.fenced, !b.fenced && !b.shutting_down, !b.full});
+  image.for_each_broker([&](const broker& b) {
+    brokers_.push_back({b.node, !b.fenced, !b.fenced && !b.shutting_down, !steps_aside(image, b)});
   });
 }
 
@@ -42,9 +43,9 @@ bool broker_standing::is_ready(node_id node) const {
   return known && known->is_ready;
 }
 
-bool broker_standing::has_room(node_id node) const {
+bool broker_standing::is_healthy(node_id node) const {
   auto* known = find(node);
-  return known && known->has_room;
+  return known && known->is_healthy;
 }
 
 void partition_change::leave(node_id node, bool lost) {
@@ -55,25 +56,43 @@ void partition_change::leave(node_id node, bool lost) {
 
 void partition_change::relieve(node_id node) {
   auto takes_over = [&](node_id other) {
-    return other != node && brokers_.is_ready(other) && brokers_.has_room(other);
+    return other != node && brokers_.is_ready(other) && brokers_.is_healthy(other);
   };
   if (std::any_of(after_.isr.begin(), after_.isr.end(), takes_over))
     leave(node);
 }
 
-void partition_change::hand_over(node_id from) {
-  if (after_.leader != from)
+void partition_change::step_aside(node_id node) {
+  auto successor = successor_of(node);
+  if (successor == no_leader || !brokers_.is_healthy(successor))
     return;
-  for (auto candidate : after_.replicas)
-    if (candidate != from && contains(after_.isr, candidate) && brokers_.is_ready(candidate)) {
-      after_.leader = candidate;
-      return;
-    }
+  hand_over(node);
+  if (std::ssize(after_.isr) > min_insync_of(rules_, after_))
+    leave(node);
+}
+
+/// The first other in-sync replica that is ready, a healthy one if possible; or no_leader.
+node_id partition_change::successor_of(node_id node) const {
+  auto sick = no_leader;
+  for (auto candidate : after_.replicas) {
+    if (candidate == node || !contains(after_.isr, candidate) || !brokers_.is_ready(candidate))
+      continue;
+    if (brokers_.is_healthy(candidate))
+      return candidate;
+    if (sick == no_leader)
+      sick = candidate;
+  }
+  return sick;
+}
+
+void partition_change::hand_over(node_id from) {
+  if (auto successor = successor_of(from); after_.leader == from && successor != no_leader)
+    after_.leader = successor;
 }
 
 void partition_change::elect_preferred() {
   auto preferred = after_.replicas.front();
-  if (contains(after_.isr, preferred) && brokers_.is_ready(preferred))
+  if (contains(after_.isr, preferred) && brokers_.is_ready(preferred) && brokers_.is_healthy(preferred))
     after_.leader = preferred;
 }
 
@@ -143,14 +162,11 @@ void partition_change::lead_alone(node_id node) {
 }
 
 void partition_change::choose_leader() {
-  auto in_sync = [this](node_id node) { return contains(after_.isr, node); };
-  if (in_sync(after_.leader) && brokers_.serves(after_.leader))
+  if (contains(after_.isr, after_.leader) && brokers_.serves(after_.leader))
     return;
-  for (auto node : after_.replicas)
-    if (in_sync(node) && brokers_.is_ready(node)) {
-      after_.leader = node;
-      return;
-    }
+  after_.leader = successor_of(no_leader);
+  if (after_.leader != no_leader)
+    return;
   for (auto node : after_.replicas)
     if (holds_everything(node) && brokers_.is_ready(node))
       return lead_alone(node);

@@ -7,8 +7,8 @@
 //             acknowledged. Empty while the in-sync set is large enough
 //   last known elr   left one of both because they lost what they had on disk
 //
-// The leader is chosen among the in-sync replicas, then among the eligible ones, in the order of `replicas`;
-// and only where the topic allows it (unclean.leader.election.enable) or somebody asks for it, among all
+// The leader is chosen among the in-sync replicas, healthy ones first, then among the eligible ones, in the order of
+// `replicas`; and only where the topic allows it (unclean.leader.election.enable) or somebody asks for it, among all
 // others. A replica that is elected without being in sync is then the only one in sync. The last member of an
 // in-sync set stays in it while nobody can take over, unless it has lost what it had. Every change of leader,
 // and every removal of a replica, is a new leader epoch; every change at all is a new partition epoch.
@@ -34,14 +34,15 @@ public:
   bool serves(node_id node) const;
   /// Also as a new leader, or as a new member of an in-sync set.
   bool is_ready(node_id node) const;
-  bool has_room(node_id node) const;
+  /// It does not step aside for a sickness.
+  bool is_healthy(node_id node) const;
 
 private:
   struct state {
     node_id node;
     bool serves;
     bool is_ready;
-    bool has_room;
+    bool is_healthy;
   };
   const state* find(node_id node) const;
   void change(node_id node, bool serves, bool is_ready);
@@ -59,6 +60,9 @@ public:
   void leave(node_id node, bool lost = false);
   /// Its disk is full: it is no longer in sync if another replica is that can take over, and has room.
   void relieve(node_id node);
+  /// It is sick: a healthy in-sync replica takes over its leadership, and it leaves the ISR if min.insync.replicas
+  /// remain.
+  void step_aside(node_id node);
   /// It leads in a new epoch even if it goes on: its process is another one.
   void restart(node_id node) { new_epoch_ = new_epoch_ || before_.leader == node; }
   /// A new partition epoch even if it is the same: whatever else the leader has asked for before is ruled out by it.
@@ -68,7 +72,7 @@ public:
   }
   /// Leadership goes from it to another replica in sync, if there is one that is ready.
   void hand_over(node_id from);
-  /// To the first replica, if it is in sync and ready.
+  /// To the first replica, if it is in sync, ready and healthy.
   void elect_preferred();
   /// To whatever replica is ready, if no other may lead: acknowledged records may get lost.
   void allow_unclean() { unclean_ = true; }
@@ -87,6 +91,7 @@ private:
   void complete_reassignment();
   bool can_complete_without(const std::vector<node_id>& missing, const std::vector<node_id>& target) const;
   bool holds_everything(node_id node) const;
+  node_id successor_of(node_id node) const;
   void choose_leader();
   void lead_alone(node_id node);
   void keep_last();

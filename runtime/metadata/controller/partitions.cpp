@@ -193,7 +193,8 @@ std::vector<named_partition> preferred_leaders_due(const metadata_image& image,
     for (std::size_t i = 0; i < t.partitions.size(); ++i) {
       auto& p = t.partitions[i];
       auto preferred = p.replicas.front();
-      if (p.leader != preferred && contains(p.isr, preferred) && standing.is_ready(preferred) && may_lead(preferred))
+      if (p.leader != preferred && contains(p.isr, preferred) && standing.is_ready(preferred)
+          && standing.is_healthy(preferred) && may_lead(preferred))
         due.push_back({t.name, partition_id{static_cast<std::int32_t>(i)}});
     }
   });

@@ -68,6 +68,8 @@ public:
                             {{acl_resource::topic, text()}},
                             {{text()}},
                             {{{text()}}}};
+    case 19:
+      return report_sickness{node(), epoch(), {sickness_cause::hung_disk, text()}, flip()};
     }
     CHECK(false, "a kind that there is not");
   }

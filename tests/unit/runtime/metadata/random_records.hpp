@@ -90,6 +90,8 @@ public:
       return client_metrics_record{text(), {{text(), text()}}};
     case 22:
       return excluded_brokers_record{id(), nodes()};
+    case 23:
+      return broker_sickness_record{node(), epoch(), {sickness_cause::slow_disk, text()}};
     }
     CHECK(false, "a kind that there is not");
   }

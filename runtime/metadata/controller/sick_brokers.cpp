@@ -1,0 +1,60 @@
+// What the controller does about brokers that are alive but sick. They are not fenced for it: a partition without
+// another in-sync replica is still served by them, and their retention still frees space.
+#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/node_list.hpp"
+#include "runtime/metadata/partition_queries.hpp"
+
+namespace troupe::metadata {
+
+namespace {
+
+sickness sickness_after(const sickness& before, const report_sickness& report) {
+  if (report.recovered)
+    return before.cause == report.what.cause ? sickness{} : before;
+  if (!report.what
+      || (before && before.cause != sickness_cause::network && report.what.cause == sickness_cause::network))
+    return before;
+  return {report.what.cause, report.what.detail.substr(0, sickness_detail_max_bytes)};
+}
+
+} // namespace
+
+bool steps_aside(const metadata_image& image, const broker& which) {
+  if (which.sickness.cause != sickness_cause::slow_disk)
+    return which.is_sick();
+  std::size_t serving = 0, healthy = 0;
+  image.for_each_broker([&](const broker& b) {
+    serving += !b.fenced;
+    healthy += !b.fenced && !b.is_sick();
+  });
+  return 2 * healthy >= serving;
+}
+
+decision controller_core::on(const report_sickness& what) {
+  decision made;
+  auto wrong = check_broker(what.node, what.epoch);
+  if (wrong.code == errc::none && tentative_->level() < metadata_level::release_0_3)
+    wrong = {errc::unsupported_version, "reporting a sick broker needs metadata.version 9"};
+  made.answer = fencing_reply{wrong};
+  if (wrong.code != errc::none)
+    return made;
+  auto before = tentative_->find_broker(what.node)->sickness;
+  auto after = sickness_after(before, what);
+  if (after != before)
+    draft(made, {broker_sickness_record{what.node, what.epoch, after}});
+  // If all disks are slow, the other brokers report that before this one repeats its report.
+  if (after.cause == sickness_cause::slow_disk && !before)
+    return made;
+  broker_standing standing{*tentative_};
+  if (standing.is_healthy(what.node))
+    return made;
+  auto changes = change_partitions(
+      *tentative_, standing, [this](const topic& t) { return rules_of(t); },
+      [&](const partition& p) { return p.isr.size() > 1 && contains(p.isr, what.node); },
+      [&](partition_change& change) { change.step_aside(what.node); });
+  if (!changes.empty())
+    draft(made, std::move(changes));
+  return made;
+}
+
+} // namespace troupe::metadata
