@@ -244,6 +244,13 @@ struct node_options {
   /// As in Kafka, Kafka and peer listeners on 0.0.0.0 take IPv6 too. Set by Kafka's `listeners` outside TOML.
   bool wildcards_accept_ipv6 = false;
 
+  // --- automatic balancing: docs/self-healing.md ---
+  bool auto_balance = false;
+  std::int64_t broker_replace_after_ms = 15ll * 60 * 1000;
+  std::int64_t balance_bytes_per_second = 32 * limits::mib;
+  std::int32_t balance_moves_max = 16;
+  std::int32_t balance_disk_percent_max = 85;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }
