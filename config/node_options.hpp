@@ -251,6 +251,9 @@ struct node_options {
   std::int32_t balance_moves_max = 16;
   std::int32_t balance_disk_percent_max = 85;
 
+  /// Directories for replicas besides data_directory, separated by commas. See data_directories_of().
+  std::string extra_data_directories{};
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

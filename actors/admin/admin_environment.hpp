@@ -15,6 +15,10 @@
 #include <string>
 #include <utility>
 
+namespace troupe {
+class directory_board;
+}
+
 namespace troupe::security {
 class node_security;
 }
@@ -64,7 +68,8 @@ struct admin_environment {
   std::int64_t failed_login_delay_ms = 0;
   std::shared_ptr<const security::node_security> security{};
   std::shared_ptr<login_failure_log> failed_logins = std::make_shared<login_failure_log>();
-  std::shared_ptr<const console_backend> console{}; ///< null until the node's actors run
+  std::shared_ptr<const console_backend> console{};     ///< null until the node's actors run
+  std::shared_ptr<const directory_board> directories{}; ///< null until they are open
 };
 
 } // namespace troupe::admin

@@ -9,6 +9,7 @@ namespace troupe {
 
 void log_truncation::begin(offset at, bool whole_log) {
   cutting_ = cutting{at, whole_log};
+  context_.counters->truncation_steps.add_alone();
   repair_.cancel();
   advance(); // the first step always waits for a response
 }
@@ -88,6 +89,7 @@ log_truncation::progress log_truncation::finish() {
   if (cutting_->anew) // what it never had has not expired here
     context_.counters->log_start.set(log().log_start().value());
   cutting_.reset();
+  context_.counters->truncation_steps.add_alone();
   if (auto how = std::exchange(deferred_flush_, std::nullopt))
     context_.self->send(context_.self, *how);
   return progress::finished;

@@ -330,6 +330,7 @@ partition_manager(partition_manager_actor::stateful_pointer<partition_manager_st
       [state](proposals_due) { state->ask_controller(); },
       [state](const controller_reply& m) { state->on_answer(m); },
       [state](compaction_wanted& m) { state->pass_on(m); },
+      [](directories_changed) {},
   };
 }
 

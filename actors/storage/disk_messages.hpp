@@ -15,6 +15,10 @@
 #include <utility>
 #include <vector>
 
+namespace troupe::storage {
+class io_scheduler;
+}
+
 namespace troupe {
 
 // --- to a partition ---
@@ -317,6 +321,9 @@ using reader_keeper_actor = reader_actor::extend<caf::reacts_to<order_done>>;
 struct compaction_wanted {
   storage::compaction_order order;
   partition_internal reply_to;
+  /// The partition's data directory and its scheduler, if they are not those of the cleaner's options.
+  std::string directory = {};
+  std::shared_ptr<storage::io_scheduler> scheduler = {};
 };
 
 /// INTERNAL: the log cleaner to itself.
@@ -342,13 +349,17 @@ struct revive_partition {
 };
 struct proposals_due {};
 
+/// A data directory has failed, or a replica is to move: the directory_board says which.
+struct directories_changed {};
+
 using isr_proposal_sink = caf::typed_actor<caf::reacts_to<isr_proposed>>;
 
-using partition_manager_actor = caf::typed_actor<caf::reacts_to<metadata_update>, caf::reacts_to<view_subscription>,
-                                                 caf::reacts_to<housekeeping_tick>, caf::reacts_to<partition_recalled>,
-                                                 caf::reacts_to<peer_received>, caf::reacts_to<peer_status>,
-                                                 caf::reacts_to<isr_proposed>, caf::reacts_to<proposals_due>,
-                                                 caf::reacts_to<controller_reply>, caf::reacts_to<compaction_wanted>>;
+using partition_manager_actor =
+    caf::typed_actor<caf::reacts_to<metadata_update>, caf::reacts_to<view_subscription>,
+                     caf::reacts_to<housekeeping_tick>, caf::reacts_to<partition_recalled>,
+                     caf::reacts_to<peer_received>, caf::reacts_to<peer_status>, caf::reacts_to<isr_proposed>,
+                     caf::reacts_to<proposals_due>, caf::reacts_to<controller_reply>, caf::reacts_to<compaction_wanted>,
+                     caf::reacts_to<directories_changed>>;
 
 } // namespace troupe
 
@@ -381,6 +392,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::compaction_wanted)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::compact_on)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::isr_proposed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::proposals_due)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::directories_changed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::options_changed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::give_back_memory)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::journal_append)

@@ -164,10 +164,10 @@ void flusher_state::tell_checkpoint() {
   metrics_->checkpoints.add_alone();
   if (!synced_.ends.empty())
     self_->send(disk_, std::exchange(synced_, {}));
+  if (!removed_.partitions.empty()) // before a partition that was adopted again can append
+    self_->send(disk_, std::exchange(removed_, {}));
   for (auto& [client, message] : std::exchange(unconfirmed_, {}))
     self_->send(client, std::move(message));
-  if (!removed_.partitions.empty())
-    self_->send(disk_, std::exchange(removed_, {}));
 }
 
 void flusher_state::wake_after(std::chrono::milliseconds delay) {

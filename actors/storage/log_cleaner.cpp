@@ -34,6 +34,10 @@ void log_cleaner_state::start_jobs() {
     auto options = options_;
     options.memory_bytes = (memory_bytes == 0 ? options.memory_bytes : memory_bytes) / threads;
     auto& next = orders_.front();
+    if (!next.directory.empty()) {
+      options.directory = next.directory;
+      options.scheduler = next.scheduler;
+    }
     jobs_.push_back(
         {next.reply_to, std::make_unique<storage::compaction_run>(*files_, options, std::move(next.order))});
   }

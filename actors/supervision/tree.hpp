@@ -2,7 +2,7 @@
 //
 // An actor restarts alone if its state can be rebuilt and its users can find its replacement. If others depend on its
 // state, all actors restart. One that writes to the disk ends the node: after a failed write, what is on disk is
-// unknown.
+// unknown. In an extra data directory it ends only that directory's subtree.
 #pragma once
 
 #include "actors/supervision/child_spec.hpp"
@@ -41,9 +41,15 @@ inline constexpr child_spec
       reader_keeper        {"reader_keeper",       &broker,            restart_all, 1},
         reader             {"reader",              &reader_keeper,     restart},
       flusher              {"flusher",             &broker,            exit,        1},
+      data_directory       {"data_directory",      &broker,            temporary,   1, subtree},
+        extra_disk         {"disk",                &data_directory,    escalate,    0, dynamic},
+        extra_reader_keeper {"reader_keeper",      &data_directory,    escalate,    0, dynamic},
+        extra_flusher      {"flusher",             &data_directory,    escalate,    0, dynamic},
       partition_manager    {"partition_manager",   &broker,            restart_all, 2},
         partition          {"partition",           &partition_manager, restart,     0, dynamic},
         log_cleaner        {"log_cleaner",         &partition_manager, temporary,   0, dynamic},
+        replica_mover      {"replica_mover",       &partition_manager, temporary,   0, dynamic},
+        replica_installer  {"replica_installer",   &partition_manager, temporary,   0, dynamic},
       producer_ids         {"producer_ids",        &broker,            restart,     3},
       coordinator_host     {"coordinator_host",    &broker,            restart,     3},
         group_coordinator  {"group_coordinator",   &coordinator_host,  restart,     0, dynamic},
@@ -65,6 +71,10 @@ inline constexpr child_spec
 
 /// The rows that exist for each [[actor]]. Its definition sets the back-off and the restart limit of its handlers.
 inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_instance, &actor_client, &actor_handler};
+
+/// The rows that exist only on a node with several data directories.
+inline constexpr std::array extra{&data_directory, &extra_disk, &extra_reader_keeper, &extra_flusher, &replica_mover,
+                                  &replica_installer};
 
 /// Every other row below the root.
 inline constexpr std::array all{

@@ -364,11 +364,30 @@ struct alter_security_reply {
   std::vector<std::string> users_not_found = {}; ///< lack a credential that was to be removed, and are unchanged
 };
 
+enum class replica_state : std::uint8_t {
+  offline, ///< its data directory has failed: it leaves the ISR and cannot be elected, but may return with its log
+  lost,    ///< it is offline and will start with an empty log, so it is no longer eligible either
+  online,  ///< it runs again and may join the ISR
+};
+
+/// A broker reports changes of its replicas. Since metadata.version 9. Answered with a fencing_reply.
+struct report_replicas {
+  struct item {
+    topic_id topic;
+    partition_id partition;
+    replica_state state = replica_state::offline;
+  };
+  node_id node;
+  broker_epoch epoch;
+  std::vector<item> replicas;
+};
+
 /// The position in these lists is the tag on the wire (commands_archive.hpp): new ones go to the end.
-using command = std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
-                             create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat,
-                             unregister_broker, alter_partition, elect_leaders, alter_reassignments, describe_quorum,
-                             change_quorum, report_room, update_features, alter_security, report_sickness>;
+using command =
+    std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
+                 create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
+                 alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
+                 update_features, alter_security, report_sickness, report_replicas>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,

@@ -219,11 +219,23 @@ public:
       return contradiction("stale epoch for partition", topic_partition{r.topic, r.partition}.to_string());
     auto shrinks = r.replicas.size() - r.removing.size() < known->replicas.size() - known->removing.size();
     auto t = edit(r.topic);
-    t->partitions[static_cast<std::size_t>(r.partition.value())] = state_in(r);
+    auto& state = t->partitions[static_cast<std::size_t>(r.partition.value())];
+    auto offline = std::move(state.offline);
+    std::erase_if(offline, [&r](node_id node) { return !contains(r.replicas, node); });
+    state = state_in(r);
+    state.offline = std::move(offline);
     if (shrinks && is_internal_topic(t->name)) {
       t->excluded_brokers.clear();
       image_->for_each_broker([&t](const broker& b) { t->excluded_brokers.push_back(b.node); });
     }
+    changes_[r.topic].partitions.insert(r.partition);
+    return {};
+  }
+
+  result<void> on(const offline_replicas_record& r) {
+    if (!image_->find_partition({r.topic, r.partition}))
+      return contradiction("offline replicas of unknown partition", topic_partition{r.topic, r.partition}.to_string());
+    edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())].offline = r.offline;
     changes_[r.topic].partitions.insert(r.partition);
     return {};
   }
@@ -437,6 +449,8 @@ bytes encode_snapshot(const metadata_image& image) {
     for (auto& p : t.partitions) {
       records.push_back(partition_record{t.id, next, p.replicas, p.isr, p.leader, p.leader_epoch, p.partition_epoch,
                                          p.elr, p.last_known_elr, p.adding, p.removing});
+      if (!p.offline.empty())
+        records.push_back(offline_replicas_record{t.id, next, p.offline});
       ++next;
     }
     for (auto& [key, value] : t.configs)

@@ -43,6 +43,7 @@ struct partition {
   std::vector<node_id> last_known_elr = {};
   std::vector<node_id> adding = {};
   std::vector<node_id> removing = {};
+  std::vector<node_id> offline = {}; ///< of `replicas`: in a failed data directory
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
   /// How many replicas the partition is to have: those that a reassignment adds count once it is done.

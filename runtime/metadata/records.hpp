@@ -215,13 +215,22 @@ struct broker_sickness_record {
   friend bool operator==(const broker_sickness_record&, const broker_sickness_record&) = default;
 };
 
+/// Replaces partition::offline. Since metadata.version 9.
+struct offline_replicas_record {
+  topic_id topic;
+  partition_id partition;
+  std::vector<node_id> offline;
+  friend bool operator==(const offline_replicas_record&, const offline_replicas_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
-using record = std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
-                            unfence_broker_record, topic_record, partition_record, partition_change_record,
-                            remove_topic_record, topic_config_record, producer_ids_record, broker_config_record,
-                            shut_down_broker_record, unregister_broker_record, broker_epoch_record, broker_room_record,
-                            actor_record, group_config_record, acl_record, credential_record, quota_record,
-                            client_metrics_record, excluded_brokers_record, broker_sickness_record>;
+using record =
+    std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
+                 unfence_broker_record, topic_record, partition_record, partition_change_record, remove_topic_record,
+                 topic_config_record, producer_ids_record, broker_config_record, shut_down_broker_record,
+                 unregister_broker_record, broker_epoch_record, broker_room_record, actor_record, group_config_record,
+                 acl_record, credential_record, quota_record, client_metrics_record, excluded_brokers_record,
+                 broker_sickness_record, offline_replicas_record>;
 
 /// Never fails for records that controller_core made.
 bytes encode(std::span<const record> records);

@@ -49,6 +49,7 @@ struct alignas(64) partition_counters {
   gauge followers_shown; ///< the first so many of `followers`; 0 unless this replica leads
   std::array<follower_progress, followers_shown_max> followers;
   gauge last_stable;
+  counter truncation_steps; ///< changes when a truncation begins or ends, which invalidates a copy of the segments
 };
 
 using partition_counters_ptr = std::shared_ptr<partition_counters>;

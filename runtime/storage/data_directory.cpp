@@ -23,6 +23,8 @@ result<directory_meta> adopt_meta(file_system& fs, const data_directory_options&
         return fail(errc::wrong_format, options.path + " holds data, but its file meta is missing");
     directory_meta fresh{options.cluster_id.empty() ? options.fresh_cluster_id : options.cluster_id, options.node,
                          options.fresh_directory_id};
+    fresh.metadata_level = options.metadata_level;
+    fresh.is_extra = options.is_extra;
     if (auto written = write_file_atomically(fs, options.path + "/meta", encode_meta(fresh)); !written)
       return fail(std::move(written));
     return fresh;
@@ -56,6 +58,7 @@ public:
     if (auto looked = find_orphans(); !looked)
       return looked;
     forget_removed();
+    out_.removed = known_.removed;
     auto segment_options = options_.segments;
     segment_options.directory = options_.path;
     out_.segments = std::make_unique<segment_store>(fs_, std::move(segment_options), known_);

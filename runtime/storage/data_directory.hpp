@@ -22,6 +22,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +46,9 @@ struct data_directory_options {
   std::function<void()> when_owned;
   /// The directory's lock, if it is held already.
   std::shared_ptr<file_lock> lock;
+  /// Of a new directory: see directory_meta.
+  std::int16_t metadata_level = 0;
+  bool is_extra = false;
 };
 
 /// The meta file.
@@ -56,6 +60,8 @@ struct directory_meta {
   std::int64_t broker_epoch = 0;
   /// The cluster's metadata.version, once it is above the first release's; 0 until then.
   std::int16_t metadata_level = 0;
+  /// It holds replicas only. The node's metadata log is in another directory.
+  bool is_extra = false;
 
   friend bool operator==(const directory_meta&, const directory_meta&) = default;
 };
@@ -94,6 +100,7 @@ struct data_directory {
   /// Everything that was found. A partition that is not here is new. To be moved into partition logs.
   std::map<topic_partition, recovered_partition> partitions;
   recovery_report report;
+  std::set<topic_partition> removed; ///< their batches are refused here, until the flusher adopts a log for them
 };
 
 /// The cluster knows of the damage that was found here.

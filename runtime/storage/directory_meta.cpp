@@ -56,6 +56,8 @@ std::string encode_meta(const directory_meta& meta) {
   lines += "node " + std::to_string(meta.node.value()) + "\n";
   lines += "directory " + topic_id{meta.directory_id}.to_string() + "\n";
   lines += "epoch " + std::to_string(meta.broker_epoch) + "\n";
+  if (meta.is_extra)
+    lines += "role extra\n";
   return lines + meta_checksum_line(lines);
 }
 
@@ -78,7 +80,8 @@ result<directory_meta> decode_meta(std::string_view file) {
   if (!node || !id)
     return fail(errc::corrupt, "invalid content");
   auto epoch = meta_number<std::int64_t>(fields["epoch"]).value_or(0); // files of before have none
-  return directory_meta{std::string{fields["cluster"]}, node_id{*node}, id->bytes, epoch, level};
+  return directory_meta{std::string{fields["cluster"]}, node_id{*node}, id->bytes, epoch, level,
+                        fields["role"] == "extra"};
 }
 
 result<directory_meta> read_meta(file_system& fs, const std::string& directory) {

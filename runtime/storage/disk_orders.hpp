@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace troupe::storage {
@@ -49,6 +50,8 @@ struct flush_request {
   bool moves_log_start = false;
   partition_checkpoint checkpoint;
   std::uint64_t bypassed_bytes = 0; ///< the part of size_bytes that is not in the journal: producers wait for it
+  /// If set: a directory on the same disk with the files that `checkpoint` names. It replaces all of the partition.
+  std::string adopted_from = {};
 };
 
 struct flush_result {

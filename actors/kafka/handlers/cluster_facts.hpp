@@ -66,7 +66,7 @@ void tell_partition(const live_brokers& live, const metadata::partition& partiti
   told.replica_nodes = numbers_of(partition.replicas);
   told.isr_nodes = numbers_of(partition.isr);
   for (auto node : partition.replicas)
-    if (!live.has(node))
+    if (!live.has(node) || std::ranges::count(partition.offline, node) > 0)
       told.offline_replicas.push_back(node.value());
 }
 

@@ -8,7 +8,12 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
+
+namespace troupe {
+class directory_board;
+}
 
 namespace troupe::kafka {
 
@@ -23,6 +28,7 @@ struct session_options {
   metadata::topic_defaults defaults; ///< what the node's configuration says, for whoever asks
   /// Where the nodes of the cluster's file listen for each other: who is only a controller does not register.
   std::map<node_id, metadata::endpoint> peers;
+  std::shared_ptr<directory_board> directories = {}; ///< null: there is only data_directory
 };
 
 } // namespace troupe::kafka

@@ -327,6 +327,16 @@ void serialize(Archive& archive, update_features_reply& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, report_replicas::item& r, unsigned version) {
+  fields<report_replicas::item>(archive, version, r.topic, r.partition, r.state);
+}
+
+template <class Archive>
+void serialize(Archive& archive, report_replicas& r, unsigned version) {
+  fields<report_replicas>(archive, version, r.node, r.epoch, r.replicas);
+}
+
+template <class Archive>
 void serialize(Archive& archive, acl_filter& r, unsigned version) {
   fields<acl_filter>(archive, version, r.resource, r.name, r.pattern, r.principal, r.host, r.operation, r.permission);
 }
@@ -399,6 +409,8 @@ TROUPE_ARCHIVED_CLASS(change_quorum_reply, 1)
 TROUPE_ARCHIVED_CLASS(feature_update, 1)
 TROUPE_ARCHIVED_CLASS(update_features, 1)
 TROUPE_ARCHIVED_CLASS(update_features_reply, 1)
+TROUPE_ARCHIVED_CLASS(report_replicas::item, 1)
+TROUPE_ARCHIVED_CLASS(report_replicas, 1)
 TROUPE_ARCHIVED_CLASS(acl_filter, 1)
 TROUPE_ARCHIVED_CLASS(alter_security, 1)
 TROUPE_ARCHIVED_CLASS(alter_security_reply, 1)

@@ -165,6 +165,11 @@ void serialize(Archive& archive, quota_record& r, unsigned version) {
     throw refused_archive{errc::malformed};
 }
 
+template <class Archive>
+void serialize(Archive& archive, offline_replicas_record& r, unsigned version) {
+  fields<offline_replicas_record>(archive, version, r.topic, r.partition, r.offline);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(endpoint, 1)
@@ -182,6 +187,7 @@ TROUPE_ARCHIVED_CLASS(producer_ids_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_config_record, 1)
 TROUPE_ARCHIVED_CLASS(client_metrics_record, 1)
 TROUPE_ARCHIVED_CLASS(excluded_brokers_record, 1)
+TROUPE_ARCHIVED_CLASS(offline_replicas_record, 1)
 TROUPE_ARCHIVED_CLASS(group_config_record, 1)
 TROUPE_ARCHIVED_CLASS(shut_down_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)

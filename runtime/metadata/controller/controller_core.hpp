@@ -121,6 +121,8 @@ private:
   decision on(const report_room& what);
   decision on(const report_sickness& what);
   decision on(const update_features& what);
+  decision on(const report_replicas& what);
+  void report_one(node_id node, const report_replicas::item& replica, change_round& round);
   decision on(const alter_security& what);
   void bootstrap_users(decision& into);
   error check_registration(const register_broker& what) const;

@@ -75,7 +75,7 @@ void partition_change::step_aside(node_id node) {
 node_id partition_change::successor_of(node_id node) const {
   auto sick = no_leader;
   for (auto candidate : after_.replicas) {
-    if (candidate == node || !contains(after_.isr, candidate) || !brokers_.is_ready(candidate))
+    if (candidate == node || !contains(after_.isr, candidate) || !is_electable(candidate))
       continue;
     if (brokers_.is_healthy(candidate))
       return candidate;
@@ -92,7 +92,7 @@ void partition_change::hand_over(node_id from) {
 
 void partition_change::elect_preferred() {
   auto preferred = after_.replicas.front();
-  if (contains(after_.isr, preferred) && brokers_.is_ready(preferred) && brokers_.is_healthy(preferred))
+  if (contains(after_.isr, preferred) && is_electable(preferred) && brokers_.is_healthy(preferred))
     after_.leader = preferred;
 }
 
@@ -130,7 +130,9 @@ result<void> partition_change::cancel_reassignment() {
 /// An offline replica that the partition merely keeps does not hold up a move, provided the ISR stays large enough.
 bool partition_change::can_complete_without(const std::vector<node_id>& missing,
                                             const std::vector<node_id>& target) const {
-  auto is_kept_offline = [this](node_id node) { return !contains(after_.adding, node) && !brokers_.serves(node); };
+  auto is_kept_offline = [this](node_id node) {
+    return !contains(after_.adding, node) && (!brokers_.serves(node) || contains(after_.offline, node));
+  };
   auto is_usable = [this](node_id node) { return contains(after_.isr, node) && brokers_.is_ready(node); };
   partition completed;
   completed.replicas = target;
@@ -156,6 +158,10 @@ bool partition_change::holds_everything(node_id node) const {
          && (contains(before_.isr, node) || contains(before_.elr, node));
 }
 
+bool partition_change::is_electable(node_id node) const {
+  return brokers_.is_ready(node) && !contains(after_.offline, node);
+}
+
 void partition_change::lead_alone(node_id node) {
   after_.leader = node;
   after_.isr = {node};
@@ -168,12 +174,12 @@ void partition_change::choose_leader() {
   if (after_.leader != no_leader)
     return;
   for (auto node : after_.replicas)
-    if (holds_everything(node) && brokers_.is_ready(node))
+    if (holds_everything(node) && is_electable(node))
       return lead_alone(node);
   if (unclean_ || rules_.unclean_election)
     for (auto& candidates : {after_.last_known_elr, after_.replicas})
       for (auto node : candidates)
-        if (contains(after_.replicas, node) && brokers_.is_ready(node)) {
+        if (contains(after_.replicas, node) && is_electable(node)) {
           elected_unclean_ = true;
           return lead_alone(node);
         }

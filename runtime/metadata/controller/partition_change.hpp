@@ -65,6 +65,8 @@ public:
   void step_aside(node_id node);
   /// It leads in a new epoch even if it goes on: its process is another one.
   void restart(node_id node) { new_epoch_ = new_epoch_ || before_.leader == node; }
+  /// A new leader epoch even if the leader stays.
+  void begin_epoch() { new_epoch_ = true; }
   /// A new partition epoch even if it is the same: whatever else the leader has asked for before is ruled out by it.
   void set_isr(std::vector<node_id> isr) {
     after_.isr = std::move(isr);
@@ -92,6 +94,7 @@ private:
   bool can_complete_without(const std::vector<node_id>& missing, const std::vector<node_id>& target) const;
   bool holds_everything(node_id node) const;
   node_id successor_of(node_id node) const;
+  bool is_electable(node_id node) const;
   void choose_leader();
   void lead_alone(node_id node);
   void keep_last();

@@ -38,6 +38,8 @@ error controller_core::check_in_sync_set(const alter_partition::item& wanted, co
     auto is_new = !contains(known.isr, member.node);
     if (is_new && (!b || b->fenced || b->shutting_down))
       return {errc::ineligible_replica, name + (b && !b->fenced ? " is shutting down" : " is fenced")};
+    if (contains(known.offline, member.node))
+      return {errc::ineligible_replica, name + " has its replica in a failed data directory"};
     if (b && member.epoch.value() != -1 && member.epoch != b->epoch)
       return {errc::ineligible_replica, name + " has re-registered since its last fetch"};
   }
@@ -193,8 +195,8 @@ std::vector<named_partition> preferred_leaders_due(const metadata_image& image,
     for (std::size_t i = 0; i < t.partitions.size(); ++i) {
       auto& p = t.partitions[i];
       auto preferred = p.replicas.front();
-      if (p.leader != preferred && contains(p.isr, preferred) && standing.is_ready(preferred)
-          && standing.is_healthy(preferred) && may_lead(preferred))
+      if (p.leader != preferred && contains(p.isr, preferred) && !contains(p.offline, preferred)
+          && standing.is_ready(preferred) && standing.is_healthy(preferred) && may_lead(preferred))
         due.push_back({t.name, partition_id{static_cast<std::int32_t>(i)}});
     }
   });

@@ -69,6 +69,8 @@ std::vector<result<void>> segment_store::write_all(std::span<const flush_request
 }
 
 result<void> segment_store::queue_write(const flush_request& request, touched& out, result<void>& outcome) {
+  if (!request.adopted_from.empty())
+    return adopt(request, out);
   if (removed_.contains(request.partition))
     return fail(errc::unknown_topic_or_partition, request.partition.to_string() + " was deleted");
   if (request.finished)
@@ -129,7 +131,7 @@ std::vector<result<void>> segment_store::sync_touched(std::span<const flush_requ
   for (std::size_t i = 0; i < requests.size(); ++i) {
     if (!results[i])
       close_partition(requests[i].partition);
-    if (results[i] && (requests[i].creates_segment || requests[i].compacted))
+    if (results[i] && (requests[i].creates_segment || requests[i].compacted || !requests[i].adopted_from.empty()))
       results[i] = named;
   }
   return results;
@@ -297,6 +299,11 @@ void segment_store::finish(const topic_partition& partition, const finished_segm
 void segment_store::note(const flush_request& request) {
   encoded_[request.partition] = encode_partition(request.partition, request.checkpoint);
   dirty_ = true;
+  if (!request.adopted_from.empty()) {
+    removed_.erase(request.partition);
+    doomed_.erase(request.partition);
+    std::erase(removable_partitions_, request.partition);
+  }
   keep_last_block(request);
   for (auto& name : request.removed)
     garbage_.insert({request.partition, name});

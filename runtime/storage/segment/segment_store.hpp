@@ -61,7 +61,7 @@ public:
   result<void> patch(const segment_patch& request);
 
   /// Deletes a partition: its files go once the checkpoint is durable. Flushes that come for it later are refused with
-  /// errc::unknown_topic_or_partition: topic ids are never used again.
+  /// errc::unknown_topic_or_partition, unless they adopt a log for it.
   void remove_partition(const topic_partition& partition);
 
   /// Durable on success. Then removes some of the files that no partition refers to any more; a failure to remove is
@@ -106,6 +106,7 @@ private:
   };
 
   std::vector<result<void>> write_all(std::span<const flush_request> requests, touched& out);
+  result<void> adopt(const flush_request& request, touched& out);
   result<void> queue_write(const flush_request& request, touched& out, result<void>& outcome);
   void complete_write(const flush_request& request, touched& out);
   std::vector<result<void>> sync_touched(std::span<const flush_request> requests, const touched& what);

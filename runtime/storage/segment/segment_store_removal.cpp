@@ -22,6 +22,20 @@ void segment_store::remove_partition(const topic_partition& partition) {
   dirty_ = true;
 }
 
+/// Until the request has succeeded, the partition counts as removed. A log without segments brings no files.
+result<void> segment_store::adopt(const flush_request& request, touched& out) {
+  auto& partition = request.partition;
+  remove_partition(partition);
+  std::erase_if(unlinked_, [&](const segment_garbage& g) { return g.partition == partition; });
+  auto path = partition_directory(options_.directory, partition);
+  if (auto made = make_directory(partition, out); !made)
+    return made;
+  directories_.erase(partition);
+  if (auto removed = fs_.remove_all(path); !removed || request.checkpoint.segments.empty())
+    return removed;
+  return fs_.rename(request.adopted_from, path);
+}
+
 result<void> segment_store::write_checkpoint() {
   settle_removals();
   auto content = encode_checkpoint(encoded_, removed_, garbage_);

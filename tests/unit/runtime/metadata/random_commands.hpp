@@ -70,6 +70,8 @@ public:
                             {{{text()}}}};
     case 19:
       return report_sickness{node(), epoch(), {sickness_cause::hung_disk, text()}, flip()};
+    case 20:
+      return report_replicas{node(), epoch(), {{id(), partition_id{number()}, replica_state::lost}}};
     }
     CHECK(false, "a kind that there is not");
   }

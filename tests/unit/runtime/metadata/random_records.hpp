@@ -92,6 +92,8 @@ public:
       return excluded_brokers_record{id(), nodes()};
     case 23:
       return broker_sickness_record{node(), epoch(), {sickness_cause::slow_disk, text()}};
+    case 24:
+      return offline_replicas_record{id(), partition_id{number()}, nodes()};
     }
     CHECK(false, "a kind that there is not");
   }
