@@ -24,9 +24,10 @@ worker::processor_settings processor_settings_of(const subscriber_settings& sett
   definition.dead_letter_topic = what.dead_letter_topic;
   definition.max_attempts = what.max_attempts;
   definition.handler_timeout_ms = what.handler_timeout_ms;
-  auto history = std::make_shared<worker::instance_history>(definition, settings.status);
+  auto history = worker::make_history(definition, settings.status);
   worker::call_settings calls{definition, 0, settings.access.clock, false, what.commit == commit_policy::manual};
-  return {{settings.type, std::move(calls), std::move(history), settings.access.own_threads}, true, true};
+  return {{settings.type, std::move(calls), std::move(history), settings.access.own_threads},
+          {.keeps_batches = true, .is_job = true, .commits_manually = what.commit == commit_policy::manual}};
 }
 
 class subscriber final : worker::processor_owner {
@@ -216,8 +217,11 @@ private:
   }
 
   void on_crash(const worker::handler_crashed& crash) {
-    if (!crash.input || what_.group.empty() || !processor_.on_crash(crash))
-      return;
+    if (crash.input && !what_.group.empty())
+      processor_.on_crash(crash);
+  }
+
+  void commit_crash(const worker::handler_crashed& crash) override {
     is_closing_ = true;
     refresh_mark(*crash.input);
     self_->request(consumer_, caf::infinite, client::commit_offsets{handled_})

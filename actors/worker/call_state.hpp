@@ -2,11 +2,11 @@
 // `progress` is shared. After a timeout it is left to the thread that did not return.
 #pragma once
 
-#include "actors/worker/batch_cursor.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/batch_cursor.hpp"
 #include "runtime/worker/failure_tracker.hpp"
 #include "runtime/worker/state_store.hpp"
 

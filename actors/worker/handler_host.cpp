@@ -101,9 +101,8 @@ private:
     count_call();
   }
 
-  /// A step of a queue has one record.
   bool should_yield() const {
-    return state_.verdict || state_.wants_stop || state_.outputs.size_bytes() >= step_output_bytes
+    return state_.wants_stop || state_.outputs.size_bytes() >= step_output_bytes
            || state_.progress.should_yield.load(std::memory_order_relaxed);
   }
 

@@ -2,9 +2,6 @@
 
 #include "actors/supervision/tree.hpp"
 
-#include <troupe/blocking.hpp>
-
-#include <spdlog/spdlog.h>
 #include <sys/resource.h>
 
 namespace troupe::worker {
@@ -14,7 +11,6 @@ namespace {
 /// Counting checks instead of time keeps a suspended process from blaming its handlers.
 constexpr int checks_per_handler_timeout = 8;
 constexpr int stuck_thread_niceness = 19;
-constexpr std::chrono::milliseconds trial_poll_interval{100};
 
 failure_policy failure_policy_of(const metadata::actor_definition& actor) {
   return {actor.restart == metadata::actor_restart::never ? 0 : actor.max_restarts,
@@ -24,17 +20,9 @@ failure_policy failure_policy_of(const metadata::actor_definition& actor) {
 
 } // namespace
 
-instance_history::instance_history(const metadata::actor_definition& definition, status_entry entry)
-    : status(std::move(entry)), failures(failure_policy_of(definition)),
-      crashes({definition.max_attempts, !definition.dead_letter_topic.empty(), definition.restart_epoch}) {}
-
-void instance_history::note_failure(const std::string& why, std::optional<std::int64_t> delay_ms) {
-  restart_delay_ms = delay_ms.value_or(0);
-  status->update([&](instance_status& now) {
-    now.state = delay_ms ? instance_state::restarting : instance_state::failed;
-    now.restarts += delay_ms.has_value();
-    now.last_error = why;
-  });
+std::shared_ptr<instance_history> make_history(const metadata::actor_definition& definition, status_entry entry) {
+  const crash_policy on_crash{definition.max_attempts, !definition.dead_letter_topic.empty(), definition.restart_epoch};
+  return std::make_shared<instance_history>(failure_policy_of(definition), on_crash, std::move(entry));
 }
 
 handler_slot::handler_slot(caf::event_based_actor* self, supervision::supervisor& children, handler_settings settings,
@@ -49,7 +37,7 @@ void handler_slot::start() {
     return host_;
   };
   auto on_failure = [this](const std::string& why) {
-    if (std::exchange(host_, {})) // else fail() has killed it
+    if (std::exchange(host_, {})) // else drop() has killed it
       tell_.lost({.error = "the handler was terminated: " + why});
   };
   const auto& calls = settings_.calls;
@@ -58,11 +46,6 @@ void handler_slot::start() {
                        .start = spawn,
                        .on_failure = on_failure,
                        .backoff_ms = [this] { return settings_.history->restart_delay_ms; }});
-}
-
-void handler_slot::discard_state() {
-  interrupt();
-  state_ = std::make_shared<call_state>(settings_.calls);
 }
 
 bool handler_slot::has_due_timer() {
@@ -84,6 +67,7 @@ void handler_slot::run(handler_step step) {
   is_busy_ = true;
   ++steps_;
   state_->progress.should_yield = false;
+  state_->verdict = step.verdict;
   input_.reset();
   if (step.cursor) {
     input_ = step.cursor->input();
@@ -94,7 +78,18 @@ void handler_slot::run(handler_step step) {
   self_->send(host_, std::move(step));
 }
 
-bool handler_slot::step_returned() { return self_->current_sender() == host_ && std::exchange(is_busy_, false); }
+bool handler_slot::step_returned(handler_step& step) {
+  if (self_->current_sender() != host_ || !std::exchange(is_busy_, false))
+    return false;
+  step.verdict = state_->verdict;
+  step.manual_commits = std::exchange(state_->manual_commits, {});
+  step.has_outputs = state_->outputs.size_bytes() > 0;
+  step.has_store_changes = state_->stores.has_changes();
+  step.wants_stop = state_->wants_stop;
+  step.store_bytes = state_->stores.size_bytes();
+  step.last_timer_ms = state_->timers.last_due_ms();
+  return true;
+}
 
 void handler_slot::watch(std::uint64_t progress, int checks) {
   auto interval_ms = (settings_.calls.definition.handler_timeout_ms - 1) / checks_per_handler_timeout + 1;
@@ -119,59 +114,17 @@ void handler_slot::time_out() {
               input_, state_->progress.record_offset});
 }
 
-bool handler_slot::fail(const handler_failure& failure, bool replace) {
-  auto& history = *settings_.history;
-  auto why = failure.to_string();
-  auto delay_ms = history.failures.failed(failure, state_->monotonic_ms());
-  std::erase_if(history.stuck_calls, [](const auto& call) { return call.expired(); });
-  if (history.stuck_calls.size() >= stuck_calls_max) {
-    delay_ms.reset();
-    why += "; " + std::to_string(stuck_calls_max) + " calls still hold their threads: restart the process";
-  }
-  history.note_failure(why, delay_ms);
-  if (failure.input && !settings_.calls.definition.is_queue())
-    history.status->update([&](instance_status& status) {
-      status.blocked_at = record_id{failure.input->topic, failure.input->partition.value(), failure.record_offset};
-    });
+void handler_slot::drop(const effect::drop_handler& how) {
   is_busy_ = false;
   auto host = std::exchange(host_, {});
-  if (!delay_ms || !replace)
+  if (!how.is_replaced)
     children_.remove(id_);
   else if (host)
-    children_.kill(id_, why);
-  return delay_ms.has_value();
-}
-
-bool handler_slot::enter_trial(const std::string& why, bool is_certain) {
-  if (is_in_trial_)
-    return true;
-  auto now_ms = client::monotonic_ms(self_->system()); // the worker's clock
-  if (!ticket_)
-    ticket_ = settings_.trials->queue(is_certain, now_ms);
-  auto entered = settings_.trials->enter(*ticket_, now_ms);
-  is_in_trial_ = entered.has_value();
-  if (auto text = why + "; " + (entered ? "trying again" : entered.error().detail); text != trial_status_) {
-    trial_status_ = text;
-    spdlog::warn("actor {}: instance {}: {}", settings_.calls.definition.name, settings_.calls.instance, text);
-    settings_.history->status->update([&](instance_status& status) {
-      status.last_error = text;
-      status.needs_operator = !entered && entered.error() != errc::busy;
-    });
+    children_.kill(id_, how.why);
+  if (how.discards_state) {
+    interrupt();
+    state_ = std::make_shared<call_state>(settings_.calls);
   }
-  if (!is_in_trial_ && !std::exchange(is_polling_gate_, true))
-    supervision::run_after(self_, trial_poll_interval, [this] {
-      is_polling_gate_ = false;
-      tell_.wake();
-    });
-  return is_in_trial_;
-}
-
-void handler_slot::leave_trial(bool even_waiting) {
-  if (!ticket_ || (!std::exchange(is_in_trial_, false) && !even_waiting))
-    return;
-  ticket_ = nullptr;
-  trial_status_.clear();
-  settings_.history->status->update([](instance_status& status) { status.needs_operator = false; });
 }
 
 } // namespace troupe::worker

@@ -22,12 +22,12 @@ constexpr std::chrono::milliseconds commit_retry_time{20};
 constexpr std::size_t merged_fetch_bytes = 4 * limits::mib;
 
 processor_settings instance_processor_settings(const instance_settings& instance) {
-  processor_settings settings{.handler = handler_settings_of(instance), .is_job = !instance.actor->node};
+  processor_settings settings{.handler = handler_settings_of(instance), .stream = {.is_job = !instance.actor->node}};
   for (const auto& topic : instance.actor->definition.inputs)
     for (const auto& input : instance.partitions)
       if (input.topic == topic)
-        settings.merged_inputs.push_back(input);
-  if (auto& all = settings.merged_inputs; !all.empty() && all.front().topic == all.back().topic)
+        settings.stream.merged_inputs.push_back(input);
+  if (auto& all = settings.stream.merged_inputs; !all.empty() && all.front().topic == all.back().topic)
     all.clear();
   return settings;
 }
@@ -57,7 +57,7 @@ public:
         [this](const client::partition_notice& notice) { on_notice(notice); },
         [this](const client::delivery_report& report) { on_report(report); },
         [this](handler_step& step) { processor_.on_step(step); },
-        [this](const handler_crashed& crash) { on_crash(crash); },
+        [this](const handler_crashed& crash) { processor_.on_crash(crash); },
         [this](const identity_changed& change) { settings_.identity = change.identity; },
         [this](finish_work) { processor_.finish(); },
     };
@@ -283,10 +283,8 @@ private:
     }
   }
 
-  /// The handler was running, so no commit is in flight and the offsets are the committed ones.
-  void on_crash(const handler_crashed& crash) {
-    if (!processor_.on_crash(crash))
-      return;
+  /// No commit is in flight, so the offsets are the committed ones.
+  void commit_crash(const handler_crashed& crash) override {
     mark_offsets();
     ask<client::offsets_committed>(settings_.member, client::commit_offsets{offsets_},
                                    [report = crash.report](const auto&) {});

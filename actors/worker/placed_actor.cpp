@@ -216,7 +216,7 @@ private:
 
   void add_instance(std::int32_t number, client::partition_set partitions) {
     const auto& definition = actor_->definition;
-    auto history = std::make_shared<instance_history>(definition, actor_->statuses->add({definition.name, number}));
+    auto history = make_history(definition, actor_->statuses->add({definition.name, number}));
     auto& one = instances_[number] = {std::move(partitions), changelog_id(), history};
     auto spawn = [this, number, &one]() -> result<caf::actor> {
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/supervision/supervision_log.hpp"
-#include "actors/worker/status_table.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/status_table.hpp"
 #include "runtime/worker/trial_gate.hpp"
 
 #include <troupe/cluster_access.hpp>

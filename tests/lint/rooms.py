@@ -60,7 +60,7 @@ ROOMS = {
     "runtime/monitoring": ["runtime/base", "runtime/metadata", "runtime/metrics", "runtime/wire", "runtime/worker:report"],
     "actors/monitoring": ["actors/interface", "actors/remote", "actors/supervision", "actors/worker", "runtime/base",
                           "runtime/metrics", "runtime/monitoring"],
-    "runtime/worker": ["runtime/base", "runtime/client"],
+    "runtime/worker": ["runtime/base", "runtime/client", "runtime/record"],
     "actors/worker": ["actors/scheduler", "actors/client", "actors/interface", "actors/remote", "actors/supervision", "runtime/base",
                       "runtime/client", "runtime/metadata", "runtime/record", "runtime/wire", "runtime/worker"],
     "actors/application": ["actors/admin_client", "actors/client", "actors/interface", "actors/remote", "actors/supervision", "actors/worker",
@@ -82,7 +82,8 @@ PUBLIC = {
     "actors/admin_client": ["admin", "security_admin"],
     "actors/remote": ["kafka_request", "remote_cluster"],
     "actors/node": ["embedded_node"],
-    "actors/worker": ["actor_handler", "application", "boost_codec", "codec", "context", "handler", "json_codec", "message"],
+    "actors/worker": ["actor_handler", "application", "boost_codec", "context", "handler", "json_codec"],
+    "runtime/worker": ["codec", "message"],
     "actors/application": ["cluster", "troupe"],
     "actors/testing": ["test_cluster", "test_node"],
 }

@@ -1,0 +1,36 @@
+// One turn of a handler: the calls that the step machine asks for, and what came of them.
+#pragma once
+
+#include "runtime/worker/batch_cursor.hpp"
+#include "runtime/worker/failure_tracker.hpp"
+
+namespace troupe::worker {
+
+using start_offsets = std::map<client::named_partition, offset>;
+
+struct handler_step {
+  enum class kind : std::uint8_t { start, assignment, records, timers, flush, stop };
+
+  kind what = kind::start;
+  client::partition_set partitions{};   ///< assignment: all that are owned now
+  std::optional<batch_cursor> cursor{}; ///< records: returns at the first one that is not handled
+  failed_records dead_letters{};        ///< without a dead-letter topic they are dropped
+  std::uint64_t records_max = UINT64_MAX;
+  std::int64_t end_offset = INT64_MAX;               ///< of the first record to leave
+  std::optional<client::acknowledge_type> verdict{}; ///< of a queue's record; the handler may change it
+
+  // Results.
+  std::optional<handler_failure> failure{}; ///< the call was rolled back and the handler destroyed
+  bool has_flush = false;
+  std::uint64_t handled = 0;
+  std::uint64_t dead_lettered = 0;
+  start_offsets starts{};              ///< returned by assigned()
+  client::offset_map manual_commits{}; ///< by context::commit()
+  bool has_outputs = false;
+  bool has_store_changes = false; ///< since the last commit
+  bool wants_stop = false;
+  std::size_t store_bytes = 0;
+  std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
+};
+
+} // namespace troupe::worker

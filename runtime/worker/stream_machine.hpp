@@ -1,0 +1,80 @@
+// The step machine over partitions that are read in order: it commits offsets, and counts attempts and crashes itself.
+#pragma once
+
+#include "runtime/worker/input_queue.hpp"
+#include "runtime/worker/step_machine.hpp"
+
+namespace troupe::worker {
+
+struct stream_settings {
+  /// For a handler without stores and transactions: batches are kept until a commit covers them, so the machine can go
+  /// back by itself. It then also commits whenever it runs out of input.
+  bool keeps_batches = false;
+  bool is_job = false; ///< in a client's process, whose next run gets new attempts after a refusal
+  bool commits_manually = false;
+  std::vector<client::named_partition> merged_inputs{}; ///< by timestamp; empty: batches are handled as they arrive
+};
+
+class stream_machine final : public step_machine {
+public:
+  stream_machine(step_settings common, stream_settings stream);
+
+  /// Drops the input of other partitions. With `is_confirmed`, effect::confirm_assignment follows.
+  void assign(client::partition_set partitions, bool is_confirmed);
+  /// effect::release_batch follows, also after the end.
+  void add_batch(client::record_batch records, std::uint64_t id);
+  /// Error: the partition cannot be read any further. With `is_unread`, offset 0 only stands for its beginning.
+  result<void> add_notice(const client::partition_notice& notice, bool is_unread);
+  void output_failed(const output_failure& failure) override;
+
+private:
+  bool before_step() override;
+  bool run_start() override;
+  bool run_assignment() override;
+  bool run_records() override;
+  bool on_idle() override;
+  bool is_on_trial() const override { return is_trying_alone_ || crashes_.is_on_trial(); }
+  std::optional<output_source> take_result(handler_step& step) override;
+  void on_stop_request() override { finish(false); }
+  bool has_uncommitted() const override { return has_uncommitted_; }
+  bool needs_commit() const override { return must_confirm_; }
+  void commit() override;
+  void on_committed() override;
+  bool can_repeat() const override { return stream_.keeps_batches; }
+  void on_failure(const handler_failure& failure, failure_cause cause, bool lost_work) override;
+  void on_crash(const handler_crash& crash) override;
+  void on_abandoned() override;
+  void on_stopped() override;
+
+  void note_gap(const client::partition_notice& notice);
+  bool take_merged();
+  void regulate_inputs();
+  /// Moves on to the next input that has records; null if there is none.
+  const batch_cursor* find_records();
+  void note_position(const batch_cursor& cursor);
+  void release_handled();
+  /// Whether to retry a record that found the stores full at this size.
+  bool may_have_room(std::size_t full_at_bytes) const;
+  bool commit_crash_marks();
+  bool enter_record_trial(const crash_verdict& verdict, const record_id& record);
+  void refuse(const std::string& why, const std::optional<record_id>& record);
+  void show_blocked(const std::optional<record_id>& record);
+
+  const stream_settings stream_;
+  crash_tracker& crashes_;
+  input_queue inputs_;
+  std::optional<input_merger> merger_;
+  client::offset_map manual_commits_;
+  bool has_uncommitted_ = false;
+
+  client::partition_set partitions_;
+  client::partition_set told_partitions_; ///< to the current handler
+  start_offsets starts_;
+  bool must_confirm_ = false;
+
+  std::optional<std::int64_t> started_ms_;      ///< when the first start() returned or threw
+  std::optional<std::int64_t> first_timers_ms_; ///< by then, each timer that start() has set has run
+  bool is_trying_alone_ = false;                ///< the next record is committed as `trying`, or is being so
+};
+
+} // namespace troupe::worker
