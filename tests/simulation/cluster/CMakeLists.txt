@@ -1,11 +1,13 @@
 find_package(CLI11 REQUIRED)
 add_executable(simulation-cluster
-  admin.cpp auditor.cpp client.cpp consumer.cpp faults.cpp janitor.cpp main.cpp member.cpp observer.cpp peer_words.cpp plan.cpp
-  producer.cpp stored.cpp synced_logs.cpp tail_reader.cpp world.cpp)
+  admin.cpp auditor.cpp blocking_jobs.cpp client.cpp consumer.cpp faults.cpp janitor.cpp main.cpp member.cpp observer.cpp peer_words.cpp plan.cpp
+  producer.cpp stored.cpp synced_logs.cpp tail_reader.cpp world.cpp
+  healing/healing_run.cpp healing/lasting_fault.cpp healing/sick_nodes.cpp)
 # Apart, so that tests can show each of them a bad history.
 add_library(simulation-cluster-checkers STATIC
-  checkers/agreement.cpp checkers/divergence.cpp checkers/durable.cpp checkers/epoch_ends.cpp checkers/followers.cpp
-  checkers/leaders.cpp checkers/liveness.cpp checkers/minimum.cpp checkers/partitions.cpp checkers/realtime.cpp checkers/retention.cpp checkers/terms.cpp checkers/views.cpp)
+  checkers/agreement.cpp checkers/availability.cpp checkers/divergence.cpp checkers/durable.cpp checkers/epoch_ends.cpp checkers/followers.cpp
+  checkers/leaders.cpp checkers/liveness.cpp checkers/minimum.cpp checkers/partitions.cpp checkers/realtime.cpp checkers/retention.cpp
+  checkers/stability.cpp checkers/terms.cpp checkers/views.cpp)
 target_link_libraries(simulation-cluster-checkers PUBLIC simulation-parts)
 target_link_libraries(simulation-cluster PRIVATE simulation-cluster-checkers troupe_actors_simulated)
 foreach(target simulation-cluster simulation-cluster-checkers)

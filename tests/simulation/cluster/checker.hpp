@@ -8,6 +8,7 @@
 #include "tests/simulation/history.hpp"
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -96,6 +97,21 @@ struct node_wiped {
   node_id node;
 };
 
+/// A fault that lasts has begun. These limits hold until cluster_healed.
+struct fault_began {
+  std::vector<node_id> affected;
+  std::int64_t write_max_ms = 10'000;                ///< a partition may go without acknowledging a write
+  std::optional<std::int64_t> stale_max_ms = 15'000; ///< a node may name a former leader
+  int fencings_max = 2;                              ///< of each affected broker
+  int elections_max = 6;                             ///< in each partition
+};
+/// Sent often while a fault lasts.
+struct time_passed {
+  std::int64_t at_ms = 0;
+};
+/// The fault is over, and the cluster has been whole and quiet for a while.
+struct cluster_settled {};
+
 /// From now on nothing goes wrong any more.
 struct cluster_healed {};
 /// ... and all brokers serve, and all replicas are in sync.
@@ -139,6 +155,9 @@ public:
   virtual void on(const log_cut&) {}
   virtual void on(const node_wiped&) {}
   virtual void on(const cluster_at_rest&) {}
+  virtual void on(const fault_began&) {}
+  virtual void on(const time_passed&) {}
+  virtual void on(const cluster_settled&) {}
   virtual void on(const cluster_healed&) {}
   virtual void on(const cluster_whole&) {}
   virtual void on(const write_wanted&) {}
@@ -169,6 +188,8 @@ checker_ptr make_divergence_checker(history& report, replica_disks& disks);
 checker_ptr make_follower_checker(history& report, replica_disks& disks);
 checker_ptr make_minimum_checker(history& report, replica_disks& disks);
 checker_ptr make_liveness_checker(history& report, replica_disks& disks);
+checker_ptr make_availability_checker(history& report, replica_disks& disks);
+checker_ptr make_stability_checker(history& report, replica_disks& disks);
 checker_ptr make_view_checker(history& report, replica_disks& disks);
 checker_ptr make_retention_checker(history& report, replica_disks& disks);
 checker_ptr make_epoch_end_checker(history& report, replica_disks& disks);
@@ -178,10 +199,10 @@ public:
   /// Without checkers, for a node that has no replicas.
   judge() = default;
   judge(history& report, replica_disks& disks) {
-    for (auto make :
-         {make_leader_checker, make_term_checker, make_agreement_checker, make_partition_checker, make_realtime_checker,
-          make_durable_checker, make_divergence_checker, make_follower_checker, make_retention_checker,
-          make_epoch_end_checker, make_minimum_checker, make_liveness_checker, make_view_checker})
+    for (auto make : {make_leader_checker, make_term_checker, make_agreement_checker, make_partition_checker,
+                      make_realtime_checker, make_durable_checker, make_divergence_checker, make_follower_checker,
+                      make_retention_checker, make_epoch_end_checker, make_minimum_checker, make_liveness_checker,
+                      make_view_checker, make_availability_checker, make_stability_checker})
       checkers_.push_back(make(report, disks));
   }
 

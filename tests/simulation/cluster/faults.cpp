@@ -21,6 +21,8 @@ faults::faults(const plan& drawn, members& nodes, simulated::simulated_network& 
     : plan_(drawn), nodes_(nodes), network_(network), clock_(clock), checks_(checks), report_(report), random_(seed),
       troubles_(drawn.nodes.size()) {
   calm_ms_ = 300 + random_.below(8'000);
+  for (auto spare : drawn.spares)
+    of(spare).is_away = true;
 }
 
 void faults::tick() {
@@ -29,7 +31,7 @@ void faults::tick() {
     auto& trouble = of(node);
     if (trouble.room_again_at_ms > 0 && now >= trouble.room_again_at_ms)
       make_room(node);
-    if (!at(node).is_up() && now >= trouble.down_until_ms)
+    if (!at(node).is_up() && !trouble.is_away && now >= trouble.down_until_ms)
       start(node);
     if (trouble.silent_at_ms > 0 && now >= trouble.silent_at_ms) {
       trouble.silent_at_ms = 0;
@@ -121,6 +123,11 @@ void faults::crash(int node, bool power_cut, std::uint64_t down_ms_max) {
   }
 }
 
+void faults::take_away(int node, bool power_cut) {
+  crash(node, power_cut, 1);
+  of(node).is_away = true;
+}
+
 void faults::start(int node) {
   if (disk_has_failed(node))
     of(node).fails_at.reset(); // what it did to the life before is over
@@ -154,8 +161,12 @@ void faults::look_after(int node) {
 void faults::pause(int node) {
   if (at(node).is_paused() || !at(node).is_up())
     return;
+  pause_until(node, in(random_.one_in(2) ? 1'000 : 8'000));
+}
+
+void faults::pause_until(int node, std::int64_t at_ms) {
   at(node).pause();
-  of(node).paused_until_ms = in(random_.one_in(2) ? 1'000 : 8'000);
+  of(node).paused_until_ms = at_ms;
   of(node).silent_at_ms = clock_.ms() + silence_ms;
 }
 
@@ -295,6 +306,8 @@ bool faults::is_whole() const { return what_is_missing().empty(); }
 std::string faults::what_is_missing() const {
   std::string missing;
   for (auto& node : nodes_) {
+    if (troubles_[static_cast<std::size_t>(node->number())].is_away)
+      continue;
     if (!node->is_ready())
       missing += " node " + std::to_string(node->id().value()) + " is not ready;";
     auto* broker = newest_->find_broker(node->id());

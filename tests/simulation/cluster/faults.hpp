@@ -28,6 +28,13 @@ public:
   void look_after(int node);
   /// What is committed, as far as anybody knows. Whether it is news.
   bool learn(const metadata::image_ptr& image);
+  const metadata::image_ptr& newest() const { return newest_; }
+  /// Stalls a node's process.
+  void pause_until(int node, std::int64_t at_ms);
+  /// Crashes a node and keeps it down. The cluster can be whole without it.
+  void take_away(int node, bool power_cut);
+  /// Starts a spare, or a node that was taken away.
+  void bring_in(int node) { of(node).is_away = false; }
   /// From now on all is well.
   void heal();
   bool is_healed() const { return healed_; }
@@ -43,6 +50,7 @@ private:
     std::int64_t paused_until_ms = 0;
     std::int64_t silent_at_ms = 0; ///< paused, the others hear of it; 0: they have
     bool stopping = false;
+    bool is_away = false;
     std::int64_t room_again_at_ms = 0;     ///< its disk is full; 0: it is not
     std::optional<std::uint64_t> fails_at; ///< the operation of its disk that fails, in this life or a later one
   };

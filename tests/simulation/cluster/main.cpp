@@ -1,3 +1,4 @@
+#include "tests/simulation/cluster/healing/lasting_fault.hpp"
 #include "tests/simulation/cluster/world.hpp"
 #include "tests/simulation/command_line.hpp"
 
@@ -33,6 +34,15 @@ int main(int argc, char** argv) {
       .add_option("--brokers", brokers, "that many brokers instead of one to five")
       ->check(CLI::Range(3, 100))
       ->excludes("--standalone", "--transactions", "--queues");
+  bool healing = false;
+  line.app()
+      .add_flag("--healing", healing, "one fault that lasts, which the cluster must handle; the seeds take turns")
+      ->excludes("--standalone", "--transactions", "--queues", "--brokers");
+  std::string fault;
+  line.app()
+      .add_option("--fault", fault, "the same lasting fault in every seed")
+      ->check(CLI::IsMember(cluster::lasting_fault_names()))
+      ->needs("--healing");
   std::int64_t memory_bytes = 0;
   line.app()
       .add_option("--memory", memory_bytes, "each node's memory budget in bytes; 30000 causes constant back-pressure")
@@ -43,7 +53,9 @@ int main(int argc, char** argv) {
                 : queues       ? cluster::draw_queue_plan
                                : cluster::draw_plan;
     auto fault_time_ms = fault_time_s * 1'000;
-    auto drawn = brokers > 0 ? cluster::draw_large_plan(seed, fault_time_ms, brokers) : draw(seed, fault_time_ms);
+    auto drawn = healing       ? cluster::draw_healing_plan(seed, fault_time_ms, fault)
+                 : brokers > 0 ? cluster::draw_large_plan(seed, fault_time_ms, brokers)
+                               : draw(seed, fault_time_ms);
     for (auto& node : drawn.nodes)
       node.memory_bytes = memory_bytes;
     auto done = cluster::world{drawn, verbose, verbose && messages}.run();

@@ -39,6 +39,9 @@ void member::wipe() {
   }
   disk_ = std::make_unique<test::simulated_file_system>(random_.next());
   disk_->set_direct(parts_.drawn.direct_disk);
+  disk_->on_operation = [this](std::string_view kind, const std::string& path) {
+    parts_.blocking.before_operation(number_, kind, path);
+  };
   disk_->on_durable_write = [this](const std::string& path, std::string_view data) {
     if (path.find("/journal/") != std::string::npos)
       watched_.journal_written(data);
@@ -95,6 +98,9 @@ void member::crash(bool power_cut) {
   end_front();
   caf::anon_send_exit(std::exchange(observer_, nullptr), caf::exit_reason::user_shutdown);
   was_ready_ = false;
+  if (is_up())
+    disk_->halt(); // operations in flight fail
+  parts_.blocking.restore(number_);
   if (!process_.crash(power_cut ? &random_ : nullptr))
     parts_.report.fail(outcome::liveness, "the actors of a node that was crashed do not end");
 }

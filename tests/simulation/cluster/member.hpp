@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/testing/simulated_process.hpp"
+#include "tests/simulation/cluster/blocking_jobs.hpp"
 #include "tests/simulation/cluster/node_clock.hpp"
 #include "tests/simulation/cluster/observer.hpp"
 #include "tests/simulation/cluster/plan.hpp"
@@ -18,6 +19,7 @@ namespace troupe::simulation::cluster {
 struct member_parts {
   caf::actor_system& system;
   simulated::job_pool& jobs;
+  blocking_jobs& blocking;
   simulated::simulated_network& network;
   const virtual_clock& clock;
   const plan& drawn;

@@ -60,27 +60,22 @@ int draw_controllers(int brokers, bool apart, random_source& random) {
   return !apart && brokers >= 5 && random.one_in(2) ? 5 : 3;
 }
 
-void draw_nodes(plan& drawn, random_source& random, std::optional<int> brokers_wanted) {
-  auto base = draw_node(drawn, random);
-  auto brokers = brokers_wanted ? *brokers_wanted : draw_brokers(random);
-  auto apart = random.one_in(5);
-  auto controllers = draw_controllers(brokers, apart, random);
-  auto add = [&](int id, const char* roles) {
-    auto node = base;
-    node.node_id = id;
-    node.name = "n" + std::to_string(id);
-    node.roles = roles;
-    auto port = static_cast<std::uint16_t>(id);
-    node.peer_listener = "127.0.0.1:" + std::to_string(peer_port + id);
-    node.listeners.clear();
-    if (node.is_broker())
-      node.listeners.push_back({"127.0.0.1", static_cast<std::uint16_t>(kafka_port + port), {}, 0, false});
-    drawn.nodes.push_back(node);
-  };
+void add_node(plan& drawn, config::node_options node, int id, const std::string& roles) {
+  node.node_id = id;
+  node.name = "n" + std::to_string(id);
+  node.roles = roles;
+  node.peer_listener = "127.0.0.1:" + std::to_string(peer_port + id);
+  node.listeners.clear();
+  if (node.is_broker())
+    node.listeners.push_back({"127.0.0.1", static_cast<std::uint16_t>(kafka_port + id), {}, 0, false});
+  drawn.nodes.push_back(std::move(node));
+}
+
+void add_nodes(plan& drawn, const config::node_options& base, int brokers, int controllers, bool apart) {
   for (int i = 1; i <= brokers; ++i)
-    add(i, apart || i > controllers ? "broker" : "both");
+    add_node(drawn, base, i, apart || i > controllers ? "broker" : "both");
   for (int i = 1; apart && i <= controllers; ++i)
-    add(controllers_from + i, "controller");
+    add_node(drawn, base, controllers_from + i, "controller");
   std::vector<config::peer_endpoint> peers;
   std::vector<config::peer_endpoint> voters;
   for (auto& node : drawn.nodes) {
@@ -92,6 +87,13 @@ void draw_nodes(plan& drawn, random_source& random, std::optional<int> brokers_w
     node.peers = peers;
     node.voters = voters;
   }
+}
+
+void draw_nodes(plan& drawn, random_source& random, std::optional<int> brokers_wanted) {
+  auto base = draw_node(drawn, random);
+  auto brokers = brokers_wanted ? *brokers_wanted : draw_brokers(random);
+  auto apart = random.one_in(5);
+  add_nodes(drawn, base, brokers, draw_controllers(brokers, apart, random), apart);
 }
 
 void draw_topics(plan& drawn, random_source& random) {
@@ -254,6 +256,34 @@ plan draw_large_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers
   return drawn;
 }
 
+plan draw_calm_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers, bool controllers_apart) {
+  random_source random{seed};
+  plan drawn;
+  drawn.seed = seed;
+  drawn.fault_time_ms = fault_time_ms;
+  auto base = draw_node(drawn, random);
+  base.replica_lag_time_max_ms = config::node_options{}.replica_lag_time_max_ms;
+  add_nodes(drawn, base, brokers, 3, controllers_apart);
+  drawn.topics.push_back({"t1", static_cast<std::int32_t>(between(random, brokers, brokers + 2)), 3, 2});
+  if (random.one_in(3))
+    drawn.topics.push_back({"t2", 2, 2, 1});
+  drawn.producers = static_cast<int>(between(random, 1, 2));
+  drawn.think_max_ms = 400;
+  for (auto variant : {&plan::slow_links, &plan::slow_nodes, &plan::clock_drift})
+    drawn.*variant = random.one_in(2);
+  return drawn;
+}
+
+int add_spare(plan& drawn, const std::string& roles) {
+  auto place = static_cast<int>(drawn.nodes.size());
+  auto node = drawn.nodes.front(); // its `peers` stand in for the seeds: the simulated network dials by id
+  node.join = node.peer_listener;
+  node.voters.clear();
+  add_node(drawn, std::move(node), place + 1, roles);
+  drawn.spares.insert(place);
+  return place;
+}
+
 std::string plan::to_string() const {
   std::string text = "seed " + std::to_string(seed) + ": " + std::to_string(nodes.size()) + " nodes, "
                      + std::to_string(nodes.front().voters.size()) + " controllers"
@@ -266,6 +296,7 @@ std::string plan::to_string() const {
     if (on)
       text += std::string{", "} + what;
   };
+  add(!lasting_fault.empty(), lasting_fault.c_str());
   add(!direct_disk, "no direct I/O");
   add(topic_changes, "topic changes");
   add(journal_rot, "journal corruption");

@@ -6,6 +6,7 @@
 #include "config/node_options.hpp"
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -67,6 +68,9 @@ struct plan {
   bool removes_markers = false; ///< compaction does so within the run
   bool queues = false;          ///< the clients are those of tests/simulation/queues
 
+  std::string lasting_fault; ///< a name from healing/lasting_fault.cpp; empty: none
+  std::set<int> spares;      ///< places of nodes that only the lasting fault starts
+
   bool removes_records() const { return deletions || retention; }
   std::string to_string() const;
 };
@@ -77,6 +81,10 @@ std::string rack_name(int number);
 plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms);
 /// With that many brokers, at most 100, and a topic that has replicas on all of them.
 plan draw_large_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers);
+/// Three controllers, that many brokers, replicated topics, and no faults yet.
+plan draw_calm_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers, bool controllers_apart);
+/// Adds a node that is in no other node's configuration, and joins the cluster when it is started. Returns its place.
+int add_spare(plan& drawn, const std::string& roles);
 plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms);
 
 } // namespace troupe::simulation::cluster

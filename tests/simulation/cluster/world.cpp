@@ -3,6 +3,7 @@
 #include "tests/simulation/cluster/admin.hpp"
 #include "tests/simulation/cluster/auditor.hpp"
 #include "tests/simulation/cluster/consumer.hpp"
+#include "tests/simulation/cluster/healing/healing_run.hpp"
 #include "tests/simulation/cluster/janitor.hpp"
 #include "tests/simulation/cluster/peer_words.hpp"
 #include "tests/simulation/cluster/producer.hpp"
@@ -62,8 +63,8 @@ world::world(const plan& drawn, bool verbose, bool messages)
 
 void world::make_nodes() {
   for (int i = 0; i < static_cast<int>(plan_.nodes.size()); ++i)
-    nodes_.push_back(
-        std::make_unique<member>(member_parts{system_, jobs_, network_, clock_, plan_, report_}, i, watch(i)));
+    nodes_.push_back(std::make_unique<member>(member_parts{system_, jobs_, blocking_, network_, clock_, plan_, report_},
+                                              i, watch(i)));
 }
 
 observations world::watch(int node) {
@@ -79,6 +80,8 @@ observations world::watch(int node) {
     cluster_checks_.on(metadata_seen{node, observer, image, id, clock_.ms()});
   };
   watched.leader = [this, node](int observer, const quorum_leader& leader) {
+    if (leader.leader != raft::no_node && leader.term > quorum_leader_.term)
+      quorum_leader_ = leader;
     cluster_checks_.on(quorum_leader_seen{node, observer, leader});
   };
   watched.journal_written = [this, id](std::string_view group) {
@@ -134,20 +137,21 @@ void world::make_clients() {
   clients_.push_back(make_committed_reader(parts(), transactions_, std::nullopt, random_.next()));
 }
 
-void world::turn() {
+std::optional<int> world::turn() {
   // A standalone node's clients never pause, so they interleave with its actors at every step, as do its faults.
   if (plan_.standalone && !faults_.is_healed() && random_.one_in(250))
     faults_.strike();
   if (!random_.one_in(plan_.standalone ? 3 : 24))
-    if (auto node = jobs_.run_one(random_)) {
+    if (auto node = blocking_.run_one(random_)) {
       if (*node >= 0) {
         nodes_[static_cast<std::size_t>(*node)]->settle();
         faults_.look_after(*node);
       }
-      return;
+      return node;
     }
   if ((plan_.standalone && random_.one_in(10)) || !let_a_client_act())
     let_time_pass();
+  return std::nullopt;
 }
 
 bool world::let_a_client_act() {
@@ -176,7 +180,7 @@ void world::let_time_pass() {
     if (plan_.slow_nodes)
       scheduler.advance_time(microseconds{1 + random_.below(400)});
   } else {
-    auto until_ms = faults_.next_ms();
+    auto until_ms = std::min(faults_.next_ms(), blocking_.next_ms());
     for (auto& one : clients_)
       until_ms = std::min(until_ms, one->next_ms());
     caf::actor_clock::duration_type wait = std::chrono::milliseconds{std::max<std::int64_t>(until_ms - now, 1)};
@@ -198,6 +202,11 @@ void world::live() {
   auto end_ms = clock_.ms() + plan_.fault_time_ms;
   while (clock_.ms() < end_ms && !report_.failed())
     turn();
+}
+
+void world::live_through_lasting_fault() {
+  run_lasting_fault(
+      {parts(), faults_, network_, blocking_, quorum_leader_, clients_, random_, [this] { return turn(); }});
 }
 
 bool world::all_done() const {
@@ -293,7 +302,10 @@ void world::look_at_disks() {
 }
 
 run_result world::run() {
-  live();
+  if (plan_.lasting_fault.empty())
+    live();
+  else
+    live_through_lasting_fault();
   if (!report_.failed())
     recover();
   if (!report_.failed())

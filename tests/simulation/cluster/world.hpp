@@ -40,10 +40,12 @@ private:
   /// What a node sends to another.
   void overhear(node_id from, const peer_send& what, bool is_lost);
   /// One event: a job, a client's step, or time.
-  void turn();
+  /// Returns the node whose job ran.
+  std::optional<int> turn();
   bool let_a_client_act();
   void let_time_pass();
   void live();
+  void live_through_lasting_fault();
   /// Turns until all clients are through, and the cluster is whole. It must not take for ever.
   void settle(const char* what, std::int64_t limit_ms);
   std::uint64_t records_seen() const;
@@ -67,12 +69,14 @@ private:
   caf::actor_system system_;
   simulated::job_pool jobs_;
   virtual_clock clock_;
+  blocking_jobs blocking_{jobs_, clock_};
   simulated::simulated_network network_;
   random_source random_;
   ledger known_;
   told_by_epoch told_;
   bool messages_;
-  int next_producer_ = 1'000; ///< nobody else's
+  quorum_leader quorum_leader_; ///< of the newest term that had one
+  int next_producer_ = 1'000;   ///< nobody else's
   std::int64_t look_at_ms_ = 0;
   simulation::judge checks_;
   members nodes_;

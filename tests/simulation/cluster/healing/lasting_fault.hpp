@@ -1,0 +1,86 @@
+// A fault that does not go away by itself, and what the cluster must do about it without an operator.
+#pragma once
+
+#include "tests/simulation/cluster/faults.hpp"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace troupe::simulation::cluster {
+
+/// The parts of the world that a lasting fault works with.
+struct healing_parts {
+  world_parts world;
+  faults& nodes;
+  simulated::simulated_network& network;
+  blocking_jobs& blocking;
+  const quorum_leader& quorum;
+  std::vector<std::unique_ptr<client>>& clients;
+  random_source& random;
+  /// Runs one event. Returns the node whose job it was, if any.
+  std::function<std::optional<int>()> turn;
+
+  /// Runs until `missing` returns nothing. Fails the run with what it returned if that takes longer than the limit.
+  void run_until(const std::string& goal, std::int64_t limit_ms, const std::function<std::string()>& missing) const;
+  void run_for(std::int64_t ms) const;
+};
+
+class lasting_fault {
+public:
+  explicit lasting_fault(const healing_parts& parts) : parts_(parts) {}
+  virtual ~lasting_fault() = default;
+
+  /// Injects the fault into a whole cluster, and returns what clients may notice of it.
+  virtual fault_began begin() = 0;
+  /// Called after each event with the node whose job it was.
+  virtual void after_turn(std::optional<int>) {}
+  /// What the cluster has yet to do about the fault; empty once it has.
+  virtual std::string missing() { return {}; }
+  /// How long that may take.
+  virtual std::int64_t reaction_max_ms() const { return 15'000; }
+  /// Ends the fault, unless it is permanent.
+  virtual void end() {}
+
+protected:
+  member& node(int place) const { return *parts_.world.nodes[static_cast<std::size_t>(place)]; }
+  std::int64_t now_ms() const { return parts_.world.clock.ms(); }
+  std::int64_t between(std::int64_t least, std::int64_t most) const;
+  const metadata::metadata_image& image() const { return *parts_.nodes.newest(); }
+  /// The places of the running nodes.
+  std::vector<int> running(bool only_brokers) const;
+  int active_controller() const;
+  /// A running node; the active controller in about half of the runs.
+  int draw_victim(bool only_brokers) const;
+  void note(int place, const std::string& what) const;
+  /// Empty if the node leads no partition.
+  std::string still_leads(int place) const;
+
+  const healing_parts& parts_;
+};
+
+using lasting_fault_ptr = std::unique_ptr<lasting_fault>;
+
+/// What a fault needs in the plan, and how it is made.
+struct lasting_fault_kind {
+  const char* name;
+  int brokers_min;
+  lasting_fault_ptr (*make)(const healing_parts&);
+  void (*prepare)(plan&, random_source&) = nullptr;
+};
+
+template <class Fault>
+lasting_fault_ptr make_fault(const healing_parts& parts) {
+  return std::make_unique<Fault>(parts);
+}
+
+std::vector<lasting_fault_kind> sick_node_faults();
+
+std::vector<std::string> lasting_fault_names();
+/// Without a `fault`, consecutive seeds take the faults in turn.
+plan draw_healing_plan(std::uint64_t seed, std::int64_t fault_time_ms, const std::string& fault);
+lasting_fault_ptr make_lasting_fault(const healing_parts& parts);
+
+} // namespace troupe::simulation::cluster
