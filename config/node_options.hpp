@@ -254,6 +254,9 @@ struct node_options {
   /// Directories for replicas besides data_directory, separated by commas. See data_directories_of().
   std::string extra_data_directories{};
 
+  // --- overload: docs/self-healing.md ---
+  std::int64_t broker_session_timeout_max_ms = 9'000;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

@@ -84,8 +84,10 @@ struct quorum_change {
   bool when_committed = true; ///< the answer
 };
 
-/// Before a clean stop: another voter is to lead the quorum, if this node does.
-struct hand_over_quorum {};
+/// Another voter is to lead the quorum, if this node does: before a clean stop, or because it is better connected.
+struct hand_over_quorum {
+  node_id to = raft::no_node; ///< none: the one with the most entries
+};
 
 /// The state after the entry at this index, so that the log may be cut there.
 struct snapshot_taken {

@@ -47,7 +47,8 @@ struct producer_id_request {
 /// Gives producer ids away from blocks that the controller allocates.
 using producer_id_actor = caf::typed_actor<caf::reacts_to<producer_id_request>, caf::reacts_to<controller_reply>>;
 
-/// The newest committed metadata. Updates arrive in order and none is left out.
+/// The newest committed metadata. Updates arrive in order, and their deltas leave nothing out. One update may span
+/// several entries of the log.
 struct metadata_update {
   metadata::image_ptr image;
   std::shared_ptr<const metadata::metadata_delta> delta;

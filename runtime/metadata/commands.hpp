@@ -102,6 +102,13 @@ struct report_sickness {
   bool recovered = false; ///< from `what.cause`; a sickness with another cause stays
 };
 
+/// The nodes that a node is connected with, sent after each change and to each new active controller. Answered with a
+/// fencing_reply. Since peer protocol 6.
+struct report_links {
+  node_id node;
+  std::vector<node_id> connected;
+};
+
 /// Forgets a broker for good. Errors: unknown_broker; invalid_request: it is alive.
 struct unregister_broker {
   node_id node;
@@ -387,7 +394,7 @@ using command =
     std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
                  create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
                  alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
-                 update_features, alter_security, report_sickness, report_replicas>;
+                 update_features, alter_security, report_sickness, report_replicas, report_links>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,

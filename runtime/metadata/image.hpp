@@ -195,6 +195,9 @@ struct metadata_delta {
   }
 };
 
+/// The delta that spans both. It may name what has changed and changed back, and a topic that came and went.
+metadata_delta merge(const metadata_delta& first, const metadata_delta& second);
+
 struct applied {
   image_ptr image;
   metadata_delta delta;

@@ -109,6 +109,11 @@ void serialize(Archive& archive, report_sickness& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, report_links& r, unsigned version) {
+  fields<report_links>(archive, version, r.node, r.connected);
+}
+
+template <class Archive>
 void serialize(Archive& archive, unregister_broker& r, unsigned version) {
   fields<unregister_broker>(archive, version, r.node);
 }
@@ -366,6 +371,7 @@ TROUPE_ARCHIVED_CLASS(unfence_broker, 1)
 TROUPE_ARCHIVED_CLASS(fencing_reply, 1)
 TROUPE_ARCHIVED_CLASS(report_room, 1)
 TROUPE_ARCHIVED_CLASS(report_sickness, 1)
+TROUPE_ARCHIVED_CLASS(report_links, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_reply, 1)
 TROUPE_ARCHIVED_CLASS(in_sync_member, 1)

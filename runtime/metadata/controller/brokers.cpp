@@ -160,10 +160,12 @@ decision controller_core::change_fencing(node_id node, broker_epoch epoch, bool 
     return made;
   }
   auto& known = *tentative_->find_broker(node);
-  if (fenced && !known.fenced)
+  if (fenced && !known.fenced) {
+    watch_.report_fenced(node);
     fence(known, made);
-  else if (!fenced && known.fenced)
+  } else if (!fenced && known.fenced) {
     unfence(known, made);
+  }
   made.answer = fencing_reply{};
   return made;
 }
@@ -242,7 +244,8 @@ decision controller_core::on(const broker_heartbeat& what) {
     answer.is_caught_up = is_caught_up(known, what.version);
     answer.is_fenced = known.fenced;
     answer.should_shutdown = known.fenced && (known.shutting_down || what.wants_shutdown);
-    if (known.fenced && !known.shutting_down && !what.wants_fence && !what.wants_shutdown && answer.is_caught_up) {
+    if (known.fenced && !known.shutting_down && !what.wants_fence && !what.wants_shutdown && answer.is_caught_up
+        && !is_held_back(known)) {
       unfence(known, made);
       answer.is_fenced = false;
     } else if (!known.fenced && what.wants_shutdown && !known.shutting_down) {

@@ -16,7 +16,7 @@ constexpr std::size_t hints_max = 16;
 
 controller_core::controller_core(controller_config options)
     : config_(std::move(options)), random_(config_.seed), committed_(metadata_image::empty()), tentative_(committed_),
-      watch_(config_.session_timeout_ms), features_(config_.self) {}
+      watch_(config_.session_timeout_ms, config_.session_timeout_max_ms), features_(config_.self) {}
 
 void controller_core::restore(image_ptr image) {
   committed_ = std::move(image);
@@ -30,7 +30,10 @@ void controller_core::restore(image_ptr image) {
   });
 }
 
-void controller_core::lead(std::int64_t now_ms) { watch_.arm(*committed_, now_ms); }
+void controller_core::lead(std::int64_t now_ms) {
+  watch_.arm(*committed_, now_ms);
+  links_.arm();
+}
 
 void controller_core::report_dead(node_id node, std::optional<broker_incarnation> incarnation) {
   if (auto* known = tentative_->find_broker(node); known && (!incarnation || known->incarnation == *incarnation))
@@ -44,15 +47,8 @@ std::vector<named_partition> controller_core::elections_due(std::int64_t now_ms)
     return {};
   return preferred_leaders_due(*committed_, [&](node_id node) {
     auto* known = committed_->find_broker(node);
-    return known && watch_.age_ms(node, known->epoch, now_ms) >= config_.settled_after_ms;
+    return known && watch_.has_settled(*known, config_.settled_after_ms, now_ms);
   });
-}
-
-std::vector<command> controller_core::due(std::int64_t now_ms) const {
-  std::vector<command> commands;
-  for (auto* silent : watch_.silent(*tentative_, now_ms))
-    commands.push_back(fence_broker{silent->node, silent->epoch});
-  return commands;
 }
 
 void controller_core::abandon() {

@@ -17,6 +17,7 @@
 #include "runtime/metadata/controller/broker_watch.hpp"
 #include "runtime/metadata/controller/feature_control.hpp"
 #include "runtime/metadata/controller/internal_topic_growth.hpp"
+#include "runtime/metadata/controller/link_watch.hpp"
 #include "runtime/metadata/controller/partition_change.hpp"
 #include "runtime/metadata/image.hpp"
 
@@ -48,6 +49,26 @@ struct controller_config {
   std::vector<credential_record> bootstrap_credentials = {}; ///< written if the cluster has never had a user
   /// Checks what the table of broker configs cannot, such as the syntax of addresses. May be null.
   error (*check_broker_config)(const std::string& key, const std::string& value) = nullptr;
+  std::int64_t session_timeout_max_ms = 0;                ///< up to which the session timeout adapts; 0: it does not
+  std::optional<broker_incarnation> own_incarnation = {}; ///< of a broker in this process
+};
+
+/// What follows from an expired session. Only the first two lead to fencing.
+enum class silence_verdict : std::uint8_t {
+  dead,
+  silent,
+  own_broker,         ///< it runs in the controller's process
+  last_broker,        ///< no other broker is heard either
+  needed,             ///< it is still connected, and partitions would fall below min.insync.replicas
+  controller_cut_off, ///< another voter reaches it, and is about to take over
+};
+
+constexpr bool leads_to_fencing(silence_verdict verdict) { return verdict <= silence_verdict::silent; }
+
+struct silent_broker {
+  node_id node;
+  broker_epoch epoch;
+  silence_verdict verdict;
 };
 
 struct decision {
@@ -80,9 +101,17 @@ public:
   void report_dead(node_id node, std::optional<broker_incarnation> incarnation);
   /// Nothing has come from the node since then, also before this node led.
   void report_silent(node_id node, std::int64_t since_ms);
+  /// The controller has just not run for that long. The time does not count against any session.
+  void report_stall(std::int64_t stall_ms, std::int64_t now_ms) { watch_.report_stall(stall_ms, now_ms); }
+  std::int64_t session_timeout_ms(node_id node, std::int64_t now_ms) const { return watch_.timeout_ms(node, now_ms); }
+  /// The unfenced brokers whose session has expired.
+  std::vector<silent_broker> silent_brokers(std::int64_t now_ms) const;
+  /// Brokers that are to step aside for broken links, or to return. Call it several times a second.
+  std::vector<report_sickness> network_faults_due(std::int64_t now_ms);
   /// What is to be decided now: fencing of the brokers that are silent.
   std::vector<command> due(std::int64_t now_ms) const;
-  /// When due() may have something new to say; nothing: not before a command or replay() changes something.
+  /// When due() may have something new to say; nothing: not before a command or replay() changes something. It
+  /// stays in the past while a silent broker is spared: ask again several times a second then.
   std::optional<std::int64_t> next_due_ms() const { return watch_.next_deadline_ms(*tentative_); }
   /// Partitions that are to go back to their preferred leaders.
   std::vector<named_partition> elections_due(std::int64_t now_ms) const;
@@ -97,6 +126,9 @@ public:
 
   /// To be told which nodes there are and what they support.
   feature_control& features() { return features_; }
+
+  /// To be told about this node's connections and the voters.
+  link_watch& links() { return links_; }
 
   /// What has been committed.
   const image_ptr& image() const { return committed_; }
@@ -120,6 +152,7 @@ private:
   decision on(const change_quorum& what);
   decision on(const report_room& what);
   decision on(const report_sickness& what);
+  decision on(const report_links& what);
   decision on(const update_features& what);
   decision on(const report_replicas& what);
   void report_one(node_id node, const report_replicas::item& replica, change_round& round);
@@ -133,6 +166,9 @@ private:
   void begin_shutdown(const broker& known, decision& into);
   bool everybody_knows_shutdown(const broker& known);
   bool others_serve(const broker& known, bool with_room = false) const;
+  silence_verdict judge_silence(const broker& known, std::int64_t now_ms) const;
+  bool is_needed(const broker& known) const;
+  bool is_held_back(const broker& known) const;
   bool is_caught_up(const broker& known, metadata_version version) const;
   alter_partition_reply::item alter_one(const alter_partition::item& wanted, node_id leader, change_round& round);
   error check_in_sync_set(const alter_partition::item& wanted, const partition& known) const;
@@ -166,6 +202,7 @@ private:
   std::size_t pending_ = 0;    // decisions with records that have not come back through replay()
   std::int64_t now_ms_ = 0;    // of the command that is being decided
   broker_watch watch_;
+  link_watch links_{config_.self};
   feature_control features_;
   /// Of brokers in the image: the version at which they registered, and at which they began to shut down.
   std::map<node_id, metadata_version> registered_at_;

@@ -71,6 +71,14 @@ void partition_change::step_aside(node_id node) {
     leave(node);
 }
 
+void partition_change::yield_to_eligible(node_id node) {
+  auto is_usable = [this](node_id other) { return brokers_.is_ready(other) && brokers_.is_healthy(other); };
+  auto successor = std::ranges::find_if(after_.elr, is_usable);
+  if (after_.isr == std::vector{node} && successor != after_.elr.end()
+      && std::ranges::count_if(after_.replicas, is_usable) >= min_insync_of(rules_, after_))
+    lead_alone(*successor);
+}
+
 /// The first other in-sync replica that is ready, a healthy one if possible; or no_leader.
 node_id partition_change::successor_of(node_id node) const {
   auto sick = no_leader;

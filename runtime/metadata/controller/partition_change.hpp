@@ -63,6 +63,9 @@ public:
   /// It is sick: a healthy in-sync replica takes over its leadership, and it leaves the ISR if min.insync.replicas
   /// remain.
   void step_aside(node_id node);
+  /// It leads alone and is cut off: an eligible leader replica takes over if the healthy replicas are enough for
+  /// min.insync.replicas.
+  void yield_to_eligible(node_id node);
   /// It leads in a new epoch even if it goes on: its process is another one.
   void restart(node_id node) { new_epoch_ = new_epoch_ || before_.leader == node; }
   /// A new leader epoch even if the leader stays.

@@ -43,6 +43,11 @@ error controller_core::check_in_sync_set(const alter_partition::item& wanted, co
     if (b && member.epoch.value() != -1 && member.epoch != b->epoch)
       return {errc::ineligible_replica, name + " has re-registered since its last fetch"};
   }
+  // The leader may be the one to step aside, and its followers must then still be able to take over.
+  for (auto node : without(known.isr, isr))
+    if (links_.is_undecided(*tentative_, known.leader, node))
+      return {errc::ineligible_replica,
+              "broker " + std::to_string(node.value()) + " is alive, but not connected with the leader"};
   return {};
 }
 

@@ -50,8 +50,12 @@ decision controller_core::on(const report_sickness& what) {
     return made;
   auto changes = change_partitions(
       *tentative_, standing, [this](const topic& t) { return rules_of(t); },
-      [&](const partition& p) { return p.isr.size() > 1 && contains(p.isr, what.node); },
-      [&](partition_change& change) { change.step_aside(what.node); });
+      [&](const partition& p) { return (p.isr.size() > 1 || !p.elr.empty()) && contains(p.isr, what.node); },
+      [&](partition_change& change) {
+        change.step_aside(what.node);
+        if (after.cause == sickness_cause::network)
+          change.yield_to_eligible(what.node);
+      });
   if (!changes.empty())
     draft(made, std::move(changes));
   return made;

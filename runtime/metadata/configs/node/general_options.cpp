@@ -34,8 +34,12 @@ constexpr node_row general_rows[] = {
              "Comma-separated peer listeners (HOST:PORT) of a running cluster for this broker to join. The existing "
              "nodes need no configuration change."},
     node_row{"broker_session_timeout_ms", duration, &node_options::broker_session_timeout_ms, 100, 60 * 60 * 1000, "",
-             "A broker that sends no heartbeat for this long is fenced.",
+             "A broker that sends no heartbeat for this long is fenced. Under overload the controller waits longer.",
              broker_view{.access = read_only, .least_in_code = 1}},
+    node_row{"broker_session_timeout_max_ms", duration, &node_options::broker_session_timeout_max_ms, 0, 60 * 60 * 1000,
+             "",
+             "The longest that the session timeout gets when heartbeats are late. At or below "
+             "broker_session_timeout_ms, it does not grow."},
     node_row{"broker_heartbeat_interval_ms", duration, &node_options::broker_heartbeat_interval_ms, 10, 10 * 60 * 1000,
              "", "The time between a broker's heartbeats to the controller.",
              broker_view{.access = read_only, .least_in_code = 1}},

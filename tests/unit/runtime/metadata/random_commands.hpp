@@ -72,6 +72,8 @@ public:
       return report_sickness{node(), epoch(), {sickness_cause::hung_disk, text()}, flip()};
     case 20:
       return report_replicas{node(), epoch(), {{id(), partition_id{number()}, replica_state::lost}}};
+    case 21:
+      return report_links{node(), list([this] { return node(); })};
     }
     CHECK(false, "a kind that there is not");
   }
