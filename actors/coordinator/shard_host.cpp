@@ -2,6 +2,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/metadata/partition_queries.hpp"
 
 #include <algorithm>
 
@@ -78,7 +79,7 @@ void shard_host::on(const metadata_update& update) {
 }
 
 void shard_host::create_topic() {
-  auto brokers = static_cast<std::int32_t>(view_->image->broker_count());
+  auto brokers = static_cast<std::int32_t>(metadata::undrained_broker_count(*view_->image));
   if (settings_.requires_all_replicas && brokers < settings_.topic_replicas) {
     if (std::exchange(warned_at_brokers_, brokers) != brokers)
       spdlog::warn("{}: {} are unavailable: {} is {}, but only {} broker(s) are registered; start more brokers or "

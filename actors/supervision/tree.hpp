@@ -50,6 +50,7 @@ inline constexpr child_spec
         log_cleaner        {"log_cleaner",         &partition_manager, temporary,   0, dynamic},
         replica_mover      {"replica_mover",       &partition_manager, temporary,   0, dynamic},
         replica_installer  {"replica_installer",   &partition_manager, temporary,   0, dynamic},
+      load_reporter        {"load_reporter",       &broker,            restart,     3},
       producer_ids         {"producer_ids",        &broker,            restart,     3},
       coordinator_host     {"coordinator_host",    &broker,            restart,     3},
         group_coordinator  {"group_coordinator",   &coordinator_host,  restart,     0, dynamic},

@@ -389,16 +389,58 @@ struct report_replicas {
   std::vector<item> replicas;
 };
 
+/// A reassignment that a program computed: unlike alter_reassignments, it pins nothing. Answered with an
+/// alter_reassignments_reply. Other nodes may send it, and the next three, from metadata.version 9 on.
+struct move_replicas {
+  alter_reassignments what;
+  move_cause cause = move_cause::manual;
+};
+
+/// All or nothing. Errors: unknown_topic_or_partition; invalid_request: an unknown broker, too few brokers would
+/// remain, or metadata.version is too low.
+struct alter_placement {
+  static constexpr partition_id every_partition{-1};
+
+  std::vector<node_id> drain = {};
+  std::vector<node_id> undrain = {};
+  std::vector<named_partition> pin = {};
+  std::vector<named_partition> unpin = {};
+  bool validate_only = false;
+};
+struct alter_placement_reply {
+  error what;
+};
+
+/// A broker's disk usage, as often as move_settings asks for it. Answered with a fencing_reply.
+struct report_load {
+  struct topic_sizes {
+    topic_id id;
+    std::vector<std::pair<partition_id, std::int64_t>> sizes; ///< of its replicas, in bytes
+  };
+  node_id node;
+  broker_epoch epoch;
+  std::int64_t capacity_bytes = 0; ///< of all its data directories; 0: unknown
+  std::int64_t available_bytes = 0;
+  std::vector<topic_sizes> topics = {};
+};
+
+struct describe_moves {};
+struct describe_moves_reply {
+  move_status status;
+};
+
 /// The position in these lists is the tag on the wire (commands_archive.hpp): new ones go to the end.
 using command =
     std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
                  create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
                  alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
-                 update_features, alter_security, report_sickness, report_replicas, report_links>;
+                 update_features, alter_security, report_sickness, report_replicas, report_links, move_replicas,
+                 alter_placement, report_load, describe_moves>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,
                  unregister_broker_reply, alter_partition_reply, elect_leaders_reply, alter_reassignments_reply,
-                 describe_quorum_reply, change_quorum_reply, update_features_reply, alter_security_reply>;
+                 describe_quorum_reply, change_quorum_reply, update_features_reply, alter_security_reply,
+                 alter_placement_reply, describe_moves_reply>;
 
 } // namespace troupe::metadata

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace troupe::metadata {
 
@@ -90,7 +91,8 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
   if (a.version_ != b.version_ || a.cluster_id_ != b.cluster_id_ || a.next_producer_id_ != b.next_producer_id_
       || a.last_broker_epoch_ != b.last_broker_epoch_ || a.features_ != b.features_
       || a.broker_configs_ != b.broker_configs_ || a.topics_.size() != b.topics_.size()
-      || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_)
+      || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_
+      || a.move_settings_ != b.move_settings_)
     return false;
   auto same = a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot();
   a.for_each_topic([&](const topic& t) {
@@ -143,7 +145,12 @@ public:
     if (known && known->epoch >= r.epoch)
       return contradiction("stale registration of broker", std::to_string(r.node.value()));
     image_->last_broker_epoch_ = std::max(image_->last_broker_epoch_, r.epoch);
-    put_broker({r.node, r.incarnation, r.epoch, r.endpoints, r.rack, r.fenced, false, r.served_epoch});
+    broker registered{r.node, r.incarnation, r.epoch, r.endpoints, r.rack, r.fenced, false, r.served_epoch};
+    if (known) {
+      registered.drained = known->drained;
+      registered.absent_ms = known->absent_ms;
+    }
+    put_broker(std::move(registered));
     return {};
   }
 
@@ -168,6 +175,20 @@ public:
       b.sickness = r.what;
       b.full = r.what.cause == sickness_cause::full_disk;
     });
+  }
+
+  result<void> on(const broker_drain_record& r) {
+    return change_broker(r.node, std::nullopt, [&r](broker& b) { b.drained = r.drained; });
+  }
+  result<void> on(const broker_absence_record& r) {
+    return change_broker(r.node, std::nullopt, [&r](broker& b) { b.absent_ms = r.absent_ms; });
+  }
+
+  result<void> on(const move_settings_record& r) {
+    delta_.cluster = true;
+    delta_.broker_configs |= r.settings.bytes_per_second != image_->move_settings_.bytes_per_second;
+    image_->move_settings_ = r.settings;
+    return {};
   }
 
   result<void> on(const unregister_broker_record& r) {
@@ -220,10 +241,11 @@ public:
     auto shrinks = r.replicas.size() - r.removing.size() < known->replicas.size() - known->removing.size();
     auto t = edit(r.topic);
     auto& state = t->partitions[static_cast<std::size_t>(r.partition.value())];
-    auto offline = std::move(state.offline);
-    std::erase_if(offline, [&r](node_id node) { return !contains(r.replicas, node); });
-    state = state_in(r);
-    state.offline = std::move(offline);
+    auto before = std::exchange(state, state_in(r));
+    state.offline = std::move(before.offline);
+    std::erase_if(state.offline, [&r](node_id node) { return !contains(r.replicas, node); });
+    state.pinned = before.pinned;
+    state.cause = state.is_reassigned() ? before.cause : move_cause::manual;
     if (shrinks && is_internal_topic(t->name)) {
       t->excluded_brokers.clear();
       image_->for_each_broker([&t](const broker& b) { t->excluded_brokers.push_back(b.node); });
@@ -236,6 +258,16 @@ public:
     if (!image_->find_partition({r.topic, r.partition}))
       return contradiction("offline replicas of unknown partition", topic_partition{r.topic, r.partition}.to_string());
     edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())].offline = r.offline;
+    changes_[r.topic].partitions.insert(r.partition);
+    return {};
+  }
+
+  result<void> on(const partition_placement_record& r) {
+    if (!image_->find_partition({r.topic, r.partition}))
+      return contradiction("placement of unknown partition", topic_partition{r.topic, r.partition}.to_string());
+    auto& state = edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())];
+    state.pinned = r.pinned;
+    state.cause = r.cause;
     changes_[r.topic].partitions.insert(r.partition);
     return {};
   }
@@ -379,9 +411,9 @@ private:
   }
 
   template <class F>
-  result<void> change_broker(node_id node, broker_epoch epoch, F&& change) {
+  result<void> change_broker(node_id node, std::optional<broker_epoch> epoch, F&& change) {
     auto* known = image_->find_broker(node);
-    if (!known || known->epoch != epoch)
+    if (!known || (epoch && known->epoch != *epoch))
       return contradiction("change record with an unknown id or epoch for broker", std::to_string(node.value()));
     auto changed = *known;
     change(changed);
@@ -428,6 +460,10 @@ bytes encode_snapshot(const metadata_image& image) {
       records.push_back(broker_sickness_record{b.node, b.epoch, b.sickness});
     else if (b.full)
       records.push_back(broker_room_record{b.node, b.epoch, false});
+    if (b.drained)
+      records.push_back(broker_drain_record{b.node, true});
+    if (b.absent_ms != 0)
+      records.push_back(broker_absence_record{b.node, b.absent_ms});
     largest = std::max(largest, b.epoch);
   });
   if (image.last_broker_epoch() > largest)
@@ -451,6 +487,8 @@ bytes encode_snapshot(const metadata_image& image) {
                                          p.elr, p.last_known_elr, p.adding, p.removing});
       if (!p.offline.empty())
         records.push_back(offline_replicas_record{t.id, next, p.offline});
+      if (p.pinned || p.cause != move_cause::manual)
+        records.push_back(partition_placement_record{t.id, next, p.pinned, p.cause});
       ++next;
     }
     for (auto& [key, value] : t.configs)
@@ -462,6 +500,8 @@ bytes encode_snapshot(const metadata_image& image) {
     records.push_back(actor_record{name, {configs.begin(), configs.end()}});
   if (image.next_producer_id().value() > 0)
     records.push_back(producer_ids_record{image.next_producer_id()});
+  if (image.move_settings() != move_settings{})
+    records.push_back(move_settings_record{image.move_settings()});
   for (auto& r : image.security().snapshot())
     records.push_back(std::move(r));
   return encode_frame(frame_kind::snapshot, image.version(), records);

@@ -25,6 +25,9 @@ struct broker {
   broker_epoch served_epoch = {};   // in which it was last unfenced; 0: not known
   bool full = false;                // its disk has no room: it leads only what nobody else in sync can lead
   metadata::sickness sickness = {}; ///< `full` is set exactly if the cause is full_disk
+  bool drained = false;             ///< an operator wants it empty; outlasts its registrations
+  /// For how long it has been fenced or sick, as the balancer last recorded. Outlasts its registrations.
+  std::int64_t absent_ms = 0;
 
   /// It should get no new replicas. For leadership, see steps_aside() in partition_queries.hpp.
   bool is_sick() const { return static_cast<bool>(sickness); }
@@ -44,6 +47,8 @@ struct partition {
   std::vector<node_id> adding = {};
   std::vector<node_id> removing = {};
   std::vector<node_id> offline = {}; ///< of `replicas`: in a failed data directory
+  bool pinned = false;               ///< assigned by hand: the balancer moves only replicas on drained and lost brokers
+  move_cause cause = move_cause::manual; ///< of the reassignment in progress
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
   /// How many replicas the partition is to have: those that a reassignment adds count once it is done.
@@ -120,6 +125,7 @@ public:
   const config_overrides& broker_configs(node_id id) const;
   broker_overrides overrides_of(node_id id) const { return {broker_configs(id), broker_configs(every_broker)}; }
   const actor_table& actors() const { return *actors_; }
+  const metadata::move_settings& move_settings() const { return move_settings_; }
 
   /// ACLs, users and quotas (security_image.hpp).
   const security_image& security() const;
@@ -165,6 +171,7 @@ private:
   persistent_map<std::string, topic_id> lookalikes_;
   std::shared_ptr<const security_image> security_; // null until the first such record
   std::size_t partition_count_ = 0;
+  metadata::move_settings move_settings_;
 };
 
 /// A topic that was created or whose partitions or configuration changed.
@@ -181,8 +188,8 @@ struct metadata_delta {
   metadata_version to;
   /// There is no "before" (an image that was read from a snapshot): look at all of the image.
   bool everything = false;
-  bool cluster = false; // cluster id, a feature level or a group config
-  bool broker_configs = false;
+  bool cluster = false;        // cluster id, a feature level, a group config or the move settings
+  bool broker_configs = false; // also the rate of automatic moves
   std::vector<topic_change> topics;
   std::vector<topic_ptr> removed_topics; // as they were
   std::vector<node_id> brokers;          // registered, fenced, unfenced, sick or not, stopping or forgotten

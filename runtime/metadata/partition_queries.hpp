@@ -13,6 +13,9 @@ namespace troupe::metadata {
 /// moving their work to the few others would make things worse.
 bool steps_aside(const metadata_image& image, const broker& which);
 
+/// The registered brokers that new replicas may be placed on.
+std::size_t undrained_broker_count(const metadata_image& image);
+
 /// Partitions whose first replica is in sync and ready, and may lead as the caller sees it, but does not: what
 /// elect_leaders can be asked for.
 std::vector<named_partition> preferred_leaders_due(

@@ -16,6 +16,7 @@
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include "runtime/metadata/moves.hpp"
 #include "runtime/metadata/security_types.hpp"
 #include "runtime/metadata/sickness.hpp"
 
@@ -223,6 +224,35 @@ struct offline_replicas_record {
   friend bool operator==(const offline_replicas_record&, const offline_replicas_record&) = default;
 };
 
+/// Sets broker::drained. Since metadata.version 9.
+struct broker_drain_record {
+  node_id node;
+  bool drained = true;
+  friend bool operator==(const broker_drain_record&, const broker_drain_record&) = default;
+};
+
+/// Sets broker::absent_ms. Since metadata.version 9.
+struct broker_absence_record {
+  node_id node;
+  std::int64_t absent_ms = 0;
+  friend bool operator==(const broker_absence_record&, const broker_absence_record&) = default;
+};
+
+/// Sets partition::pinned and partition::cause. Since metadata.version 9.
+struct partition_placement_record {
+  topic_id topic;
+  partition_id partition;
+  bool pinned = false;
+  move_cause cause = move_cause::manual;
+  friend bool operator==(const partition_placement_record&, const partition_placement_record&) = default;
+};
+
+/// Since metadata.version 9.
+struct move_settings_record {
+  move_settings settings;
+  friend bool operator==(const move_settings_record&, const move_settings_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 using record =
     std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
@@ -230,7 +260,8 @@ using record =
                  topic_config_record, producer_ids_record, broker_config_record, shut_down_broker_record,
                  unregister_broker_record, broker_epoch_record, broker_room_record, actor_record, group_config_record,
                  acl_record, credential_record, quota_record, client_metrics_record, excluded_brokers_record,
-                 broker_sickness_record, offline_replicas_record>;
+                 broker_sickness_record, offline_replicas_record, broker_drain_record, broker_absence_record,
+                 partition_placement_record, move_settings_record>;
 
 /// Never fails for records that controller_core made.
 bytes encode(std::span<const record> records);

@@ -42,6 +42,9 @@ public:
   result<void> sync_all(const std::string& path) override;
   result<std::unique_ptr<storage::file_lock>> lock(const std::string& path) override;
   result<std::uint64_t> free_bytes(const std::string& path) const override;
+  std::uint64_t capacity_bytes(const std::string&) const override {
+    return capacity_ == ~std::uint64_t{0} ? 0 : capacity_;
+  }
   timestamp_ms modified_at(const std::string&) const override { return modified_at_; }
 
   // --- the machine ---

@@ -356,6 +356,53 @@ void serialize(Archive& archive, alter_security_reply& r, unsigned version) {
   fields<alter_security_reply>(archive, version, r.what, r.deleted_acls, r.users_not_found);
 }
 
+template <class Archive>
+void serialize(Archive& archive, move_replicas& r, unsigned version) {
+  fields<move_replicas>(archive, version, r.what, r.cause);
+}
+
+template <class Archive>
+void serialize(Archive& archive, alter_placement& r, unsigned version) {
+  fields<alter_placement>(archive, version, r.drain, r.undrain, r.pin, r.unpin, r.validate_only);
+}
+
+template <class Archive>
+void serialize(Archive& archive, alter_placement_reply& r, unsigned version) {
+  fields<alter_placement_reply>(archive, version, r.what);
+}
+
+template <class Archive>
+void serialize(Archive& archive, report_load::topic_sizes& r, unsigned version) {
+  fields<report_load::topic_sizes>(archive, version, r.id, r.sizes);
+}
+
+template <class Archive>
+void serialize(Archive& archive, report_load& r, unsigned version) {
+  fields<report_load>(archive, version, r.node, r.epoch, r.capacity_bytes, r.available_bytes, r.topics);
+}
+
+template <class Archive>
+void serialize(Archive& archive, describe_moves&, unsigned version) {
+  fields<describe_moves>(archive, version);
+}
+
+template <class Archive>
+void serialize(Archive& archive, move_progress& r, unsigned version) {
+  fields<move_progress>(archive, version, r.topic, r.partition, r.cause, r.adding, r.removing, r.size_bytes,
+                        r.copied_bytes, r.time_left_ms, r.obstacle);
+}
+
+template <class Archive>
+void serialize(Archive& archive, move_status& r, unsigned version) {
+  fields<move_status>(archive, version, r.auto_balance, r.state, r.reason, r.moves, r.moving, r.queued, r.bytes_left,
+                      r.time_left_ms);
+}
+
+template <class Archive>
+void serialize(Archive& archive, describe_moves_reply& r, unsigned version) {
+  fields<describe_moves_reply>(archive, version, r.status);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(config_synonym, 1)
@@ -420,3 +467,12 @@ TROUPE_ARCHIVED_CLASS(report_replicas, 1)
 TROUPE_ARCHIVED_CLASS(acl_filter, 1)
 TROUPE_ARCHIVED_CLASS(alter_security, 1)
 TROUPE_ARCHIVED_CLASS(alter_security_reply, 1)
+TROUPE_ARCHIVED_CLASS(move_replicas, 1)
+TROUPE_ARCHIVED_CLASS(alter_placement, 1)
+TROUPE_ARCHIVED_CLASS(alter_placement_reply, 1)
+TROUPE_ARCHIVED_CLASS(report_load::topic_sizes, 1)
+TROUPE_ARCHIVED_CLASS(report_load, 1)
+TROUPE_ARCHIVED_CLASS(describe_moves, 1)
+TROUPE_ARCHIVED_CLASS(move_progress, 1)
+TROUPE_ARCHIVED_CLASS(move_status, 1)
+TROUPE_ARCHIVED_CLASS(describe_moves_reply, 1)

@@ -170,6 +170,26 @@ void serialize(Archive& archive, offline_replicas_record& r, unsigned version) {
   fields<offline_replicas_record>(archive, version, r.topic, r.partition, r.offline);
 }
 
+template <class Archive>
+void serialize(Archive& archive, broker_drain_record& r, unsigned version) {
+  fields<broker_drain_record>(archive, version, r.node, r.drained);
+}
+
+template <class Archive>
+void serialize(Archive& archive, broker_absence_record& r, unsigned version) {
+  fields<broker_absence_record>(archive, version, r.node, r.absent_ms);
+}
+
+template <class Archive>
+void serialize(Archive& archive, partition_placement_record& r, unsigned version) {
+  fields<partition_placement_record>(archive, version, r.topic, r.partition, r.pinned, r.cause);
+}
+
+template <class Archive>
+void serialize(Archive& archive, move_settings_record& r, unsigned version) {
+  fields<move_settings_record>(archive, version, r.settings.report_interval_ms, r.settings.bytes_per_second);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(endpoint, 1)
@@ -201,3 +221,7 @@ TROUPE_ARCHIVED_CLASS(scram_credential, 1)
 TROUPE_ARCHIVED_CLASS(credential_record, 1)
 TROUPE_ARCHIVED_CLASS(quota_entity, 1)
 TROUPE_ARCHIVED_CLASS(quota_record, 1)
+TROUPE_ARCHIVED_CLASS(broker_drain_record, 1)
+TROUPE_ARCHIVED_CLASS(broker_absence_record, 1)
+TROUPE_ARCHIVED_CLASS(partition_placement_record, 1)
+TROUPE_ARCHIVED_CLASS(move_settings_record, 1)

@@ -121,6 +121,8 @@ error check_broker_change(node_id node, const std::string& key, const std::optio
   // The controller goes by it, too, when it says who may lead (KIP-966): it must be the same everywhere.
   if (node != every_broker && key == "min.insync.replicas")
     return {errc::invalid_config, key + " cannot be set for one broker: set it for all of them, or for topics"};
+  if (node != every_broker && balancer_options::has(key))
+    return {errc::invalid_config, key + " cannot be set for one broker: set it for all of them"};
   if (!option->dynamic)
     return not_dynamic(key, *value);
   if (auto valid = validate_value(option->is, *value); !valid)

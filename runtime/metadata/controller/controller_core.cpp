@@ -31,6 +31,7 @@ void controller_core::restore(image_ptr image) {
 }
 
 void controller_core::lead(std::int64_t now_ms) {
+  balancer_ = balancer{config_.settled_after_ms, config_.auto_leader_rebalance_enable, now_ms};
   watch_.arm(*committed_, now_ms);
   links_.arm();
 }

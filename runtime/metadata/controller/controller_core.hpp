@@ -14,6 +14,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
+#include "runtime/metadata/controller/balancer.hpp"
 #include "runtime/metadata/controller/broker_watch.hpp"
 #include "runtime/metadata/controller/feature_control.hpp"
 #include "runtime/metadata/controller/internal_topic_growth.hpp"
@@ -76,6 +77,11 @@ struct decision {
   reply answer;                // to be given once `records` are committed
 };
 
+struct balancing_decision {
+  std::vector<record> records;   ///< one batch of the metadata log
+  std::vector<std::string> news; ///< for the node's log
+};
+
 /// New states of partitions, one after the other, that are drafted together: drafting copies a topic.
 struct change_round {
   decision& into;
@@ -117,6 +123,9 @@ public:
   std::vector<named_partition> elections_due(std::int64_t now_ms) const;
   /// Reassignments that bring internal topics closer to their configured replication factor.
   alter_reassignments growth_due() const { return internal_topic_growth_due(*tentative_, config_.internal_topics); }
+  /// Decides the balancer's next step. To be called about once a second.
+  balancing_decision balance(std::int64_t now_ms);
+  move_status moves(std::int64_t now_ms);
 
   /// A committed batch. The delta leads from the image before to the image after. Error corrupt: see apply().
   result<metadata_delta> replay(std::span<const record> records, metadata_version version);
@@ -157,6 +166,10 @@ private:
   decision on(const report_replicas& what);
   void report_one(node_id node, const report_replicas::item& replica, change_round& round);
   decision on(const alter_security& what);
+  decision on(const move_replicas& what);
+  decision on(const alter_placement& what);
+  decision on(const report_load& what);
+  decision on(const describe_moves& what);
   void bootstrap_users(decision& into);
   error check_registration(const register_broker& what) const;
   error check_broker(node_id node, broker_epoch epoch) const;
@@ -178,7 +191,10 @@ private:
   void finish(change_round& round);
   void make_room(change_round& round, const topic_partition& tp);
   error check_target(const std::vector<node_id>& target, const partition& known, bool may_change_factor) const;
-  error reassign_one(const alter_reassignments::item& wanted, bool may_change_factor, change_round& round);
+  /// Without a cause, the assignment is made by hand and pins the partition.
+  error reassign_one(const alter_reassignments::item& wanted, bool may_change_factor, std::optional<move_cause> cause,
+                     change_round& round);
+  alter_reassignments_reply reassign(const alter_reassignments& what, std::optional<move_cause> cause, decision& into);
   replica_rules rules_of(const topic& t) const;
   void settle_after_options(decision& into);
   created_topic create_one(const new_topic& wanted, bool repeated, decision& into);
@@ -204,6 +220,7 @@ private:
   broker_watch watch_;
   link_watch links_{config_.self};
   feature_control features_;
+  balancer balancer_{config_.settled_after_ms, config_.auto_leader_rebalance_enable};
   /// Of brokers in the image: the version at which they registered, and at which they began to shut down.
   std::map<node_id, metadata_version> registered_at_;
   struct shutdown {

@@ -14,7 +14,7 @@ std::int32_t min_insync_of(const replica_rules& rules, const partition& p) {
 
 broker_standing::broker_standing(const metadata_image& image) {
   image.for_each_broker([&](const broker& b) {
-    brokers_.push_back({b.node, !b.fenced, !b.fenced && !b.shutting_down, !steps_aside(image, b)});
+    brokers_.push_back({b.node, !b.fenced, !b.fenced && !b.shutting_down, !steps_aside(image, b), b.drained});
   });
 }
 
@@ -46,6 +46,11 @@ bool broker_standing::is_ready(node_id node) const {
 bool broker_standing::is_healthy(node_id node) const {
   auto* known = find(node);
   return known && known->is_healthy;
+}
+
+bool broker_standing::is_drained(node_id node) const {
+  auto* known = find(node);
+  return known && known->is_drained;
 }
 
 void partition_change::leave(node_id node, bool lost) {
@@ -81,16 +86,16 @@ void partition_change::yield_to_eligible(node_id node) {
 
 /// The first other in-sync replica that is ready, a healthy one if possible; or no_leader.
 node_id partition_change::successor_of(node_id node) const {
-  auto sick = no_leader;
+  auto drained = no_leader, sick = no_leader;
   for (auto candidate : after_.replicas) {
     if (candidate == node || !contains(after_.isr, candidate) || !is_electable(candidate))
       continue;
-    if (brokers_.is_healthy(candidate))
+    if (brokers_.is_healthy(candidate) && !brokers_.is_drained(candidate))
       return candidate;
-    if (sick == no_leader)
-      sick = candidate;
+    if (auto& fallback = brokers_.is_healthy(candidate) ? drained : sick; fallback == no_leader)
+      fallback = candidate;
   }
-  return sick;
+  return drained != no_leader ? drained : sick;
 }
 
 void partition_change::hand_over(node_id from) {

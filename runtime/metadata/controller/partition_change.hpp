@@ -36,6 +36,7 @@ public:
   bool is_ready(node_id node) const;
   /// It does not step aside for a sickness.
   bool is_healthy(node_id node) const;
+  bool is_drained(node_id node) const;
 
 private:
   struct state {
@@ -43,6 +44,7 @@ private:
     bool serves;
     bool is_ready;
     bool is_healthy;
+    bool is_drained = false;
   };
   const state* find(node_id node) const;
   void change(node_id node, bool serves, bool is_ready);

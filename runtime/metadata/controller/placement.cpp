@@ -1,6 +1,7 @@
 #include "runtime/metadata/controller/placement.hpp"
 
 #include "runtime/metadata/node_list.hpp"
+#include "runtime/metadata/partition_queries.hpp"
 
 #include <algorithm>
 #include <map>
@@ -82,12 +83,17 @@ result<std::vector<std::vector<node_id>>> place(const metadata_image& image, std
   std::map<std::string, std::vector<node_id>> ready, offline;
   std::int32_t ready_count = 0;
   image.for_each_broker([&](const broker& b) {
+    if (b.drained)
+      return;
     auto serves = !b.fenced && !b.shutting_down;
     (serves ? ready : offline)[b.rack.value_or("")].push_back(b.node);
     ready_count += serves ? 1 : 0;
   });
-  if (ready_count == 0 || replication_factor > static_cast<std::int32_t>(image.broker_count()))
-    return fail(errc::invalid_replication_factor, too_few(replication_factor, ready_count, image.broker_count()));
+  auto usable = undrained_broker_count(image);
+  if (ready_count == 0 || replication_factor > static_cast<std::int32_t>(usable))
+    return fail(errc::invalid_replication_factor,
+                too_few(replication_factor, ready_count, image.broker_count())
+                    + (usable < image.broker_count() ? "; drained brokers get no new replicas" : ""));
   auto leaders = interleaved(ready, random);
   auto reserve = interleaved(offline, random);
   std::vector<std::vector<node_id>> placed;
@@ -101,6 +107,18 @@ result<std::vector<std::vector<node_id>>> place(const metadata_image& image, std
     placed.push_back(std::move(choice.nodes));
   }
   return placed;
+}
+
+std::size_t undrained_broker_count(const metadata_image& image) {
+  std::size_t count = 0;
+  image.for_each_broker([&count](const broker& b) { count += b.drained ? 0U : 1U; });
+  return count;
+}
+
+error drained_error(node_id node) {
+  auto id = std::to_string(node.value());
+  return {errc::invalid_replica_assignment,
+          "broker " + id + " is drained: choose another, or run `troupe cluster undrain " + id + "`"};
 }
 
 std::vector<node_id> add_replicas(const metadata_image& image, const std::vector<node_id>& replicas,

@@ -1,6 +1,7 @@
 // Reassignment of replicas (KIP-455): the new replicas join, and when all that are to stay are in sync, the
 // old ones leave.
 #include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/placement.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 
@@ -18,6 +19,8 @@ error controller_core::check_target(const std::vector<node_id>& target, const pa
     auto name = "broker " + std::to_string(node.value());
     if (!tentative_->find_broker(node))
       return {errc::invalid_replica_assignment, "there is no " + name};
+    if (tentative_->find_broker(node)->drained && !contains(known.replicas, node))
+      return drained_error(node);
     if (!named.insert(node).second)
       return {errc::invalid_replica_assignment, name + " is named twice"};
   }
@@ -30,7 +33,7 @@ error controller_core::check_target(const std::vector<node_id>& target, const pa
 }
 
 error controller_core::reassign_one(const alter_reassignments::item& wanted, bool may_change_factor,
-                                    change_round& round) {
+                                    std::optional<move_cause> cause, change_round& round) {
   if (auto* t = tentative_->find_topic(wanted.partition.topic))
     make_room(round, {t->id, wanted.partition.partition});
   auto* t = tentative_->find_topic(wanted.partition.topic);
@@ -45,20 +48,42 @@ error controller_core::reassign_one(const alter_reassignments::item& wanted, boo
   auto begun = wanted.replicas ? change.reassign(*wanted.replicas) : change.cancel_reassignment();
   if (!begun)
     return std::move(begun).error();
-  if (auto after = std::move(change).finish())
+  auto after = std::move(change).finish();
+  partition_placement_record placement{t->id, wanted.partition.partition,
+                                       before->pinned || (!cause && wanted.replicas)};
+  auto cause_before = move_cause::manual; // as the change record leaves it
+  if ((after ? *after : *before).is_reassigned()) {
+    placement.cause = cause.value_or(move_cause::manual);
+    cause_before = before->cause;
+  }
+  if (after)
     round.changes.push_back(
         to_record(t->id, static_cast<std::size_t>(wanted.partition.partition.value()), std::move(*after)));
+  if (tentative_->level() >= metadata_level::release_0_3
+      && (placement.pinned != before->pinned || placement.cause != cause_before))
+    round.changes.push_back(placement);
   return {};
+}
+
+alter_reassignments_reply controller_core::reassign(const alter_reassignments& what, std::optional<move_cause> cause,
+                                                    decision& into) {
+  alter_reassignments_reply answer;
+  change_round round{into, broker_standing{*tentative_}};
+  for (auto& wanted : what.partitions)
+    answer.partitions.push_back({wanted.partition, reassign_one(wanted, what.may_change_factor, cause, round)});
+  finish(round);
+  return answer;
 }
 
 decision controller_core::on(const alter_reassignments& what) {
   decision made;
-  alter_reassignments_reply answer;
-  change_round round{made, broker_standing{*tentative_}};
-  for (auto& wanted : what.partitions)
-    answer.partitions.push_back({wanted.partition, reassign_one(wanted, what.may_change_factor, round)});
-  finish(round);
-  made.answer = std::move(answer);
+  made.answer = reassign(what, std::nullopt, made);
+  return made;
+}
+
+decision controller_core::on(const move_replicas& what) {
+  decision made;
+  made.answer = reassign(what.what, what.cause, made);
   return made;
 }
 

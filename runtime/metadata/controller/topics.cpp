@@ -4,6 +4,7 @@
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/controller/placement.hpp"
+#include "runtime/metadata/partition_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
@@ -36,6 +37,8 @@ error check_replicas(const metadata_image& image, const std::vector<node_id>& re
     auto* b = image.find_broker(node);
     if (!b)
       return {errc::invalid_replica_assignment, "there is no broker " + std::to_string(node.value())};
+    if (b->drained)
+      return drained_error(node);
     if (std::count(replicas.begin(), replicas.end(), node) > 1)
       return {errc::invalid_replica_assignment, "broker " + std::to_string(node.value()) + " is named twice"};
     leader = leader || is_ready(*b);
@@ -83,7 +86,8 @@ result<placed_replicas> manual_assignment(const metadata_image& image, const new
 std::int16_t default_factor(const metadata_image& image, const controller_config& config) {
   std::int64_t least = config.may_have_fewer_replicas ? 1 : config.default_replication_factor;
   std::int64_t most = std::max(config.default_replication_factor, config.default_replication_factor_max);
-  return static_cast<std::int16_t>(std::max(least, std::min(static_cast<std::int64_t>(image.broker_count()), most)));
+  return static_cast<std::int16_t>(
+      std::max(least, std::min(static_cast<std::int64_t>(undrained_broker_count(image)), most)));
 }
 
 result<placed_replicas> automatic_assignment(const metadata_image& image, const new_topic& wanted,
@@ -125,6 +129,15 @@ record new_partition(const metadata_image& image, const topic_id& topic, std::si
                           leader,
                           leader_epoch{0},
                           partition_epoch{0}};
+}
+
+void add_partitions(const metadata_image& image, const topic_id& topic, std::size_t first,
+                    const placed_replicas& placed, bool by_hand, std::vector<record>& records) {
+  for (std::size_t i = 0; i < placed.size(); ++i) {
+    records.push_back(new_partition(image, topic, first + i, placed[i]));
+    if (by_hand && image.level() >= metadata_level::release_0_3)
+      records.push_back(partition_placement_record{topic, partition_id{static_cast<std::int32_t>(first + i)}, true});
+  }
 }
 
 /// The names that come more than once.
@@ -177,8 +190,7 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
   std::vector<record> records{topic_record{wanted.name, made.id}};
   for (auto& [key, value] : *overrides)
     records.push_back(topic_config_record{made.id, key, value});
-  for (std::size_t i = 0; i < placed->size(); ++i)
-    records.push_back(new_partition(*tentative_, made.id, i, (*placed)[i]));
+  add_partitions(*tentative_, made.id, 0, *placed, !wanted.assignments.empty(), records);
   draft(into, std::move(records));
   return made;
 }
@@ -265,8 +277,8 @@ error controller_core::extend_one(const more_partitions& wanted, decision& into)
     placed = *wanted.assignments;
   }
   std::vector<record> records;
-  for (std::size_t i = 0; i < placed.size(); ++i)
-    records.push_back(new_partition(*tentative_, known->id, static_cast<std::size_t>(present) + i, placed[i]));
+  add_partitions(*tentative_, known->id, static_cast<std::size_t>(present), placed, wanted.assignments.has_value(),
+                 records);
   draft(into, std::move(records));
   return {};
 }

@@ -81,6 +81,8 @@ public:
   virtual result<std::uint64_t> free_bytes(const std::string& path) const = 0;
   /// When the file was last written; no_timestamp if that is not known.
   virtual timestamp_ms modified_at(const std::string& /*path*/) const { return no_timestamp; }
+  /// The size of the file system that holds `path`; 0 if that is not known.
+  virtual std::uint64_t capacity_bytes(const std::string& /*path*/) const { return 0; }
 };
 
 /// The machine's file system. Lives as long as the process.

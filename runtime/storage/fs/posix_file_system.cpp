@@ -306,6 +306,14 @@ public:
     return held;
   }
 
+  std::uint64_t capacity_bytes(const std::string& path) const override {
+    struct statvfs info;
+    if (uninterrupted([&] { return ::statvfs(path.c_str(), &info); }) != 0)
+      return 0;
+    // As df does, this leaves out the free blocks that are reserved for root.
+    return static_cast<std::uint64_t>(info.f_blocks - info.f_bfree + info.f_bavail) * info.f_frsize;
+  }
+
   result<std::uint64_t> free_bytes(const std::string& path) const override {
     struct statvfs info;
     if (uninterrupted([&] { return ::statvfs(path.c_str(), &info); }) != 0)

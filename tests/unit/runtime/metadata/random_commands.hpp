@@ -74,6 +74,21 @@ public:
       return report_replicas{node(), epoch(), {{id(), partition_id{number()}, replica_state::lost}}};
     case 21:
       return report_links{node(), list([this] { return node(); })};
+    default:
+      return balancing_command(kind);
+    }
+  }
+
+  command balancing_command(std::size_t kind) {
+    switch (kind) {
+    case 22:
+      return move_replicas{{{{a_partition(), nodes()}}, flip()}, move_cause::rack};
+    case 23:
+      return alter_placement{nodes(), nodes(), {a_partition()}, {a_partition()}, flip()};
+    case 24:
+      return report_load{node(), epoch(), number(), number(), {{id(), {{partition(), number()}}}}};
+    case 25:
+      return describe_moves{};
     }
     CHECK(false, "a kind that there is not");
   }
@@ -120,6 +135,14 @@ public:
     case 16:
       return alter_security_reply{
           what(), {{}, {{acl_resource::group, text(), acl_pattern::literal, text()}}}, {text()}};
+    case 17:
+      return alter_placement_reply{what()};
+    case 18:
+      return describe_moves_reply{{flip(),
+                                   balancer_state::paused,
+                                   text(),
+                                   {{text(), partition(), move_cause::disk, nodes(), nodes(), number()}},
+                                   number()}};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -94,6 +94,14 @@ public:
       return broker_sickness_record{node(), epoch(), {sickness_cause::slow_disk, text()}};
     case 24:
       return offline_replicas_record{id(), partition_id{number()}, nodes()};
+    case 25:
+      return broker_drain_record{node(), flip()};
+    case 26:
+      return broker_absence_record{node(), number()};
+    case 27:
+      return partition_placement_record{id(), partition_id{number()}, flip(), move_cause::disk};
+    case 28:
+      return move_settings_record{{number(), number()}};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -1,0 +1,124 @@
+// The commands that concern the balancer: drains, pins, load reports and the progress of moves.
+#include "runtime/base/limits.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/node_list.hpp"
+
+#include <algorithm>
+
+namespace troupe::metadata {
+
+namespace {
+
+/// `image` shows the broker as drained.
+error check_drain(const metadata_image& image, node_id node) {
+  auto name = "cannot drain broker " + std::to_string(node.value());
+  std::vector<node_id> serving;
+  image.for_each_broker([&](const broker& b) {
+    if (!b.drained && !b.fenced)
+      serving.push_back(b.node);
+  });
+  if (serving.empty())
+    return {errc::invalid_request, name + ": no other broker is available; add a broker first"};
+  error wrong;
+  image.for_each_topic([&](const topic& t) {
+    for (const auto& p : t.partitions) {
+      if (wrong.code != errc::none || !contains(p.replicas, node) || contains(p.removing, node))
+        continue;
+      auto target = without(p.replicas, p.removing);
+      auto left = std::ssize(without(serving, target)) + std::ranges::count_if(target, [&](node_id other) {
+                    const auto* b = image.find_broker(other);
+                    return b && !b->drained;
+                  });
+      if (left < std::ssize(target))
+        wrong = {errc::invalid_request, name + ": topic " + t.name + " has replication factor "
+                                            + std::to_string(target.size()) + ", but only " + std::to_string(left)
+                                            + " broker(s) would remain; add a broker, or lower the factor with `troupe "
+                                            + "cluster reassign --without " + std::to_string(node.value())
+                                            + " --replication-factor " + std::to_string(left) + "`"};
+    }
+  });
+  return wrong;
+}
+
+error add_drains(const metadata_image& image, const std::vector<node_id>& nodes, bool drained,
+                 std::vector<record>& records) {
+  for (auto node : nodes) {
+    const auto* known = image.find_broker(node);
+    if (!known)
+      return {errc::invalid_request, "there is no broker " + std::to_string(node.value())};
+    if (known->drained != drained)
+      records.push_back(broker_drain_record{node, drained});
+  }
+  return {};
+}
+
+error add_pins(const metadata_image& image, const std::vector<named_partition>& partitions, bool pinned,
+               std::vector<record>& records) {
+  for (const auto& [name, id] : std::set(partitions.begin(), partitions.end())) {
+    const auto* t = image.find_topic(name);
+    auto is_all = id == alter_placement::every_partition;
+    if (!t || !(is_all || t->find_partition(id)))
+      return {errc::unknown_topic_or_partition,
+              name.substr(0, limits::topic_name_max_bytes) + (t ? "-" + std::to_string(id.value()) : "")};
+    auto end = is_all ? static_cast<std::int32_t>(t->partitions.size()) : id.value() + 1;
+    for (partition_id one{is_all ? 0 : id.value()}; one.value() < end; ++one)
+      if (const auto* p = t->find_partition(one); p->pinned != pinned)
+        records.push_back(partition_placement_record{t->id, one, pinned, p->cause});
+  }
+  return {};
+}
+
+} // namespace
+
+decision controller_core::on(const alter_placement& what) {
+  error wrong;
+  if (tentative_->level() < metadata_level::release_0_3)
+    wrong = {errc::invalid_request,
+             "drains and pins require metadata.version 9: " + std::string{finalize_upgrade_hint}};
+  std::vector<record> records;
+  for (auto is_set : {false, true}) {
+    if (wrong.code == errc::none)
+      wrong = add_drains(*tentative_, is_set ? what.drain : what.undrain, is_set, records);
+    if (wrong.code == errc::none)
+      wrong = add_pins(*tentative_, is_set ? what.pin : what.unpin, is_set, records);
+  }
+  decision made;
+  auto before = tentative_;
+  if (wrong.code == errc::none && !records.empty())
+    draft(made, std::move(records));
+  for (auto node : std::set(what.drain.begin(), what.drain.end()))
+    if (wrong.code == errc::none && !before->find_broker(node)->drained)
+      wrong = check_drain(*tentative_, node);
+  if (wrong.code != errc::none || what.validate_only) {
+    tentative_ = before;
+    made.records.clear();
+  }
+  made.answer = alter_placement_reply{std::move(wrong)};
+  return made;
+}
+
+decision controller_core::on(const report_load& what) {
+  auto wrong = check_broker(what.node, what.epoch);
+  if (wrong.code == errc::none)
+    balancer_.take(what, now_ms_);
+  return {{}, fencing_reply{std::move(wrong)}};
+}
+
+decision controller_core::on(const describe_moves&) { return {{}, describe_moves_reply{moves(now_ms_)}}; }
+
+move_status controller_core::moves(std::int64_t now_ms) {
+  return balancer_.describe(*tentative_, balancer_options::of(config_.defaults.node(), *tentative_), now_ms);
+}
+
+balancing_decision controller_core::balance(std::int64_t now_ms) {
+  auto step = balancer_.advance(tentative_, balancer_options::of(config_.defaults.node(), *tentative_), now_ms);
+  decision made;
+  if (!step.records.empty())
+    draft(made, std::move(step.records));
+  for (const auto& moves : step.moves)
+    reassign(moves.what, moves.cause, made);
+  pending_ += made.records.empty() ? 0 : 1;
+  return {std::move(made.records), std::move(step.news)};
+}
+
+} // namespace troupe::metadata
