@@ -1,6 +1,7 @@
 #include "actors/broker/broker.hpp"
 
 #include "actors/coordinator/transaction/transaction_router.hpp"
+#include "actors/interface/own_thread.hpp"
 #include "actors/kafka/handlers/producer_ids.hpp"
 #include "actors/kafka/share/share_sessions.hpp"
 #include "actors/share/share_manager.hpp"
@@ -36,7 +37,9 @@ public:
     children_.log_to(plan_.supervision);
     self_->set_down_handler([this](caf::down_msg& down) { children_.on_down(down); });
     plan_.registration.owner = self_;
-    registration_ = children_.adopt(tree::broker_registration, self_->spawn(broker_registration, plan_.registration));
+    registration_ =
+        children_.adopt(tree::broker_registration, spawn_on_thread(*self_, plan_.registration.own_thread,
+                                                                   broker_registration, plan_.registration));
     return {
         [this](const broker_registered& m) { on_registered(m); },
         [this](const broker_refused& m) { escalate(restart_policy::exit, m.why); },
@@ -87,6 +90,7 @@ private:
   }
 
   void on_view(const view_update& update) {
+    self_->send(registration_, roles_applied{update.view->image->version()});
     if (is_ending() || update.view->image->version() < stored_.version)
       return;
     self_->send(parent_, update);

@@ -218,7 +218,7 @@ void broker_registration_state::renew_lease(std::uint64_t round, bool is_fenced,
 
 /// Who was fenced while nobody could tell it is alive again with its first heartbeat, before it hears who leads now.
 void broker_registration_state::begin_leases() {
-  auto later = leases_ns_.upper_bound(version_);
+  auto later = leases_ns_.upper_bound(applied_);
   for (auto i = leases_ns_.begin(); i != later; i = leases_ns_.erase(i))
     settings_.lease->extend(i->second);
 }
@@ -251,9 +251,13 @@ void broker_registration_state::on_metadata(const metadata_update& update) {
   version_ = update.image->version();
   auto* known = update.image->find_broker(settings_.broker.node);
   is_known_full_ = known && known->full;
-  begin_leases();
   if (phase_ == phase::serving && is_watched() && is_fenced_ && can_serve_)
     speak();
+}
+
+void broker_registration_state::on_roles(roles_applied message) {
+  applied_ = message.version;
+  begin_leases();
 }
 
 void broker_registration_state::can_serve(metadata::broker_epoch epoch) {
@@ -287,6 +291,7 @@ broker_registration(broker_registration_actor::stateful_pointer<broker_registrat
       [state](const controller_reply& m) { state->on_reply(m); },
       [state](const metadata_update& m) { state->on_metadata(m); },
       [state](broker_can_serve m) { state->can_serve(m.epoch); },
+      [state](roles_applied m) { state->on_roles(m); },
       [state](leave_cluster) { state->leave(); },
       [state](registration_due m) { state->on_due(m); },
   };

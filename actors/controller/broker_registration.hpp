@@ -39,6 +39,11 @@ struct broker_can_serve {
   metadata::broker_epoch epoch = {};
 };
 
+/// The broker's partitions have been told their roles in this image.
+struct roles_applied {
+  metadata::metadata_version version;
+};
+
 /// The broker is about to stop. Where nobody else could take over, it is released at once.
 struct leave_cluster {};
 
@@ -47,9 +52,9 @@ struct registration_due {
   std::uint64_t round = 0; ///< an older one's alarm means nothing
 };
 
-using broker_registration_actor =
-    caf::typed_actor<caf::reacts_to<controller_reply>, caf::reacts_to<metadata_update>,
-                     caf::reacts_to<broker_can_serve>, caf::reacts_to<leave_cluster>, caf::reacts_to<registration_due>>;
+using broker_registration_actor = caf::typed_actor<caf::reacts_to<controller_reply>, caf::reacts_to<metadata_update>,
+                                                   caf::reacts_to<broker_can_serve>, caf::reacts_to<roles_applied>,
+                                                   caf::reacts_to<leave_cluster>, caf::reacts_to<registration_due>>;
 
 struct broker_registration_settings {
   controller_actor controller;
@@ -68,6 +73,7 @@ struct broker_registration_settings {
   disk_wait_ptr disk;                ///< null: it never stands still
   /// From a sign of life that was heard: less than after what silence the controller gives leaderships to others.
   std::chrono::milliseconds lease_time{0};
+  bool own_thread = false; ///< for the owner: heartbeats do not wait for the scheduler
 };
 
 class broker_registration_state {
@@ -79,6 +85,7 @@ public:
   void start(broker_registration_settings settings);
   void on_reply(const controller_reply& reply);
   void on_metadata(const metadata_update& update);
+  void on_roles(roles_applied message);
   void on_due(registration_due message);
   void can_serve(metadata::broker_epoch epoch = {});
   void leave();
@@ -111,6 +118,7 @@ private:
   phase phase_ = phase::forming;
   metadata::broker_epoch epoch_;
   metadata::metadata_version version_;
+  metadata::metadata_version applied_; ///< by the partitions, which may be far behind `version_` under load
   std::int64_t began_ns_ = 0;
   std::int64_t heard_ns_ = 0; ///< the last answer to a heartbeat
   std::uint64_t round_ = 0;   ///< of questions: answers to older ones mean nothing
@@ -118,7 +126,7 @@ private:
   std::uint64_t registered_round_ = 0;             ///< heartbeats of earlier rounds belong to an earlier registration
   std::chrono::milliseconds pause_{};              ///< before the next attempt
   std::map<std::uint64_t, std::int64_t> beats_ns_; ///< by round: when the newest heartbeats were sent
-  /// Until when each lasts, by the metadata that the controller had: it begins once this node has them, too.
+  /// Until when each lasts, by the metadata that the controller had: it begins once the partitions have them, too.
   std::map<metadata::metadata_version, std::int64_t> leases_ns_;
   std::int64_t beat_ns_ = 0;  ///< the newest one; 0: none
   std::int64_t awake_ns_ = 0; ///< heartbeats from then on count again
@@ -139,6 +147,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::broker_registered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::broker_refused)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::broker_released)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::broker_can_serve)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::roles_applied)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::leave_cluster)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::registration_due)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::broker_registration_settings)

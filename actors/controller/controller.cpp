@@ -20,6 +20,10 @@ constexpr std::size_t snapshot_after_bytes = limits::mib;
 constexpr auto election_interval = std::chrono::milliseconds{1'000};
 /// At a time, so that no proposal grows without bound and other decisions get their turn.
 constexpr std::size_t elections_max = 1'000;
+/// How often the active controller measures its own delay, and looks again at links and at brokers that it spared.
+constexpr std::int64_t pulse_interval_ms = 100;
+/// Less is the ordinary jitter of timers.
+constexpr std::int64_t stall_min_ms = 20;
 
 } // namespace
 
@@ -47,6 +51,7 @@ void controller_state::decide(controller_request& request) {
     self_->spawn(quorum_changer, settings_.raft, request.tag, std::move(request.reply_to), *change);
     return;
   }
+  discount_stall();
   auto decision = core_->decide(request.what, now_ms());
   arm_watch();
   controller_reply reply{request.tag, errc::none, std::move(decision.answer), core_->image()->version()};
@@ -84,6 +89,7 @@ void controller_state::restore(const raft_snapshot& message) {
 
 void controller_state::replay(const raft_committed& message) {
   core_->features().set_voters(message.voters);
+  core_->links().set_voters(message.voters);
   for (auto& entry : message.entries)
     if (!failed_)
       replay(entry);
@@ -151,9 +157,11 @@ void controller_state::lead(const raft_leadership& message) {
   if (leading_ && !message.leading) {
     refuse_parked(errc::not_leader);
     core_->abandon();
+    settings_.monitor->resign();
   }
   if (!std::exchange(leading_, message.leading) && leading_) {
     core_->lead(now_ms());
+    pulse_due_ms_ = now_ms() + pulse_interval_ms;
     for (auto& [node, incarnation] : ended_)
       core_->report_dead(node, incarnation); // who died with the leader of before need not fall silent first
     for (auto& [node, since_ms] : silent_since_ms_)
@@ -197,6 +205,7 @@ void controller_state::on_process_ended(const process_ended& message) {
 
 /// Who fell silent with the leader of before: its time began then, not when this node began to lead.
 void controller_state::on_heard(const node_heard& message) {
+  core_->links().set_connected(message.node, message.connected);
   if (message.connected) {
     core_->features().connected(message.node, message.features);
     silent_since_ms_.erase(message.node);
@@ -218,16 +227,41 @@ void controller_state::on_heard(const node_heard& message) {
 
 void controller_state::on_watch_due() {
   decide_what_is_due();
+  if (leading_ && now_ms() >= pulse_due_ms_) {
+    check_links();
+    pulse_due_ms_ = now_ms() + pulse_interval_ms;
+  }
   arm_watch();
+}
+
+/// Heartbeats may be waiting in the mailbox or in a socket, or their senders stood still together with this process.
+void controller_state::discount_stall() {
+  auto now = now_ms();
+  auto stall_ms = now - std::max(pulse_due_ms_, discounted_ms_);
+  if (!settings_.watches_brokers || stall_ms < stall_min_ms)
+    return;
+  discounted_ms_ = now;
+  core_->report_stall(stall_ms, now);
+  settings_.monitor->count_stall(stall_ms);
 }
 
 void controller_state::decide_what_is_due() {
   if (!leading_ || !settings_.watches_brokers)
     return;
-  for (auto& command : core_->due(now_ms())) {
-    if (auto* fence = std::get_if<metadata::fence_broker>(&command))
-      spdlog::warn("controller: broker {} is unavailable and has been fenced", fence->node.value());
+  discount_stall();
+  judged_ms_ = now_ms();
+  settings_.monitor->update(*core_, settings_.config.session_timeout_ms, judged_ms_);
+  for (auto& command : core_->due(judged_ms_))
     decide_unasked(command);
+}
+
+void controller_state::check_links() {
+  for (auto& report : core_->network_faults_due(now_ms()))
+    decide_unasked(report);
+  if (auto voter = core_->links().successor_due(*core_->image(), now_ms())) {
+    spdlog::warn("controller: node {} reaches more brokers than this node: transferring quorum leadership",
+                 voter->value());
+    self_->send(settings_.raft, hand_over_quorum{*voter});
   }
 }
 
@@ -240,8 +274,11 @@ void controller_state::decide_unasked(const metadata::command& what) {
 }
 
 void controller_state::arm_watch() {
-  if (leading_ && settings_.watches_brokers)
-    watch_timer_.set(core_->next_due_ms());
+  if (!leading_ || !settings_.watches_brokers)
+    return;
+  watch_timer_.set(pulse_due_ms_);
+  if (auto due_ms = core_->next_due_ms(); due_ms > judged_ms_)
+    watch_timer_.set(due_ms);
 }
 
 void controller_state::arm_election() {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/controller/raft_messages.hpp"
+#include "actors/controller/session_monitor.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
@@ -19,6 +20,7 @@ struct controller_settings {
   const clock_port* clock = nullptr; ///< outlives the actor
   /// Whether brokers have to say that they live: not where the only one is in this process.
   bool watches_brokers = false;
+  std::shared_ptr<session_monitor> monitor = std::make_shared<session_monitor>();
 };
 
 class controller_state {
@@ -50,6 +52,8 @@ private:
   void refuse_parked(errc why);
   void take_snapshot_if_due();
   void decide_what_is_due();
+  void discount_stall();
+  void check_links();
   void decide_unasked(const metadata::command& what);
   void arm_watch();
   void arm_election();
@@ -73,6 +77,9 @@ private:
   std::map<node_id, std::optional<metadata::broker_incarnation>> ended_;
   std::map<node_id, std::int64_t> silent_since_ms_; ///< nodes whose connection was lost
   deadline_timer watch_timer_{self_, [this] { on_watch_due(); }, [this] { return now_ms(); }};
+  std::int64_t pulse_due_ms_ = 0;  ///< how much later the watch timer gets its turn is a stall
+  std::int64_t discounted_ms_ = 0; ///< until when stalls are accounted for
+  std::int64_t judged_ms_ = 0;     ///< when expired sessions were last looked at
   bool election_armed_ = false;
 };
 

@@ -20,10 +20,19 @@ constexpr std::size_t questions_max = 10'000;
 
 /// The part in the tag of a request that the local controller serves for another node.
 constexpr std::uint32_t foreign_part = 1;
+/// The part in the tag of this actor's own report_links.
+constexpr std::uint32_t links_part = 2;
 
 /// Who is asked the second time refuses a change of the voters that is done: and a leader that is removed hands over
 /// before its answer arrives.
 bool is_asked_once(const metadata::command& what) { return std::holds_alternative<metadata::change_quorum>(what); }
+
+/// A leader of an older release would drop a newer command without a reply.
+std::int16_t protocol_of(const metadata::command& what) {
+  if (std::holds_alternative<metadata::report_links>(what))
+    return peer_protocol::release_0_3;
+  return std::holds_alternative<metadata::update_features>(what) ? peer_protocol::features : peer_protocol::initial;
+}
 
 controller_reply feature_update_refusal(node_id leader) {
   controller_reply reply;
@@ -66,12 +75,10 @@ void controller_access_state::dispatch(std::uint64_t id, question& of) {
   of.asked = raft::no_node;
   if (leader_ == raft::no_node)
     return;
-  // A leader of an older release would drop a newer command without a reply.
-  auto protocol = std::holds_alternative<metadata::update_features>(of.request.what) ? peer_protocol::features
-                                                                                     : peer_protocol::initial;
-  auto call = calls_->open({leader_, protocol, [this, id, node = leader_](result<controller_reply> reply) {
-                              on_answer(node, id, std::move(reply));
-                            }});
+  auto call =
+      calls_->open({leader_, protocol_of(of.request.what), [this, id, node = leader_](result<controller_reply> reply) {
+                      on_answer(node, id, std::move(reply));
+                    }});
   if (!call) {
     if (call.error() == errc::unsupported_version)
       answer(id, feature_update_refusal(leader_));
@@ -98,10 +105,15 @@ void controller_access_state::answer(std::uint64_t id, controller_reply reply) {
 
 void controller_access_state::on_reply(controller_reply& reply) {
   auto id = reply.tag.request;
-  if (reply.tag.part != foreign_part)
+  if (reply.tag.part == links_part) {
+    links_in_flight_ = false;
+    links_changed_ |= reply.code == errc::timed_out;
+    report_links();
+  } else if (reply.tag.part != foreign_part) {
     calls_->complete(settings_.self, id, std::move(reply));
-  else if (auto foreign = foreign_.extract(id))
+  } else if (auto foreign = foreign_.extract(id)) {
     answer_peer(foreign.mapped(), reply);
+  }
 }
 
 // Who does not lead any more, or not yet, has done nothing: the question waits for the next try, as it does when
@@ -117,9 +129,12 @@ void controller_access_state::on_answer(node_id from, std::uint64_t id, result<c
 }
 
 void controller_access_state::on_leader(const quorum_leader& message) {
-  if (!settings_.gate || message.leader == leader_)
+  if (!settings_.gate || (message.leader == leader_ && message.term == term_))
     return;
   leader_ = message.leader;
+  term_ = message.term;
+  links_changed_ = true;
+  report_links();
   for (auto next = questions_.begin(); next != questions_.end();) {
     auto& [id, question] = *next++;
     auto waits = question.asked != raft::no_node && is_asked_once(question.request.what);
@@ -151,6 +166,17 @@ void controller_access_state::look_again(look_at_questions message) {
 }
 
 // --- the other nodes ---
+
+/// One report is in flight at a time, so that none overtakes another. The active controller knows its own links.
+void controller_access_state::report_links() {
+  if (!settings_.reports_links || !links_changed_ || links_in_flight_
+      || !calls_->peers().speaks(leader_, peer_protocol::release_0_3))
+    return;
+  links_changed_ = false;
+  links_in_flight_ = true;
+  controller_request request{{0, links_part}, metadata::report_links{settings_.self, calls_->peers().nodes()}, self_};
+  ask(request);
+}
 
 void controller_access_state::on_peer(const peer_received& message) {
   auto read = metadata::decode_controller_message(message.head.view());
@@ -185,7 +211,9 @@ void controller_access_state::answer_peer(const foreign_question& to, const cont
 
 // Answers that were under way from there do not come any more.
 void controller_access_state::on_peer_status(const peer_status& status) {
+  links_changed_ |= status.connected || calls_->peers().contains(status.node);
   calls_->on(status);
+  report_links();
   if (status.connected) {
     self_->send(settings_.local, node_heard{status.node, true, 0, status.incarnation.value(), status.features});
     return;

@@ -32,6 +32,7 @@ struct controller_access_settings {
   node_id self;
   const clock_port* clock = nullptr; ///< outlives the actor
   std::int64_t deadline_ms = 10'000; ///< of a question, from when it was asked here
+  bool reports_links = false;        ///< tells the active controller which nodes this one is connected with
 };
 
 class controller_access_state {
@@ -68,6 +69,7 @@ private:
   void on_question(const peer_received& message, std::uint64_t correlation, metadata::command what);
   void on_answer(node_id from, std::uint64_t id, result<controller_reply> reply);
   void arm();
+  void report_links();
 
   controller_access_actor::pointer self_;
   controller_access_settings settings_;
@@ -75,6 +77,9 @@ private:
   std::map<std::uint64_t, question> questions_; ///< by id, and so by age
   std::map<std::uint64_t, foreign_question> foreign_;
   std::optional<peer_calls<controller_reply>> calls_; ///< one for each attempt to get a question answered
+  raft::term term_;
+  bool links_changed_ = false; ///< or the controller has, since the last report
+  bool links_in_flight_ = false;
   std::uint64_t next_id_ = 1;
   std::uint64_t alarm_ = 0;
   bool armed_ = false;

@@ -187,10 +187,10 @@ void raft_driver_state::describe(const quorum_question& message) {
   self_->send(message.reply_to, std::move(view));
 }
 
-void raft_driver_state::hand_over_leadership() {
+void raft_driver_state::hand_over_leadership(node_id to) {
   if (!core_->is_leader())
     return;
-  if (auto begun = core_->transfer_leadership(); !begun)
+  if (auto begun = core_->transfer_leadership(to); !begun)
     spdlog::info("raft_driver: cannot transfer quorum leadership: {}", begun.error().message());
   arm();
 }
@@ -398,7 +398,7 @@ raft_driver_actor::behavior_type raft_driver(raft_driver_actor::stateful_pointer
       [state](const quorum_subscription& m) { state->subscribe(m); },
       [state](const quorum_change& m) { state->change(m); },
       [state](const quorum_question& m) { state->describe(m); },
-      [state](hand_over_quorum) { state->hand_over_leadership(); },
+      [state](hand_over_quorum m) { state->hand_over_leadership(m.to); },
       [state](const peer_received& m) { state->on_peer(m); },
       [state](const peer_status& m) { state->on_peer_status(m); },
       [state](raft_tick) { state->tick(); },

@@ -29,7 +29,7 @@ public:
   void subscribe(const quorum_subscription& message);
   void change(const quorum_change& message);
   void describe(const quorum_question& message);
-  void hand_over_leadership();
+  void hand_over_leadership(node_id to = raft::no_node);
   void on_peer(const peer_received& message);
   void on_peer_status(const peer_status& status);
   void campaign();

@@ -88,6 +88,7 @@ broker_registration_settings registration_settings_of(const node_parts& parts, c
   settings.broker.storage_kept = !cluster.gate || parts.storage_kept; // who is alone has nobody to turn to
   if (cluster.gate)
     settings.heartbeat_interval = std::chrono::milliseconds{parts.options.broker_heartbeat_interval_ms};
+  settings.own_thread = parts.ports.own_threads && cluster.gate;
   settings.lease = shared.lease;
   settings.disk = parts.storage_metrics->wait;
   // The next controller may count from a sign of life that is a little older than the last heartbeat, and the one of

@@ -31,6 +31,7 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.check_broker_config = check_dynamic_config;
   config.seed = parts.ports.seed;
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;
+  config.session_timeout_max_ms = parts.options.broker_session_timeout_max_ms;
   config.auto_leader_rebalance_enable = parts.options.auto_leader_rebalance_enable;
   config.internal_topics.emplace(metadata::offsets_topic_name, parts.options.offsets_topic_replication_factor);
   config.internal_topics.emplace(metadata::transaction_topic_name,
@@ -67,7 +68,9 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
       return fail(std::move(opened));
     gate = root.adopt(tree::peer_gate, *opened);
   }
-  auto cache = root.adopt(tree::metadata_cache, system.spawn(metadata_cache));
+  // Heartbeats pass through these actors, and must not wait behind thousands of partitions.
+  auto own_threads = parts.ports.own_threads && gate;
+  auto cache = root.adopt(tree::metadata_cache, spawn_on_thread(system, own_threads, metadata_cache));
   if (gate)
     root.adopt(tree::peer_directory,
                system.spawn(peer_directory, peer_directory_settings{gate, cache, book_of(parts.options)}));
@@ -76,9 +79,14 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
   auto driver = root.adopt(tree::raft_driver,
                            spawn_for_disk(system, parts.ports.own_threads, parts.lock, raft_driver, parts.raft, gate));
   controller_settings settings{controller_config_of(parts), driver, cache, parts.ports.clock, gate != nullptr};
-  auto core = root.adopt(tree::controller, system.spawn(controller, std::move(settings)));
+  settings.config.own_incarnation = metadata::broker_incarnation{incarnation.value()};
+  if (gate)
+    parts.watch.registry->add([sessions = settings.monitor](metrics::sink& to) { sessions->collect(to); });
+  auto core = root.adopt(tree::controller, spawn_on_thread(system, own_threads, controller, std::move(settings)));
   controller_access_settings access{core, gate, node_id{parts.options.node_id}, parts.ports.clock};
-  auto found = root.adopt(tree::controller_access, system.spawn(controller_access, std::move(access)));
+  access.reports_links = !parts.options.is_worker_only();
+  auto found =
+      root.adopt(tree::controller_access, spawn_on_thread(system, own_threads, controller_access, std::move(access)));
   caf::anon_send(driver, quorum_subscription{found});
   auto listener = root.adopt(tree::native_listener,
                              kafka::spawn_native_listener(system, node_id{parts.options.node_id}, gate, cache));

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/broker/broker.hpp"
-#include "actors/interface/threads.hpp"
+#include "actors/interface/own_thread.hpp"
 #include "actors/node/node_parts.hpp"
 #include "actors/peer/peer_settings.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -53,12 +53,7 @@ private:
 template <class F, class... Ts>
 auto spawn_for_disk(caf::actor_system& system, bool own_thread, std::shared_ptr<storage::file_lock> lock, F behavior,
                     Ts... arguments) {
-  auto named = [behavior](caf::infer_impl_from_fun_t<F>* self, Ts... own) {
-    name_thread(self->name());
-    return behavior(self, std::move(own)...);
-  };
-  return with_lock(std::move(lock), own_thread ? system.spawn<caf::detached>(named, std::move(arguments)...)
-                                               : system.spawn(behavior, std::move(arguments)...));
+  return with_lock(std::move(lock), spawn_on_thread(system, own_thread, behavior, std::move(arguments)...));
 }
 
 /// How long each stage of a shutdown may take.

@@ -155,6 +155,7 @@ void partition_manager_state::on_answer(const controller_reply& reply) {
   for (auto& [name, answer] : proposals_.answered(reply))
     if (auto child = children_.find(name); child != children_.end() && child->second)
       self_->send(child->second, std::move(answer));
+  ask_controller();
 }
 
 } // namespace troupe

@@ -29,32 +29,35 @@ const metadata::alter_partition_reply::item* find(const metadata::alter_partitio
 } // namespace
 
 bool proposal_desk::add(const isr_proposed& message) {
-  waiting_.push_back(message);
-  return waiting_.size() == 1;
+  return waiting_.insert_or_assign(message.partition, message).second && waiting_.size() == 1;
 }
 
 std::optional<std::pair<std::uint64_t, metadata::alter_partition>> proposal_desk::next(node_id self,
                                                                                        metadata::broker_epoch epoch) {
-  if (waiting_.empty())
+  if (waiting_.empty() || !asked_.empty())
     return std::nullopt;
   metadata::alter_partition question;
   question.leader = self;
   question.epoch = epoch;
-  for (auto& one : waiting_)
-    question.partitions.push_back(item_of(one));
-  auto number = next_number_++;
-  asked_[number] = std::exchange(waiting_, {});
-  return std::pair{number, std::move(question)};
+  for (auto one = waiting_.upper_bound(last_asked_); !waiting_.empty() && asked_.size() < partitions_max;
+       one = waiting_.erase(one)) {
+    if (one == waiting_.end())
+      one = waiting_.begin();
+    question.partitions.push_back(item_of(one->second));
+    asked_.push_back(std::move(one->second));
+  }
+  last_asked_ = asked_.back().partition;
+  return std::pair{++number_, std::move(question)};
 }
 
 std::vector<std::pair<topic_partition, isr_answered>> proposal_desk::answered(const controller_reply& reply) {
   std::vector<std::pair<topic_partition, isr_answered>> all;
-  auto asked = asked_.find(reply.tag.request);
-  if (asked == asked_.end())
+  if (reply.tag.request != number_)
     return all;
+  auto asked = std::exchange(asked_, {});
   auto* what = reply.code == errc::none ? std::get_if<metadata::alter_partition_reply>(&reply.what) : nullptr;
-  for (std::size_t i = 0; i < asked->second.size(); ++i) {
-    auto& one = asked->second[i];
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    auto& one = asked[i];
     isr_answered answer{one.epoch, one.proposal.attempt, false, {}, 1};
     if (auto* item = what && what->what.code == errc::none ? find(*what, i, one) : nullptr) {
       answer.accepted = true;
@@ -63,7 +66,6 @@ std::vector<std::pair<topic_partition, isr_answered>> proposal_desk::answered(co
     }
     all.emplace_back(one.partition, std::move(answer));
   }
-  asked_.erase(asked);
   return all;
 }
 

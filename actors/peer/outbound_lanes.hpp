@@ -19,6 +19,11 @@ constexpr lane lane_of(peer_service service) noexcept {
              : lane::urgent;
 }
 
+/// These also overtake other messages in a link's mailbox.
+constexpr bool carries_heartbeats(peer_service service) noexcept {
+  return service == peer_service::raft || service == peer_service::controller;
+}
+
 /// A message: head and body.
 constexpr std::size_t message_max_bytes = limits::large_batch_max_bytes + limits::mib;
 /// What a piece costs besides its bytes, so that a window also bounds how many there are.

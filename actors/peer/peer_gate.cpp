@@ -1,5 +1,6 @@
 #include "actors/peer/peer_gate.hpp"
 
+#include "actors/interface/threads.hpp"
 #include "actors/scheduler/migrating_actor.hpp"
 #include "actors/supervision/routing_actor.hpp"
 #include "actors/supervision/tree.hpp"
@@ -13,13 +14,20 @@ namespace {
 /// Links with nodes that nobody has asked for, only dialed in: more ids than this are no cluster.
 constexpr std::size_t links_max = 1'000;
 
+void pass_to_link(const peer_link_actor& link, peer_send message) {
+  if (carries_heartbeats(message.service))
+    caf::anon_send<caf::message_priority::high>(link, std::move(message));
+  else
+    caf::anon_send(link, std::move(message));
+}
+
 struct link_router {
   using routes = link_routes;
 
   static bool forward(const link_routes& links, caf::type_erased_tuple& content) {
     auto link = content.match_elements<peer_send>() ? links.find(content.get_as<peer_send>(0).to) : links.end();
     if (link != links.end())
-      caf::anon_send(link->second, content.move_if_unshared<peer_send>(0));
+      pass_to_link(link->second, content.move_if_unshared<peer_send>(0));
     return link != links.end();
   }
 };
@@ -39,9 +47,11 @@ link_on_peer_thread(migrating_actor<peer_link_actor::stateful_base<peer_link_sta
 
 } // namespace
 
+// It has a thread of its own because heartbeats queue behind whatever it has to do.
 gate_internal_actor spawn_peer_gate(caf::actor_system& system, std::shared_ptr<const link_environment> environment) {
   using actor = supervision::routing_actor<gate_internal_actor::stateful_base<peer_gate_state>, link_router>;
-  return system.spawn([environment = std::move(environment)](actor* self) {
+  return system.spawn<caf::detached>([environment = std::move(environment)](actor* self) {
+    name_thread(self->name());
     self->state.publish_routes_to(self->routes);
     return peer_gate(self, environment);
   });
@@ -105,7 +115,7 @@ void peer_gate_state::tell_links(const Message& message) {
 void peer_gate_state::send(peer_send& message) {
   auto found = links_.find(message.to);
   if (found != links_.end() && found->second.actor)
-    self_->send(found->second.actor, std::move(message));
+    pass_to_link(found->second.actor, std::move(message));
   else
     environment_->metrics->of(message.to)->dropped_messages.add();
 }

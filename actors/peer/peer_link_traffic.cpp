@@ -26,7 +26,7 @@ void peer_link_state::open_socket() {
   connection_->socket = std::make_unique<link_socket>(*connection_->over);
   auto watched = connection_->socket->watch(loop_, [address = self_->address(), session](net::socket_event event) {
     if (auto link = caf::actor_cast<peer_link_actor>(address))
-      caf::anon_send(link, link_ready{session, event});
+      caf::anon_send<caf::message_priority::high>(link, link_ready{session, event});
   });
   if (watched)
     transmit(hello{session});
@@ -72,6 +72,7 @@ void peer_link_state::on_ready(link_ready ready) {
 
 void peer_link_state::send(peer_send& message) {
   auto which = lane_of(message.service);
+  auto overtakes = carries_heartbeats(message.service);
   auto ends = !is_up() || stopping_;
   if (!ends && message.about && hold(message))
     return;
@@ -82,6 +83,8 @@ void peer_link_state::send(peer_send& message) {
       lose("the replication send queue is full");
     return;
   }
+  if (overtakes && has_waiting_messages(self_))
+    self_->send<caf::message_priority::high>(self_, link_pump{});
   // Whatever else is in the mailbox by now comes first: what is small and waits together goes together.
   if (connection_->out.queued_bytes() >= shared_piece_max_bytes || !has_waiting_messages(self_))
     pump();

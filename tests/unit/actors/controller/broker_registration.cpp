@@ -102,6 +102,12 @@ struct fixture : test_coordinator_fixture<> {
     sched.run();
   }
 
+  /// The partitions have their roles of this version.
+  void apply(std::uint64_t version) {
+    caf::anon_send(one, roles_applied{metadata::metadata_version{version}});
+    sched.run();
+  }
+
   /// When the heartbeat that unfenced it was answered.
   std::int64_t begin_to_serve() {
     start();
@@ -165,13 +171,14 @@ CAF_TEST(the lease lasts from the last sign of life that was heard) {
   CAF_CHECK(!lease->holds(clock.monotonic_ns()));
 }
 
-CAF_TEST(the lease begins once this node knows what the controller knew) {
+CAF_TEST(the lease begins once the partitions know what the controller knew) {
   auto heard_ns = begin_to_serve();
   auto holds_at = [&](std::int64_t after_ms) { return lease->holds(heard_ns + after_ms * ns_per_ms); };
   CAF_CHECK(!holds_at(0)); // it was fenced, perhaps, and others lead what it led
-  know(4);
-  CAF_CHECK(!holds_at(0));
   know(5);
+  apply(4);
+  CAF_CHECK(!holds_at(0));
+  apply(5);
   CAF_CHECK(holds_at(1199));
   CAF_CHECK(!holds_at(1200));
   // What was promised before it was fenced does not count after that.
@@ -179,7 +186,7 @@ CAF_TEST(the lease begins once this node knows what the controller knew) {
   pass(std::chrono::milliseconds{250});
   says.fenced = true;
   pass(std::chrono::milliseconds{250});
-  know(6);
+  apply(6);
   CAF_CHECK(!lease->holds(clock.monotonic_ns()));
 }
 
