@@ -257,6 +257,9 @@ struct node_options {
   // --- overload: docs/self-healing.md ---
   std::int64_t broker_session_timeout_max_ms = 9'000;
 
+  /// A disk whose synced writes keep taking longer is sick; 0: none is too slow.
+  std::int64_t slow_disk_ms = 200;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

@@ -3,6 +3,7 @@
 
 #include "actors/admin/access_policy.hpp"
 #include "actors/interface/login_failure_log.hpp"
+#include "actors/interface/node_health.hpp"
 #include "actors/supervision/supervision_log.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metrics/connection_table.hpp"
@@ -68,7 +69,8 @@ struct admin_environment {
   std::int64_t failed_login_delay_ms = 0;
   std::shared_ptr<const security::node_security> security{};
   std::shared_ptr<login_failure_log> failed_logins = std::make_shared<login_failure_log>();
-  std::shared_ptr<const console_backend> console{};     ///< null until the node's actors run
+  std::shared_ptr<const console_backend> console{}; ///< null until the node's actors run
+  node_health_ptr health = std::make_shared<node_health>();
   std::shared_ptr<const directory_board> directories{}; ///< null until they are open
 };
 

@@ -1,5 +1,7 @@
 #include "actors/admin/health.hpp"
 
+#include "actors/admin/v1_cluster.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace troupe::admin {
@@ -23,19 +25,28 @@ std::optional<http_response> health_page(const admin_environment& environment, c
     return std::nullopt;
   // Whoever can say so lives: what could not be repaired would have ended the process.
   auto phase = environment.phase->load();
-  auto ready = phase == node_phase::ready;
+  auto runs = phase == node_phase::ready;
+  auto ready = runs && !environment.health->is_stale;
   auto waiting = environment.supervision->count().waiting;
   nlohmann::json body{{"live", true}};
   if (asks_for_ready)
     body["ready"] = ready;
   if (asks_for_all) {
     auto quorum = environment.has_quorum->load();
-    body["status"] = !ready ? name(phase) : !quorum ? "no_quorum" : waiting > 0 ? "degraded" : "ready";
+    auto sickness = environment.health->sickness();
+    if (sickness)
+      body["sickness"] = sickness_json(sickness);
+    body["status"] = !runs         ? name(phase)
+                     : sickness    ? "sick"
+                     : !quorum     ? "no_quorum"
+                     : waiting > 0 ? "degraded"
+                                   : "ready";
     body["quorum"] = quorum;
     body["node"] = environment.self.value();
     body["restarting"] = waiting;
   }
-  return http_response{asks_for_ready && !ready ? 503u : 200u, "application/json", body.dump() + "\n"};
+  return http_response{asks_for_ready && !ready ? 503u : 200u, "application/json",
+                       body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n"};
 }
 
 } // namespace troupe::admin

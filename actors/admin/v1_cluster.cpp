@@ -122,6 +122,10 @@ private:
 
 } // namespace
 
+json sickness_json(const metadata::sickness& what) {
+  return what ? json{{"cause", metadata::cause_name(what.cause)}, {"message", metadata::sickness_text(what)}} : json();
+}
+
 json cluster_json(const admin_environment& environment, const broker_view& view) {
   auto sums = sums_of(*view.image);
   auto brokers = json::array();
@@ -130,9 +134,11 @@ json cluster_json(const admin_environment& environment, const broker_view& view)
     for (auto& endpoint : broker.endpoints)
       endpoints.push_back({{"listener", endpoint.listener}, {"host", endpoint.host}, {"port", endpoint.port}});
     auto& share = sums.nodes[broker.node];
+    auto sickness = environment.health->sickness_of(broker, environment.self);
     brokers.push_back({{"node", broker.node.value()},
                        {"fenced", broker.fenced},
-                       {"full", broker.full},
+                       {"full", sickness.cause == metadata::sickness_cause::full_disk},
+                       {"sickness", sickness_json(sickness)},
                        {"rack", broker.rack ? json(*broker.rack) : json()},
                        {"leads", share.leads},
                        {"replicas", share.replicas},
@@ -160,10 +166,12 @@ json replicas_json(const admin_environment& environment, const broker_view& view
 
 void collect_cluster(const admin_environment& environment, const broker_view& view, metrics::sink& to) {
   auto sums = sums_of(*view.image);
-  std::uint64_t fenced = 0, full = 0;
+  std::uint64_t fenced = 0, full = 0, sick = 0;
   view.image->for_each_broker([&](const metadata::broker& broker) {
     fenced += broker.fenced;
-    full += broker.full;
+    auto cause = environment.health->sickness_of(broker, environment.self).cause;
+    full += cause == metadata::sickness_cause::full_disk;
+    sick += cause != metadata::sickness_cause::none;
   });
   std::uint64_t below_minimum = 0;
   environment.partitions->for_each(
@@ -174,6 +182,8 @@ void collect_cluster(const admin_environment& environment, const broker_view& vi
   gauge("troupe_cluster_brokers", "Registered brokers.", view.image->broker_count());
   gauge("troupe_cluster_fenced_brokers", "Registered brokers that are fenced.", fenced);
   gauge("troupe_cluster_full_brokers", "Brokers whose disks have been full for several seconds.", full);
+  gauge("troupe_cluster_sick_brokers", "Brokers with a full, slow or hung disk, stale metadata or a network fault.",
+        sick);
   gauge("troupe_cluster_leaderless_partitions",
         "Offline partitions: they have no leader and cannot be written or read.", sums.leaderless);
   gauge("troupe_cluster_under_replicated_partitions", "Partitions whose ISR is smaller than their replica set.",

@@ -11,6 +11,9 @@
 
 namespace troupe::admin {
 
+/// Its cause and a message; null if there is none.
+nlohmann::json sickness_json(const metadata::sickness& what);
+
 /// Each broker with what it leads and holds, and the sums: partitions without a leader, and those that lack a replica.
 nlohmann::json cluster_json(const admin_environment& environment, const broker_view& view);
 

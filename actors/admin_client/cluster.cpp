@@ -27,13 +27,14 @@ to_quorum_members(const std::vector<wire::describe_quorum_response::replica_stat
 } // namespace
 
 result<admin_client::cluster_info> admin_client::describe_cluster() {
-  auto response =
-      call_any<wire::describe_cluster_response>(wire::describe_cluster_request{.include_fenced_brokers = true});
+  auto response = call_any<wire::describe_cluster_response>(
+      wire::describe_cluster_request{.include_fenced_brokers = true, .include_sickness = true});
   if (!response)
     return fail(std::move(response));
   cluster_info info{response->cluster_id, response->controller_id, {}};
   for (const auto& broker : response->brokers)
-    info.brokers.push_back({broker.broker_id, broker.host, broker.port, broker.rack, broker.is_fenced});
+    info.brokers.push_back({broker.broker_id, broker.host, broker.port, broker.rack, broker.is_fenced,
+                            broker.sickness_cause, broker.sickness});
   std::ranges::sort(info.brokers, {}, &broker_info::id);
   return kafka_result(response->error_code, response->error_message).map([&] { return std::move(info); });
 }

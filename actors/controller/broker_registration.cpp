@@ -20,10 +20,6 @@ constexpr std::int64_t leaving_patience_ns = 1'000 * ns_per_ms;
 constexpr std::int64_t asleep_ns = 300 * ns_per_ms;
 /// For so long a controller in this same process may not know either that it does not lead any more.
 constexpr std::int64_t waking_ns = 1'000 * ns_per_ms;
-/// For so long the disk may stand still, or be full; and then it must have kept up for as long.
-constexpr std::int64_t disk_patience_ns = 5'000 * ns_per_ms;
-/// Of a disk that has just done so, so long a wait is no good sign.
-constexpr std::int64_t disk_doubt_ns = 500 * ns_per_ms;
 /// Whose answers may still come.
 constexpr std::size_t beats_max = 16;
 
@@ -59,50 +55,13 @@ void broker_registration_state::speak() {
   case phase::serving:
   case phase::leaving:
     note_beat();
-    ask(metadata::broker_heartbeat{settings_.broker.node, epoch_, version_, !can_serve_ || disk_stands_still(),
-                                   phase_ == phase::leaving});
-    if (phase_ == phase::serving)
-      tell_room();
+    ask(metadata::broker_heartbeat{settings_.broker.node, epoch_, version_,
+                                   !can_serve_ || settings_.health->wants_fence, phase_ == phase::leaving});
     speak_later(phase_ == phase::leaving ? leaving_interval : settings_.heartbeat_interval);
     break;
   case phase::ended:
     break;
   }
-}
-
-/// As long as there is none, since others may have come into sync meanwhile; and until it is known that there is again.
-void broker_registration_state::tell_room() {
-  if (auto full = disk_is_full(); full || is_known_full_)
-    ask(metadata::report_room{settings_.broker.node, epoch_, !full});
-}
-
-/// Then others had better lead: what this broker leads is acknowledged by nobody.
-bool broker_registration_state::disk_stands_still() {
-  return settings_.disk
-         && lasts(settings_.disk->since_ns.load(std::memory_order_relaxed), disk_stood_ns_, "has been stalled");
-}
-
-/// Then others had better lead what they can: the rest can be read here.
-bool broker_registration_state::disk_is_full() {
-  return settings_.disk && lasts(settings_.disk->no_room_since_ns(), disk_full_ns_, "has been full");
-}
-
-/// `since_ns`: since when there has been that trouble with the disk, 0: there is none; `lasted_ns`: when it last was
-/// too long, 0: it was not, or that is over.
-bool broker_registration_state::lasts(std::int64_t since_ns, std::int64_t& lasted_ns, const char* trouble) {
-  auto now_ns = self_->clock().now().time_since_epoch().count();
-  if (since_ns != 0 && now_ns - since_ns > disk_patience_ns) {
-    if (lasted_ns == 0)
-      spdlog::warn("broker_registration: the disk {} for five seconds: moving partition leadership to other brokers",
-                   trouble);
-    lasted_ns = now_ns;
-  } else if (since_ns != 0 && lasted_ns != 0 && now_ns - since_ns > disk_doubt_ns) {
-    lasted_ns = now_ns; // perhaps it begins again
-  } else if (lasted_ns != 0 && now_ns - lasted_ns > disk_patience_ns) {
-    spdlog::info("broker_registration: the disk has recovered");
-    lasted_ns = 0;
-  }
-  return lasted_ns != 0;
 }
 
 void broker_registration_state::speak_later(std::chrono::milliseconds wait) {
@@ -226,6 +185,7 @@ void broker_registration_state::begin_leases() {
 void broker_registration_state::on_heartbeat(const metadata::broker_heartbeat_reply& reply, std::uint64_t round,
                                              metadata::metadata_version known) {
   heard_ns_ = settings_.clock->monotonic_ns();
+  settings_.health->controller_version = known;
   renew_lease(round, reply.is_fenced || reply.what.code != errc::none, known);
   if (reply.what.code != errc::none) {
     if (phase_ == phase::leaving) {
@@ -249,8 +209,6 @@ void broker_registration_state::on_heartbeat(const metadata::broker_heartbeat_re
 // A broker is unfenced as soon as it has the metadata: no need to wait for the next heartbeat's time.
 void broker_registration_state::on_metadata(const metadata_update& update) {
   version_ = update.image->version();
-  auto* known = update.image->find_broker(settings_.broker.node);
-  is_known_full_ = known && known->full;
   if (phase_ == phase::serving && is_watched() && is_fenced_ && can_serve_)
     speak();
 }

@@ -6,7 +6,7 @@
 
 #include "actors/interface/broker_lease.hpp"
 #include "actors/interface/controller_messages.hpp"
-#include "actors/interface/disk_wait.hpp"
+#include "actors/interface/node_health.hpp"
 #include "runtime/base/clock.hpp"
 
 #include <chrono>
@@ -70,7 +70,7 @@ struct broker_registration_settings {
   std::chrono::milliseconds duplicate_patience{10'000};
   const clock_port* clock = nullptr; ///< outlives the actor
   broker_lease_ptr lease;            ///< null: nobody asks for it
-  disk_wait_ptr disk;                ///< null: it never stands still
+  node_health_ptr health = std::make_shared<node_health>();
   /// From a sign of life that was heard: less than after what silence the controller gives leaderships to others.
   std::chrono::milliseconds lease_time{0};
   bool own_thread = false; ///< for the owner: heartbeats do not wait for the scheduler
@@ -107,10 +107,6 @@ private:
   void ask(metadata::command what);
   void refuse(std::string why);
   void release();
-  void tell_room();
-  bool disk_stands_still();
-  bool disk_is_full();
-  bool lasts(std::int64_t since_ns, std::int64_t& lasted_ns, const char* trouble);
   bool is_watched() const { return settings_.heartbeat_interval.count() > 0; }
 
   broker_registration_actor::pointer self_;
@@ -132,9 +128,6 @@ private:
   std::int64_t awake_ns_ = 0; ///< heartbeats from then on count again
   bool can_serve_ = false;
   bool is_fenced_ = true;
-  std::int64_t disk_stood_ns_ = 0; ///< when it last did, of the actors' clock; 0: it keeps up
-  std::int64_t disk_full_ns_ = 0;  ///< when it last was, for so long that it counts; 0: it has room
-  bool is_known_full_ = false;     ///< as the metadata have it
 };
 
 broker_registration_actor::behavior_type

@@ -18,6 +18,9 @@ constexpr auto longest_wait = std::chrono::milliseconds{10};
 /// Of this node's actors, and of all other nodes together.
 constexpr std::size_t questions_max = 10'000;
 
+/// Without an answer for so long, a leader_search asks another node.
+constexpr std::int64_t search_patience_ns = 700 * ns_per_ms;
+
 /// The part in the tag of a request that the local controller serves for another node.
 constexpr std::uint32_t foreign_part = 1;
 /// The part in the tag of this actor's own report_links.
@@ -122,17 +125,42 @@ void controller_access_state::on_answer(node_id from, std::uint64_t id, result<c
   auto found = questions_.find(id);
   if (found == questions_.end())
     return;
-  if (reply && reply->code != errc::not_leader)
+  if (reply && reply->code != errc::not_leader) {
+    progress_ns_ = settings_.clock->monotonic_ns();
     answer(id, std::move(*reply));
-  else if (found->second.asked == from)
+  } else if (found->second.asked == from) {
     found->second.asked = raft::no_node;
+  }
 }
 
 void controller_access_state::on_leader(const quorum_leader& message) {
-  if (!settings_.gate || (message.leader == leader_ && message.term == term_))
+  if (!settings_.gate)
     return;
-  leader_ = message.leader;
-  term_ = message.term;
+  raft_leader_ = message.leader;
+  if (std::exchange(term_, message.term) != message.term)
+    leader_ = raft::no_node; // the same node in a new term needs the links again
+  turn_to(raft_leader_);
+}
+
+void controller_access_state::search(leader_search message) {
+  is_searching_ = message.is_active;
+  if (!is_searching_)
+    return turn_to(raft_leader_);
+  auto peers = calls_->peers().nodes();
+  if (questions_.empty() || peers.empty())
+    return;
+  auto asked_ns = questions_.begin()->second.give_up_ns - settings_.deadline_ms * ns_per_ms;
+  if (settings_.clock->monotonic_ns() - std::max(asked_ns, progress_ns_) < search_patience_ns)
+    return;
+  auto next = std::ranges::upper_bound(peers, leader_);
+  turn_to(next == peers.end() ? peers.front() : *next);
+}
+
+void controller_access_state::turn_to(node_id leader) {
+  if (leader == leader_)
+    return;
+  leader_ = leader;
+  progress_ns_ = settings_.clock->monotonic_ns();
   links_changed_ = true;
   report_links();
   for (auto next = questions_.begin(); next != questions_.end();) {
@@ -185,15 +213,18 @@ void controller_access_state::on_peer(const peer_received& message) {
                   read.error().message());
   else if (auto* command = std::get_if<metadata::command_message>(&*read))
     on_question(message, command->correlation, std::move(command->what));
-  else if (auto* reply = std::get_if<metadata::reply_message>(&*read))
+  else if (auto* reply = std::get_if<metadata::reply_message>(&*read)) {
     calls_->complete(message.from, reply->correlation, {{}, reply->code, std::move(reply->what), reply->version});
+    if (is_searching_ && reply->code == errc::not_leader && message.from == leader_ && reply->leader != raft::no_node)
+      turn_to(reply->leader);
+  }
 }
 
 void controller_access_state::on_question(const peer_received& message, std::uint64_t correlation,
                                           metadata::command what) {
   foreign_question from{message.from, correlation};
-  if (leader_ != settings_.self || foreign_.size() >= questions_max) {
-    answer_peer(from, {{}, leader_ == settings_.self ? errc::busy : errc::not_leader, {}, {}});
+  if (raft_leader_ != settings_.self || foreign_.size() >= questions_max) {
+    answer_peer(from, {{}, raft_leader_ == settings_.self ? errc::busy : errc::not_leader, {}, {}});
     return;
   }
   auto id = next_id_++;
@@ -203,9 +234,10 @@ void controller_access_state::on_question(const peer_received& message, std::uin
 
 void controller_access_state::answer_peer(const foreign_question& to, const controller_reply& reply) {
   auto message =
-      metadata::encode(metadata::reply_message{to.correlation, reply.code, leader_, reply.version, reply.what});
+      metadata::encode(metadata::reply_message{to.correlation, reply.code, raft_leader_, reply.version, reply.what});
   if (!message)
-    message = metadata::encode(metadata::reply_message{to.correlation, errc::too_large, leader_, reply.version, {}});
+    message =
+        metadata::encode(metadata::reply_message{to.correlation, errc::too_large, raft_leader_, reply.version, {}});
   self_->send(settings_.gate, peer_send{to.from, peer_service::controller, std::move(*message), {}});
 }
 
@@ -239,6 +271,7 @@ controller_access(controller_access_actor::stateful_pointer<controller_access_st
       [state](const quorum_leader& m) { state->on_leader(m); },
       [state](const peer_received& m) { state->on_peer(m); },
       [state](const peer_status& m) { state->on_peer_status(m); },
+      [state](leader_search m) { state->search(m); },
       [state](look_at_questions m) { state->look_again(m); },
   };
 }

@@ -21,10 +21,16 @@ struct look_at_questions {
   std::uint64_t alarm = 0;
 };
 
+/// Repeated while a full or hung disk may keep the Raft driver from telling who leads. If requests go unanswered then,
+/// the other nodes are asked.
+struct leader_search {
+  bool is_active = false;
+};
+
 using controller_access_actor =
     controller_actor::extend<caf::reacts_to<controller_reply>, caf::reacts_to<quorum_leader>,
                              caf::reacts_to<peer_received>, caf::reacts_to<peer_status>,
-                             caf::reacts_to<look_at_questions>>;
+                             caf::reacts_to<look_at_questions>, caf::reacts_to<leader_search>>;
 
 struct controller_access_settings {
   controller_internal local;
@@ -45,6 +51,7 @@ public:
   void ask(controller_request& request);
   void on_reply(controller_reply& reply);
   void on_leader(const quorum_leader& message);
+  void search(leader_search message);
   void on_peer(const peer_received& message);
   void on_peer_status(const peer_status& status);
   void look_again(look_at_questions message);
@@ -68,12 +75,16 @@ private:
   void answer_peer(const foreign_question& to, const controller_reply& reply);
   void on_question(const peer_received& message, std::uint64_t correlation, metadata::command what);
   void on_answer(node_id from, std::uint64_t id, result<controller_reply> reply);
+  void turn_to(node_id leader);
   void arm();
   void report_links();
 
   controller_access_actor::pointer self_;
   controller_access_settings settings_;
-  node_id leader_ = raft::no_node;
+  node_id raft_leader_ = raft::no_node; ///< as the Raft driver has told
+  node_id leader_ = raft::no_node;      ///< gets the requests; differs only during a leader_search
+  bool is_searching_ = false;
+  std::int64_t progress_ns_ = 0;                ///< of the last answer, or the last turn to another node
   std::map<std::uint64_t, question> questions_; ///< by id, and so by age
   std::map<std::uint64_t, foreign_question> foreign_;
   std::optional<peer_calls<controller_reply>> calls_; ///< one for each attempt to get a question answered
@@ -93,4 +104,5 @@ controller_access(controller_access_actor::stateful_pointer<controller_access_st
 } // namespace troupe
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::look_at_questions)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::leader_search)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::controller_access_settings)

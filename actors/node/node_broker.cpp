@@ -90,7 +90,7 @@ broker_registration_settings registration_settings_of(const node_parts& parts, c
     settings.heartbeat_interval = std::chrono::milliseconds{parts.options.broker_heartbeat_interval_ms};
   settings.own_thread = parts.ports.own_threads && cluster.gate;
   settings.lease = shared.lease;
-  settings.disk = parts.storage_metrics->wait;
+  settings.health = parts.watch.health;
   // The next controller may count from a sign of life that is a little older than the last heartbeat, and the one of
   // before may have answered that for a moment without leading any more.
   settings.lease_time = std::chrono::milliseconds{parts.options.broker_session_timeout_ms / 2};
@@ -117,6 +117,7 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
   }
   settings.defaults = parts.defaults;
   settings.retention_check_interval_ms = parts.options.log_retention_check_interval_ms;
+  settings.health = parts.watch.health;
   settings.table = parts.watch.partitions;
   settings.supervision = parts.watch.supervision;
   return settings;
@@ -144,6 +145,7 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   environment.clock = parts.ports.clock;
   environment.controller = cluster.controller;
   environment.security = parts.ports.security;
+  environment.health = parts.watch.health;
   environment.budget = shared.budget;
   environment.workers = shared.workers;
   environment.metrics = shared.kafka_metrics;

@@ -1,5 +1,6 @@
 #include "actors/node/node_parts.hpp"
 
+#include "actors/node/node_health_checks.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/storage/disk_scheduler.hpp"
@@ -114,8 +115,9 @@ admin::admin_environment watch_of(const node_parts& parts) {
   return watch;
 }
 
-result<node_parts> open_node(const config::node_options& options, const node_ports& ports,
+result<node_parts> open_node(const config::node_options& options, const node_ports& machine,
                              std::shared_ptr<storage::file_lock> lock) {
+  const auto ports = with_watched_disks(machine, options);
   node_parts parts;
   parts.options = options;
   parts.ports = ports;

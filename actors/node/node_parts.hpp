@@ -14,7 +14,7 @@
 #include "runtime/base/clock.hpp"
 #include "runtime/storage/compaction/compaction_run.hpp"
 #include "runtime/storage/data_directory.hpp"
-#include "runtime/storage/fs/file_system.hpp"
+#include "runtime/storage/fs/watched_file_system.hpp"
 #include "runtime/storage/log/partition_log.hpp"
 #include "runtime/storage/segment/segment_reader.hpp"
 
@@ -56,6 +56,9 @@ struct node_ports {
 
   std::shared_ptr<certificate_expiries> certificates = std::make_shared<certificate_expiries>();
   bool runs_actors = true;
+  /// Set by open_node(), which also points `files` to it.
+  std::shared_ptr<storage::file_system> watched_files{};
+  storage::watched_disks disks{}; ///< one for each data directory
 };
 
 struct node_parts {
@@ -85,7 +88,7 @@ admin::admin_environment watch_of(const node_parts& parts);
 
 /// Locks the node's directory, unless its `lock` is held already, checks and recovers it. Damage that was found is
 /// logged; an error is one sentence.
-result<node_parts> open_node(const config::node_options& options, const node_ports& ports,
+result<node_parts> open_node(const config::node_options& options, const node_ports& machine,
                              std::shared_ptr<storage::file_lock> lock = {});
 
 /// For every actor that may write below the data directory: it stays locked until the last of them has ended, whatever

@@ -1,6 +1,7 @@
 #include "actors/node/node_supervisor.hpp"
 
 #include "actors/kafka/native/native_listener.hpp"
+#include "actors/node/node_health_checks.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_monitoring.hpp"
 #include "actors/node/node_watch.hpp"
@@ -50,6 +51,7 @@ void node_supervisor_state::start_children() {
   native_listener_ = cluster->native_listener;
   admin_.connect(*cluster);
   worker_ = worker_child_of(system, *parts_, shared_, *cluster);
+  start_health_checks(system, children_, *parts_, *cluster);
   start_monitoring(system, children_, *parts_, shared_, *cluster);
   parts_->watch.has_quorum->store(!cluster->gate); // a single node is its own quorum
   if (cluster->gate)

@@ -135,6 +135,7 @@ leader_appends::outcome leader_appends::append_valid(append_request& request, ap
   // Only now: what is there already must be acknowledged, or its producer may forget what to send again.
   if (!replica_.has_room()) {
     reply.code = errc::no_space;
+    reply.message = "the disk of node " + std::to_string(context_.environment.self.value()) + " is full";
     refused_.refused(batch_of(facts), reply.code, context_.now_ms());
     refuse(request, std::move(reply));
     return {};

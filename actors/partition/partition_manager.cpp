@@ -230,10 +230,17 @@ void partition_manager_state::stop(const caf::error& reason) {
   self_->quit(reason);
 }
 
+/// Another broker's counts too, because a follower deletes what its leader deletes.
+bool partition_manager_state::any_disk_is_full() const {
+  auto is_full = settings_.health->sickness().cause == metadata::sickness_cause::full_disk;
+  next_.image->for_each_broker([&](const metadata::broker& b) { is_full |= b.full && !b.fenced; });
+  return is_full;
+}
+
 void partition_manager_state::tick() {
   settings_.environment.events->flush();
   auto now = settings_.environment.clock->monotonic_ns();
-  auto expire = (now - last_expiry_ns_) / ns_per_ms >= settings_.retention_check_interval_ms;
+  auto expire = (now - last_expiry_ns_) / ns_per_ms >= settings_.retention_check_interval_ms || any_disk_is_full();
   if (expire)
     last_expiry_ns_ = now;
   for (auto& [name, child] : children_)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/interface/connected_peers.hpp"
+#include "actors/interface/node_health.hpp"
 #include "actors/partition/partition.hpp"
 #include "actors/partition/proposal_desk.hpp"
 #include "actors/storage/log_cleaner.hpp"
@@ -27,6 +28,7 @@ struct partition_manager_settings {
   std::int64_t retention_check_interval_ms = 5 * 60 * 1000;
   std::shared_ptr<metrics::partition_table> table;
   supervision_log_ptr supervision;
+  std::shared_ptr<const node_health> health = std::make_shared<node_health>();
 };
 
 /// What recovery found, by partition; moved out as partitions start.
@@ -55,6 +57,7 @@ public:
 
 private:
   void set_quotas();
+  bool any_disk_is_full() const;
   void take_whole_image(const metadata::metadata_image& image, const metadata::metadata_image* before);
   void take_topic(const metadata::topic& topic, bool options_changed, const std::vector<partition_id>* only = nullptr);
   void tell_former_replica(const metadata::topic& topic, partition_id id, const metadata::partition& state);

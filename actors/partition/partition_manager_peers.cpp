@@ -2,6 +2,7 @@
 // that it is for, and carries leaders' proposals to the controller.
 #include "actors/partition/partition_manager.hpp"
 #include "actors/supervision/routing_actor.hpp"
+#include "runtime/metadata/partition_queries.hpp"
 
 #include <algorithm>
 
@@ -68,16 +69,22 @@ partition_role partition_manager_state::role_of(const metadata::partition& state
     if (node == self)
       role.self_epoch = epoch;
     if (state.replicas.size() > 1)
-      role.brokers.push_back({node, epoch, known->fenced || known->shutting_down || known->full});
+      role.brokers.push_back(
+          {node, epoch, known->fenced || known->shutting_down || is_too_sick_for_isr(*next_.image, *known, state)});
   }
   return role;
 }
 
 /// Brokers came, went, or began another life.
 void partition_manager_state::tell_roles(const std::vector<node_id>& brokers) {
+  auto affected = brokers;
+  next_.image->for_each_broker([&](const metadata::broker& b) {
+    if (b.sickness.cause == metadata::sickness_cause::slow_disk) // whether it steps aside depends on the others
+      affected.push_back(b.node);
+  });
   for (auto& [name, child] : children_) {
     auto* state = child ? next_.image->find_partition(name) : nullptr;
-    if (state && state->replicas.size() > 1 && holds_any(*state, brokers))
+    if (state && state->replicas.size() > 1 && holds_any(*state, affected))
       self_->send(child, role_of(*state));
   }
 }

@@ -139,15 +139,10 @@ void disk_state::remember_acknowledgement(journal_append& message) {
   group_.push_back({std::move(message.reply_to), message.next_offset});
 }
 
-/// Others see since when.
 template <class Work>
 auto disk_state::wait_for_disk(Work work) {
-  auto& since_ns = metrics_->wait->since_ns;
-  since_ns.store(self_->clock().now().time_since_epoch().count(), std::memory_order_relaxed);
   blocking_section waiting{self_->context()};
-  auto done = work();
-  since_ns.store(0, std::memory_order_relaxed);
-  return done;
+  return work();
 }
 
 void disk_state::commit() {

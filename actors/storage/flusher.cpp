@@ -108,6 +108,8 @@ void flusher_state::answer(std::vector<client>& clients, std::vector<result<stor
     } else if (results[i].error() == errc::unknown_topic_or_partition) {
       continue; // its topic was deleted while the order was on its way: nobody waits for the answer
     } else if (storage::may_pass(results[i].error())) {
+      if (results[i].error() == errc::no_space)
+        metrics_->wait->flush_was_refused = true;
       if (!std::exchange(reported_full_, true))
         spdlog::warn("flusher: {}", results[i].error().message());
     } else if (results[i].error() == errc::corrupt || results[i].error() == errc::not_found) {

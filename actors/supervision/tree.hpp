@@ -34,6 +34,8 @@ inline constexpr child_spec
     controller_access      {"controller_access",   &node,              restart_all, 2},
     native_listener        {"native_listener",     &node,              restart_all, 2},
       native_connection    {"native_connection",   &native_listener,   temporary,   0, dynamic},
+    disk_prober            {"disk_prober",         &node,              restart,     2},
+    health_monitor         {"health_monitor",      &node,              restart,     2},
     admin_relay            {"admin_relay",         &node,              restart,     2},
     broker                 {"broker",              &node,              restart_all, 3, subtree},
       broker_registration  {"broker_registration", &broker,            restart_all, 0},
@@ -79,7 +81,7 @@ inline constexpr std::array extra{&data_directory, &extra_disk, &extra_reader_ke
 
 /// Every other row below the root.
 inline constexpr std::array all{
-  &native_listener, &native_connection, &metrics_sampler, &worker, &admin_relay,
+  &native_listener, &native_connection, &metrics_sampler, &worker, &admin_relay, &disk_prober, &health_monitor,
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,

@@ -18,7 +18,10 @@ namespace {
 constexpr std::int64_t admin_timeout_ms = 2000;
 
 node_status describe_node(admin_client& client, const broker_row& broker) {
-  node_status node{broker.id, broker.host, broker.port, false, {}, {}};
+  node_status node{broker.id, broker.host, broker.port,           broker.is_fenced,
+                   {},        {},          broker.sickness_cause, broker.sickness};
+  if (broker.is_fenced || broker.sickness_cause == "hung_disk") // it would not answer
+    return node;
   auto directories = client.describe_log_directories(node.id);
   if (!directories) {
     if (directories.error() != errc::unsupported_version && directories.error() != errc::permission_denied)
@@ -80,7 +83,9 @@ std::optional<admin_status> ask_admin(const config::address& where, const std::s
                      part<bool>(health, "ready").value_or(false),
                      part<std::string>(overview, "node/version").value_or(""),
                      -1,
-                     part<std::int64_t>(health, "restarting").value_or(0)};
+                     part<std::int64_t>(health, "restarting").value_or(0),
+                     part<std::int32_t>(health, "node").value_or(-1),
+                     part<std::string>(health, "sickness/message").value_or("")};
   auto started_s = part<double>(overview, "metrics/process_start_time_seconds/0/value");
   auto now_ms = part<std::int64_t>(overview, "node/now_ms");
   if (started_s && now_ms)
@@ -100,7 +105,7 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
     if (!broker.is_fenced)
       status.nodes.push_back(describe_node(connected.admin(), broker));
     else if (broker.replicas > 0)
-      status.missing.push_back({broker.id, broker.host, broker.port, true, {}, {}});
+      status.missing.push_back(describe_node(connected.admin(), broker));
   // The list is empty on Apache Kafka, and fails for a user who may not see the actors.
   if (auto actors = list_actors(connected.admin()); actors && !actors->empty())
     if (auto workers = list_workers(connected.admin()))

@@ -67,6 +67,20 @@ std::string admin_text(const admin_status& admin) {
   return admin.uptime_ms < 0 ? text : text + ", up " + uptime_text(admin.uptime_ms);
 }
 
+/// A node that is no broker, or cannot reach the controller, tells only its own admin listener.
+void add_sick_nodes(const cluster_status& status, std::vector<std::string>& problems) {
+  auto is_admin_named = false;
+  for (const auto* nodes : {&status.nodes, &status.missing})
+    for (const auto& node : *nodes)
+      if (!node.sickness.empty()) {
+        problems.push_back("node " + std::to_string(node.id) + " at " + address_of(node)
+                           + " is sick: " + node.sickness);
+        is_admin_named |= status.admin && status.admin->node == node.id;
+      }
+  if (status.admin && !status.admin->sickness.empty() && !is_admin_named)
+    problems.push_back("node " + std::to_string(status.admin->node) + " is sick: " + status.admin->sickness);
+}
+
 json disk_as_json(const disk_status& disk) {
   json line{{"directory", disk.directory}, {"record_bytes", disk.record_bytes}};
   if (disk.total_bytes >= 0)
@@ -75,11 +89,14 @@ json disk_as_json(const disk_status& disk) {
 }
 
 json node_as_json(const node_status& node) {
-  return {{"node", node.id},
-          {"host", node.host},
-          {"port", node.port},
-          {"fenced", node.is_fenced},
-          {"disks", json_array(node.disks, disk_as_json)}};
+  json line{{"node", node.id},
+            {"host", node.host},
+            {"port", node.port},
+            {"fenced", node.is_fenced},
+            {"disks", json_array(node.disks, disk_as_json)}};
+  if (!node.sickness.empty())
+    line["sickness"] = {{"cause", node.sickness_cause}, {"message", node.sickness}};
+  return line;
 }
 
 json admin_as_json(const admin_status& admin) {
@@ -115,6 +132,7 @@ void count_topics(const std::vector<topic_info>& topics, cluster_status& into) {
 
 std::vector<std::string> problems_of(const cluster_status& status) {
   std::vector<std::string> problems;
+  add_sick_nodes(status, problems);
   if (status.controller < 0)
     problems.push_back("the cluster has no active controller: topics cannot be created or altered");
   if (status.nodes.empty())
@@ -126,7 +144,7 @@ std::vector<std::string> problems_of(const cluster_status& status) {
     if (!node.disk_problem.empty())
       problems.push_back(name + ": " + node.disk_problem);
     for (auto& disk : node.disks)
-      if (is_nearly_full(disk))
+      if (is_nearly_full(disk) && node.sickness_cause != "full_disk")
         problems.push_back(name + ": the disk of " + disk.directory + " is nearly full: " + size_text(disk.usable_bytes)
                            + " of " + size_text(disk.total_bytes) + " are free");
   }
@@ -155,7 +173,8 @@ std::string status_as_text(const cluster_status& status) {
   table.row({"cluster", status.cluster_id + ", controller "
                             + (status.controller < 0 ? "none" : std::to_string(status.controller))});
   for (auto& node : status.nodes) {
-    table.row({"node " + std::to_string(node.id), address_of(node) + (node.is_fenced ? "  fenced" : "")});
+    table.row({"node " + std::to_string(node.id),
+               address_of(node) + (node.is_fenced ? "  fenced" : "") + (node.sickness.empty() ? "" : "  sick")});
     for (auto& disk : node.disks)
       table.row({"", disk_text(disk)});
   }

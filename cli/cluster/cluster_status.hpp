@@ -28,6 +28,8 @@ struct node_status {
   /// Why it tells nothing of its disks, or which of them failed; empty if all is well. `may_be`: an older node that
   /// cannot tell is no problem.
   std::string disk_problem;
+  std::string sickness_cause{}; ///< see admin_client::broker_info
+  std::string sickness{};
 };
 
 /// What a node's admin listener says.
@@ -38,6 +40,8 @@ struct admin_status {
   std::string version; // empty: not told
   std::int64_t uptime_ms = -1;
   std::int64_t restarting = 0; // actors that have failed and wait to be started again
+  std::int32_t node = -1;
+  std::string sickness{}; ///< empty: it is healthy
 };
 
 /// Partitions of a kind, with the names of the first few.

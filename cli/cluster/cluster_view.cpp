@@ -49,6 +49,8 @@ json broker_json(const broker_row& broker) {
                {"leads", broker.leads},
                {"replicas", broker.replicas},
                {"lagging", broker.lagging}});
+  if (!broker.sickness.empty())
+    line["sickness"] = {{"cause", broker.sickness_cause}, {"message", broker.sickness}};
   return line;
 }
 
@@ -94,8 +96,11 @@ std::string view_as_text(const cluster_view& view) {
   table.row({"cluster", view.cluster_id});
   table.row({"controller", view.controller < 0 ? "none" : std::to_string(view.controller)});
   table.row({"quorum", quorum_text(view)});
-  for (auto& broker : view.brokers)
+  for (auto& broker : view.brokers) {
     table.row({"broker " + std::to_string(broker.id), broker_text(broker)});
+    if (!broker.sickness.empty())
+      table.row({"", "sick: " + broker.sickness});
+  }
   table.row({"partitions", with_commas(static_cast<std::uint64_t>(view.partitions)) + " of "
                                + with_commas(static_cast<std::uint64_t>(view.topics)) + " topics"});
   table.row({"  leaderless", tally_text(view.leaderless)});

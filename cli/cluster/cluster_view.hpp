@@ -18,9 +18,11 @@ struct broker_row {
   std::int32_t port = 0;
   std::optional<std::string> rack;
   bool is_fenced = false;
-  std::int64_t leads = 0;    ///< partitions
-  std::int64_t replicas = 0; ///< of partitions, those that it leads included
-  std::int64_t lagging = 0;  ///< of the replicas, those that are not in sync
+  std::int64_t leads = 0;       ///< partitions
+  std::int64_t replicas = 0;    ///< of partitions, those that it leads included
+  std::int64_t lagging = 0;     ///< of the replicas, those that are not in sync
+  std::string sickness_cause{}; ///< see admin_client::broker_info
+  std::string sickness{};
 };
 
 using quorum_member = admin_client::quorum_member;

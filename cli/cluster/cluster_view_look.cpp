@@ -15,7 +15,8 @@ result<void> take_brokers(admin_client& client, cluster_view& into) {
     into.cluster_id = cluster.id;
     into.controller = cluster.controller;
     for (auto& broker : cluster.brokers)
-      into.brokers.push_back({broker.id, broker.host, broker.port, broker.rack, broker.is_fenced, 0, 0, 0});
+      into.brokers.push_back({broker.id, broker.host, broker.port, broker.rack, broker.is_fenced, 0, 0, 0,
+                              broker.sickness_cause, broker.sickness});
   });
 }
 

@@ -25,6 +25,9 @@ namespace {
 constexpr std::uint64_t lines_named_max = 20;
 /// Partitions that the summary for people lists one by one.
 constexpr std::size_t partitions_listed_max = 20;
+/// Without a delivery for so long, the cluster is asked whether a broker is sick.
+constexpr std::int64_t stalled_after_ms = 3'000;
+constexpr std::int64_t sickness_query_timeout_ms = 1'000;
 
 struct produce_arguments {
   connection_arguments connection;
@@ -62,6 +65,7 @@ public:
 private:
   result<void> send_file(const std::string& path);
   result<void> poll(std::chrono::microseconds wait);
+  void name_sick_brokers();
   void add_line(std::string_view line);
   partition_id place_keyless(const client::new_record& record);
   void take_delivery(const client::delivery& done);
@@ -86,6 +90,8 @@ private:
   std::uint64_t failed_ = 0;
   std::uint64_t without_key_ = 0;
   std::int64_t started_ms_ = monotonic_ms();
+  std::int64_t waiting_since_ms_ = started_ms_;
+  std::map<std::int32_t, std::string> sickness_; ///< that was reported last, by broker
   std::map<partition_id, partition_total> totals_;
 };
 
@@ -134,12 +140,24 @@ result<void> produce_run::send_file(const std::string& path) {
 
 result<void> produce_run::poll(std::chrono::microseconds wait) {
   auto polled = writer_.poll(wait);
+  if (writer_.unreported_bytes() == 0)
+    waiting_since_ms_ = monotonic_ms();
+  else if (monotonic_ms() - waiting_since_ms_ >= stalled_after_ms)
+    name_sick_brokers();
   to_.out.flush();
   progress_.show([&] {
     return with_commas(lines_) + " records read, " + bytes_for_people(static_cast<double>(writer_.unreported_bytes()))
            + " in flight";
   });
   return polled ? session_.check_login() : polled;
+}
+
+void produce_run::name_sick_brokers() {
+  admin_client impatient{session_.admin().access(), {.timeout_ms = sickness_query_timeout_ms}};
+  for (const auto& broker : impatient.describe_cluster().value_or(admin_client::cluster_info{}).brokers)
+    if (std::exchange(sickness_[broker.id], broker.sickness) != broker.sickness && !broker.sickness.empty())
+      report(to_, "waiting for acknowledgements; node " + std::to_string(broker.id) + " is sick: " + broker.sickness);
+  waiting_since_ms_ = monotonic_ms();
 }
 
 void produce_run::add_line(std::string_view line) {
@@ -183,6 +201,7 @@ void produce_run::take_delivery(const client::delivery& done) {
       name_line(failed_, done.first_id + i, why);
     return;
   }
+  waiting_since_ms_ = monotonic_ms();
   auto& total = totals_[done.partition];
   total.records += done.count;
   delivered_ += done.count;

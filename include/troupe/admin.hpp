@@ -244,6 +244,9 @@ public:
     std::int32_t port = 0;
     std::optional<std::string> rack;
     bool is_fenced = false;
+    /// full_disk, slow_disk, hung_disk, stale_metadata or network; empty if it is healthy, or an Apache Kafka broker.
+    std::string sickness_cause{};
+    std::string sickness{}; ///< the same for people; with Describe on the cluster, it names the directory
   };
   struct cluster_info {
     std::string id;

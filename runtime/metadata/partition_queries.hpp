@@ -16,6 +16,10 @@ bool steps_aside(const metadata_image& image, const broker& which);
 /// The registered brokers that new replicas may be placed on.
 std::size_t undrained_broker_count(const metadata_image& image);
 
+/// The broker may not join the partition's ISR. It may while the ISR is below min.insync.replicas, since a sick replica
+/// is better than none.
+bool is_too_sick_for_isr(const metadata_image& image, const broker& which, const partition& of);
+
 /// Partitions whose first replica is in sync and ready, and may lead as the caller sees it, but does not: what
 /// elect_leaders can be asked for.
 std::vector<named_partition> preferred_leaders_due(

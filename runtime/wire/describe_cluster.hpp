@@ -1,4 +1,4 @@
-// DescribeCluster (key 60), versions 0 to 2 (KIP-700).
+// DescribeCluster (key 60), versions 0 to 2 (KIP-700). The tags from 10,000 on are Troupe's own; Kafka skips them.
 #pragma once
 
 #include "runtime/wire/message.hpp"
@@ -14,6 +14,7 @@ struct describe_cluster_request {
   bool include_cluster_authorized_operations = false;
   std::int8_t endpoint_type = 1; // 1: brokers, 2: controllers
   bool include_fenced_brokers = false;
+  bool include_sickness = false;
 
   bool operator==(const describe_cluster_request&) const = default;
 };
@@ -23,6 +24,7 @@ void describe(F& f, describe_cluster_request& m) {
   f("include_cluster_authorized_operations", m.include_cluster_authorized_operations);
   f("endpoint_type", m.endpoint_type, since(1));
   f("include_fenced_brokers", m.include_fenced_brokers, since(2));
+  f("include_sickness", m.include_sickness, since(2).tagged(10'000));
 }
 
 struct describe_cluster_response {
@@ -35,6 +37,8 @@ struct describe_cluster_response {
     std::int32_t port = 0;
     std::optional<std::string> rack;
     bool is_fenced = false;
+    std::string sickness_cause{}; // both only if asked for
+    std::string sickness{};
 
     bool operator==(const describe_cluster_broker&) const = default;
   };
@@ -70,6 +74,8 @@ void describe(F& f, describe_cluster_response::describe_cluster_broker& m) {
   f("port", m.port);
   f("rack", m.rack);
   f("is_fenced", m.is_fenced, since(2));
+  f("sickness_cause", m.sickness_cause, since(2).tagged(10'000));
+  f("sickness", m.sickness, since(2).tagged(10'001));
 }
 
 } // namespace troupe::wire

@@ -22,6 +22,7 @@ interface Session {
 
 interface Broker {
   node: number; fenced: boolean; reachable: boolean; full: boolean; rack: string | null; leads: number; replicas: number; out_of_sync: number;
+  sickness: { cause: string; message: string } | null;
   endpoints: { listener: string; host: string; port: number }[];
 }
 interface NodeStats { node: number; error?: string; version?: string; size_bytes?: number; connections?: number; restarts?: number; rates?: Rates | null }

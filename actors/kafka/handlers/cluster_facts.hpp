@@ -17,12 +17,13 @@ constexpr std::int32_t all_topic_operations = 1 << 3 | 1 << 4 | 1 << 5 | 1 << 6 
 /// The cluster: create 5, alter 7, describe 8, cluster action 9, describe 10 and alter 11 configs, idempotent write 12.
 constexpr std::int32_t all_cluster_operations = 1 << 5 | 1 << 7 | 1 << 8 | 1 << 9 | 1 << 10 | 1 << 11 | 1 << 12;
 
-/// f(broker, endpoint) for every broker that clients can connect to.
+/// f(broker, endpoint) for every broker that clients can connect to. A node with stale metadata leaves itself out.
 template <class F>
 void for_each_live_broker(const operation_context& context, F&& f) {
   context.view.image->for_each_broker([&](const metadata::broker& broker) {
     auto* endpoint = broker.find_endpoint(context.environment.options->listener_name);
-    if (!broker.fenced && endpoint)
+    auto is_stale = broker.node == context.environment.options->self && context.environment.health->is_stale;
+    if (!broker.fenced && !is_stale && endpoint)
       f(broker, *endpoint);
   });
 }
@@ -30,12 +31,14 @@ void for_each_live_broker(const operation_context& context, F&& f) {
 /// The brokers that clients of this listener can connect to.
 class live_brokers {
 public:
-  explicit live_brokers(const operation_context& context) {
+  explicit live_brokers(const operation_context& context) : is_stale_(context.environment.health->is_stale) {
     for_each_live_broker(context,
                          [this](const metadata::broker& broker, const auto&) { nodes_.push_back(broker.node); });
   }
 
   bool has(node_id node) const { return std::binary_search(nodes_.begin(), nodes_.end(), node); }
+  /// If so, no leader may be named.
+  bool is_stale() const { return is_stale_; }
   /// Whom clients are to ask for what the controller decides: any broker passes it on.
   std::int32_t controller(node_id self) const {
     return has(self) || nodes_.empty() ? self.value() : nodes_.front().value();
@@ -43,6 +46,7 @@ public:
 
 private:
   std::vector<node_id> nodes_; // ascending
+  bool is_stale_;
 };
 
 inline std::vector<std::int32_t> numbers_of(const std::vector<node_id>& nodes) {
@@ -59,7 +63,7 @@ void tell_partition(const live_brokers& live, const metadata::partition& partiti
   told.partition_index = index;
   told.leader_epoch = partition.leader_epoch.value();
   // A leader that cannot be reached is none: clients ask again.
-  auto has_leader = live.has(partition.leader);
+  auto has_leader = live.has(partition.leader) && !live.is_stale();
   told.leader_id = has_leader ? partition.leader.value() : metadata::no_leader.value();
   if (!has_leader)
     told.error_code = wire::number(wire::error_code::leader_not_available);

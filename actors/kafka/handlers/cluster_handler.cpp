@@ -29,6 +29,18 @@ void add_features(const metadata::metadata_image& image, wire::api_version versi
   }
 }
 
+/// The detail names a directory, so it needs the same permission as DescribeLogDirs.
+void add_sickness(const operation_context& context, const metadata::broker& broker,
+                  wire::describe_cluster_response::describe_cluster_broker& to) {
+  auto sickness = context.environment.health->sickness_of(broker, context.environment.options->self);
+  if (!sickness)
+    return;
+  if (!permissions{context, wire::api_key::describe_cluster}.has(acl_operation::describe, acl_resource::cluster))
+    sickness.detail.clear();
+  to.sickness_cause = metadata::cause_name(sickness.cause);
+  to.sickness = metadata::sickness_text(sickness);
+}
+
 /// Answers in version 0, which every client can read (KIP-511).
 class version_refusal final : public operation {
 public:
@@ -70,8 +82,11 @@ result<operation_ptr> handle_describe_cluster(const operation_context& context, 
   response.controller_id = live_brokers{context}.controller(context.environment.options->self);
   context.view.image->for_each_broker([&](const metadata::broker& b) {
     auto* e = b.find_endpoint(context.environment.options->listener_name);
-    if (e && (!b.fenced || request->include_fenced_brokers))
-      response.brokers.push_back({b.node.value(), e->host, e->port, b.rack, b.fenced});
+    if (!e || (b.fenced && !request->include_fenced_brokers))
+      return;
+    response.brokers.push_back({b.node.value(), e->host, e->port, b.rack, b.fenced});
+    if (request->include_sickness)
+      add_sickness(context, b, response.brokers.back());
   });
   if (request->include_cluster_authorized_operations)
     response.cluster_authorized_operations = permissions{context, header.key}.operations(acl_resource::cluster);

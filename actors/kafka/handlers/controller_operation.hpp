@@ -74,7 +74,7 @@ inline std::int16_t controller_error_number(errc code) {
 inline std::optional<std::string> message_of(const error& what) {
   if (what == errc::timed_out && what.detail.empty())
     return "timed out waiting for the active controller: check that a majority of the controllers are running and "
-           "connected";
+           "connected, and that `troupe status` reports no full or hung disk; the change may still take effect";
   return what == errc::none ? std::nullopt : std::optional{what.message()};
 }
 

@@ -219,6 +219,8 @@ private:
       code = errc::invalid_topic;
     if (auto created = created_.find(wanted.name.value_or("")); !by_id && created != created_.end())
       code = created->second;
+    if (code == errc::unknown_topic_or_partition && live_->is_stale()) // it may exist by now
+      code = errc::none;
     if (is_denied)
       code = errc::topic_authorization_failed;
     // Made, but not visible here in time: it will be when the client asks again.

@@ -170,9 +170,13 @@ void drain(listener_actor* self) {
   end_if_drained(self);
 }
 
-void end_now(listener_actor* self) {
+void close_connections(listener_actor* self) {
   for (auto& child : self->state.connections)
     self->send_exit(child, caf::exit_reason::user_shutdown);
+}
+
+void end_now(listener_actor* self) {
+  close_connections(self);
   self->quit(caf::exit_reason::user_shutdown);
 }
 
@@ -208,6 +212,8 @@ caf::behavior kafka_listener(listener_actor* self, listener_settings settings, s
         if (self->state.tls)
           reload_certificates(*self->state.tls, "kafka_listener");
         tell_all(self, tick);
+        if (self->state.environment.health->is_stale) // clients would wait here for a leader that has been replaced
+          close_connections(self);
         self->delayed_send(self, tick_interval, connection_tick{});
       },
   };

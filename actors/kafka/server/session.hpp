@@ -6,6 +6,7 @@
 
 #include "actors/interface/broker_lease.hpp"
 #include "actors/interface/lost_peers.hpp"
+#include "actors/interface/node_health.hpp"
 #include "actors/kafka/access/topic_grants.hpp"
 #include "actors/kafka/handlers/fetch_sessions.hpp"
 #include "actors/kafka/server/kafka_metrics.hpp"
@@ -87,6 +88,7 @@ struct session_environment {
   authenticator* sasl = nullptr;                            ///< set by the session; null on a listener without SASL
   std::int64_t fetch_quota_bytes = INT32_MAX; ///< set by the session: what its quota allows a Fetch to return
   std::shared_ptr<share_sessions> shares = {};
+  std::shared_ptr<const node_health> health = std::make_shared<node_health>();
 
   mutable topic_grants readable = {};
   mutable topic_grants writable = {};

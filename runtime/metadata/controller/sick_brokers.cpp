@@ -30,6 +30,12 @@ bool steps_aside(const metadata_image& image, const broker& which) {
   return 2 * healthy >= serving;
 }
 
+// A partition has eligible replicas only below min.insync.replicas. report_room would remove the broker again.
+bool is_too_sick_for_isr(const metadata_image& image, const broker& which, const partition& of) {
+  auto is_needed = (!of.elr.empty() || !of.last_known_elr.empty()) && image.level() >= metadata_level::release_0_3;
+  return !is_needed && steps_aside(image, which);
+}
+
 decision controller_core::on(const report_sickness& what) {
   decision made;
   auto wrong = check_broker(what.node, what.epoch);

@@ -6,11 +6,14 @@ import { usePoll } from "../core/api.js";
 import { byteRate, bytes, count, duration, rate, sum } from "../core/format.js";
 import { h } from "../core/preact.js";
 
+/** @type {Record<string, string>} */
+const sicknessLabels = { full_disk: "disk full", slow_disk: "disk slow", hung_disk: "disk hung", stale_metadata: "stale" };
+
 /** @param {Broker} broker */
-function brokerState({ fenced, reachable, full }) {
+function brokerState({ fenced, reachable, sickness }) {
+  if (sickness && reachable) return badge(sicknessLabels[sickness.cause] ?? "sick", "bad");
   if (fenced) return badge("down", "bad");
-  if (!reachable) return badge("unreachable", "bad");
-  return full ? badge("disk full", "bad") : badge("alive", "good");
+  return reachable ? badge("alive", "good") : badge("unreachable", "bad");
 }
 
 /** @param {Cluster} cluster */
@@ -60,6 +63,7 @@ export const overviewPage = poll => page("Overview", null, loaded(poll, cluster 
   const unreported = unfenced.map(({ node }) => cluster.nodes.find(one => one.node === node) ?? { node, error: "it is not connected to this node" });
   return [
     !cluster.has_quorum && problem("The metadata quorum has no leader. Leaders and replicas are shown as they were last known."),
+    cluster.brokers.map(({ node, sickness }) => problem(sickness && `Broker ${node} is sick: ${sickness.message}`)),
     unreported.map(({ node, error }) => problem(error && `Sizes and rates leave out broker ${node}: ${error}`)),
     tiles({
       "Live brokers": flagged(`${live.length} of ${cluster.brokers.length}`, live.length < cluster.brokers.length),

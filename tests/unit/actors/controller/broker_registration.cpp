@@ -23,7 +23,6 @@ struct script {
   int formed = 0;
   int registered = 0;
   std::vector<metadata::broker_heartbeat> heartbeats;
-  std::vector<metadata::report_room> rooms;
 };
 
 controller_actor::behavior_type scripted(controller_actor::pointer self, script* says) {
@@ -43,9 +42,6 @@ controller_actor::behavior_type scripted(controller_actor::pointer self, script*
     } else if (auto* beat = std::get_if<metadata::broker_heartbeat>(&m.what)) {
       says->heartbeats.push_back(*beat);
       reply.what = metadata::broker_heartbeat_reply{says->heartbeat, says->fenced, says->should_shutdown, true};
-    } else if (auto* room = std::get_if<metadata::report_room>(&m.what)) {
-      says->rooms.push_back(*room);
-      reply.what = metadata::fencing_reply{};
     }
     self->send(m.reply_to, std::move(reply));
   }};
@@ -86,7 +82,7 @@ struct fixture : test_coordinator_fixture<> {
     settings.broker.cluster_id = std::move(own_cluster);
     settings.clock = &clock;
     settings.lease = lease;
-    settings.disk = disk;
+    settings.health = health;
     settings.lease_time = std::chrono::milliseconds{1200};
     if (!alone)
       settings.heartbeat_interval = std::chrono::milliseconds{250};
@@ -127,7 +123,7 @@ struct fixture : test_coordinator_fixture<> {
   testing::virtual_clock clock{sched.clock()};
   metadata::controller_core core{{}};
   broker_lease_ptr lease = std::make_shared<broker_lease>();
-  disk_wait_ptr disk = std::make_shared<disk_wait>();
+  node_health_ptr health = std::make_shared<node_health>();
   script says;
   heard box;
   metadata_cache_actor cache;
@@ -206,47 +202,15 @@ CAF_TEST(who has stood still does not trust the first answers) {
   CAF_CHECK(lease->holds(clock.monotonic_ns()));
 }
 
-CAF_TEST(who waits for its disk for seconds wants others to lead meanwhile) {
+CAF_TEST(a broker asks to be fenced while its health says so) {
   begin_to_serve();
-  disk->since_ns = clock.monotonic_ns();
-  pass(std::chrono::milliseconds{4'900});
-  CAF_CHECK(!says.heartbeats.back().wants_fence);
-  pass(std::chrono::milliseconds{500});
+  CAF_CHECK_EQUAL(health->controller_version.load().value(), 5u);
+  health->wants_fence = true;
+  pass(std::chrono::milliseconds{250});
   CAF_CHECK(says.heartbeats.back().wants_fence);
-  disk->since_ns = clock.monotonic_ns(); // the next write hangs as well
-  for (int i = 0; i < 26; ++i) {
-    pass(std::chrono::milliseconds{200});
-    CAF_CHECK(says.heartbeats.back().wants_fence);
-  }
-  disk->since_ns = 0;
-  pass(std::chrono::milliseconds{4'500});
-  CAF_CHECK(says.heartbeats.back().wants_fence); // it has to keep up for a while
-  pass(std::chrono::milliseconds{1'000});
+  health->wants_fence = false;
+  pass(std::chrono::milliseconds{250});
   CAF_CHECK(!says.heartbeats.back().wants_fence);
-}
-
-CAF_TEST(who has had no room for seconds says so until it has had some for as long and that is known) {
-  metadata::broker_epoch epoch{1};
-  begin_to_serve();
-  disk->full_since_ns = clock.monotonic_ns();
-  pass(std::chrono::milliseconds{4'900});
-  CAF_CHECK(says.rooms.empty());
-  pass(std::chrono::milliseconds{500});
-  CAF_REQUIRE(!says.rooms.empty());
-  CAF_CHECK(!says.rooms.back().has_room);
-  CAF_CHECK(!says.heartbeats.back().wants_fence); // it can be read
-  know(6,
-       {metadata::register_broker_record{node_id{3}, metadata::broker_incarnation{1}, epoch, {}, std::nullopt, false},
-        metadata::broker_room_record{node_id{3}, epoch, false}});
-  disk->full_since_ns = 0;
-  pass(std::chrono::milliseconds{4'500});
-  CAF_CHECK(!says.rooms.back().has_room);
-  pass(std::chrono::milliseconds{1'000});
-  CAF_CHECK(says.rooms.back().has_room);
-  know(7, {metadata::broker_room_record{node_id{3}, epoch, true}});
-  auto told = says.rooms.size();
-  pass(std::chrono::milliseconds{1'000});
-  CAF_CHECK_EQUAL(says.rooms.size(), told);
 }
 
 CAF_TEST(who is alone is registered at once and sends no heartbeats) {

@@ -1,0 +1,76 @@
+#include "actors/node/node_health_checks.hpp"
+
+#include "actors/node/health_monitor.hpp"
+#include "actors/supervision/tree.hpp"
+
+namespace troupe {
+
+namespace {
+
+constexpr auto probe_interval = std::chrono::milliseconds{500};
+constexpr auto probe_interval_while_slow = std::chrono::milliseconds{50};
+/// Enough for about a thousand metadata changes.
+constexpr std::uint64_t disk_reserve_max_bytes = 8 * limits::mib;
+
+struct disk_prober_state {
+  static inline const char* name = "disk_prober";
+  std::shared_ptr<storage::watched_disk> disk;
+};
+
+using disk_prober_actor = caf::stateful_actor<disk_prober_state>;
+
+void probe_disk(disk_prober_actor* self) {
+  auto pause = self->state.disk->probe() ? probe_interval_while_slow : probe_interval;
+  supervision::run_after(self, pause, [self] { probe_disk(self); });
+}
+
+caf::behavior disk_prober(disk_prober_actor* self, std::shared_ptr<storage::watched_disk> disk) {
+  self->state.disk = std::move(disk);
+  probe_disk(self);
+  return {[](caf::unit_t) {}}; // an actor without a behavior would end
+}
+
+} // namespace
+
+node_ports with_watched_disks(node_ports ports, const config::node_options& options) {
+  if (ports.watched_files)
+    return ports;
+  auto file_bytes = static_cast<std::uint64_t>(options.journal_file_bytes);
+  storage::watched_disk_options disk{options.data_directory, options.slow_disk_ms,
+                                     std::min(file_bytes / 16, disk_reserve_max_bytes), file_bytes / 2};
+  ports.disks.push_back(std::make_shared<storage::watched_disk>(*ports.files, *ports.clock, disk));
+  ports.watched_files = storage::make_watched_file_system(*ports.files, ports.disks);
+  ports.files = ports.watched_files.get();
+  return ports;
+}
+
+void start_health_checks(caf::actor_system& system, supervision::supervisor& root, const node_parts& parts,
+                         const metadata_actors& cluster) {
+  auto disks = std::make_shared<monitored_disks>();
+  for (const auto& disk : parts.ports.disks) {
+    auto& monitored = disks->emplace_back();
+    monitored.disk = disk;
+    monitored.wait = parts.storage_metrics->wait;
+    auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk]() -> result<caf::actor> {
+      return spawn_for_disk(system, own_thread, lock, disk_prober, disk);
+    };
+    root.add(supervision::tree::disk_prober, {.start = start});
+  }
+  health_monitor_settings settings{node_id{parts.options.node_id},
+                                   metadata::broker_incarnation{cluster.incarnation.value()},
+                                   parts.ports.clock,
+                                   parts.watch.health,
+                                   disks,
+                                   cluster.cache,
+                                   cluster.controller};
+  if (cluster.gate) {
+    settings.driver = cluster.driver;
+    settings.search = caf::actor_cast<controller_access_actor>(cluster.controller);
+  }
+  parts.watch.registry->add(
+      [health = settings.health, disks](metrics::sink& to) { collect_health(*health, *disks, to); });
+  root.add(supervision::tree::health_monitor,
+           {.start = [&system, settings]() -> result<caf::actor> { return spawn_health_monitor(system, settings); }});
+}
+
+} // namespace troupe

@@ -1,0 +1,98 @@
+#include "runtime/storage/fs/watched_disk.hpp"
+
+#include "runtime/base/limits.hpp"
+
+#include <algorithm>
+
+namespace troupe::storage {
+
+namespace {
+
+/// A healthy disk transfers at least 10 MB/s.
+constexpr std::int64_t allowance_ns_per_byte = 100;
+/// The reserve keeps its first block, to which probes write.
+constexpr std::uint64_t probe_size_bytes = limits::block_size_bytes;
+
+} // namespace
+
+watched_disk::operation::operation(watched_disk& disk, bool is_synced_write, std::size_t size_bytes) : disk_(disk) {
+  auto due_ns = disk.clock_.monotonic_ns() + disk.options_.slow_ms * ns_per_ms
+                + static_cast<std::int64_t>(size_bytes) * allowance_ns_per_byte;
+  const std::lock_guard lock{disk.mutex_};
+  id_ = ++disk.last_id_;
+  disk.pending_.push_back({id_, due_ns, is_synced_write});
+}
+
+watched_disk::operation::~operation() {
+  auto now_ns = disk_.clock_.monotonic_ns();
+  const std::lock_guard lock{disk_.mutex_};
+  auto own = std::ranges::find(disk_.pending_, id_, &pending::id);
+  if (own->is_synced_write) {
+    disk_.last_was_slow_ = disk_.options_.slow_ms > 0 && now_ns > own->due_ns;
+    disk_.any_was_slow_ |= disk_.last_was_slow_;
+  }
+  disk_.pending_.erase(own);
+}
+
+watched_disk::watched_disk(file_system& files, const clock_port& clock, watched_disk_options options)
+    : files_(files), clock_(clock), options_(std::move(options)) {}
+
+disk_sample watched_disk::sample() {
+  auto now_ns = clock_.monotonic_ns();
+  const std::lock_guard lock{mutex_};
+  disk_sample seen{is_low_, was_refused_.exchange(false), std::exchange(any_was_slow_, false)};
+  for (const auto& one : pending_) {
+    auto is_overdue = now_ns > one.due_ns;
+    auto& oldest = one.is_synced_write ? seen.pending_write : seen.pending_other;
+    if (is_overdue && oldest == 0)
+      oldest = one.id;
+    seen.is_slow |= one.is_synced_write && (last_was_slow_ || (is_overdue && options_.slow_ms > 0));
+  }
+  return seen;
+}
+
+bool watched_disk::seems_slow() {
+  auto now_ns = clock_.monotonic_ns();
+  auto is_late = [&](const pending& one) { return !one.is_synced_write && now_ns > one.due_ns + 500 * ns_per_ms; };
+  const std::lock_guard lock{mutex_};
+  return last_was_slow_ || std::ranges::any_of(pending_, is_late);
+}
+
+bool watched_disk::probe() {
+  {
+    const operation timed{*this, false, 0};
+    auto free = files_.free_bytes(options_.directory);
+    auto is_low = free && *free < options_.free_min_bytes - std::min(options_.free_min_bytes, reserved_bytes());
+    if (!is_low && reserved_bytes_ < options_.reserve_bytes)
+      if (auto filled = refill(); !filled)
+        is_low = filled.error() == errc::no_space; // a quota does not show in the free space
+    is_low_ = is_low;
+  }
+  return seems_slow() && write_probe();
+}
+
+result<void> watched_disk::refill() {
+  return files_.open(reserve_path(), {.create = true, .write = true})
+      .and_then([this](const std::unique_ptr<file>& reserve) { return reserve->allocate(options_.reserve_bytes); })
+      .map([this] { reserved_bytes_ = options_.reserve_bytes; });
+}
+
+result<void> watched_disk::write_probe() {
+  const operation timed{*this, true, probe_size_bytes};
+  return files_.open(reserve_path(), {.create = true, .write = true, .data_sync = true})
+      .and_then([](const std::unique_ptr<file>& to) { return to->write_at(0, std::string(probe_size_bytes, '\0')); });
+}
+
+// The file's size counts, not reserved_bytes_: an earlier process may have made the file.
+bool watched_disk::release(std::uint64_t size_bytes) {
+  auto reserve = files_.open(reserve_path(), {.write = true});
+  auto held = reserve ? (*reserve)->size().value_or(0) : 0;
+  if (held <= probe_size_bytes)
+    return false;
+  auto kept = held - std::min(size_bytes, held - probe_size_bytes);
+  reserved_bytes_ = kept;
+  // Some file systems reuse freed blocks only after a sync.
+  return (*reserve)->truncate(kept).and_then([&] { return (*reserve)->sync(); }).has_value();
+}
+
+} // namespace troupe::storage
