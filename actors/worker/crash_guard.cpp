@@ -17,7 +17,6 @@ namespace troupe::worker {
 
 struct crash_guard::thread_state {
   std::function<void(const crash_report&)> on_crash;
-  std::unique_ptr<char[]> signal_stack{}; ///< for a stack overflow
   fatal_signal caught{};
   thread_state* next_crashed = nullptr;
 };
@@ -71,25 +70,38 @@ void catch_fatal_signals() {
   }
 }
 
+/// Lets a thread handle the signal of a stack overflow.
+class signal_stack {
+public:
+  signal_stack() {
+    if (stack_t stack{}; ::sigaltstack(nullptr, &stack) == 0 && (stack.ss_flags & SS_DISABLE) != 0) {
+      memory_ = std::make_unique_for_overwrite<char[]>(signal_stack_bytes);
+      stack = {.ss_sp = memory_.get(), .ss_flags = 0, .ss_size = signal_stack_bytes};
+      ::sigaltstack(&stack, nullptr);
+    }
+  }
+  ~signal_stack() {
+    const stack_t none{.ss_sp = nullptr, .ss_flags = SS_DISABLE, .ss_size = 0};
+    if (memory_)
+      ::sigaltstack(&none, nullptr);
+  }
+  signal_stack(const signal_stack&) = delete;
+  signal_stack& operator=(const signal_stack&) = delete;
+
+private:
+  std::unique_ptr<char[]> memory_;
+};
+
 } // namespace
 
 crash_guard::crash_guard(std::function<void(const crash_report&)> on_crash)
     : state_(std::make_unique<thread_state>(thread_state{std::move(on_crash)})) {
   static std::once_flag once;
   std::call_once(once, catch_fatal_signals);
-  if (stack_t stack{}; ::sigaltstack(nullptr, &stack) == 0 && (stack.ss_flags & SS_DISABLE) != 0) {
-    state_->signal_stack = std::make_unique_for_overwrite<char[]>(signal_stack_bytes);
-    stack = {.ss_sp = state_->signal_stack.get(), .ss_flags = 0, .ss_size = signal_stack_bytes};
-    ::sigaltstack(&stack, nullptr);
-  }
+  thread_local const signal_stack stack;
   guarded_thread = state_.get();
 }
 
-crash_guard::~crash_guard() {
-  guarded_thread = nullptr;
-  const stack_t none{.ss_sp = nullptr, .ss_flags = SS_DISABLE, .ss_size = 0};
-  if (state_->signal_stack)
-    ::sigaltstack(&none, nullptr);
-}
+crash_guard::~crash_guard() { guarded_thread = nullptr; }
 
 } // namespace troupe::worker

@@ -19,7 +19,7 @@ struct fatal_signal {
 /// The process ends when the last copy is destroyed.
 using crash_report = std::shared_ptr<const fatal_signal>;
 
-/// Guards the thread that creates and destroys it.
+/// Guards the thread that creates and destroys it. They do not nest.
 class crash_guard {
 public:
   /// `on_crash` is called on another thread.

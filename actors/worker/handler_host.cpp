@@ -1,5 +1,7 @@
 #include "actors/worker/handler_host.hpp"
 
+#include "actors/scheduler/actor_status.hpp"
+#include "actors/scheduler/blocking_pool.hpp"
 #include "actors/worker/state_actor.hpp"
 
 #include <troupe/actor_handler.hpp>
@@ -15,6 +17,20 @@ namespace {
 /// A step ends once it has produced this much, so that back-pressure applies.
 constexpr std::size_t step_output_bytes = 512 * limits::kib;
 constexpr int step_timers_max = 1'000;
+/// A process gives this many handlers a thread of their own, whether they ask for it or not. The others share the pool.
+constexpr int own_threads_max = 32;
+
+std::atomic<int> handlers_with_own_thread{0};
+
+void announce_crash(const caf::actor& processor, handler_crashed crash) {
+  auto where = crash.input ? "at " + crash.input->to_string() + " offset " + std::to_string(crash.record_offset)
+                           : "outside a record";
+  const auto& calls = crash.of->settings;
+  auto signal = crash.report->signal;
+  caf::anon_send(processor, std::move(crash));
+  spdlog::error("actor {}: instance {} crashed the process with signal {} {}", calls.definition.name, calls.instance,
+                signal, where);
+}
 
 class handler_host {
 public:
@@ -23,15 +39,14 @@ public:
   handler_host(caf::event_based_actor* self, handler_host_settings settings)
       : self_(self), settings_(std::move(settings)), state_(*settings_.state), context_(settings_.state) {}
   ~handler_host() {
-    if (handler_)
+    if (auto guard = guard_thread(); handler_)
       destroy_handler();
+    handlers_with_own_thread -= is_detached_;
   }
 
   caf::behavior start() {
-    if (settings_.has_own_thread) {
+    if (is_detached_)
       ::prctl(PR_SET_NAME, name);
-      guard_.emplace([this](const crash_report& report) { on_crash(report); });
-    }
     self_->set_down_handler([this](const caf::down_msg& down) { on_actor_error(down.reason); });
     return {[this](handler_step& step) {
       step_ = std::move(step);
@@ -40,9 +55,19 @@ public:
   }
 
 private:
+  std::optional<crash_guard> guard_thread() {
+    if (!settings_.has_own_thread)
+      return std::nullopt;
+    return std::optional<crash_guard>{std::in_place, [this](const crash_report& report) { on_crash(report); }};
+  }
+
   void resume() {
+    auto guard = guard_thread();
+    state_.progress.thread = guard ? ::gettid() : 0;
     try {
       run_step();
+    } catch (const retry_later& thrown) {
+      on_retry(thrown);
     } catch (const decode_error& thrown) {
       on_failure({.error = thrown.what(), .is_undecodable = true});
     } catch (const std::exception& thrown) {
@@ -50,6 +75,7 @@ private:
     } catch (...) {
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
+    state_.progress.thread = 0;
     if (!awaits_actor_)
       self_->send(settings_.processor, std::exchange(step_, {}));
   }
@@ -57,15 +83,19 @@ private:
   /// On another thread, while this one waits in its signal handler.
   void on_crash(const crash_report& report) {
     handler_crashed crash{.of = &state_, .report = report};
-    std::string where = "outside a record";
     if (step_.cursor && !step_.cursor->is_at_end() && !step_.failure) {
       crash.input = step_.cursor->input();
       crash.record_offset = step_.cursor->position().next.value();
-      where = "at " + crash.input->to_string() + " offset " + std::to_string(crash.record_offset);
     }
-    caf::anon_send(settings_.processor, std::move(crash));
-    spdlog::error("actor {}: instance {} crashed the process with signal {} {}", state_.settings.definition.name,
-                  state_.settings.instance, report->signal, where);
+    announce_crash(settings_.processor, std::move(crash));
+  }
+
+  prepare_pool::callee as_callee() const {
+    return {handler_, [processor = settings_.processor, state = settings_.state](const message& input,
+                                                                                 const crash_report& report) {
+              const client::named_partition from{std::string{input.topic()}, partition_id{input.partition()}};
+              announce_crash(processor, {state.get(), from, input.offset(), report, true});
+            }};
   }
 
   void run_step() {
@@ -107,7 +137,6 @@ private:
   }
 
   void create_handler() {
-    state_.progress.thread = settings_.has_own_thread ? ::gettid() : 0;
     handler_ = settings_.type.create();
     step_.has_flush = handler_->has_flush();
     if (auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
@@ -117,14 +146,29 @@ private:
       self_->monitor(actor_);
     }
     handler_->start(context_);
+    if (settings_.prepared)
+      settings_.prepared->attach(as_callee());
   }
 
   void destroy_handler() {
+    if (settings_.prepared) {
+      count_call(); // the wait is not part of the call that has failed
+      settings_.prepared->detach(handler_.get(),
+                                 std::chrono::milliseconds{state_.settings.definition.handler_timeout_ms / 2});
+    }
     if (actor_)
       caf::anon_send_exit(std::exchange(actor_, {}), caf::exit_reason::user_shutdown);
     if (!awaits_actor_)
       state_.timers = {}; // they may refer to the handler
     handler_.reset();
+  }
+
+  /// Only a record can wait. Elsewhere the handler is replaced, which backs off too.
+  void on_retry(const retry_later& thrown) {
+    if (!step_.cursor)
+      return on_failure({.error = thrown.what()});
+    step_.retry = {thrown.what(), thrown.delay().count()};
+    state_.roll_back();
   }
 
   void on_failure(handler_failure failure) {
@@ -183,9 +227,16 @@ private:
       state_.outputs.set_origin(offset{input.offset()});
       if (actor_)
         return ask_actor(input);
-      handler_->handle(input, context_);
+      handle(input);
       record_handled();
     }
+  }
+
+  void handle(const message& input) {
+    if (settings_.type.traits().concurrency == 0)
+      return handler_->handle(input, context_);
+    auto prepared = settings_.prepared ? settings_.prepared->take(input) : handler_->prepare(input);
+    handler_->handle_prepared(input, prepared.get(), context_);
   }
 
   void record_handled() {
@@ -251,22 +302,25 @@ private:
   handler_host_settings settings_;
   call_state& state_;
   context context_;
-  std::unique_ptr<troupe::detail::any_handler> handler_;
+  std::shared_ptr<troupe::detail::any_handler> handler_;
   handler_step step_;
   client::partition_set told_;
   caf::actor actor_; ///< if the handler is a CAF actor
   std::optional<std::string> actor_error_;
   bool awaits_actor_ = false;
   bool actor_ended_idle_ = false; ///< then no record is to blame
-  std::optional<crash_guard> guard_;
+  const bool is_detached_ = has_own_thread(self_);
 };
 
 } // namespace
 
 caf::actor spawn_handler_host(caf::actor_system& system, handler_host_settings settings) {
-  if (settings.has_own_thread)
-    return spawn_state<handler_host, caf::detached>(system, std::move(settings));
-  return spawn_state<handler_host>(system, std::move(settings));
+  if (!settings.has_own_thread)
+    return spawn_state<handler_host>(system, std::move(settings));
+  if (!settings.type.traits().needs_own_thread && handlers_with_own_thread >= own_threads_max)
+    return system.spawn<state_actor<handler_host, handler_host_settings, pooled_actor>>(std::move(settings));
+  ++handlers_with_own_thread;
+  return spawn_state<handler_host, caf::detached>(system, std::move(settings));
 }
 
 } // namespace troupe::worker

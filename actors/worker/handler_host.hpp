@@ -3,6 +3,7 @@
 
 #include "actors/worker/call_state.hpp"
 #include "actors/worker/crash_guard.hpp"
+#include "actors/worker/prepare_pool.hpp"
 #include "runtime/worker/handler_step.hpp"
 
 #include <troupe/handler.hpp>
@@ -17,13 +18,15 @@ struct handler_crashed {
   std::optional<client::named_partition> input{}; ///< empty outside a record
   std::int64_t record_offset = 0;
   crash_report report{};
+  bool is_in_prepare = false; ///< which also runs between steps
 };
 
 struct handler_host_settings {
   handler_type type;
   std::shared_ptr<call_state> state;
   caf::actor processor;
-  bool has_own_thread = true;
+  bool has_own_thread = true;               ///< false: it runs on the scheduler, as in a simulation
+  std::shared_ptr<prepare_pool> prepared{}; ///< null: prepare() is called at the record's turn
 };
 
 caf::actor spawn_handler_host(caf::actor_system& system, handler_host_settings settings);

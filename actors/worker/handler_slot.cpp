@@ -1,8 +1,7 @@
 #include "actors/worker/handler_slot.hpp"
 
+#include "actors/scheduler/blocking_pool.hpp"
 #include "actors/supervision/tree.hpp"
-
-#include <sys/resource.h>
 
 namespace troupe::worker {
 
@@ -10,7 +9,6 @@ namespace {
 
 /// Counting checks instead of time keeps a suspended process from blaming its handlers.
 constexpr int checks_per_handler_timeout = 8;
-constexpr int stuck_thread_niceness = 19;
 
 failure_policy failure_policy_of(const metadata::actor_definition& actor) {
   return {actor.restart == metadata::actor_restart::never ? 0 : actor.max_restarts,
@@ -27,12 +25,26 @@ std::shared_ptr<instance_history> make_history(const metadata::actor_definition&
 
 handler_slot::handler_slot(caf::event_based_actor* self, supervision::supervisor& children, handler_settings settings,
                            events tell)
-    : self_(self), children_(children), settings_(std::move(settings)), tell_(std::move(tell)),
-      state_(std::make_shared<call_state>(settings_.calls)) {}
+    : self_(self), children_(children), settings_(std::move(settings)), tell_(std::move(tell)) {
+  create_state();
+}
+
+void handler_slot::create_state() {
+  state_ = std::make_shared<call_state>(settings_.calls);
+  if (auto concurrency = settings_.type.traits().concurrency; concurrency > 0 && settings_.has_own_thread)
+    prepared_ = std::make_shared<prepare_pool>(self_->system(), static_cast<std::size_t>(concurrency));
+}
+
+void handler_slot::release_state() {
+  interrupt();
+  if (prepared_)
+    prepared_->close();
+}
 
 void handler_slot::start() {
   auto spawn = [this]() -> result<caf::actor> {
-    host_ = spawn_handler_host(self_->system(), {settings_.type, state_, caf::actor{self_}, settings_.has_own_thread});
+    host_ = spawn_handler_host(self_->system(),
+                               {settings_.type, state_, caf::actor{self_}, settings_.has_own_thread, prepared_});
     supervision::run_after(self_, {}, tell_.wake);
     return host_;
   };
@@ -106,9 +118,11 @@ void handler_slot::watch(std::uint64_t progress, int checks) {
 
 void handler_slot::time_out() {
   if (auto thread = state_->progress.thread.load(); thread != 0) {
-    ::setpriority(PRIO_PROCESS, static_cast<id_t>(thread), stuck_thread_niceness); // it may be spinning
+    demote_thread(thread);
     settings_.history->stuck_calls.push_back(state_);
   }
+  if (prepared_)
+    prepared_->close(true);
   tell_.lost({"the handler did not return within handler_timeout_ms ("
                   + std::to_string(settings_.calls.definition.handler_timeout_ms) + ")",
               input_, state_->progress.record_offset});
@@ -122,8 +136,8 @@ void handler_slot::drop(const effect::drop_handler& how) {
   else if (host)
     children_.kill(id_, how.why);
   if (how.discards_state) {
-    interrupt();
-    state_ = std::make_shared<call_state>(settings_.calls);
+    release_state();
+    create_state();
   }
 }
 

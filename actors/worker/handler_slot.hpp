@@ -30,7 +30,7 @@ public:
   };
 
   handler_slot(caf::event_based_actor* self, supervision::supervisor& children, handler_settings settings, events tell);
-  ~handler_slot() { interrupt(); }
+  ~handler_slot() { release_state(); }
 
   void start();
   bool is_running() const noexcept { return host_ != nullptr; }
@@ -40,16 +40,21 @@ public:
   /// Only while it is not busy. If a timer is due later, events::wake follows then.
   bool has_due_timer();
   void run(handler_step step);
+  void prepare(effect::prepare records) { prepared_->add(std::move(records)); }
   /// Call it for each handler_step that arrives, to complete its results. False if its handler was replaced.
   bool step_returned(handler_step& step);
   /// False if a replaced handler has crashed. The current step then goes on until the process ends.
-  bool is_current(const handler_crashed& crash) const { return is_busy_ && crash.of == state_.get(); }
+  bool is_current(const handler_crashed& crash) const {
+    return (is_busy_ || crash.is_in_prepare) && crash.of == state_.get();
+  }
   /// Ends the current step early.
   void interrupt() { state_->progress.should_yield = true; }
 
   void drop(const effect::drop_handler& how);
 
 private:
+  void create_state();
+  void release_state();
   void watch(std::uint64_t progress, int checks);
   void time_out();
   void on_timer();
@@ -59,6 +64,7 @@ private:
   handler_settings settings_;
   events tell_;
   std::shared_ptr<call_state> state_;
+  std::shared_ptr<prepare_pool> prepared_; ///< null if the handler has no prepare(), or no threads for it
   supervision::child_id id_ = 0;
   caf::actor host_;
   std::optional<client::named_partition> input_; ///< of the current step

@@ -8,11 +8,10 @@
 namespace troupe::worker {
 
 /// `State` has a `name`, a constructor (self, Settings) and start(), which returns the behavior.
-template <class State, class Settings>
-class state_actor final : public caf::event_based_actor {
+template <class State, class Settings, class Base = caf::event_based_actor>
+class state_actor final : public Base {
 public:
-  state_actor(caf::actor_config& config, Settings settings)
-      : caf::event_based_actor(config), settings_(std::move(settings)) {}
+  state_actor(caf::actor_config& config, Settings settings) : Base(config), settings_(std::move(settings)) {}
 
   const char* name() const override { return State::name; }
   caf::behavior make_behavior() override { return state_.emplace(this, *std::exchange(settings_, {})).start(); }

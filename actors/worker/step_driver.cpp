@@ -11,7 +11,8 @@ step_settings step_settings_of(const handler_settings& handler) {
           .history = handler.history,
           .trials = handler.trials,
           .commit_interval_ms = definition.is_queue() ? 0 : definition.commit_interval_ms,
-          .has_dead_letter_topic = !definition.dead_letter_topic.empty()};
+          .has_dead_letter_topic = !definition.dead_letter_topic.empty(),
+          .concurrency = handler.has_own_thread ? static_cast<std::size_t>(handler.type.traits().concurrency) : 0};
 }
 
 step_driver::step_driver(caf::event_based_actor* self, supervision::supervisor& children, output_writer& writer,
@@ -55,6 +56,8 @@ step_surroundings step_driver::observe() {
 void step_driver::apply(step_effect& next) {
   if (auto* run = std::get_if<effect::run_step>(&next))
     handler_.run(std::move(run->step));
+  else if (auto* ahead = std::get_if<effect::prepare>(&next))
+    handler_.prepare(std::move(*ahead));
   else if (std::holds_alternative<effect::interrupt_step>(next))
     handler_.interrupt();
   else if (const auto* write = std::get_if<effect::write_outputs>(&next))

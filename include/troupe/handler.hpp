@@ -7,20 +7,50 @@
 //     void assigned(std::string_view topic, std::int32_t partition);  // in a consumer, may return the first offset
 //     void revoked(std::string_view topic, std::int32_t partition);
 //     static constexpr bool stateless = true;                         // uses no store, so needs no changelog topic
+//     static constexpr bool own_thread = true;                        // always runs on the same thread, and alone there
+//
+//     static constexpr int concurrency = 64;                          // calls of prepare() at a time; declare both
+//     T prepare(const troupe::message&) const;                        // ahead of the record's turn, on other threads
+//     void operator()(const troupe::message&, T, troupe::context&);   // in order; without the T if it is void
 // clang-format on
 //
 // Each context parameter may be left out.
 //
-// Each instance has its own handler object and thread, so a handler may block. One that throws is destroyed and
-// replaced. Its successor continues at the failed record or, if the type has flush(), at the last commit.
+// Each instance has its own handler object, which gets one call at a time and may block. One that throws is destroyed
+// and replaced. Its successor continues at the failed record or, if the type has flush(), at the last commit.
 // For a handler that is a CAF actor, see <troupe/actor_handler.hpp>.
 #pragma once
 
 #include <troupe/context.hpp>
 
 #include <concepts>
+#include <stdexcept>
 
 namespace troupe {
+
+/// Throw it from operator() or prepare() when the record is fine but cannot be handled now. The call is discarded and
+/// repeated after a back-off, without using an attempt or replacing the handler. Later records wait; timers and commits
+/// go on.
+class retry_later : public std::runtime_error {
+public:
+  /// Waits at least `delay`, up to an hour.
+  explicit retry_later(const std::string& why, std::chrono::milliseconds delay = {})
+      : std::runtime_error(why), delay_(delay) {}
+
+  std::chrono::milliseconds delay() const noexcept { return delay_; }
+
+private:
+  std::chrono::milliseconds delay_;
+};
+
+constexpr int handler_concurrency_max = 1'024;
+
+/// What a handler's type declares about itself.
+struct handler_traits {
+  bool is_stateless = false;
+  bool needs_own_thread = false;
+  int concurrency = 0; ///< 0: it has no prepare()
+};
 
 namespace detail {
 
@@ -34,6 +64,9 @@ public:
   virtual bool has_flush() const { return false; }
   virtual std::optional<std::int64_t> assigned(std::string_view, std::int32_t) { return std::nullopt; }
   virtual void revoked(std::string_view, std::int32_t) {}
+  virtual std::shared_ptr<void> prepare(const message&) const { return nullptr; }
+  /// Consumes what prepare() has returned.
+  virtual void handle_prepared(const message&, void*, context&) {}
 };
 
 // clang-format off
@@ -42,11 +75,14 @@ concept has_start = requires(T& code, context& in) { code.start(in); } || requir
 
 template <class T>
 concept flushes = requires(T& code, context& in) { code.flush(in); } || requires(T& code) { code.flush(); };
+
+template <class T>
+concept prepares = requires(T& code, const message& input) { T::concurrency; code.prepare(input); };
 // clang-format on
 
 template <class T>
 concept handler_code =
-    std::invocable<T&, const message&, context&> || std::invocable<T&, const message&> || has_start<T>;
+    std::invocable<T&, const message&, context&> || std::invocable<T&, const message&> || has_start<T> || prepares<T>;
 
 template <class T>
 class handler_of final : public any_handler {
@@ -88,10 +124,55 @@ public:
     if constexpr (requires { code_.revoked(topic, partition); })
       code_.revoked(topic, partition);
   }
+  std::shared_ptr<void> prepare([[maybe_unused]] const message& input) const override {
+    if constexpr (prepares<T>) {
+      static_assert(
+          requires { code_.prepare(input); }, "prepare() runs on several threads at once: make it const");
+      using prepared = std::remove_cvref_t<decltype(code_.prepare(input))>;
+      if constexpr (std::is_void_v<prepared>)
+        code_.prepare(input);
+      else
+        return std::make_shared<prepared>(code_.prepare(input));
+    }
+    return nullptr;
+  }
+  void handle_prepared([[maybe_unused]] const message& input, [[maybe_unused]] void* result,
+                       [[maybe_unused]] context& in) override {
+    if constexpr (prepares<T>) {
+      using prepared = std::remove_cvref_t<decltype(code_.prepare(input))>;
+      if constexpr (!std::is_void_v<prepared>)
+        apply(input, std::move(*static_cast<prepared*>(result)), in);
+      else if constexpr (std::invocable<T&, const message&, context&> || std::invocable<T&, const message&>)
+        handle(input, in);
+    }
+  }
 
 private:
+  template <class Prepared>
+  void apply(const message& input, Prepared&& result, [[maybe_unused]] context& in) {
+    if constexpr (std::invocable<T&, const message&, Prepared, context&>) {
+      code_(input, std::forward<Prepared>(result), in);
+    } else {
+      static_assert(std::invocable<T&, const message&, Prepared>,
+                    "add operator()(const troupe::message&, T, troupe::context&) for the T that prepare() returns");
+      code_(input, std::forward<Prepared>(result));
+    }
+  }
+
   T code_;
 };
+
+template <class T>
+constexpr handler_traits traits_of() {
+  handler_traits traits;
+  traits.is_stateless = requires { requires T::stateless; };
+  traits.needs_own_thread = requires { requires T::own_thread; };
+  if constexpr (prepares<T>) {
+    static_assert(T::concurrency >= 1 && T::concurrency <= handler_concurrency_max, "concurrency must be 1 to 1,024");
+    traits.concurrency = static_cast<int>(T::concurrency);
+  }
+  return traits;
+}
 
 } // namespace detail
 
@@ -103,23 +184,25 @@ public:
   /// Each handler is a copy of `prototype`.
   template <detail::handler_code T>
   handler_type(T prototype) : handler_type(from([prototype = std::move(prototype)] { return prototype; })) {}
-  handler_type(factory make, bool is_stateless) : make_(std::move(make)), is_stateless_(is_stateless) {}
+  handler_type(factory make, bool is_stateless) : make_(std::move(make)), traits_{is_stateless} {}
 
   /// Each handler is the result of make(), which several threads may call at once.
   template <class Factory>
   requires detail::handler_code<std::invoke_result_t<Factory>>
   static handler_type from(Factory make) {
     using code = std::invoke_result_t<Factory>;
-    constexpr bool is_stateless = requires { requires code::stateless; };
-    return {[make = std::move(make)] { return std::make_unique<detail::handler_of<code>>(make); }, is_stateless};
+    handler_type type{[make = std::move(make)] { return std::make_unique<detail::handler_of<code>>(make); }, false};
+    type.traits_ = detail::traits_of<code>();
+    return type;
   }
 
   std::unique_ptr<detail::any_handler> create() const { return make_(); }
-  bool is_stateless() const noexcept { return is_stateless_; }
+  bool is_stateless() const noexcept { return traits_.is_stateless; }
+  const handler_traits& traits() const noexcept { return traits_; }
 
 private:
   factory make_;
-  bool is_stateless_;
+  handler_traits traits_;
 };
 
 } // namespace troupe

@@ -36,6 +36,8 @@ public:
   bool is_at_end() const noexcept { return at_ == client::record_batch::iterator{} || at_->offset == end_.next; }
   /// Where to resume if everything before the cursor is handled.
   client::group_offset position() const { return is_at_end() ? end_ : client::group_offset{at_->offset}; }
+  /// Of the first record that is not part of it.
+  std::int64_t end_offset() const noexcept { return end_.next.value(); }
 
   const message& current() {
     message_.offset_ = at_->offset.value();

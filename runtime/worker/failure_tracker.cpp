@@ -40,12 +40,15 @@ std::optional<std::int64_t> failure_tracker::failed(const handler_failure& failu
   }
   if (policy_.max_restarts >= 0 && in_a_row > policy_.max_restarts)
     return std::nullopt;
+  restarted_ms_ = now_ms + backoff_ms(in_a_row);
+  return restarted_ms_ - now_ms;
+}
+
+std::int64_t failure_tracker::backoff_ms(std::int64_t in_a_row) const {
   auto delay_ms = std::max<std::int64_t>(policy_.backoff_ms, 1);
   for (; in_a_row > 1 && delay_ms < policy_.backoff_max_ms; --in_a_row)
     delay_ms *= 2;
-  delay_ms = std::min(delay_ms, policy_.backoff_max_ms);
-  restarted_ms_ = now_ms + delay_ms;
-  return delay_ms;
+  return std::min(delay_ms, policy_.backoff_max_ms);
 }
 
 failed_records failure_tracker::dead_letters(const client::named_partition& input) const {

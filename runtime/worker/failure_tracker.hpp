@@ -47,6 +47,8 @@ public:
 
   /// The delay before the restart, or nothing if the policy allows none.
   std::optional<std::int64_t> failed(const handler_failure& failure, std::int64_t now_ms);
+  /// The delay after so many failures in a row.
+  std::int64_t backoff_ms(std::int64_t in_a_row) const;
   /// The records that must go to the dead-letter topic instead of the handler.
   failed_records dead_letters(const client::named_partition& input) const;
   /// The first record from `record_offset` on that found the stores full, with their size at the time.

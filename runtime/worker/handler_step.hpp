@@ -8,6 +8,12 @@ namespace troupe::worker {
 
 using start_offsets = std::map<client::named_partition, offset>;
 
+/// The handler has thrown retry_later.
+struct retry_request {
+  std::string why;
+  std::int64_t delay_ms = 0;
+};
+
 struct handler_step {
   enum class kind : std::uint8_t { start, assignment, records, timers, flush, stop };
 
@@ -21,6 +27,7 @@ struct handler_step {
 
   // Results.
   std::optional<handler_failure> failure{}; ///< the call was rolled back and the handler destroyed
+  std::optional<retry_request> retry{};     ///< the call for the record at the cursor was rolled back
   bool has_flush = false;
   std::uint64_t handled = 0;
   std::uint64_t dead_lettered = 0;

@@ -35,7 +35,20 @@ bool input_queue::note_position(const batch_cursor& cursor) {
   return true;
 }
 
+const input_queue::entry* input_queue::unprepared() {
+  next_unprepared_ = std::max(next_unprepared_, next_);
+  return next_unprepared_ < entries_.size() ? &entries_[next_unprepared_] : nullptr;
+}
+
+bool input_queue::has_ahead(std::size_t records) const {
+  std::size_t found = 0;
+  for (auto i = next_ + 1; i < entries_.size() && found < records; ++i)
+    found += static_cast<std::size_t>(entries_[i].cursor.end_offset() - entries_[i].cursor.position().next.value());
+  return found >= records;
+}
+
 std::vector<std::uint64_t> input_queue::release_handled() {
+  next_unprepared_ -= std::min(next_unprepared_, next_);
   std::vector<std::uint64_t> ids;
   for (; next_ > 0; --next_, entries_.pop_front())
     if (auto id = entries_.front().batch_id)
@@ -51,7 +64,7 @@ void input_queue::committed() {
 
 void input_queue::rewind() {
   positions_ = committed_;
-  next_ = 0;
+  next_ = next_unprepared_ = 0;
   for (auto& one : entries_)
     one.cursor = one.at_commit;
 }

@@ -30,6 +30,12 @@ public:
   bool note_position(const batch_cursor& cursor);
   const client::offset_map& positions() const noexcept { return positions_; }
 
+  /// The first entry that is neither handled nor prepared; null if there is none.
+  const entry* unprepared();
+  void leave_unprepared() { ++next_unprepared_; }
+  /// Whether about so many records wait behind the current entry.
+  bool has_ahead(std::size_t records) const;
+
   /// Forgets the handled entries, so rewind() cannot reach them. Returns their batches.
   std::vector<std::uint64_t> release_handled();
   /// The positions are committed.
@@ -40,6 +46,7 @@ public:
 private:
   std::deque<entry> entries_; ///< bounded by the consumer's credit
   std::size_t next_ = 0;
+  std::size_t next_unprepared_ = 0;
   client::offset_map positions_;
   client::offset_map committed_;
 };

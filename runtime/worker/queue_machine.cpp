@@ -15,7 +15,7 @@ record_id id_of_acquired(const client::acquired_record& input) {
 
 void queue_machine::acquired(std::vector<client::acquired_record> records, std::int64_t now_ms) {
   work_.add(std::move(records));
-  is_acquiring_ = false;
+  is_acquiring_ = has_looked_ahead_ = false;
   overdue_at_ms_ = now_ms + queue_.batch_ms + batch_patience_ms;
 }
 
@@ -25,10 +25,10 @@ void queue_machine::review() {
   if (current_phase() == phase::draining && !std::exchange(is_draining_, true))
     emit(effect::drain_queue{});
   auto is_overdue = seen().now_ms >= overdue_at_ms_;
-  if (is_overdue)
-    work_.release_surplus();
-  else
+  if (!is_overdue)
     wake_at(overdue_at_ms_);
+  else if (!is_retrying()) // which must not use up a delivery
+    work_.release_surplus();
   if (may_settle() && (is_overdue || !has_started()))
     work_.settle();
   auto acquires = is_handler_idle() && !has_input() && !work_.has_handled() && current_phase() == phase::running
@@ -37,8 +37,16 @@ void queue_machine::review() {
     emit(effect::acknowledge{std::move(records), acquires ? work_.next_batch_size() : 0});
 }
 
+void queue_machine::look_ahead() {
+  if (settings().concurrency == 0 || std::exchange(has_looked_ahead_, true))
+    return;
+  for (const auto& one : work_.waiting())
+    if (auto record = id_of_acquired(one); !settings().trials->has_crashed(settings().actor, record))
+      emit(effect::prepare{batch_cursor{one}, record.offset + 1});
+}
+
 bool queue_machine::before_step() {
-  if (is_drained_ && !has_input() && !work_.has_handled())
+  if (is_drained_ && (!has_input() || is_backing_off()) && !work_.has_handled())
     enter(phase::finishing);
   return false;
 }
@@ -56,6 +64,7 @@ bool queue_machine::run_records() {
     leave_trial(true);
   else if (!enter_trial(record.to_string() + ": the handler has crashed a process", true))
     return false;
+  look_ahead();
   run({.what = handler_step::kind::records,
        .cursor = batch_cursor{work_.begin(seen().now_ms)},
        .records_max = 1,
@@ -69,6 +78,10 @@ std::optional<output_source> queue_machine::take_result(handler_step& step) {
   if (step.what != handler_step::kind::records)
     return output_source{.delivery = work_list::all_handled};
   leave_trial();
+  if (step.retry) {
+    work_.failed(std::nullopt);
+    return output_source{};
+  }
   return output_source{.delivery = work_.end(*step.verdict, seen().now_ms)};
 }
 
@@ -117,6 +130,7 @@ void queue_machine::on_failure(const handler_failure& failure, failure_cause cau
   using enum client::acknowledge_type;
   leave_trial(true);
   forget_rejection();
+  has_looked_ahead_ = false;
   auto is_to_blame = cause == failure_cause::handler_lost || (failure.input && !failure.is_instance_fault);
   work_.failed(is_to_blame ? std::optional{failure.is_undecodable ? reject : release} : std::nullopt);
   if (needs_flush() && last_step() != handler_step::kind::records && !failure.is_instance_fault)

@@ -34,7 +34,7 @@ private:
   std::optional<output_source> take_result(handler_step& step) override;
   void on_stop_request() override { finish(true); }
   bool has_uncommitted() const override;
-  bool needs_commit() const override { return !has_input(); }
+  bool needs_commit() const override { return !has_input() || is_backing_off(); }
   void commit() override;
   bool can_repeat() const override { return true; }
   void on_failure(const handler_failure& failure, failure_cause cause, bool lost_work) override;
@@ -42,11 +42,13 @@ private:
 
   bool has_input() const { return work_.has_waiting() && current_phase() < phase::finishing; }
   bool may_settle() const { return !needs_flush() && seen().is_writer_idle; }
+  void look_ahead();
   void count(const work_list::verdict& one);
 
   const queue_settings queue_;
   work_list work_;
   std::int64_t overdue_at_ms_ = 0;
+  bool has_looked_ahead_ = false;
   bool is_acquiring_ = false;
   bool is_draining_ = false;
   bool is_drained_ = false;

@@ -7,6 +7,9 @@
 
 namespace troupe::worker {
 
+/// So many times a handler's concurrency may be prepared ahead, so that a slow call or a commit does not idle the rest.
+constexpr std::size_t prepare_window_factor = 2;
+
 /// What caused the outputs of a step.
 struct output_source {
   std::optional<client::named_partition> input{}; ///< of a stream; empty outside its records
@@ -18,6 +21,13 @@ namespace effect {
 /// Answer with step_machine::returned(), lost() or crashed().
 struct run_step {
   handler_step step;
+};
+/// These records come after those of earlier such effects, so the handler's prepare() may be called for them. It is a
+/// hint: a step may bring others, and drop_handler::discards_state forgets all.
+struct prepare {
+  batch_cursor first;
+  std::int64_t end_offset = 0;
+  failed_records skipped{};
 };
 /// The running step should return after its current call.
 struct interrupt_step {};
@@ -64,8 +74,8 @@ struct drain_queue {};
 } // namespace effect
 
 using step_effect =
-    std::variant<effect::run_step, effect::interrupt_step, effect::write_outputs, effect::drop_handler, effect::commit,
-                 effect::record_crash, effect::warn, effect::end, effect::release_batch, effect::regulate_input,
-                 effect::confirm_assignment, effect::acknowledge, effect::drain_queue>;
+    std::variant<effect::run_step, effect::prepare, effect::interrupt_step, effect::write_outputs, effect::drop_handler,
+                 effect::commit, effect::record_crash, effect::warn, effect::end, effect::release_batch,
+                 effect::regulate_input, effect::confirm_assignment, effect::acknowledge, effect::drain_queue>;
 
 } // namespace troupe::worker

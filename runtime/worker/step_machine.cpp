@@ -7,6 +7,7 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::int64_t trial_poll_ms = 100;
+constexpr std::int64_t retry_delay_max_ms = 3'600'000;
 
 } // namespace
 
@@ -54,7 +55,11 @@ void step_machine::decide() {
 void step_machine::run_next() {
   if (has_started_ ? run_assignment() : run_start())
     return;
-  if (seen_.is_writer_backed_up || (!timers_had_turn_ && run_timers()) || run_records() || on_idle())
+  if (seen_.is_writer_backed_up || (!timers_had_turn_ && run_timers()))
+    return;
+  if (is_backing_off())
+    wake_at(retry_at_ms_);
+  else if (run_records() || on_idle())
     return;
   run_timers();
 }
@@ -105,10 +110,23 @@ void step_machine::returned(handler_step step, std::int64_t now_ms) {
   needs_flush_ = has_flush_ && step.what != flush;
   if (step.has_outputs)
     emit(effect::write_outputs{std::move(*source)});
-  if (step.failure)
+  if (step.handled > 0)
+    retries_ = 0;
+  if (step.retry)
+    back_off(step);
+  else if (step.failure)
     fail_handler(*step.failure, failure_cause::call, false);
   else if (step.wants_stop)
     on_stop_request();
+}
+
+void step_machine::back_off(const handler_step& step) {
+  retry_at_ms_ =
+      seen_.now_ms
+      + std::max(history_.failures.backoff_ms(++retries_), std::min(step.retry->delay_ms, retry_delay_max_ms));
+  const handler_failure why{"retrying later: " + step.retry->why, step.cursor->input(),
+                            step.cursor->position().next.value()};
+  history_.status->update([&](instance_status& status) { status.last_error = why.to_string(); });
 }
 
 // --- commits ---

@@ -24,6 +24,7 @@ struct step_settings {
   std::shared_ptr<trial_gate> trials;
   std::int64_t commit_interval_ms = 100;
   bool has_dead_letter_topic = false;
+  std::size_t concurrency = 0; ///< 0: no effect::prepare
 };
 
 /// What the actor sees when it calls advance().
@@ -141,6 +142,9 @@ protected:
   instance_history& history() const noexcept { return history_; }
   const step_surroundings& seen() const noexcept { return seen_; }
   handler_step::kind last_step() const noexcept { return last_step_; }
+  /// The next record has asked for a retry, and no record was handled since.
+  bool is_retrying() const noexcept { return retries_ > 0; }
+  bool is_backing_off() const noexcept { return seen_.now_ms < retry_at_ms_; }
   bool has_started() const noexcept { return has_started_; }
   bool has_flush() const noexcept { return has_flush_; }
   bool needs_flush() const noexcept { return needs_flush_; }
@@ -149,6 +153,7 @@ private:
   void decide();
   void run_next();
   bool run_timers();
+  void back_off(const handler_step& step);
   void fail_handler(const handler_failure& failure, failure_cause cause, bool lost_work);
   void stop();
 
@@ -167,6 +172,8 @@ private:
   bool has_flush_ = false;
   bool needs_flush_ = false;
   bool timers_had_turn_ = false;
+  std::int64_t retries_ = 0; ///< in a row
+  std::int64_t retry_at_ms_ = INT64_MIN;
   std::optional<handler_failure> rejection_;
   std::optional<handler_crash> crash_;
 

@@ -118,6 +118,31 @@ void stream_machine::release_handled() {
 
 // --- steps ---
 
+failed_records stream_machine::dead_letters(const client::named_partition& input) const {
+  auto all = crashes_.dead_letters(input);
+  all.merge(history().failures.dead_letters(input));
+  return all;
+}
+
+/// Looks ahead, but not into a batch whose records need care: those are prepared one by one, at their turn.
+void stream_machine::review() {
+  auto window = prepare_window_factor * settings().concurrency;
+  if (window == 0 || !has_started() || told_partitions_ != partitions_ || current_phase() == phase::finishing)
+    return;
+  for (; inputs_.unprepared() || (!inputs_.has_ahead(window) && take_merged()); inputs_.leave_unprepared()) {
+    const auto* one = inputs_.unprepared();
+    if (!one || (one == inputs_.current() && !is_handler_idle())) // a running step has moved past its cursor
+      return;
+    const auto& cursor = one->cursor;
+    if (one->is_revoked || cursor.is_at_end())
+      continue;
+    auto verdict = crashes_.judge(cursor.input(), cursor.position().next.value());
+    if (verdict.records_max != UINT64_MAX || verdict.end_offset < cursor.end_offset())
+      return;
+    emit(effect::prepare{cursor, cursor.end_offset(), dead_letters(cursor.input())});
+  }
+}
+
 bool stream_machine::before_step() {
   if (current_phase() == phase::finishing)
     crashes_.end_probation();
@@ -165,10 +190,9 @@ bool stream_machine::run_records() {
     refuse(verdict.why, record_id{input.topic, input.partition.value(), first});
     return true;
   }
-  auto dead_letters = crashes_.dead_letters(input);
-  dead_letters.merge(history().failures.dead_letters(input));
+  auto dead = dead_letters(input);
   auto full = history().failures.next_without_room(input, first);
-  auto was_full = full && full->first == first && !dead_letters.contains(first);
+  auto was_full = full && full->first == first && !dead.contains(first);
   auto is_alone = verdict.is_alone && !stream_.keeps_batches;
   if (!is_trying_alone_) {
     if ((was_full || is_alone) && checkpoint()) // so that another failure loses nothing
@@ -190,7 +214,7 @@ bool stream_machine::run_records() {
     verdict.end_offset = std::min(verdict.end_offset, full->first);
   run({.what = handler_step::kind::records,
        .cursor = *cursor,
-       .dead_letters = std::move(dead_letters),
+       .dead_letters = std::move(dead),
        .records_max = is_trying_alone_ ? 1 : verdict.records_max,
        .end_offset = verdict.end_offset});
   return true;
@@ -232,6 +256,9 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
     inputs_.current()->cursor = *step.cursor;
     note_position(*step.cursor);
   }
+  if (step.retry)
+    show_blocked(record_id{step.cursor->input().topic, step.cursor->input().partition.value(),
+                           step.cursor->position().next.value()});
   has_uncommitted_ |= step.has_outputs || step.has_store_changes || !step.manual_commits.empty();
   for (auto& [input, position] : step.manual_commits)
     manual_commits_[input] = std::move(position);

@@ -28,6 +28,7 @@ public:
   void output_failed(const output_failure& failure) override;
 
 private:
+  void review() override;
   bool before_step() override;
   bool run_start() override;
   bool run_assignment() override;
@@ -51,6 +52,7 @@ private:
   void regulate_inputs();
   /// Moves on to the next input that has records; null if there is none.
   const batch_cursor* find_records();
+  failed_records dead_letters(const client::named_partition& input) const;
   void note_position(const batch_cursor& cursor);
   void release_handled();
   /// Whether to retry a record that found the stores full at this size.

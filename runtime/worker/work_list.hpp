@@ -28,6 +28,7 @@ public:
   void add(std::vector<client::acquired_record> records);
   bool has_waiting() const { return !waiting_.empty(); }
   const client::acquired_record& next_waiting() const { return waiting_.front(); }
+  const std::deque<client::acquired_record>& waiting() const { return waiting_; }
   bool has_handled() const { return !handled_.empty(); }
 
   /// Makes the first waiting record the current one.

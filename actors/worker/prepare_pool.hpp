@@ -1,0 +1,72 @@
+// Calls a handler's prepare() for the coming records, several at a time, and keeps the results until it is their turn.
+//
+// It outlives a handler that fails, so one bad record does not repeat the calls of the others. Thread-safe.
+#pragma once
+
+#include "actors/worker/crash_guard.hpp"
+#include "runtime/worker/step_effects.hpp"
+
+#include <troupe/handler.hpp>
+
+#include <condition_variable>
+#include <deque>
+#include <mutex>
+
+#include <caf/fwd.hpp>
+
+namespace troupe::worker {
+
+class prepare_pool : public std::enable_shared_from_this<prepare_pool> {
+public:
+  /// Each running call holds it.
+  struct callee {
+    std::shared_ptr<const troupe::detail::any_handler> handler;
+    std::function<void(const message&, const crash_report&)> on_crash;
+  };
+
+  prepare_pool(caf::actor_system& system, std::size_t concurrency) : system_(system), concurrency_(concurrency) {}
+
+  /// Records are added in the order in which they will be handled.
+  void add(effect::prepare records);
+  /// Starts no more calls, and makes take() throw. With `is_stuck`, the running ones get the lowest priority.
+  void close(bool is_stuck = false);
+
+  // --- for the handler's thread ---
+
+  void attach(callee target);
+  /// Waits up to `patience` for the running calls, and lets go of the handler. Ignores one that was replaced.
+  void detach(const troupe::detail::any_handler* handler, std::chrono::milliseconds patience);
+  /// Waits for the record's result, or throws its exception. Drops the records that were added before it. After an
+  /// exception, the next take() repeats all calls that have failed, because they probably had the same cause.
+  std::shared_ptr<void> take(const message& input);
+
+private:
+  struct call {
+    enum class stage : std::uint8_t { waiting, running, done };
+
+    message input;
+    stage now = stage::waiting;
+    int thread = 0;
+    std::shared_ptr<void> result{};
+    std::exception_ptr error{};
+  };
+
+  void move_to_front(const message& input);
+  /// Makes a call of the first record in `coming_`, if that needs one.
+  void open_next();
+  void start_calls();
+  void run(const std::shared_ptr<call>& one, std::shared_ptr<const callee> target);
+
+  caf::actor_system& system_;
+  const std::size_t concurrency_;
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::shared_ptr<const callee> callee_;
+  std::deque<std::shared_ptr<call>> window_;
+  std::deque<effect::prepare> coming_;
+  std::vector<std::shared_ptr<call>> running_; ///< some may have left the window
+  bool has_thrown_ = false;
+  bool is_closed_ = false;
+};
+
+} // namespace troupe::worker
