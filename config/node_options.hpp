@@ -260,6 +260,10 @@ struct node_options {
   /// A disk whose synced writes keep taking longer is sick; 0: none is too slow.
   std::int64_t slow_disk_ms = 200;
 
+  // --- the background scan: docs/self-healing.md ---
+  std::int64_t log_scan_interval_ms = 7ll * 24 * 3600 * 1000;
+  std::int64_t log_scan_bytes_per_second = 8 * limits::mib;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

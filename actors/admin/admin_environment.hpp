@@ -7,6 +7,7 @@
 #include "actors/supervision/supervision_log.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metrics/connection_table.hpp"
+#include "runtime/metrics/corruption_table.hpp"
 #include "runtime/metrics/partition_table.hpp"
 #include "runtime/metrics/registry.hpp"
 
@@ -31,6 +32,12 @@ enum class node_phase : std::uint8_t { starting, ready, stopping };
 
 /// "starting", "ready", "stopping".
 std::string_view name(node_phase phase) noexcept;
+
+/// Until when this node waits for its turn to stop, and until when it claims that turn; on the monotonic clock.
+struct stop_intent {
+  std::atomic<std::int64_t> waits_until_ms{0};
+  std::atomic<std::int64_t> claims_until_ms{0};
+};
 
 /// Empty until the node has joined one, for the first time.
 class cluster_name {
@@ -71,6 +78,8 @@ struct admin_environment {
   std::shared_ptr<login_failure_log> failed_logins = std::make_shared<login_failure_log>();
   std::shared_ptr<const console_backend> console{}; ///< null until the node's actors run
   node_health_ptr health = std::make_shared<node_health>();
+  std::shared_ptr<metrics::corruption_table> corruption = std::make_shared<metrics::corruption_table>();
+  std::shared_ptr<stop_intent> stop = std::make_shared<stop_intent>();
   std::shared_ptr<const directory_board> directories{}; ///< null until they are open
 };
 

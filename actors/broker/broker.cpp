@@ -97,6 +97,9 @@ private:
     plan_.store_level(update.view->image->level());
     if (std::exchange(view_, update.view))
       return apply_configs();
+    if (plan_.scanner.options.interval_ms > 0)
+      children_.add(tree::log_scanner,
+                    {.start = [this] { return spawn_log_scanner(self_->system(), plan_.scanner, manager_); }});
     plan_.coordinators.partitions = manager_;
     plan_.sessions.producer_ids = start_service(tree::producer_ids, kafka::producer_ids, plan_.sessions.controller);
     plan_.coordinators.directory = std::make_shared<shard_directory>();

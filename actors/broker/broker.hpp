@@ -12,6 +12,7 @@
 #include "actors/kafka/server/kafka_listener.hpp"
 #include "actors/partition/partition_manager.hpp"
 #include "actors/share/share_metrics.hpp"
+#include "actors/storage/log_scanner.hpp"
 #include "actors/storage/reader_keeper.hpp"
 #include "actors/supervision/child_spec.hpp"
 
@@ -88,6 +89,7 @@ struct broker_plan {
   std::shared_ptr<share_metrics> shares = std::make_shared<share_metrics>();
   std::size_t share_sessions_max = 0;
   std::size_t readers = 1;
+  log_scanner_settings scanner{};
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

@@ -3,6 +3,7 @@
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
+#include "actors/node/node_scan.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/storage/disk.hpp"
 #include "actors/storage/flusher.hpp"
@@ -107,6 +108,7 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
   environment.catching_up_slowly = parts.ports.pools->catching_up_slowly;
   environment.self = node_id{parts.options.node_id};
   environment.gate = cluster.gate;
+  environment.corruption = parts.watch.corruption;
   environment.lag_max_ms = parts.options.replica_lag_time_max_ms;
   environment.log = parts.ports.sizes.log;
   environment.log.producer_expiration_ms = parts.options.producer_id_expiration_ms;
@@ -207,6 +209,7 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   auto configs = std::make_shared<dynamic_configs>(system, options);
   plan.apply_configs = [configs](const auto& image, auto* network) { configs->apply(image, network); };
   plan_storage(plan, system, *parts, configs->cleaner);
+  plan.scanner = scanner_settings_of(system, *parts);
   plan.coordinators = coordinator_settings_of(*parts, shared, cluster);
   plan_transactions(plan, options, shared);
   plan.shares = shared.shares;

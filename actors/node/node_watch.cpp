@@ -36,6 +36,7 @@ void watch_process(admin::admin_environment watch) {
     collect_node(watch, to);
     collect_supervision(*watch.supervision, to);
     watch.partitions->collect_topics(to);
+    watch.corruption->collect(to);
   });
   registry->add(metrics::collect_process);
 }

@@ -61,6 +61,7 @@ public:
   }
   void set_room(bool available) { has_room_ = available; }
   void flush_if_due();
+  void seal(storage::segment_name segment) { log_->seal(segment); }
   void flush(flush_now how);
   void on_flushed(const flush_done& message);
   /// Gives the flusher its next order, after on_flushed().

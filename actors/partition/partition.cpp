@@ -223,6 +223,8 @@ void partition_state::on_connection(const replica_connection& message) {
     context_.connected.push_back(message.node);
   else
     std::erase(context_.connected, message.node);
+  if (message.connected)
+    repair_.on_replica_connected();
   if (leader_) {
     leader_->on_connection(message);
   } else if (follower_ && message.node == context_.role.state.leader) {
@@ -269,6 +271,7 @@ void partition_state::flushed(flush_done& message) {
       follower_->log_start_moved();
   }
   if (!message.outcome) {
+    repair_.on_flush_failure(message.outcome.error());
     if (leader_)
       leader_->give_up_deletions(message.outcome.error().code);
     else if (!follower_) // whose leader has deleted them
@@ -278,6 +281,7 @@ void partition_state::flushed(flush_done& message) {
     on_truncation(truncation_.on_flushed(message));
     return;
   }
+  repair_.advance();
   replica_.continue_flushing(message.outcome.has_value(), leader_.has_value());
   truncation_.empty_former_replica();
 }
@@ -317,6 +321,7 @@ void partition_state::keep_house(const housekeep& message) {
     leader_->share_replicated_end();
   }
   rescan_.advance();
+  repair_.advance();
   replica_.run_housekeeping(leader_.has_value());
   account_for_memory();
 }
@@ -328,8 +333,38 @@ void partition_state::on_compacted(segment_compacted& message) {
 }
 
 void partition_state::on_rot(const rot_found& message) {
+  repair_.on_corruption(message);
+  verify_if_due();
+}
+
+void partition_state::on_scan(const scan_step& step) {
+  repair_.on_scan(step);
+  verify_if_due();
+}
+
+void partition_state::on_checked(const check_done& message) {
+  repair_.on_checked(message);
+  verify_if_due();
+}
+
+void partition_state::on_repair(const repair_answered& message) {
+  repair_.on_response(message);
+  verify_if_due();
+}
+
+void partition_state::on_patch(const patch_done& message) {
+  repair_.on_patch(message);
+  verify_if_due();
+}
+
+void partition_state::on_late_repair(const repair_late& message) {
+  repair_.on_timeout(message);
+  verify_if_due();
+}
+
+void partition_state::verify_if_due() {
   if (!truncation_.active())
-    repair_.on_corruption(message);
+    repair_.advance();
 }
 
 void partition_state::on_rescanned(const fetch_reply& reply) {
@@ -395,6 +430,8 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const repair_answered& m) { state->on_repair(m); },
       [state](const repair_late& m) { state->on_late_repair(m); },
       [state](const patch_done& m) { state->on_patch(m); },
+      [state](const scan_step& m) { state->on_scan(m); },
+      [state](const check_done& m) { state->on_checked(m); },
       [state](segment_compacted& m) { state->on_compacted(m); },
       [state](const late_append_asked& m) { state->on_late_append(m); },
       [state](const late_append_answered& m) { state->on_late_answer(m.answer); },

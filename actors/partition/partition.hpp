@@ -69,9 +69,11 @@ public:
   void on_cut(const cut_done& message) { on_truncation(truncation_.on_cut(message)); }
   void on_rot(const rot_found& message);
   void on_repair_fetch(const repair_asked& message) { repair_.serve(message, truncation_.active()); }
-  void on_repair(const repair_answered& message) { repair_.on_response(message); }
-  void on_patch(const patch_done& message) { repair_.on_patch(message); }
-  void on_late_repair(const repair_late& message) { repair_.on_timeout(message); }
+  void on_repair(const repair_answered& message);
+  void on_patch(const patch_done& message);
+  void on_late_repair(const repair_late& message);
+  void on_scan(const scan_step& step);
+  void on_checked(const check_done& message);
   void on_compacted(segment_compacted& message);
   void on_late_append(const late_append_asked& message);
   void on_late_answer(const replication::late_appended& answer) { forwarder_.on_response(answer); }
@@ -88,6 +90,7 @@ private:
   void leave_role();
   void on_truncation(log_truncation::progress progress);
   void write_out();
+  void verify_if_due();
   void account_for_memory();
   void clear_leader_metrics() const;
   offset_lookup lookup() const { return {context_, replica_, leader_ ? &leader_->core() : nullptr}; }

@@ -10,6 +10,7 @@
 #include "actors/storage/disk_messages.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
+#include "runtime/metrics/corruption_table.hpp"
 #include "runtime/metrics/partition_table.hpp"
 #include "runtime/storage/log/partition_log.hpp"
 
@@ -45,6 +46,7 @@ struct partition_environment {
   /// Whether metadata.version allows replicated logs to drop expired producers' markers. Set by the partition manager.
   std::shared_ptr<std::atomic<bool>> expires_markers = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<event_summary> events = std::make_shared<event_summary>();
+  std::shared_ptr<metrics::corruption_table> corruption = std::make_shared<metrics::corruption_table>();
 };
 
 /// Written only by the partition actor. Its components hold a const reference.

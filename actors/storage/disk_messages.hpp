@@ -109,9 +109,30 @@ struct cut_done {
   result<storage::segment_cut_result> outcome;
 };
 
-/// A read ran into what is no good batch any more.
+/// A read failed somewhere in these offsets. The partition checks the disk before it believes that.
 struct rot_found {
   storage::segment_rot where;
+};
+
+/// The answer to a check_order.
+struct check_done {
+  result<storage::segment_findings> outcome;
+};
+
+struct scan_step_done {
+  std::uint64_t round = 0;
+  storage::scan_progress progress;
+};
+
+using scan_client = caf::typed_actor<caf::reacts_to<scan_step_done>>;
+
+/// From the log scanner. It replaces a step that has not been answered.
+struct scan_step {
+  std::uint64_t round = 0; ///< comes back
+  storage::scan_range range;
+  offset corrupt_from; ///< these offsets were corrupt before the node restarted
+  offset corrupt_end;
+  scan_client reply_to;
 };
 
 /// Another replica has lost something, and asks for it.
@@ -182,7 +203,8 @@ using partition_internal = partition_actor::extend<
     caf::reacts_to<cut_done>, caf::reacts_to<rot_found>, caf::reacts_to<repair_asked>, caf::reacts_to<repair_answered>,
     caf::reacts_to<repair_late>, caf::reacts_to<patch_done>, caf::reacts_to<segment_compacted>,
     caf::reacts_to<late_append_asked>, caf::reacts_to<late_append_answered>, caf::reacts_to<late_append_overdue>,
-    caf::reacts_to<replicated_end_told>, caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>>;
+    caf::reacts_to<replicated_end_told>, caf::reacts_to<check_done>, caf::reacts_to<scan_step>,
+    caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>>;
 
 /// A partition as it is on disk, for an actor that takes the place of one that died.
 struct partition_recalled {
@@ -305,9 +327,16 @@ struct stamp_order {
   partition_internal partition = {}; ///< hears of rot
 };
 
+/// Verifies segments, or rebuilds an index.
+struct check_order {
+  storage::segment_check check;
+  partition_internal reply_to;
+};
+
 /// Whoever takes orders to read; partitions_forgotten: forgets what it holds of these.
-using reader_actor = caf::typed_actor<caf::reacts_to<read_order>, caf::reacts_to<search_order>,
-                                      caf::reacts_to<stamp_order>, caf::reacts_to<partitions_forgotten>>;
+using reader_actor =
+    caf::typed_actor<caf::reacts_to<read_order>, caf::reacts_to<search_order>, caf::reacts_to<stamp_order>,
+                     caf::reacts_to<check_order>, caf::reacts_to<partitions_forgotten>>;
 
 /// INTERNAL: the reader to its keeper: one order more is done.
 struct order_done {};
@@ -378,6 +407,10 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::isr_answered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::cut_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::cut_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::rot_found)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::check_order)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::check_done)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::scan_step)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::scan_step_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::repair_asked)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::repair_answered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::repair_late)

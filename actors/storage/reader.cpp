@@ -187,6 +187,10 @@ reader_actor::behavior_type reader(reader_actor::stateful_pointer<reader_state> 
         state->find_stamp(m);
         state->report();
       },
+      [state](const check_order& m) {
+        state->verify(m);
+        state->report();
+      },
       [state](const partitions_forgotten& m) { state->forget(m); },
   };
 }

@@ -25,6 +25,7 @@ public:
   void read(read_order& order);
   void search(search_order& order);
   void find_stamp(const stamp_order& order);
+  void verify(const check_order& order) { self_->send(order.reply_to, check_done{segments_->verify(order.check)}); }
   void forget(const partitions_forgotten& message);
   /// An order is done, well or not. Reads ahead until the next one arrives.
   void report();

@@ -13,6 +13,7 @@ constexpr std::size_t readers_max = 4;
 constexpr std::size_t chunks_per_reader_min = 16;
 
 const topic_partition& partition_of(const search_order& order) { return order.search.partition; }
+const topic_partition& partition_of(const check_order& order) { return order.check.partition; }
 const topic_partition& partition_of(const auto& order) { return order.read.partition; }
 
 } // namespace
@@ -88,6 +89,10 @@ void reader_keeper_state::give_up(task& order) {
     self_->send(read->reply_to, std::move(read->reply));
     return;
   }
+  if (auto* check = std::get_if<check_order>(&order)) {
+    self_->send(check->reply_to, check_done{fail(errc::io_error, "the reader failed")});
+    return;
+  }
   list_offset_reply reply;
   reply.code = what_clients_are_told;
   auto* search = std::get_if<search_order>(&order);
@@ -109,6 +114,7 @@ reader_keeper_actor::behavior_type reader_pool(reader_keeper_actor::stateful_poi
       [state](read_order& m) { state->take(std::move(m)); },
       [state](search_order& m) { state->take(std::move(m)); },
       [state](stamp_order& m) { state->take(std::move(m)); },
+      [state](check_order& m) { state->take(std::move(m)); },
       [state](const partitions_forgotten& m) { state->forget(m); },
       [state](order_done) { state->done(); },
   };

@@ -20,7 +20,7 @@ class reader_keeper_state {
 public:
   static inline const char* name = "reader_keeper";
 
-  using task = std::variant<read_order, search_order, stamp_order>;
+  using task = std::variant<read_order, search_order, stamp_order, check_order>;
 
   explicit reader_keeper_state(reader_keeper_actor::pointer self) : self_(self) {}
 

@@ -53,6 +53,7 @@ inline constexpr child_spec
         replica_mover      {"replica_mover",       &partition_manager, temporary,   0, dynamic},
         replica_installer  {"replica_installer",   &partition_manager, temporary,   0, dynamic},
       load_reporter        {"load_reporter",       &broker,            restart,     3},
+      log_scanner          {"log_scanner",         &broker,            restart,     3},
       producer_ids         {"producer_ids",        &broker,            restart,     3},
       coordinator_host     {"coordinator_host",    &broker,            restart,     3},
         group_coordinator  {"group_coordinator",   &coordinator_host,  restart,     0, dynamic},
@@ -86,7 +87,7 @@ inline constexpr std::array all{
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,
   &group, &transaction_router, &transaction_host, &transaction_coordinator, &share_manager, &share_partition,
-  &kafka_listener, &connection};
+  &log_scanner, &kafka_listener, &connection};
 // clang-format on
 
 /// restart_all spares the root's children below this stage.

@@ -1,9 +1,11 @@
 // What a replica decides when a part of its log has rotted on disk: which other replica to ask for it, and whether what
-// comes is what was there. Pure; one repair at a time, the next read finds what is left.
+// comes is what was there. Pure; one repair at a time.
 //
 //   idle    -> asking    a read ran into rot, and somebody can be asked
 //   asking  -> asking    who was asked cannot help, or does not answer: the next one
+//   asking  -> asking    the copy is only measured first: the next piece of it
 //   asking  -> patching  the batches came
+//   patching -> asking   the next piece of a long range
 //   asking  -> resting   nobody can help
 //   patching -> idle     they are in their place; or -> resting
 //   any     -> idle      the log is cut: what was read is not there any more
@@ -31,6 +33,9 @@ struct lost_range {
   /// Compaction may have removed aborted records here. Only the size of the whole range shows that a copy lacks them
   /// too.
   bool needs_whole_copy = false;
+  /// Replicas may have compacted it differently, so no part of a copy is written until its size is known to fit.
+  bool may_differ = false;
+  std::uint64_t position = 0; ///< in the segment file
 };
 
 /// To be sent; `late` is to be called timeout_ms() from now.
@@ -56,15 +61,23 @@ public:
   /// ones of what was lost, or the last ones. `epoch_at`: what the log knows.
   std::optional<std::uint64_t> place(std::span<const batch_extent> batches, std::uint64_t size_bytes,
                                      const std::function<leader_epoch(offset)>& epoch_at) const;
-  void patching() { state_ = state::patching; }
+  /// For batches without a place: adds them to the size of this replica's copy, and asks for the next ones. If the
+  /// whole copy turns out to fit, it is requested again, to be placed. Nothing if it does not fit: call refused().
+  question measure(std::span<const batch_extent> batches, std::uint64_t size_bytes,
+                   const std::function<leader_epoch(offset)>& epoch_at);
+  /// `next` and `size_bytes` describe a first piece, after which patched() asks for the rest.
+  void patching(offset next = no_offset, std::uint64_t size_bytes = 0);
   /// The outcome of the patch of that round.
-  void patched(std::uint64_t round, bool done, std::int64_t now_ms);
+  question patched(std::uint64_t round, bool done, std::int64_t now_ms);
   /// The log is another one.
   void forget() { state_ = state::idle; }
 
   /// How long to wait for a response: answer_max_ms, plus the time to transfer a large batch.
   std::int64_t timeout_ms() const;
   const lost_range& range() const { return range_; }
+  /// Where the next request starts.
+  offset wanted_from() const { return measured_ ? measured_->end : range_.from; }
+  bool is_idle() const { return state_ == state::idle; }
   std::uint64_t round() const { return round_; }
 
 private:
@@ -75,7 +88,10 @@ private:
 
   state state_ = state::idle;
   lost_range range_;
-  std::vector<node_id> whom_; ///< the last one is asked next
+  std::optional<lost_range> measured_; ///< of the copy, so far
+  bool is_measured_ = false;           ///< the copy of the node that is asked fits
+  bool has_rest_ = false;              ///< behind the piece that is being written
+  std::vector<node_id> whom_;          ///< the last one is asked next
   node_id asked_;
   std::uint64_t round_ = 0;
   std::int64_t rests_until_ms_ = 0;

@@ -88,6 +88,7 @@ struct segment_rot {
 struct segment_patch {
   segment_rot where;
   std::vector<bytes> batches; ///< in order; not longer than what rotted
+  bool restores_file = false; ///< the file is created or extended as needed; the log must still have the segment
 };
 
 // --- for the reader (segment_reader) ---
@@ -124,6 +125,47 @@ struct segment_time_search {
   offset limit; ///< only batches that end at or below it
   std::vector<segment_extent> segments;
   std::vector<epoch_start> epochs;
+};
+
+/// Verifies files on the disk, past every cache.
+struct segment_check {
+  enum class kind : std::uint8_t {
+    batches, ///< of one segment, up to the first damage; at the segment's end also its index
+    files,   ///< only that each segment is there and long enough
+    index,   ///< rebuilds the index of one segment
+  };
+
+  topic_partition partition;
+  kind what = kind::batches;
+  std::vector<segment_extent> segments;
+  offset from{0};
+  std::optional<std::uint64_t> position{}; ///< of the batch that begins at `from`; otherwise the index is used
+  std::size_t max_bytes = 0;               ///< at least one batch is checked
+  std::vector<epoch_start> epochs{};
+};
+
+struct segment_findings {
+  offset next{0};             ///< where to continue
+  std::uint64_t position = 0; ///< of `next` in the file
+  std::uint64_t read_bytes = 0;
+  std::uint64_t checked_bytes = 0; ///< of the segment
+  std::optional<segment_rot> rot{};
+  std::string damage{};                     ///< file, position and cause: of `rot` if it is set, else of the index
+  std::vector<segment_extent> incomplete{}; ///< missing or too short
+};
+
+/// One step of the background scan in a partition.
+struct scan_range {
+  offset from{0};
+  offset end = no_offset;    ///< no_offset: where the segments end now
+  std::size_t max_bytes = 0; ///< 0: only look for files that are missing or too short
+};
+
+struct scan_progress {
+  offset next;
+  offset end; ///< for the next step; the partition is finished once `next` has reached it
+  std::uint64_t read_bytes = 0;
+  std::uint64_t checked_bytes = 0;
 };
 
 // --- for the log cleaner (compaction_run) ---

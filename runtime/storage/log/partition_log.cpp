@@ -258,6 +258,19 @@ segment_extent partition_log::extent(std::size_t i) const noexcept {
   return {segments_[i].base, segment_end(i), segments_[i].size_bytes, segments_[i].revision};
 }
 
+std::vector<segment_extent> partition_log::segments() const {
+  std::vector<segment_extent> all;
+  for (std::size_t i = 0; i < segments_.size(); ++i)
+    all.push_back(extent(i));
+  return all;
+}
+
+std::optional<segment_extent> partition_log::segment_at(offset o) const noexcept {
+  if (o < first_base() || o >= flushed_end_)
+    return std::nullopt;
+  return extent(segment_of(o));
+}
+
 std::vector<epoch_start> partition_log::epochs_from(offset o) const {
   auto& all = epochs_.starts();
   auto above = std::partition_point(all.begin(), all.end(), [&](const epoch_start& e) { return e.start <= o; });

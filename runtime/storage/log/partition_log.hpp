@@ -221,6 +221,19 @@ public:
   /// Below it no key comes twice.
   offset compacted_end() const noexcept { return compacted_.empty() ? offset{0} : compacted_.back().end; }
 
+  // --- verification and repair ---
+
+  std::vector<segment_extent> segments() const;
+  /// Nothing if no segment has that offset. It may lie below log_start.
+  std::optional<segment_extent> segment_at(offset o) const noexcept;
+  /// Of the first segment; flushed_end if there is none.
+  offset first_base() const noexcept { return segments_.empty() ? flushed_end_ : segments_.front().base; }
+  std::vector<epoch_start> epochs_from(offset o) const;
+  /// Whether an outstanding order may already have removed or shortened files that segments() still lists.
+  bool is_removing() const noexcept { return is_cutting_ || (outstanding_ && outstanding_->removes); }
+  /// The segment's end is damaged, so the next flush begins a new one.
+  void seal(segment_name segment) noexcept { sealed_ = segment; }
+
   // --- memory ---
 
   /// Frees at least `bytes` of what is flushed, oldest first, or all of it. Returns what was freed.
@@ -268,7 +281,6 @@ private:
   offset segment_end(std::size_t i) const noexcept;
   std::size_t segment_of(offset o) const noexcept;
   segment_extent extent(std::size_t i) const noexcept;
-  std::vector<epoch_start> epochs_from(offset o) const;
   segment_read order_read(offset from, offset limit, std::size_t max_bytes, bool at_least_one) const;
 
   topic_partition name_;
@@ -299,6 +311,7 @@ private:
   timestamp_ms compaction_rests_until_ = no_timestamp;
   std::vector<compaction_mark> compacted_;
   std::optional<compaction_state> compaction_;
+  std::optional<segment_name> sealed_;
 };
 
 } // namespace troupe::storage

@@ -86,7 +86,7 @@ bool partition_log::must_roll(const segment_info& segment, const batch_facts& ne
   if (segment.size_bytes == 0)
     return false;
   // What compaction wrote stays as it is, even where a cut has made it the last one.
-  if (segment.revision > 0 || segment.size_bytes + size > options_.segment_bytes)
+  if (segment.revision > 0 || segment.name() == sealed_ || segment.size_bytes + size > options_.segment_bytes)
     return true;
   if (segment.first_timestamp == no_timestamp) // of before a crash: nobody knows how old it is
     return next.time() != no_timestamp;

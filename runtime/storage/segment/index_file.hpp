@@ -16,6 +16,7 @@ namespace troupe::storage {
 
 /// A power of two, so that no entry lies in two sectors: one that was being written is there as a whole or not at all.
 constexpr std::size_t index_entry_size_bytes = 32;
+constexpr std::size_t index_max_bytes = std::size_t{1} << 30;
 
 void encode_index_entry(const index_entry& entry, std::string& out);
 

@@ -4,6 +4,7 @@
 #include "runtime/storage/fs/aligned_buffer.hpp"
 #include "runtime/storage/log/consumer_view.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
+#include "runtime/storage/segment/segment_verification.hpp"
 #include "runtime/storage/segment/segment_walk.hpp"
 
 #include <algorithm>
@@ -14,13 +15,12 @@ namespace {
 
 /// Of a segment's index, entries nearer to each other than this are not kept in memory.
 constexpr std::uint64_t index_spacing_bytes = 32 * limits::kib;
-constexpr std::size_t index_max_bytes = 1 * limits::gib;
 /// How many chunks a segment may have between two index entries.
 constexpr std::uint64_t gap_chunks_max = 32;
 
 /// Whether a batch in [begin, end) begins too far from `begin`. One large batch needs no entries inside it.
-bool is_gap_too_long(chunk_source& source, std::uint64_t begin, std::uint64_t end) {
-  auto reach = begin + gap_chunks_max * source.chunk_size();
+bool is_gap_too_long(chunk_source& source, std::uint64_t begin, std::uint64_t end, std::size_t chunk_size) {
+  auto reach = begin + gap_chunks_max * chunk_size;
   if (end <= reach)
     return false;
   while (begin <= reach) {
@@ -30,14 +30,6 @@ bool is_gap_too_long(chunk_source& source, std::uint64_t begin, std::uint64_t en
     begin += size;
   }
   return begin < end;
-}
-
-bool lacks_entries(chunk_source& source, const std::vector<index_entry>& entries) {
-  std::uint64_t before = 0;
-  for (auto& entry : entries)
-    if (is_gap_too_long(source, std::exchange(before, entry.position), entry.position))
-      return true;
-  return is_gap_too_long(source, before, source.size());
 }
 
 /// How large the next batch of a read may be.
@@ -56,6 +48,14 @@ std::vector<index_entry> thinned(const std::vector<index_entry>& entries) {
 }
 
 } // namespace
+
+bool lacks_entries(chunk_source& source, const std::vector<index_entry>& entries, std::size_t chunk_size) {
+  std::uint64_t before = 0;
+  for (auto& entry : entries)
+    if (is_gap_too_long(source, std::exchange(before, entry.position), entry.position, chunk_size))
+      return true;
+  return is_gap_too_long(source, before, source.size(), chunk_size);
+}
 
 struct segment_reader::open_segment {
   segment_key key;
@@ -140,16 +140,16 @@ result<segment_reader::open_segment*> segment_reader::open(const topic_partition
 result<void> segment_reader::load_index(open_segment& segment, const segment_extent& extent) {
   auto path = index_path(options_.directory, segment.key.first, extent.name());
   auto file = read_file(fs_, path, index_max_bytes);
-  if (!file && file.error().code != errc::not_found)
+  if (!file && file.error() != errc::not_found && file.error() != errc::io_error)
     return fail(std::move(file));
   auto decoded = decode_index(file ? std::string_view{*file} : std::string_view{}, extent.size_bytes);
   for (auto& damage : decoded.damage)
     report(path + " at " + std::to_string(damage.position) + ": " + damage.sentence + "; the index is rebuilt");
   // Entries that were not synced may be missing after a crash; if they are many, walking over the gap takes too long.
   sequential_source headers{*segment.log, options_.chunk_size_bytes, extent.size_bytes};
-  auto is_short = lacks_entries(headers, decoded.entries);
+  auto is_short = lacks_entries(headers, decoded.entries, options_.chunk_size_bytes);
   if (!file)
-    report(path + " is missing; the index is rebuilt");
+    report(path + (file.error() == errc::not_found ? " is missing" : " is unreadable") + "; the index is rebuilt");
   else if (is_short && decoded.damage.empty())
     report(path + ": entries are missing; the index is rebuilt");
   segment.index = thinned(decoded.entries);
@@ -159,8 +159,44 @@ result<void> segment_reader::load_index(open_segment& segment, const segment_ext
   return {};
 }
 
+// It serves from memory if the file can't be replaced.
 result<void> segment_reader::rebuild_index(open_segment& segment, const segment_extent& extent) {
-  sequential_source from{*segment.log, options_.chunk_size_bytes, extent.size_bytes};
+  return make_index(*segment.log, extent).map([&](std::vector<index_entry> entries) {
+    segment.index = std::move(entries);
+    static_cast<void>(store_index(segment.key, segment.index));
+  });
+}
+
+result<segment_findings> segment_reader::verify(const segment_check& check) {
+  if (check.what != segment_check::kind::index)
+    return verify_segments(fs_, options_, check);
+  return replace_index(check.partition, check.segments.front()).map([] { return segment_findings{}; });
+}
+
+result<void> segment_reader::replace_index(const topic_partition& partition, const segment_extent& extent) {
+  forget(partition);
+  auto log = fs_.open(segment_path(options_.directory, partition, extent.name()), {.direct = true});
+  if (!log)
+    return fail(std::move(log));
+  return make_index(*options_.scheduler->in_background(std::move(*log)), extent).and_then([&](const auto& entries) {
+    return store_index({partition, extent.name()}, entries);
+  });
+}
+
+// The flusher may append meanwhile: what is lost so is walked over. It may also remove the segment.
+result<void> segment_reader::store_index(const segment_key& key, const std::vector<index_entry>& entries) {
+  std::string encoded;
+  for (auto& entry : entries)
+    encode_index_entry(entry, encoded);
+  auto path = index_path(options_.directory, key.first, key.second);
+  auto written = write_file_atomically(fs_, path, encoded);
+  if (written && !fs_.exists(segment_path(options_.directory, key.first, key.second)).value_or(true))
+    return fs_.remove(path);
+  return written;
+}
+
+result<std::vector<index_entry>> segment_reader::make_index(const file& log, const segment_extent& extent) const {
+  sequential_source from{log, options_.chunk_size_bytes, extent.size_bytes};
   std::vector<epoch_start> no_epochs;
   segment_walk walk{from, no_epochs, 0, extent.base, extent.end};
   std::vector<index_entry> entries;
@@ -178,15 +214,7 @@ result<void> segment_reader::rebuild_index(open_segment& segment, const segment_
       entries.push_back({view.base_offset(), position, newest});
     newest = std::max(newest, view.max_timestamp());
   }
-  std::string encoded;
-  for (auto& entry : entries)
-    encode_index_entry(entry, encoded);
-  segment.index = std::move(entries);
-  // It serves from memory if the file can't be replaced. The flusher may append meanwhile: what is lost so is walked
-  // over.
-  static_cast<void>(
-      write_file_atomically(fs_, index_path(options_.directory, segment.key.first, extent.name()), encoded));
-  return {};
+  return entries;
 }
 
 result<bytes> segment_reader::chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes) {
@@ -257,6 +285,8 @@ result<segment_batches> segment_reader::read(const segment_read& order) {
     if (extent.end <= out.next)
       continue;
     if (auto done = read_segment(order, extent, out); !done) {
+      if (!rot_ && !may_pass(done.error()))
+        rot_ = {order.partition, extent.name(), 0, 0, std::max(out.next, extent.base), extent.end};
       if (!out.batches.empty())
         return out;
       return fail(std::move(done));

@@ -40,6 +40,10 @@ struct time_match {
   offset next; ///< with no batch: the end of what was searched
 };
 
+/// Whether some batches lie so far behind an index entry that finding them takes too long. `chunk_size` is the
+/// reader's.
+bool lacks_entries(chunk_source& source, const std::vector<index_entry>& entries, std::size_t chunk_size);
+
 class segment_reader {
 public:
   /// `on_damage` gets a sentence with file and position for damage that was repaired or read around, such as in an
@@ -53,7 +57,7 @@ public:
   result<segment_batches> read(const segment_read& order);
   /// errc::corrupt also if a damaged batch stands before the first one that is found: it may be the one.
   result<time_match> find_by_time(const segment_time_search& order);
-  /// What the last of both ran into, behind what it gave.
+  /// What the last of both ran into, behind what it gave. Its size is 0 if a file is missing, short or unreadable.
   const std::optional<segment_rot>& rot() const noexcept { return rot_; }
 
   /// Loads one chunk that a sequential consumer will need next. False if there is none. Errors are left to that read.
@@ -61,6 +65,9 @@ public:
 
   /// The partition's files are gone or will be.
   void forget(const topic_partition& partition);
+
+  /// Carries out a check, which uses none of the caches.
+  result<segment_findings> verify(const segment_check& check);
 
   std::uint64_t cached_bytes() const noexcept { return cache_.size_bytes(); }
   /// Blocks read from files so far, in bytes: tells hits from misses.
@@ -77,6 +84,9 @@ private:
   result<bytes> load_chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes);
   result<void> load_index(open_segment& segment, const segment_extent& extent);
   result<void> rebuild_index(open_segment& segment, const segment_extent& extent);
+  result<std::vector<index_entry>> make_index(const file& log, const segment_extent& extent) const;
+  result<void> store_index(const segment_key& key, const std::vector<index_entry>& entries);
+  result<void> replace_index(const topic_partition& partition, const segment_extent& extent);
   result<void> read_segment(const segment_read& order, const segment_extent& extent, segment_batches& out);
   result<bytes> chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes);
   tl::unexpected<error> note_rot(const open_segment& segment, const segment_walk::damage& damage, offset reached);

@@ -1,5 +1,6 @@
 #include "runtime/storage/segment/segment_scan.hpp"
 
+#include "runtime/storage/segment/salvaging_source.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 
 #include <algorithm>
@@ -78,8 +79,9 @@ public:
       ++next;
     while (log_.state.flushed_end < end_) {
       if (!log_.state.segments.empty())
-        if (auto scanned = scan(next == bases->end() ? end_ : std::min(end_, next->base)); !scanned)
-          return scanned;
+        if (auto scanned = scan(next == bases->end() ? end_ : std::min(end_, next->base));
+            !scanned && (scanned.error() != errc::not_found || next != bases->end()))
+          return scanned; // a last segment that is missing is reported below
       if (next == bases->end() || log_.state.flushed_end >= end_)
         break;
       log_.state.segments.push_back({(next++)->base, 0, no_timestamp, {}});
@@ -105,7 +107,7 @@ private:
     auto size = (*file)->size();
     if (!size)
       return fail(std::move(size));
-    sequential_source source{**file, scan_chunk_bytes, *size};
+    salvaging_source source{file->get(), scan_chunk_bytes, *size};
     std::vector<epoch_start> no_epochs;
     auto at = segment.size_bytes == 0 ? segment.base : std::max(segment.base, log_.state.flushed_end);
     segment_walk walk{source, no_epochs, segment.size_bytes, at, no_offset};
@@ -113,6 +115,8 @@ private:
       auto batch = walk.next();
       if (!batch)
         return fail(std::move(batch));
+      if (source.is_all_unreadable())
+        return fail(errc::io_error, "no block of " + path + " can be read");
       if (auto& damage = walk.damaged(); damage) {
         report_(path + " at " + std::to_string(damage->position) + ": " + damage->sentence);
         log_.state.transactions.note_gap(damage->expected);

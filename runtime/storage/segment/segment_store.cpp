@@ -181,6 +181,10 @@ result<segment_store::open_segment*> segment_store::open(const flush_request& re
     close_segment(std::prev(open_.end()));
   auto path = segment_path(options_.directory, request.partition, request.segment);
   auto opened = fs_.open(path, {.create = request.creates_segment, .write = true, .direct = true});
+  if (!opened && opened.error() == errc::not_found) { // its directory may be gone too
+    directories_.erase(request.partition);
+    topic_directories_.erase(request.partition.topic);
+  }
   if (!opened)
     return fail(std::move(opened));
   auto size = (*opened)->size();
@@ -225,6 +229,8 @@ result<std::string> segment_store::last_block(const open_segment& target, const 
   buffer_.clear();
   auto* to = buffer_.extend(block_size_bytes);
   auto got = target.log->read_at(request.position - size, to, block_size_bytes);
+  if (!got && got.error() == errc::io_error) // nothing was written, so only this segment is affected
+    return fail(errc::corrupt, got.error().message());
   if (!got)
     return fail(std::move(got));
   if (*got < size)

@@ -56,8 +56,8 @@ public:
   /// middle of it takes all of it away.
   result<segment_cut_result> cut(const segment_cut& request);
 
-  /// Writes batches, synced on success, where a segment has rotted. The files stay as long as they are, so that what is
-  /// patched by half is rot as it was. errc::not_found: the segment is gone.
+  /// Writes batches, synced on success, where a segment is corrupt or unreadable. What is patched by half stays as
+  /// corrupt as it was. errc::not_found: the segment is gone, and the request does not restore it.
   result<void> patch(const segment_patch& request);
 
   /// Deletes a partition: its files go once the checkpoint is durable. Flushes that come for it later are refused with
@@ -112,6 +112,7 @@ private:
   std::vector<result<void>> sync_touched(std::span<const flush_request> requests, const touched& what);
   result<void> sync_segment(const flush_request& request) const;
   result<open_segment*> open(const flush_request& request);
+  result<std::unique_ptr<file>> open_to_patch(const segment_patch& request);
   result<void> make_directory(const topic_partition& partition, touched& out);
   result<std::string> last_block(const open_segment& target, const flush_request& request);
   result<void> make_room(open_segment& target, std::uint64_t end);

@@ -1,5 +1,6 @@
 // The part of the segment store that takes the end of a partition away.
 #include "runtime/storage/segment/index_file.hpp"
+#include "runtime/storage/segment/salvaging_source.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
 #include "runtime/storage/segment/segment_walk.hpp"
@@ -12,7 +13,6 @@ namespace troupe::storage {
 namespace {
 
 constexpr std::size_t cut_chunk_bytes = 4 * limits::mib;
-constexpr std::size_t cut_index_max_bytes = 1 * limits::gib;
 
 } // namespace
 
@@ -63,16 +63,18 @@ void segment_store::trim_cuts() {
 result<offset> segment_store::cut_last(const segment_cut& request, segment_info& last, offset last_end) {
   auto path = segment_path(options_.directory, request.partition, last.name());
   auto log = fs_.open(path, {});
-  if (!log)
+  if (!log && log.error() != errc::not_found)
     return fail(std::move(log));
   segment_info kept{last.base, 0, last.first_timestamp, {}, last.revision, last.appended_at};
-  sequential_source from{**log, cut_chunk_bytes, last.size_bytes};
+  salvaging_source from{log ? log->get() : nullptr, cut_chunk_bytes, last.size_bytes};
   segment_walk walk{from, request.checkpoint.epochs, 0, last.base, last_end};
   auto end = last.base;
   while (true) {
     auto next = walk.next();
     if (!next)
       return fail(std::move(next));
+    if (from.is_all_unreadable())
+      return fail(errc::io_error, "no block of " + path + " can be read");
     if (auto& damage = walk.damaged()) {
       auto reached = *next ? (*next)->view.base_offset() : last_end;
       if (reached > request.end)
@@ -100,7 +102,9 @@ result<offset> segment_store::cut_last(const segment_cut& request, segment_info&
 }
 
 result<void> segment_store::cut_index(const std::string& path, std::uint64_t segment_size) {
-  auto index = read_file(fs_, path, cut_index_max_bytes);
+  auto index = read_file(fs_, path, index_max_bytes);
+  if (!index && index.error() == errc::io_error) // the next read or check rebuilds it
+    return write_file_atomically(fs_, path, {});
   if (!index)
     return index.error() == errc::not_found ? result<void>{} : fail(std::move(index));
   std::string kept;

@@ -41,6 +41,10 @@ constexpr node_row storage_rows[] = {
     node_row{"log_cleaner_io_max_bytes_per_second", size, &node_options::log_cleaner_io_max_bytes_per_second, 1,
              int64_max, "", "Bytes per second that the log cleaner may read and write in total.",
              dynamic_since(large_batches)},
+    node_row{"log_scan_interval_ms", duration, &node_options::log_scan_interval_ms, 0, int64_max, "",
+             "How often the background scan verifies all segments on a broker; 0 turns it off.", described},
+    node_row{"log_scan_bytes_per_second", size, &node_options::log_scan_bytes_per_second, 64 * kib, int64_max, "",
+             "Bytes per second that the background scan may read from all data directories together.", described},
 };
 
 } // namespace

@@ -71,6 +71,7 @@ inline reader_actor::behavior_type silent_reader(reader_actor::pointer, mail* bo
       into(box->reads),
       [](search_order&) {},
       [](const stamp_order&) {},
+      [](const check_order&) {},
       [](const partitions_forgotten&) {},
   };
 }

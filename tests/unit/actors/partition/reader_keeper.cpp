@@ -31,6 +31,7 @@ reader_actor::behavior_type mortal_reader(reader_actor::pointer self, reader_kee
       [serve](read_order& o) { serve(o.reply.tag, o.reply, o.reply_to); },
       [serve](search_order& o) { serve(o.tag, list_offset_reply{}, o.reply_to); },
       [serve](const stamp_order& o) { serve(o.tag, list_offset_reply{}, o.reply_to); },
+      [](const check_order&) {},
       [](const partitions_forgotten&) {},
   };
 }
