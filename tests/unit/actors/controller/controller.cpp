@@ -147,6 +147,15 @@ CAF_TEST(a broker that says nothing for the session timeout is fenced) {
   CAF_CHECK(is_fenced(3) && !is_fenced(1) && !is_fenced(2));
 }
 
+CAF_TEST(the time for which the controller did not run counts against no session) {
+  pass_with(500ms, {1, 2, 3});
+  sched.advance_time(5s);
+  pass_with(1300ms, {1, 2});
+  CAF_CHECK(!is_fenced(3));
+  pass_with(300ms, {1, 2});
+  CAF_CHECK(is_fenced(3) && !is_fenced(1) && !is_fenced(2));
+}
+
 CAF_TEST(who fell silent with the last leader is not given its time anew) {
   // Node 3 stands still from now on; another controller is elected, and its connection is given up after a second.
   pass_with(400ms, {1, 2});

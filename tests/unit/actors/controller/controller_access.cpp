@@ -17,11 +17,17 @@ struct fake_controller_state {
   std::vector<std::string> asked;
   std::vector<process_ended> ended;
   std::vector<node_heard> heard;
+  std::map<node_id, std::vector<node_id>> links;
 };
 
 controller_internal::behavior_type fake_controller(controller_internal::pointer self, fake_controller_state* state) {
   return {
       [self, state](const controller_request& m) {
+        if (const auto* report = std::get_if<metadata::report_links>(&m.what)) {
+          state->links[report->node] = report->connected;
+          self->send(m.reply_to, controller_reply{m.tag, errc::none, metadata::fencing_reply{}, {}});
+          return;
+        }
         auto* create = std::get_if<metadata::create_topics>(&m.what);
         state->asked.push_back(create ? create->topics.at(0).name : "?");
         if (state->silent)
@@ -78,7 +84,7 @@ struct fixture : test_coordinator_fixture<> {
     auto gate = network.open(id);
     caf::anon_send(gate, peers_wanted{{{node_id{1}, "", 0}, {node_id{2}, "", 0}, {node_id{3}, "", 0}}});
     one.access = sys.spawn(controller_access, controller_access_settings{sys.spawn(fake_controller, &one.controller),
-                                                                         gate, id, &clock, 10'000});
+                                                                         gate, id, &clock, 10'000, true});
   }
 
   void pass(std::chrono::microseconds time) {
@@ -267,6 +273,22 @@ CAF_TEST(a feature update is refused instead of being sent to a leader of the fi
   pass(std::chrono::milliseconds{10});
   CAF_CHECK(nodes[2].controller.asked.empty());
   CAF_CHECK(std::get<metadata::update_features_reply>(box.replies.at(0).what).what.detail.starts_with("node 2,"));
+}
+
+CAF_TEST(each active controller learns of the links of the other nodes) {
+  auto links_at = [this](std::size_t at, int of) { return nodes[at].controller.links[node_id{of}]; };
+  leads(1);
+  pass(std::chrono::milliseconds{10});
+  CAF_CHECK(links_at(1, 2) == std::vector({node_id{1}, node_id{3}}));
+  network.end_of_silence(node_id{2}, node_id{3});
+  pass(std::chrono::milliseconds{10});
+  CAF_CHECK(links_at(1, 2) == std::vector{node_id{1}} && links_at(1, 3) == std::vector{node_id{1}});
+  leads(2);
+  pass(std::chrono::milliseconds{10});
+  CAF_CHECK(links_at(2, 1) == std::vector({node_id{2}, node_id{3}}) && links_at(2, 3).empty());
+  network.heal_all();
+  pass(std::chrono::milliseconds{10});
+  CAF_CHECK(links_at(2, 3) == std::vector({node_id{1}, node_id{2}}));
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
