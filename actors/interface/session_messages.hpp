@@ -100,6 +100,7 @@ struct delete_records_reply {
 struct partition_size_reply {
   request_tag tag;
   std::uint64_t size_bytes = 0; ///< of all batches that are kept, those in memory included
+  offset log_end = {};
 };
 
 /// An idempotent producer that a partition remembers.

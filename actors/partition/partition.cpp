@@ -144,7 +144,7 @@ void partition_state::delete_records(const delete_records_request& request) {
 }
 
 void partition_state::tell_size(const partition_size_request& request) {
-  context_.self->send(request.reply_to, partition_size_reply{request.tag, log().size_bytes()});
+  context_.self->send(request.reply_to, partition_size_reply{request.tag, log().size_bytes(), log().log_end()});
 }
 
 void partition_state::tell_producers(const active_producers_request& request) {

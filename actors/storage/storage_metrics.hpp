@@ -6,8 +6,10 @@
 #include "runtime/metrics/registry.hpp"
 #include "runtime/storage/scheduling/io_scheduler.hpp"
 
+#include <functional>
 #include <memory>
 #include <mutex>
+#include <vector>
 
 namespace troupe {
 
@@ -52,6 +54,10 @@ struct storage_metrics {
   storage::io_scheduler_ptr scheduler = std::make_shared<storage::io_scheduler>();
   /// Held by the reader that loads a batch over limits::batch_max_bytes.
   std::shared_ptr<std::mutex> large_read = std::make_shared<std::mutex>();
+  /// Called by the disk actor or the flusher before it ends with that error.
+  std::function<void(const error&)> on_fatal_error = [](const error&) {};
+  /// Of the node's extra data directories; collect() adds them.
+  std::vector<std::shared_ptr<const storage_metrics>> others = {};
 
   void collect(const cache_budget& cache, metrics::sink& to) const;
 };
