@@ -128,6 +128,7 @@ public:
     return plain_.free_bytes(path).map([&](std::uint64_t free) { return std::max(free, free + reserved); });
   }
   timestamp_ms modified_at(const std::string& path) const override { return plain_.modified_at(path); }
+  std::uint64_t capacity_bytes(const std::string& path) const override { return plain_.capacity_bytes(path); }
 
 private:
   watched_place place_of(std::string_view path) const {

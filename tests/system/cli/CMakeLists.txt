@@ -1,1 +1,2 @@
 troupe_system_tests(cli)
+set_tests_properties(cli/full_disk PROPERTIES SKIP_RETURN_CODE 77)

@@ -135,6 +135,23 @@ CAF_TEST(a question goes to the leader wherever it is and the answer comes back 
   CAF_CHECK_EQUAL(nodes[1].controller.asked.size(), 0u);
 }
 
+CAF_TEST(a node whose disk hangs finds the new leader without its raft driver) {
+  nodes[1].controller.silent = true;
+  leads(1, {1});
+  nodes[3].controller.leads = true;
+  leads(3, {2, 3});
+  ask(1, "stuck");
+  pass(std::chrono::seconds{1});
+  CAF_CHECK(box.replies.empty());
+  caf::anon_send(nodes[1].access, leader_search{true});
+  pass(std::chrono::milliseconds{50}); // node 2 is asked first, and names node 3
+  CAF_REQUIRE_EQUAL(box.replies.size(), 1u);
+  CAF_CHECK(box.replies[0].code == errc::none);
+  caf::anon_send(nodes[1].access, leader_search{false});
+  ask(1, "back");
+  CAF_CHECK_EQUAL(nodes[1].controller.asked.back(), "back");
+}
+
 CAF_TEST(a question waits until somebody leads) {
   ask(1, "early");
   pass(std::chrono::seconds{2});
