@@ -199,12 +199,19 @@ bool link_watch::is_undecided(const metadata_image& image, node_id one, node_id 
 
 // --- the active controller ---
 
-/// Where this node misses a single broker among several, that broker is as likely to be at fault, and is fenced.
+/// Where this node misses a single broker among several, that broker is as likely to be at fault, and is fenced,
+/// which is the quickest remedy. Once it is marked as sick, another controller can keep its metadata current.
 std::optional<node_id> link_watch::better_controller(const metadata_image& image) const {
   auto brokers_of = [&](node_id node) {
     int count = 0;
     image.for_each_broker([&](const broker& b) { count += b.node == node || reaches(node, b.node); });
     return count;
+  };
+  auto reaches_sick_one = [&](node_id voter) {
+    auto found = false;
+    image.for_each_broker(
+        [&](const broker& b) { found |= has_network_fault(b) && !is_connected(b.node) && reaches(voter, b.node); });
+    return found;
   };
   auto own = brokers_of(self_);
   auto best_count = own;
@@ -214,7 +221,8 @@ std::optional<node_id> link_watch::better_controller(const metadata_image& image
     auto votes = std::ranges::count_if(voters_, [&](node_id other) { return other == voter || reaches(voter, other); });
     auto can_lead = peers_.contains(voter) && 2 * votes > std::ssize(voters_)
                     && !(as_broker && as_broker->is_sick() && !has_network_fault(*as_broker));
-    if (auto count = brokers_of(voter); can_lead && count > best_count && (count >= own + 2 || count >= 2 * own)) {
+    if (auto count = brokers_of(voter);
+        can_lead && count > best_count && (count >= own + 2 || count >= 2 * own || reaches_sick_one(voter))) {
       best = voter;
       best_count = count;
     }

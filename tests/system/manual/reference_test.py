@@ -18,7 +18,7 @@ GENERATED = re.compile(r"(?<=<!-- generated: written by `make reference` -->\n).
 # A metric belongs to the first section with a matching prefix, which follows "troupe_".
 SECTIONS = {
     "Node": "node_ ready actor_ actors_ process_",
-    "Cluster and quorum": "cluster_ quorum_",
+    "Cluster and quorum": "cluster_ quorum_ controller_",
     "Clients": "kafka_ listener_",
     "Topics": "topic_",
     "Partitions": "partition_",

@@ -102,13 +102,15 @@ CAF_TEST(a new controller keeps a broker sick while its link is down) {
   CAF_CHECK(sick().empty());
 }
 
-CAF_TEST(a broker that misses only the controller is fenced and the metadata says why) {
+CAF_TEST(a broker that misses only the controller is fenced and then gets a controller that it reaches) {
   core.links().set_voters(nodes({1, 2, 3}));
   set_link(1, 4, false);
   CAF_CHECK_EQUAL(time_to_fence(4, {1, 2, 3}), 1'500);
   pass(2'000, {1, 2, 3});
   CAF_CHECK_EQUAL(sickness_of(4).detail, "no connection with the active controller, node 1");
   CAF_CHECK(successors.empty());
+  pass(1'000, {1, 2, 3});
+  CAF_CHECK(successors == nodes({2}));
 }
 
 CAF_TEST(a controller that misses several brokers hands the quorum over instead of fencing them) {
