@@ -7,6 +7,8 @@ namespace troupe::command {
 
 void add_node_command(CLI::App& app, invocation& chosen);
 void add_up_command(CLI::App& app, invocation& chosen);
+void add_recover_command(CLI::App& app, invocation& chosen);
+void add_bootstrap_command(CLI::App& app, invocation& chosen);
 void add_topology_commands(CLI::App& app, invocation& chosen);
 void add_actor_commands(CLI::App& app, invocation& chosen);
 void add_cluster_commands(CLI::App& app, invocation& chosen);

@@ -259,6 +259,8 @@ struct node_options {
 
   /// A disk whose synced writes keep taking longer is sick; 0: none is too slow.
   std::int64_t slow_disk_ms = 200;
+  /// No roles were given, and the node is a broker only because it joins or its file has enough controllers.
+  bool is_spare_controller = false;
 
   // --- the background scan: docs/self-healing.md ---
   std::int64_t log_scan_interval_ms = 7ll * 24 * 3600 * 1000;

@@ -39,22 +39,25 @@ struct stop_intent {
   std::atomic<std::int64_t> claims_until_ms{0};
 };
 
-/// Empty until the node has joined one, for the first time.
-class cluster_name {
+/// A string that any thread may read and write.
+class shared_text {
 public:
-  void set(std::string id) {
+  void set(std::string text) {
     std::lock_guard lock{mutex_};
-    id_ = std::move(id);
+    text_ = std::move(text);
   }
   std::string get() const {
     std::lock_guard lock{mutex_};
-    return id_;
+    return text_;
   }
 
 private:
   mutable std::mutex mutex_;
-  std::string id_;
+  std::string text_;
 };
+
+/// Empty until the node has joined one, for the first time.
+using cluster_name = shared_text;
 
 struct console_backend;
 
@@ -81,6 +84,8 @@ struct admin_environment {
   std::shared_ptr<metrics::corruption_table> corruption = std::make_shared<metrics::corruption_table>();
   std::shared_ptr<stop_intent> stop = std::make_shared<stop_intent>();
   std::shared_ptr<const directory_board> directories{}; ///< null until they are open
+  /// Why the node has known no quorum leader for seconds, and what to do; else empty.
+  std::shared_ptr<shared_text> quorum_problem = std::make_shared<shared_text>();
 };
 
 } // namespace troupe::admin

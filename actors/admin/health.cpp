@@ -42,6 +42,8 @@ std::optional<http_response> health_page(const admin_environment& environment, c
                      : waiting > 0 ? "degraded"
                                    : "ready";
     body["quorum"] = quorum;
+    if (auto problem = environment.quorum_problem->get(); !problem.empty())
+      body["quorum_problem"] = problem;
     body["node"] = environment.self.value();
     body["restarting"] = waiting;
   }

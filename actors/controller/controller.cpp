@@ -300,7 +300,22 @@ void controller_state::on_election_due() {
     spdlog::info("controller: adding replicas to {} partitions of internal topics", growth.partitions.size());
     decide_unasked(growth);
   }
+  replace_voters();
   arm_election();
+}
+
+void controller_state::replace_voters() {
+  const auto& image = *core_->image();
+  auto options = metadata::balancer_options::of(settings_.config.defaults.node(), image);
+  if (!options.auto_balance)
+    return;
+  raft::replacement_policy policy{options.broker_replace_after_ms / raft_tick_ms};
+  image.for_each_broker([&policy](const metadata::broker& one) {
+    policy.racks[one.node] = one.rack.value_or("");
+    if (one.fenced || one.shutting_down || one.drained || one.is_sick())
+      policy.unfit.insert(one.node);
+  });
+  self_->send(settings_.raft, replace_lost_voters{std::move(policy)});
 }
 
 void controller_state::die(const error& why) {

@@ -57,6 +57,7 @@ private:
   void decide_unasked(const metadata::command& what);
   void arm_watch();
   void arm_election();
+  void replace_voters();
   std::int64_t now_ms() const { return settings_.clock->monotonic_ns() / ns_per_ms; }
   void die(const error& why);
 

@@ -27,6 +27,7 @@ void raft_driver_state::start(raft_start from, peer_gate_actor gate) {
   log_ = std::move(from.log);
   gate_ = std::move(gate);
   monitor_ = std::move(from.monitor);
+  voter_rack_ = std::move(from.voter_rack);
   newest_ = from.restored.snap;
   saved_ = from.restored.state;
   disk_ = from.config.disk;
@@ -54,7 +55,7 @@ void raft_driver_state::subscribe(const quorum_subscription& message) {
 
 quorum_leader raft_driver_state::who_leads() const {
   auto now = core_->current();
-  return {now.leader, now.term, core_->awaits_vote()};
+  return {now.leader, now.term, core_->awaits_vote(), now.leader == raft::no_node ? problem_ : ""};
 }
 
 void raft_driver_state::tell_subscribers() {
@@ -88,6 +89,7 @@ void raft_driver_state::propose(raft_proposal& message) {
 
 void raft_driver_state::tick() {
   core_->tick();
+  watch_quorum();
   announce_leadership();
   arm();
   self_->delayed_send(self_, tick_interval, raft_tick{});
@@ -102,6 +104,8 @@ void raft_driver_state::on_peer(const peer_received& message) {
                  read ? "the sender id does not match the connection" : read.error().message());
     return;
   }
+  if (read->type == raft::message_type::profile)
+    return replacement_.hear_profile(read->from, std::move(read->rack));
   core_->step(std::move(*read));
   arm();
 }
@@ -111,8 +115,10 @@ void raft_driver_state::on_peer_status(const peer_status& status) {
   auto previous = peers_.last_incarnation(status.node);
   auto is_another = status.connected && previous && *previous != status.incarnation;
   peers_.update(status);
-  if (status.connected)
+  if (status.connected) {
+    exchange_profiles(status);
     core_->met(status.node);
+  }
   auto led = core_->current().leader == status.node;
   if (status.refused || is_another)
     core_->lost(status.node);
@@ -331,7 +337,8 @@ void raft_driver_state::pass_on(std::vector<raft::entry> committed) {
       entry.payload = {}; // nothing for the state machine
   auto voters = core_->members().awaited;
   for (auto& voter : core_->members().voters)
-    voters.push_back(voter.node);
+    if (voter.disk != raft::unknown_disk) // it has never started, so it does not hold back a new cluster's features
+      voters.push_back(voter.node);
   self_->send(controller_, raft_committed{std::move(committed), std::move(voters)});
 }
 
@@ -399,6 +406,8 @@ raft_driver_actor::behavior_type raft_driver(raft_driver_actor::stateful_pointer
       [state](const quorum_change& m) { state->change(m); },
       [state](const quorum_question& m) { state->describe(m); },
       [state](hand_over_quorum m) { state->hand_over_leadership(m.to); },
+      [state](const replace_lost_voters& m) { state->replace_voters(m); },
+      [state](confirm_new_cluster) { state->confirm_cluster(); },
       [state](const peer_received& m) { state->on_peer(m); },
       [state](const peer_status& m) { state->on_peer_status(m); },
       [state](raft_tick) { state->tick(); },

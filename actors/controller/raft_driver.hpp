@@ -30,6 +30,8 @@ public:
   void change(const quorum_change& message);
   void describe(const quorum_question& message);
   void hand_over_leadership(node_id to = raft::no_node);
+  void replace_voters(const replace_lost_voters& message);
+  void confirm_cluster() { core_->confirm_new_group(); }
   void on_peer(const peer_received& message);
   void on_peer_status(const peer_status& status);
   void campaign();
@@ -54,6 +56,8 @@ private:
   quorum_leader who_leads() const;
   void tell_subscribers();
   void announce_leadership();
+  void exchange_profiles(const peer_status& status);
+  void watch_quorum();
   void die(const error& why);
 
   raft_driver_actor::pointer self_;
@@ -64,6 +68,11 @@ private:
   node_id node_;
   random_source random_{0};
   connected_peers peers_;
+  std::optional<std::string> voter_rack_;
+  raft::voter_replacement replacement_;
+  std::int64_t ticks_ = 0;
+  std::int64_t led_at_ticks_ = 0; ///< when this node last knew a leader
+  std::string problem_;           ///< see quorum_leader
   std::vector<quorum_subscriber> subscribers_;
   raft::disk_id disk_;
   raft::snapshot newest_;

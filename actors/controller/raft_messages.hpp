@@ -4,7 +4,7 @@
 #include "actors/interface/controller_messages.hpp"
 #include "actors/interface/peer_messages.hpp"
 #include "runtime/base/bytes.hpp"
-#include "runtime/raft/core.hpp"
+#include "runtime/raft/voter_replacement.hpp"
 
 #include <optional>
 #include <vector>
@@ -40,6 +40,7 @@ struct quorum_leader {
   node_id leader = raft::no_node;
   raft::term term;
   bool awaits_vote = false; ///< this node's own vote does not count yet: a loss of others may be one too many
+  std::string problem{};    ///< why there has been no leader for seconds, and what to do
 };
 
 using quorum_subscriber = caf::typed_actor<caf::reacts_to<quorum_leader>>;
@@ -89,6 +90,14 @@ struct hand_over_quorum {
   node_id to = raft::no_node; ///< none: the one with the most entries
 };
 
+/// From the active controller, about once a second while auto_balance is on.
+struct replace_lost_voters {
+  raft::replacement_policy policy;
+};
+
+/// The operator has run `troupe bootstrap`.
+struct confirm_new_cluster {};
+
 /// The state after the entry at this index, so that the log may be cut there.
 struct snapshot_taken {
   raft::position at;
@@ -133,9 +142,10 @@ struct raft_idle_check {};
 using raft_driver_actor =
     caf::typed_actor<caf::reacts_to<raft_listener>, caf::reacts_to<raft_proposal>, caf::reacts_to<snapshot_taken>,
                      caf::reacts_to<quorum_subscription>, caf::reacts_to<quorum_change>,
-                     caf::reacts_to<quorum_question>, caf::reacts_to<hand_over_quorum>, caf::reacts_to<peer_received>,
-                     caf::reacts_to<peer_status>, caf::reacts_to<raft_tick>, caf::reacts_to<raft_campaign>,
-                     caf::reacts_to<raft_round>, caf::reacts_to<raft_idle_check>>;
+                     caf::reacts_to<quorum_question>, caf::reacts_to<hand_over_quorum>,
+                     caf::reacts_to<replace_lost_voters>, caf::reacts_to<confirm_new_cluster>,
+                     caf::reacts_to<peer_received>, caf::reacts_to<peer_status>, caf::reacts_to<raft_tick>,
+                     caf::reacts_to<raft_campaign>, caf::reacts_to<raft_round>, caf::reacts_to<raft_idle_check>>;
 
 } // namespace troupe
 
@@ -157,5 +167,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::quorum_question)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::quorum_change_reply)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::quorum_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::hand_over_quorum)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replace_lost_voters)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::confirm_new_cluster)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft_round)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::raft_idle_check)

@@ -17,6 +17,7 @@ struct raft_start {
   raft::config config;
   raft::restored restored;
   std::shared_ptr<quorum_metrics> monitor{}; ///< may be null
+  std::optional<std::string> voter_rack{};   ///< set if the node may replace a lost voter
 };
 
 /// Reads a node's part of the quorum from its directory, which is given a name if it has none yet: `config.seed` must

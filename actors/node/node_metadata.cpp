@@ -74,6 +74,8 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
   if (gate)
     root.adopt(tree::peer_directory,
                system.spawn(peer_directory, peer_directory_settings{gate, cache, book_of(parts.options)}));
+  if (parts.options.is_controller() || parts.options.is_spare_controller)
+    parts.raft->voter_rack = parts.options.rack;
   parts.raft->monitor = std::make_shared<quorum_metrics>();
   parts.watch.registry->add([quorum = parts.raft->monitor](metrics::sink& to) { quorum->collect(to); });
   auto driver = root.adopt(tree::raft_driver,
@@ -103,9 +105,7 @@ void log_awaited_nodes(const node_parts& parts) {
     spdlog::warn("node: not ready yet: the data directory is new, but other nodes report an existing cluster: waiting "
                  "for its quorum leader; to create a new cluster, stop all nodes and empty all data directories");
   else
-    spdlog::info("node: not ready yet: waiting for the controllers (nodes {}): the first start needs all of them, "
-                 "later starts a majority",
-                 voters);
+    spdlog::info("node: not ready yet: waiting for the controllers (nodes {})", voters);
 }
 
 /// Two sessions may pass before all others have noticed the death of an earlier process of this node.
@@ -126,7 +126,7 @@ result<void> meta_file_writer::join(const std::string& cluster_id, metadata::bro
                                       gate_ ? epoch.value() : 0);
   if (!joined)
     return fail(std::move(joined));
-  parts_->watch.cluster->set(cluster_id);
+  parts_->watch.cluster->set(cluster_lineage::parse(cluster_id).cluster_id);
   if (gate_ && !parts_->ports.open_peers)
     caf::anon_send(caf::actor_cast<peer::started_gate_actor>(gate_), peer::cluster_known{cluster_id});
   return {};

@@ -8,6 +8,7 @@
 #include "config/node/broker_settings.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/raft/membership.hpp"
+#include "runtime/recovery/markers.hpp"
 
 #include <algorithm>
 #include <future>
@@ -103,7 +104,7 @@ admin::admin_environment watch_of(const node_parts& parts) {
   watch.clock = parts.ports.clock;
   watch.self = node_id{parts.options.node_id};
   watch.version = TROUPE_VERSION;
-  watch.cluster->set(parts.cluster_id);
+  watch.cluster->set(cluster_lineage::parse(parts.cluster_id).cluster_id);
   watch.data_directory = parts.options.data_directory;
   watch.own_thread = parts.ports.own_threads;
   watch.supervision = std::make_shared<supervision_log>(*parts.ports.clock);
@@ -131,6 +132,8 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   if (!defaults)
     return fail(std::move(defaults));
   parts.defaults = std::move(*defaults);
+  if (auto may = recovery::check_may_start(*ports.files, options.data_directory); !may)
+    return fail(std::move(may));
   auto begin_ns = ports.clock->monotonic_ns();
   auto before = storage::read_meta(*ports.files, options.data_directory);
   if (!before && before.error() != errc::not_found) // once more: a disk that fails once has lost nothing

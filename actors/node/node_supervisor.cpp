@@ -14,13 +14,6 @@
 
 namespace troupe {
 
-namespace {
-
-constexpr auto admission_check_interval = std::chrono::milliseconds{500};
-constexpr int admission_checks_per_log_line = 20;
-
-} // namespace
-
 node_supervisor_state::node_supervisor_state(node_supervisor_actor::pointer self)
     : self_(self), children_(self, name, std::bind_front(&node_supervisor_state::escalate, this)),
       admin_(self, children_, parts_, std::bind_front(&node_supervisor_state::fail, this)) {}
@@ -56,8 +49,10 @@ void node_supervisor_state::start_children() {
   parts_->watch.has_quorum->store(!cluster->gate); // a single node is its own quorum
   if (cluster->gate)
     self_->send(cluster->driver, quorum_subscription{self_});
-  if (cluster->gate && !parts_->ports.open_peers)
-    check_admission_later(1);
+  if (cluster->gate && !parts_->ports.open_peers) {
+    quorum_.emplace(cluster->driver);
+    watch_quorum_later();
+  }
   if (parts_->options.is_broker()) {
     broker_ = spawn_broker(system, self_, broker_plan_of(system, parts_, shared_, *cluster));
     auto ask_to_stop = [this](const caf::actor&) { self_->send(broker_, stop_broker{phase_ == phase::stopping}); };
@@ -70,16 +65,14 @@ void node_supervisor_state::start_children() {
     on_ready({});
 }
 
-void node_supervisor_state::check_admission_later(int checks) {
-  supervision::run_after(self_, admission_check_interval, [this, checks, restarts = backoff_.restarts()] {
+void node_supervisor_state::watch_quorum_later() {
+  supervision::run_after(self_, quorum_watch::interval, [this, restarts = backoff_.restarts()] {
     if (is_ending() || restarts != backoff_.restarts())
       return;
-    if (phase_ == phase::starting && checks % admission_checks_per_log_line == 0)
-      log_awaited_nodes(*parts_);
-    if (auto why = admission_error(*parts_, *shared_.welcome); !why.empty())
+    if (auto why = quorum_->check(*parts_, *shared_.welcome, phase_ == phase::starting); !why.empty())
       fail(why);
-    else if (phase_ == phase::starting || !shared_.welcome->is_let_in())
-      check_admission_later(checks + 1);
+    else
+      watch_quorum_later();
   });
 }
 
@@ -101,6 +94,7 @@ void node_supervisor_state::on_ready(const node_access& access) {
 
 void node_supervisor_state::on_quorum(const quorum_leader& message) {
   auto has_leader = message.leader != raft::no_node;
+  parts_->watch.quorum_problem->set(message.problem);
   parts_->watch.has_quorum->store(has_leader && phase_ != phase::restarting);
   if (has_leader && phase_ == phase::ready)
     parts_->watch.phase->store(admin::node_phase::ready);
@@ -119,7 +113,7 @@ void node_supervisor_state::on_metadata(const metadata_update& update) {
   if (is_ending() || !meta_)
     return;
   if (parts_->watch.cluster->get().empty() && !update.image->cluster_id().empty())
-    if (auto joined = meta_->join(update.image->cluster_id()); !joined) {
+    if (auto joined = meta_->join(update.image->lineage()); !joined) {
       escalate(policy_for(joined.error()), joined.error().message());
       return;
     }
@@ -167,6 +161,7 @@ void node_supervisor_state::recover() {
     return;
   broker_ = nullptr;
   meta_.reset();
+  quorum_.reset();
   if (parts_->lock.use_count()
       > 1) { // the stop does not wait for the reader, the log cleaner or a dead broker's children
     auto now_ms = parts_->ports.clock->monotonic_ns() / ns_per_ms;

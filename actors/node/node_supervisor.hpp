@@ -6,6 +6,7 @@
 #include "actors/kafka/handlers/producer_ids.hpp"
 #include "actors/node/node_admin.hpp"
 #include "actors/node/node_wiring.hpp"
+#include "actors/node/quorum_watch.hpp"
 
 #include <functional>
 #include <memory>
@@ -45,7 +46,7 @@ private:
 
   bool is_ending() const { return phase_ >= phase::restarting; }
   void start_children();
-  void check_admission_later(int checks);
+  void watch_quorum_later();
   void recover_later(const std::string& why);
   void recover();
   void fail(const std::string& why);
@@ -60,6 +61,7 @@ private:
   broker_actor broker_;
   supervision::child_options worker_;    ///< starts once the node is ready
   std::optional<meta_file_writer> meta_; ///< only without a broker
+  std::optional<quorum_watch> quorum_;   ///< only with peers
   phase phase_ = phase::starting;
   restart_backoff backoff_;
   std::int64_t locked_since_ms_ = 0; ///< since when a restart waits for the data directory; 0: it does not

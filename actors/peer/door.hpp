@@ -11,6 +11,7 @@
 #include "actors/peer/refusal_log.hpp"
 #include "actors/peer/socket_address.hpp"
 #include "actors/peer/tls.hpp"
+#include "actors/peer/welcome.hpp"
 
 #include <atomic>
 #include <functional>
@@ -55,6 +56,7 @@ struct door_settings {
   std::size_t attempts_max = 128; ///< incoming ones that have not greeted; above it the oldest goes
   tls_context_ptr tls;            ///< null: plain
   peer_metrics_ptr metrics;
+  welcome_ptr welcome{}; ///< told of recoveries; may be null
 };
 
 class door {
@@ -127,6 +129,7 @@ private:
   void give_way(const attempt& to);
   bool own_dial_goes_first(node_id node) const;
   std::string objection_to(const attempt& one, const greeting& who) const;
+  std::string lineage_conflict(const greeting& who) const;
   std::string version_conflict(node_id node, const peer_versions& versions) const;
   void redial_without_versions(attempt& one);
   void log_refusal(const attempt& one, const std::string& why);

@@ -33,6 +33,8 @@ void door::on_verdict(attempt& one) {
     end(one, said.error().detail);
   } else if (said->code == verdict_code::refused && !said->mine.versions.are_announced() && !one.omits_versions) {
     redial_without_versions(one);
+  } else if (auto fenced = lineage_conflict(said->mine); !fenced.empty()) {
+    end(one, std::move(fenced)); // not turned_away: the old quorum must not make a recovered node give up
   } else if (said->code == verdict_code::refused) {
     one.turned_away = true;
     end(one, "it refuses this node: " + said->sentence);
@@ -66,6 +68,8 @@ std::string door::objection_to(const attempt& one, const greeting& who) const {
     return who.incarnation == self.incarnation
                ? "it is " + name + " itself that answers at the address of another node"
                : "two processes run as " + name + ": every node of a cluster needs an id of its own";
+  if (auto fenced = lineage_conflict(who); !fenced.empty())
+    return fenced;
   if (!who.cluster_id.empty() && !self.cluster_id.empty() && who.cluster_id != self.cluster_id)
     return name + " belongs to the cluster " + who.cluster_id + ", node " + std::to_string(self.node.value())
            + " to the cluster " + self.cluster_id;
@@ -73,6 +77,20 @@ std::string door::objection_to(const attempt& one, const greeting& who) const {
     return "CAF takes both processes for the same one (they share a network card and a process id): give the containers"
            " network cards or process ids of their own";
   return {};
+}
+
+/// Empty unless `troupe recover` has separated the two nodes. If this one is the superseded one, it is told to stop.
+std::string door::lineage_conflict(const greeting& who) const {
+  auto own = cluster_lineage::parse(settings_.self.cluster_id);
+  auto other = cluster_lineage::parse(who.cluster_id);
+  auto is_fenced = other.supersedes(own);
+  if (!is_fenced && !own.supersedes(other))
+    return {};
+  if (is_fenced && settings_.welcome)
+    settings_.welcome->superseded_by(other);
+  return "node " + std::to_string((is_fenced ? settings_.self : who).node.value())
+         + " is fenced, because the cluster was recovered from node "
+         + std::to_string((is_fenced ? other : own).survivor.value()) + ": it needs `troupe recover --rejoin`";
 }
 
 /// Empty if the node's release can work with this one and with the cluster's feature levels.

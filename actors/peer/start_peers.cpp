@@ -123,6 +123,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   entrance.metrics = settings.metrics;
   entrance.attempts_max = std::min(entrance.attempts_max, settings.handshakes_max);
   entrance.tls = *tls;
+  entrance.welcome = settings.welcome;
   auto opened = door::open(std::move(entrance));
   if (!opened)
     return fail(std::move(opened));

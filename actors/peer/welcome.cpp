@@ -20,6 +20,17 @@ void welcome::not_reached(node_id which) {
   refusals_.erase(which);
 }
 
+void welcome::superseded_by(cluster_lineage successor) {
+  std::lock_guard lock{mutex_};
+  if (!successor_ || successor.supersedes(*successor_))
+    successor_ = std::move(successor);
+}
+
+std::optional<cluster_lineage> welcome::successor() const {
+  std::lock_guard lock{mutex_};
+  return successor_;
+}
+
 bool welcome::is_let_in() const {
   std::lock_guard lock{mutex_};
   return let_in_;

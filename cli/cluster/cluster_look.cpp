@@ -76,7 +76,8 @@ std::optional<admin_status> ask_admin(const config::address& where, const std::s
   auto is_live = part<bool>(health, "live");
   auto overview = is_live ? object_at(url + "/v1/overview", credentials) : nlohmann::json{};
   // Another node of this machine may have taken the usual port.
-  if (!is_live || part<std::string>(overview, "node/cluster_id").value_or(cluster_id) != cluster_id)
+  auto its_cluster = part<std::string>(overview, "node/cluster_id").value_or(cluster_id);
+  if (!is_live || (!cluster_id.empty() && its_cluster != cluster_id))
     return std::nullopt;
   admin_status admin{to_string(where),
                      *is_live,
@@ -86,6 +87,7 @@ std::optional<admin_status> ask_admin(const config::address& where, const std::s
                      part<std::int64_t>(health, "restarting").value_or(0),
                      part<std::int32_t>(health, "node").value_or(-1),
                      part<std::string>(health, "sickness/message").value_or("")};
+  admin.quorum_problem = part<std::string>(health, "quorum_problem").value_or("");
   auto started_s = part<double>(overview, "metrics/process_start_time_seconds/0/value");
   auto now_ms = part<std::int64_t>(overview, "node/now_ms");
   if (started_s && now_ms)
@@ -113,6 +115,10 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
   if (admin)
     status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());
   return status;
+}
+
+std::string ask_quorum_problem(session& connected, const config::address& admin) {
+  return ask_admin(admin, {}, connected.credentials()).value_or(admin_status{}).quorum_problem;
 }
 
 } // namespace troupe::command

@@ -135,6 +135,10 @@ std::vector<std::string> problems_of(const cluster_status& status) {
   add_sick_nodes(status, problems);
   if (status.controller < 0)
     problems.push_back("the cluster has no active controller: topics cannot be created or altered");
+  if (status.admin && !status.admin->quorum_problem.empty())
+    problems.push_back(status.admin->quorum_problem);
+  else if (status.controller < 0)
+    problems.back() += "; if a majority of the controllers is lost for good, see `troupe recover --help`";
   if (status.nodes.empty())
     problems.push_back("the cluster has no active broker");
   for (auto& node : status.nodes) {

@@ -42,6 +42,7 @@ struct admin_status {
   std::int64_t restarting = 0; // actors that have failed and wait to be started again
   std::int32_t node = -1;
   std::string sickness{}; ///< empty: it is healthy
+  std::string quorum_problem{};
 };
 
 /// Partitions of a kind, with the names of the first few.
@@ -78,5 +79,9 @@ std::string status_as_json(const cluster_status& status);
 
 /// Asks the nodes and, where `admin` is an address, its admin listener.
 result<cluster_status> look_at_cluster(session& connected, const std::optional<config::address>& admin);
+
+/// Why the node behind an admin listener has no quorum; empty if it has one or does not answer. For when no broker
+/// responds.
+std::string ask_quorum_problem(session& connected, const config::address& admin);
 
 } // namespace troupe::command

@@ -34,8 +34,12 @@ int show_status(const status_arguments& arguments, const streams& to, session& c
   if (!admin)
     return report_usage(to, admin.error());
   auto status = look_at_cluster(connected, *admin);
-  if (!status)
-    return report(to, status.error());
+  if (!status) {
+    report(to, status.error());
+    if (auto problem = *admin ? ask_quorum_problem(connected, **admin) : ""; !problem.empty())
+      report(to, "the node at " + to_string(**admin) + " reports: " + problem);
+    return exit_failed;
+  }
   auto problems = problems_of(*status);
   if (arguments.is_json) {
     to.out << status_as_json(*status) << '\n';

@@ -21,8 +21,10 @@ void derive_roles(std::vector<member_reading>& members) {
     if (!member.node.options.is_worker_only())
       servers.push_back(&member.node);
   auto anybody_says = std::any_of(servers.begin(), servers.end(), [](auto* node) { return node->said("roles"); });
-  for (auto i = voters_among(servers.size()); i < servers.size() && !anybody_says; ++i)
+  for (auto i = voters_among(servers.size()); i < servers.size() && !anybody_says; ++i) {
     servers[i]->options.roles = "broker";
+    servers[i]->options.is_spare_controller = true;
+  }
 }
 
 void derive_replication(std::vector<member_reading>& members) {

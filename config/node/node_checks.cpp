@@ -119,8 +119,10 @@ void node_reading::check_peer_address(const std::string& option, const std::stri
 void node_reading::derive_from_join() {
   if (options.is_worker_only())
     options.listeners.clear();
-  if (options.joins() && !said("roles"))
+  if (options.joins() && !said("roles")) {
     options.roles = "broker";
+    options.is_spare_controller = true;
+  }
   if (options.joins() && !said("default_replication_factor"))
     options.default_replication_factor = replicas_by_default;
 }

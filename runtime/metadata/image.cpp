@@ -1,6 +1,7 @@
 #include "runtime/metadata/image.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/base/cluster_lineage.hpp"
 #include "runtime/metadata/archive/framing.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/node_list.hpp"
@@ -88,7 +89,7 @@ const security_image& metadata_image::security() const {
 }
 
 bool operator==(const metadata_image& a, const metadata_image& b) {
-  if (a.version_ != b.version_ || a.cluster_id_ != b.cluster_id_ || a.next_producer_id_ != b.next_producer_id_
+  if (a.version_ != b.version_ || a.lineage_ != b.lineage_ || a.next_producer_id_ != b.next_producer_id_
       || a.last_broker_epoch_ != b.last_broker_epoch_ || a.features_ != b.features_
       || a.broker_configs_ != b.broker_configs_ || a.topics_.size() != b.topics_.size()
       || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_
@@ -127,9 +128,10 @@ public:
   }
 
   result<void> on(const cluster_record& r) {
-    if (!image_->cluster_id_.empty() && image_->cluster_id_ != r.cluster_id)
+    if (!image_->lineage_.empty() && image_->lineage_ != r.cluster_id)
       return contradiction("conflicting cluster id", r.cluster_id);
-    image_->cluster_id_ = r.cluster_id;
+    image_->lineage_ = r.cluster_id;
+    image_->cluster_id_ = cluster_lineage::parse(r.cluster_id).cluster_id;
     delta_.cluster = true;
     return {};
   }
@@ -447,7 +449,7 @@ result<applied> apply(const image_ptr& image, std::span<const record> records, m
 bytes encode_snapshot(const metadata_image& image) {
   std::vector<record> records;
   if (!image.cluster_id().empty())
-    records.push_back(cluster_record{image.cluster_id()});
+    records.push_back(cluster_record{image.lineage()});
   for (auto& [feature, level] : image.features())
     records.push_back(feature_level_record{feature, level});
   broker_epoch largest{0};

@@ -99,6 +99,8 @@ public:
   metadata_version version() const { return version_; }
   /// Empty until the cluster has been formed.
   const std::string& cluster_id() const { return cluster_id_; }
+  /// The cluster id as nodes store and compare it (cluster_lineage.hpp). It differs only after a recovery.
+  const std::string& lineage() const { return lineage_; }
   /// The first producer id that has not been given away.
   producer_id next_producer_id() const { return next_producer_id_; }
   const std::map<std::string, std::int16_t>& features() const { return features_; }
@@ -158,6 +160,7 @@ private:
 
   metadata_version version_;
   std::string cluster_id_;
+  std::string lineage_;
   producer_id next_producer_id_{0};
   broker_epoch last_broker_epoch_{0};
   std::map<std::string, std::int16_t> features_;

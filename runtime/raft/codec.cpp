@@ -55,6 +55,8 @@ private:
     case message_type::observe_reply:
       out_.number(m.leader.value());
       return out_.put(encode(m.members).view());
+    case message_type::profile:
+      return data(bytes::copy_of(m.rack));
     case message_type::pre_vote_reply:
     case message_type::vote_reply:
     case message_type::heartbeat_reply:
@@ -156,6 +158,9 @@ private:
       if (m.leader < no_node)
         in_.fail();
       m.members = members();
+      return;
+    case message_type::profile:
+      m.rack = data().view();
       return;
     case message_type::pre_vote_reply:
     case message_type::vote_reply:

@@ -11,6 +11,7 @@
 //     snapshot_reply                      log  offset u64
 //     observe_request                     log  membership
 //     observe_reply                       leader i32  membership
+//     profile                             size u32  rack
 //     all others                          nothing
 //   log, at = term u64  index u64        membership: see membership.hpp
 //

@@ -48,7 +48,7 @@ void raft_core::tick() {
 
 void raft_core::step(message incoming) {
   auto& m = incoming;
-  if (m.to != config_.self || m.from == config_.self || m.from == no_node)
+  if (m.to != config_.self || m.from == config_.self || m.from == no_node || m.type == message_type::profile)
     return;
   // Who asks another disk than this one counts on promises that are forgotten.
   auto asks = m.type == message_type::vote_request || m.type == message_type::pre_vote_request;
@@ -135,6 +135,7 @@ void raft_core::dispatch(message&& m) {
       become_candidate(true);
     return;
   case message_type::observe_reply:
+  case message_type::profile:
     return; // has no term: see step()
   }
 }

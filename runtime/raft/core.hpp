@@ -15,8 +15,9 @@
 // that proposals that arrive while the disk is busy share one write.
 //
 // Who votes is written in the log. A group of several begins when all of `config::voters` have found each other
-// with empty disks (observers.cpp); a node that is on its own in `config::voters` begins by itself. Whoever is not
-// among the members is an observer: it gets everything and counts for nothing.
+// with empty disks, or a majority after confirm_new_group() (observers.cpp); a node that is on its own in
+// `config::voters` begins by itself. Whoever is not among the members is an observer: it gets everything and counts for
+// nothing.
 #pragma once
 
 #include "runtime/base/error.hpp"
@@ -77,6 +78,15 @@ struct member_progress {
   int caught_up_ticks = -1; // since it last had everything; -1: it has not had that under this leader
 };
 
+/// What a node that knows no leader can tell about the reason.
+struct quorum_outlook {
+  std::vector<node_id> voters{}; // of the log, or else the configured ones
+  std::vector<node_id> wiped{};  // voters that have spoken with another disk than the log names
+  bool has_members = false;      // in the log
+  bool group_exists = false;     // as far as this node has heard
+  bool is_confirmed = false;     // see confirm_new_group()
+};
+
 /// One round of work for the driver.
 struct ready {
   /// To send at once: a leader's entries, which the others may store while this node does, and a candidate's questions.
@@ -117,6 +127,9 @@ public:
   /// committed (else: busy). A disk that is given must be the node's.
   result<position> add_voter(node_id node, disk_id disk = {});
   result<position> remove_voter(node_id node, disk_id disk = {});
+  /// Gives the seat of a voter or an awaited node to an observer. One entry removes `lost` and awaits `spare`, so any
+  /// later leader completes the swap. Errors as above.
+  result<position> replace_voter(node_id lost, node_id spare);
   /// Makes another voter lead: `to`, or the one that has the most. Proposals are refused until it does, or an
   /// election timeout has passed. Errors: not_leader, busy, invalid_argument.
   result<void> transfer_leadership(node_id to = no_node);
@@ -129,6 +142,9 @@ public:
   /// If no leader is known: asks for votes now, or around for the leader where this node does not vote. Also if it has
   /// asked before: whoever could not be reached then has not heard it. Not if it has just voted for another one.
   void campaign();
+  /// The operator knows that no group exists: this blank node founds one as soon as a majority of `config::voters` is
+  /// blank too, after listening for `founding_ticks`. It does not if another node reports a term.
+  void confirm_new_group();
 
   bool has_ready() const;
   /// Only when has_ready(), and only once before each advance().
@@ -155,6 +171,7 @@ public:
   bool awaits_vote() const;
   /// Of a leader: everybody else that it sends to, voters and observers.
   std::vector<member_progress> others() const;
+  quorum_outlook outlook() const;
 
 private:
   // core.cpp: the inputs, the rounds
@@ -228,6 +245,8 @@ private:
   void found_alone();
   membership founders() const;
   void hear_founder(const message& m);
+  void found_with_majority();
+  void found(const membership& all);
 
   // follower.cpp
   void follow(message&& m);
@@ -261,10 +280,13 @@ private:
     membership sees;
   };
   std::map<node_id, founder> founders_;
-  std::map<node_id, disk_id> askers_; // who asked to observe: a new leader turns to them by itself
-  node_id hint_ = no_node;            // of an observer: who leads, as others say
-  int founding_ticks_ = 0;            // left until this node founds a group alone
-  std::vector<node_id> met_;          // of one that was told no voters: whom it may ask for them
+  std::map<node_id, disk_id> askers_;        // who asked to observe: a new leader turns to them by itself
+  node_id hint_ = no_node;                   // of an observer: who leads, as others say
+  int founding_ticks_ = 0;                   // left until this node founds a group alone
+  std::vector<node_id> met_;                 // of one that was told no voters: whom it may ask for them
+  std::optional<int> confirmed_ticks_;       // left until a majority may found the group
+  bool heard_of_group_ = false;              // from an answer with a term
+  std::map<node_id, disk_id> answered_with_; // the disks of the voters that have answered this observer
 
   /// Of a follower: the snapshot that is coming in.
   struct incoming_snapshot {

@@ -110,6 +110,7 @@ void raft_core::lost(node_id node) {
     leader_ = no_node;
   if (state_.vote == node)
     favour_ticks_ = 0;
+  founders_.erase(node);
 }
 
 void raft_core::campaign() {

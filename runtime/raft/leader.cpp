@@ -82,6 +82,9 @@ void raft_core::send_heartbeats() {
 /// A process that has just started hears at once who leads, and not with the next heartbeat; what was on its way to an
 /// earlier one is lost.
 void raft_core::greet(node_id node) {
+  // A node without a log asks only the configured voters, and after a recovery none of them may know this leader.
+  if (std::ranges::count(config_.voters, config_.self) == 0 && !followers_.contains(node))
+    followers_[node].next = log_.last_index() + 1;
   auto found = followers_.find(node);
   if (found == followers_.end() || found->second.sending == progress::mode::snapshot)
     return;

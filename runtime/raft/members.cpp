@@ -71,6 +71,18 @@ result<position> raft_core::remove_voter(node_id node, disk_id disk) {
   return change_members(to);
 }
 
+/// Removing first is the safer order: if the spare fails too, the remaining voters still are a majority.
+result<position> raft_core::replace_voter(node_id lost, node_id spare) {
+  if (auto may = may_change(); !may)
+    return fail(std::move(may));
+  auto seats = seats_of(members());
+  if (lost == config_.self || std::ranges::count(seats, lost) == 0)
+    return fail(errc::not_found, "node " + std::to_string(lost.value()) + " is not a lost voter");
+  if (std::ranges::count(seats, spare) > 0)
+    return fail(errc::already_exists, "node " + std::to_string(spare.value()) + " is already a voter");
+  return change_members(awaiting(without_voter(members(), lost), spare));
+}
+
 /// A voter that comes with another disk has forgotten what it promised. It leaves, and is a voter again as soon as its
 /// new disk has what is committed.
 void raft_core::tend_members() {

@@ -81,4 +81,12 @@ membership awaiting(membership members, node_id removed) {
   return members;
 }
 
+std::vector<node_id> seats_of(const membership& members) {
+  auto all = members.awaited;
+  for (const auto& v : members.voters)
+    all.push_back(v.node);
+  std::sort(all.begin(), all.end());
+  return all;
+}
+
 } // namespace troupe::raft

@@ -22,4 +22,7 @@ membership without_voter(membership members, node_id removed);
 /// As above, but the node votes again once it has caught up with a new disk.
 membership awaiting(membership members, node_id removed);
 
+/// The voters and the awaited nodes, ascending.
+std::vector<node_id> seats_of(const membership& members);
+
 } // namespace troupe::raft

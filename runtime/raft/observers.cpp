@@ -6,6 +6,10 @@
 // itself, these are the members. Once somebody leads, a node whose disk was lost meets somebody who is not blank any
 // more, so that it can never vote twice under one name: it observes until the leader has replaced its old disk by its
 // new one among the members (members.cpp).
+//
+// A majority of blank nodes may be the wiped disks of a group whose last member is out of reach, so it founds only when
+// the operator has confirmed that there is none. The absent voters are then members with unknown_disk: every majority
+// is one of all `config::voters`, so two nodes that found at the same time still elect one leader.
 #include "runtime/raft/core.hpp"
 #include "runtime/raft/membership.hpp"
 
@@ -28,6 +32,8 @@ void raft_core::tick_observer() {
     found_alone();
     return;
   }
+  if (confirmed_ticks_ && (*confirmed_ticks_ == 0 || --*confirmed_ticks_ == 0))
+    found_with_majority();
   if (++election_elapsed_ >= election_timeout_)
     leader_ = no_node;
   if (leader_ != no_node && election_elapsed_ < heartbeats_missed_max * config_.heartbeat_ticks)
@@ -100,8 +106,12 @@ void raft_core::on_observe_request(const message& m) {
 
 void raft_core::on_observe_reply(const message& m) {
   hear_founder(m);
-  if (m.term > term{})
-    founding_ticks_ = 0; // whoever answers knows a group
+  if (members().has(m.from))
+    answered_with_[m.from] = m.from_disk;
+  if (m.term > term{}) { // whoever answers knows a group
+    founding_ticks_ = 0;
+    heard_of_group_ = true;
+  }
   if (m.leader == no_node || m.leader == config_.self)
     return;
   hint_ = m.leader;
@@ -175,12 +185,48 @@ void raft_core::hear_founder(const message& m) {
   for (auto& [node, f] : founders_)
     if (!(f.sees == all))
       return;
+  found(all);
+}
+
+void raft_core::confirm_new_group() {
+  if (!confirmed_ticks_)
+    confirmed_ticks_ = config_.founding_ticks;
+}
+
+void raft_core::found_with_majority() {
+  auto all = founders();
+  if (!is_blank() || !members().empty() || heard_of_group_ || all.voters.size() <= config_.voters.size() / 2)
+    return;
+  for (auto node : config_.voters)
+    if (!all.has(node))
+      all = with_voter(std::move(all), {node, unknown_disk});
+  found(all);
+}
+
+void raft_core::found(const membership& all) {
   founders_.clear();
   log_.assume(all);
   install_ = snapshot{{}, {}, all};
   reset_election_timer(patience());
   if (all.voters.front() == myself())
     election_timeout_ = 1; // somebody has to be the first
+}
+
+quorum_outlook raft_core::outlook() const {
+  quorum_outlook seen;
+  seen.has_members = !members().empty();
+  seen.group_exists = heard_of_group_ || state_.current > term{};
+  seen.is_confirmed = confirmed_ticks_.has_value();
+  if (!seen.has_members)
+    seen.voters = config_.voters;
+  const auto& disks = votes() ? askers_ : answered_with_;
+  for (const auto& v : members().voters) {
+    seen.voters.push_back(v.node);
+    auto found = disks.find(v.node);
+    if (v.node == config_.self ? v.disk != config_.disk : found != disks.end() && found->second != v.disk)
+      seen.wiped.push_back(v.node);
+  }
+  return seen;
 }
 
 } // namespace troupe::raft

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 namespace troupe::raft {
@@ -21,6 +22,8 @@ using log_index = named<struct log_index_tag, std::uint64_t>;
 using disk_id = named<struct disk_id_tag, std::uint64_t>;
 
 constexpr node_id no_node{-1};
+/// Of a voter that was absent when its group was founded. It counts for the size of the majority, and has no vote.
+constexpr disk_id unknown_disk{};
 
 /// What a node must remember across restarts, besides its entries and its snapshot.
 struct hard_state {
@@ -115,7 +118,8 @@ enum class message_type : std::uint8_t {
   observe_request,  // I do not vote: send me what follows `log`
   observe_reply,    // ask `leader` instead
   timeout_now,      // the leader wants to be followed by the receiver (thesis, 3.10)
-  last_type = timeout_now,
+  profile,          // I may become a voter, and am in `rack`; for voter_replacement.hpp, from peer protocol 6
+  last_type = profile,
 };
 
 struct message {
@@ -136,6 +140,7 @@ struct message {
   std::vector<entry> entries;
   std::optional<snapshot_piece> piece;
   membership members; // in observe messages of a blank node: whom it knows of
+  std::string rack{}; // of a profile
 };
 
 enum class role : std::uint8_t { follower, pre_candidate, candidate, leader };

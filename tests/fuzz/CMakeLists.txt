@@ -20,6 +20,7 @@ function(troupe_fuzz name)
 endfunction()
 
 troupe_fuzz(printable_text ROOMS runtime/base)
+troupe_fuzz(cluster_lineage ROOMS runtime/base)
 troupe_fuzz(produce_input ROOMS runtime/client runtime/security)
 target_sources(fuzz-produce_input PRIVATE ${PROJECT_SOURCE_DIR}/cli/produce/input_format.cpp)
 troupe_fuzz(listener_text ROOMS config)

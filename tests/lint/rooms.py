@@ -18,6 +18,7 @@ ROOMS = {
     "runtime/raft": ["runtime/base"],
     "runtime/metadata": ["runtime/base", "runtime/record"],
     "runtime/topology": ["runtime/base", "runtime/metadata", "runtime/worker"],
+    "runtime/recovery": ["runtime/base", "runtime/metadata", "runtime/raft", "runtime/storage"],
     "runtime/replication": ["runtime/base"],
     "runtime/coordinator": ["runtime/base", "runtime/record"],
     "runtime/share": ["runtime/base", "runtime/record", "runtime/coordinator", "runtime/metadata:configs/share_config"],
@@ -70,7 +71,7 @@ ROOMS = {
     "actors/testing": ["*"],
     "cli": ["actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
-                            "runtime/metrics", "config", "actors/builtin", "runtime/topology", "runtime/worker"],
+                            "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker"],
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.

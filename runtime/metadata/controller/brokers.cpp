@@ -62,8 +62,8 @@ error controller_core::check_broker(node_id node, broker_epoch epoch) const {
 error controller_core::check_registration(const register_broker& what) const {
   if (auto wrong = check_form(what); wrong.code != errc::none)
     return wrong;
-  if (!what.cluster_id.empty() && !tentative_->cluster_id().empty() && what.cluster_id != tentative_->cluster_id())
-    return {errc::wrong_cluster, "this is cluster " + tentative_->cluster_id() + ", and node "
+  if (!what.cluster_id.empty() && !tentative_->cluster_id().empty() && what.cluster_id != tentative_->lineage())
+    return {errc::wrong_cluster, "this is cluster " + tentative_->lineage() + ", and node "
                                      + std::to_string(what.node.value()) + " belongs to "
                                      + what.cluster_id.substr(0, host_max_bytes)};
   auto* known = tentative_->find_broker(what.node);

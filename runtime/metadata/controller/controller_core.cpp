@@ -125,7 +125,7 @@ decision controller_core::on(const form_cluster& what) {
     draft(made, {cluster_record{what.cluster_id.empty() ? random_topic_id().to_string() : what.cluster_id}});
     draft(made, features_.bootstrap(*tentative_));
   }
-  made.answer = form_cluster_reply{tentative_->cluster_id()};
+  made.answer = form_cluster_reply{tentative_->lineage()};
   return made;
 }
 

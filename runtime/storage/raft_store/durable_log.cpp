@@ -51,6 +51,14 @@ result<std::optional<durable_snapshot>> load_snapshot(file_system& fs, const std
   return std::optional{std::move(*snapshot)};
 }
 
+result<void> check_no_gap(const std::deque<durable_entry>& entries, std::uint64_t covered,
+                          const std::string& directory) {
+  if (entries.empty() || entries.front().index <= covered + 1)
+    return {};
+  return fail(errc::corrupt, directory + ": the entries " + std::to_string(covered + 1) + " to "
+                                 + std::to_string(entries.front().index - 1) + " are missing");
+}
+
 /// Drops what the snapshot covers, and everything if the log took another way than the snapshot: then it is true.
 bool drop_covered(std::deque<durable_entry>& entries, const durable_snapshot& snapshot) {
   if (entries.empty() || entries.front().index > snapshot.index)
@@ -84,16 +92,20 @@ tl::unexpected<error> durable_log::broken(error why) {
 // --- opening ---
 
 result<void> durable_log::check(file_system& fs, const std::string& directory) {
+  return read(fs, directory).map([](const opened&) {});
+}
+
+result<durable_log::opened> durable_log::read(file_system& fs, const std::string& directory) {
   auto found = scan_durable_log(fs, directory);
   if (!found && found.error() == errc::not_found)
-    return {};
+    return opened{};
   if (!found)
     return fail(std::move(found));
   auto snapshot = load_snapshot(fs, directory);
   if (!snapshot)
     return fail(std::move(snapshot));
   if (found->segments.empty() && !*snapshot)
-    return {};
+    return opened{};
   auto content = read_file(fs, state_path(directory), limits::mib);
   if (!content)
     return fail(std::move(content));
@@ -101,11 +113,15 @@ result<void> durable_log::check(file_system& fs, const std::string& directory) {
   if (!state)
     return fail(std::move(state));
   auto covered = *snapshot ? (*snapshot)->index : 0;
-  auto last = found->entries.empty() ? covered : std::max(covered, found->entries.back().index);
+  if (auto joined = check_no_gap(found->entries, covered, directory); !joined)
+    return fail(std::move(joined));
+  if (*snapshot)
+    drop_covered(found->entries, **snapshot);
+  auto last = found->entries.empty() ? covered : found->entries.back().index;
   if (last < state->commit)
     return fail(errc::corrupt, directory + ": the log ends at entry " + std::to_string(last) + ", but entries up to "
                                    + std::to_string(state->commit) + " were committed");
-  return {};
+  return opened{nullptr, *state, std::move(*snapshot), {found->entries.begin(), found->entries.end()}, found->cut};
 }
 
 result<durable_log::opened> durable_log::open(file_system& fs, durable_log_options options) {
@@ -122,9 +138,8 @@ result<durable_log::opened> durable_log::open(file_system& fs, durable_log_optio
   if (!state)
     return fail(std::move(state));
   auto covered = *snapshot ? (*snapshot)->index : 0;
-  if (!found->entries.empty() && found->entries.front().index > covered + 1)
-    return fail(errc::corrupt, directory + ": the entries " + std::to_string(covered + 1) + " to "
-                                   + std::to_string(found->entries.front().index - 1) + " are missing");
+  if (auto joined = check_no_gap(found->entries, covered, directory); !joined)
+    return fail(std::move(joined));
   auto parted = *snapshot && drop_covered(found->entries, **snapshot);
   std::unique_ptr<durable_log> log{new durable_log(fs, std::move(options))};
   log->snapshot_index_ = covered;

@@ -71,6 +71,9 @@ public:
   /// end is in order, and so is a directory that is not there.
   static result<void> check(file_system& fs, const std::string& directory);
 
+  /// Like `check`, and returns what `open` would, without a `log`.
+  static result<opened> read(file_system& fs, const std::string& directory);
+
   ~durable_log();
 
   /// Appends in one synced write, atomically. The first index must be last_index() + 1.

@@ -63,7 +63,7 @@ std::string raft_words(const peer_send& what) {
   static constexpr std::string_view names[] = {
       "pre_vote_request", "pre_vote_reply",    "vote_request",    "vote_reply",       "append_request",
       "append_reply",     "heartbeat_request", "heartbeat_reply", "snapshot_request", "snapshot_reply",
-      "observe_request",  "observe_reply",     "timeout_now"};
+      "observe_request",  "observe_reply",     "timeout_now",     "profile"};
   static_assert(std::size(names) == static_cast<std::size_t>(raft::message_type::last_type) + 1);
   auto read = raft::decode(what.head);
   if (!read)

@@ -68,6 +68,8 @@ const refusals client_refusals[] = {
     {{"topic", "list"}, "--config", {"/nonexistent.properties"}},
     {{"node"}, "--config", {"/nonexistent.toml"}},
     {{"up"}, "--config", {"/nonexistent.toml"}},
+    {{"recover"}, "--config", {"/nonexistent.toml"}},
+    {{"bootstrap"}, "--config", {"/nonexistent.toml"}},
     {{"plan"}, "--config", {"/nonexistent.toml"}},
     {{"apply"}, "--config", {"/nonexistent.toml"}},
     {{"topology", "draw"}, "--config", {"/nonexistent.toml"}},
@@ -148,6 +150,12 @@ std::vector<refusals> all_refusals() {
       {{"up", troupe::test::source_path("config/topologies/three-nodes.toml")}, "--nodes", {"nobody", "n1,nobody"}},
   };
   auto file = troupe::test::source_path("config/topologies/single.toml");
+  for (const auto* command : {"recover", "bootstrap"}) {
+    all.push_back({{command}, "--listen", {"9092"}});
+    all.push_back({{command}, "--set", {"nonsense=1"}});
+    all.push_back({{command}, "--name", {"nobody"}});
+    all.push_back({{command, file}, "--overlay", {"/nonexistent.toml"}});
+  }
   for (const auto& command : {words{"node", "--check"}, words{"up", file}, words{"plan", file}, words{"apply", file},
                               words{"topology", "draw", file}})
     all.push_back({command, "--overlay", {"/nonexistent.toml"}});
@@ -179,6 +187,8 @@ const std::vector<refusals>& free_options() {
   static const std::vector<refusals> all{
       {{"node"}, "--data", {}},
       {{"up"}, "--data", {}},
+      {{"recover"}, "--data", {}},
+      {{"bootstrap"}, "--data", {}},
       {{"config", "show"}, "--data", {}},
       {{"config", "check"}, "--config", {}},
       {{"config", "check"}, "--overlay", {}},
@@ -244,7 +254,8 @@ CAF_TEST(a value that an option cannot have is wrong usage and one sentence) {
       else
         arguments.push_back(option + "=" + value);
       // Nobody listens there: what gets past the check fails with 1.
-      auto is_local = command[0] == "log" || command[0] == "cert" || command[0] == "node" || command[0] == "up";
+      auto is_local = command[0] == "log" || command[0] == "cert" || command[0] == "node" || command[0] == "up"
+                      || command[0] == "recover" || command[0] == "bootstrap";
       if (!is_local && command[0] != "topology" && command[0] != "init" && command[0] != "config"
           && option != "--server")
         arguments.insert(arguments.end(), {"--server", "127.0.0.1:1"});

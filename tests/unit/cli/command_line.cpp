@@ -63,6 +63,8 @@ CAF_TEST(every help has an example and the exit codes) {
                            "config",
                            "config list",
                            "config check",
+                           "bootstrap",
+                           "recover",
                            "log",
                            "log dump",
                            "log verify",

@@ -49,7 +49,8 @@ CAF_TEST(each problem has a sentence) {
     return problems.size() == 1 ? problems[0] : "not one problem but " + std::to_string(problems.size());
   };
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.controller = -1; }),
-                  "the cluster has no active controller: topics cannot be created or altered");
+                  "the cluster has no active controller: topics cannot be created or altered; if a majority of the "
+                  "controllers is lost for good, see `troupe recover --help`");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes.clear(); }), "the cluster has no active broker");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes[0].is_fenced = true; }),
                   "node 1 at 127.0.0.1:9092 is fenced and leads no partition");

@@ -37,6 +37,8 @@ raft_driver_actor::behavior_type log_actor(raft_driver_actor::pointer self, inst
       [](const quorum_change&) {},
       [](const quorum_question&) {},
       [](hand_over_quorum) {},
+      [](const replace_lost_voters&) {},
+      [](confirm_new_cluster) {},
       [](const peer_received&) {},
       [](const peer_status&) {},
       [](raft_tick) {},

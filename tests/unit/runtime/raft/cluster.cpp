@@ -2,6 +2,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
+#include "runtime/raft/recovery.hpp"
 
 #include <algorithm>
 
@@ -62,6 +63,28 @@ void cluster::wipe(int id) {
   m.stored_entries.clear();
   if (!faults.keeps_name_when_wiped)
     m.disk = m.disk + 100;
+}
+
+void cluster::recover(int survivor) {
+  auto& kept = at(survivor);
+  const raft_log log{kept.stored_snapshot, kept.stored_entries};
+  auto machine = log.base().state.empty() ? 0 : load_be<std::uint64_t>(log.base().state.data());
+  for (const auto& e : log.range(log.first_index(), log.last_index()))
+    if (e.kind == entry_kind::data)
+      machine = hash_after(machine, e.payload.view());
+  auto base = recovered_base({kept.id, kept.disk}, kept.stored_state.current, log.last_index(), log.members());
+  base.state = save_machine(machine);
+  for (int id = 1; id <= size(); ++id) {
+    if (id == survivor)
+      continue;
+    wipe(id);
+    at(id).stored_state = rejoining_state;
+  }
+  crash(survivor);
+  kept.stored_state = {base.at.term, no_node, kept.stored_state.commit};
+  kept.stored_snapshot = base;
+  network.clear();
+  committed_ = {{base.at.index, {base.at.term, machine}}};
 }
 
 void cluster::complain(const std::string& what) {

@@ -65,6 +65,9 @@ public:
   int join();
   /// Crashes, and loses its disk.
   void wipe(int id);
+  /// Stops every node and recovers the group from the survivor's disk. The others are left as if they had rejoined, and
+  /// what they had sent is dropped, as the peer handshake ensures.
+  void recover(int survivor);
   /// Takes a snapshot of all that has been applied, if nothing is under way.
   bool compact(int id);
 

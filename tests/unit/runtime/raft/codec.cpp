@@ -59,6 +59,9 @@ message some(message_type type) {
     m.leader = node_id{2};
     m.members = some_members();
     break;
+  case message_type::profile:
+    m.rack = "east";
+    break;
   default:
     break;
   }
@@ -81,7 +84,7 @@ bool same(const message& a, const message& b) {
          && a.from_disk == b.from_disk && a.to_disk == b.to_disk && a.log == b.log && a.commit == b.commit
          && a.rejected == b.rejected && a.transfer == b.transfer && a.blank == b.blank && a.leader == b.leader
          && a.rejected_index == b.rejected_index && a.offset == b.offset && a.entries == b.entries
-         && a.members == b.members;
+         && a.members == b.members && a.rack == b.rack;
 }
 
 bytes changed(const bytes& frame, std::size_t at, char to) {

@@ -399,6 +399,77 @@ CAF_TEST(two wiped nodes of three are no majority) {
   CAF_CHECK(core(all, 2).awaits_vote() && core(all, 3).awaits_vote());
 }
 
+CAF_TEST(a confirmed majority founds the group and the absent voter joins later) {
+  cluster all{3, {}, false};
+  all.crash(2);
+  all.crash(3);
+  core(all, 1).confirm_new_group();
+  pass_time(all, 50);
+  CAF_CHECK_EQUAL(all.leader(), 0);
+  all.restart(2);
+  pass_time(all, 10);
+  CAF_REQUIRE_EQUAL(all.leader(), 1);
+  CAF_CHECK(core(all, 1).members().has(voter{node_id{3}, unknown_disk}));
+  CAF_CHECK(all.at(2).applied > log_index{});
+  all.restart(3);
+  pass_time(all, 10);
+  CAF_CHECK(core(all, 3).votes());
+  CAF_CHECK_EQUAL(all.broken, "");
+}
+
+CAF_TEST(a confirmation does not count when a node with data is in reach) {
+  config common;
+  common.founding_ticks = 5;
+  auto all = led_by_one(3, common);
+  for (auto id : {2, 3}) {
+    all.wipe(id);
+    all.restart(id);
+  }
+  all.crash(1);
+  all.restart(1);
+  core(all, 2).confirm_new_group();
+  pass_time(all, 100);
+  CAF_CHECK_EQUAL(all.leader(), 0);
+  CAF_CHECK(core(all, 2).outlook().group_exists && !core(all, 2).outlook().has_members);
+  CAF_CHECK(core(all, 1).outlook().wiped == (std::vector{node_id{2}, node_id{3}}));
+}
+
+CAF_TEST(an observer that survives leads and gives the wiped voters their seats back) {
+  auto all = led_by_one(3);
+  auto survivor = all.join();
+  CAF_REQUIRE(all.propose(1, "a"));
+  pass_time(all, 3);
+  auto machine = all.at(1).machine;
+  all.recover(survivor);
+  all.restart(survivor);
+  CAF_CHECK_EQUAL(all.at(survivor).machine, machine);
+  for (auto id : {1, 2, 3}) {
+    all.wipe(id);
+    all.restart(id);
+    core(all, survivor).met(node_id{id});
+  }
+  pass_time(all, 20);
+  CAF_CHECK_EQUAL(all.leader(), survivor);
+  CAF_CHECK_EQUAL(core(all, 1).members().voters.size(), 4u);
+  CAF_CHECK_EQUAL(all.broken, "");
+}
+
+CAF_TEST(the next leader completes the replacement of a voter) {
+  auto all = led_by_one(3);
+  auto spare = all.join();
+  pass_time(all, 3);
+  all.crash(3);
+  CAF_CHECK(code_of(core(all, 1).replace_voter(node_id{9}, node_id{spare})) == errc::not_found);
+  CAF_CHECK(code_of(core(all, 1).replace_voter(node_id{3}, node_id{2})) == errc::already_exists);
+  CAF_REQUIRE(core(all, 1).replace_voter(node_id{3}, node_id{spare}));
+  all.settle();
+  all.crash(1);
+  all.restart(1);
+  pass_time(all, 60);
+  CAF_CHECK(core(all, spare).votes());
+  CAF_CHECK(seats_of(core(all, 2).members()) == (std::vector{node_id{1}, node_id{2}, node_id{spare}}));
+}
+
 CAF_TEST(a large snapshot goes in pieces) {
   config common;
   common.snapshot_piece_bytes = 3;

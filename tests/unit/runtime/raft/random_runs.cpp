@@ -1,6 +1,7 @@
 #define CAF_SUITE random_runs
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/raft/membership.hpp"
 #include "tests/support/seeds.hpp"
 #include "tests/unit/runtime/raft/cluster.hpp"
 
@@ -33,17 +34,27 @@ struct run_result {
   std::size_t leaders = 0;
   std::uint64_t changes = 0;
   std::uint64_t wiped = 0;
+  std::uint64_t interventions = 0;
 };
+
+/// What an operator or auto_balance does to the group during a run.
+enum class intervention { none, recovery, replacement, confirmed_start };
 
 class random_run {
 public:
-  explicit random_run(std::uint64_t seed, disk_faults faults = {})
+  explicit random_run(std::uint64_t seed, disk_faults faults = {}, intervention what = intervention::none)
       : random_(seed), sky_(random_.one_in(3) ? draw_coup() : draw()),
         founders_(static_cast<int>(is_coup() ? 3 : 2 * random_.below(3) + 1 + random_.below(2))),
-        all_(founders_, options(seed), !sky_.blank) {
+        all_(founders_, options(seed), !sky_.blank && what != intervention::confirmed_start), what_(what) {
     all_.faults = faults;
     if (faults.keeps_name_when_wiped)
       sky_.wipe = 20;
+    if (what == intervention::recovery || what == intervention::replacement)
+      sky_.wipe = off; // while the quorum is smaller, one disk may be a majority
+    if (what == intervention::replacement)
+      all_.join();
+    for (int id = founders_ / 2 + 2; id <= founders_ && what == intervention::confirmed_start; ++id)
+      all_.crash(id);
     for (auto observers = is_coup() ? 0 : random_.below(3); observers > 0; --observers)
       all_.join();
   }
@@ -53,7 +64,7 @@ public:
       step();
     if (all_.broken.empty())
       heal();
-    return {all_.broken, all_.at(1).applied.value(), snapshots_, all_.leaders_seen(), changes_, wiped_};
+    return {all_.broken, all_.at(1).applied.value(), snapshots_, all_.leaders_seen(), changes_, wiped_, interventions_};
   }
 
 private:
@@ -106,6 +117,8 @@ private:
 
   void step() {
     auto id = anybody();
+    if (what_ != intervention::none && intervene(id))
+      return;
     if (random_.one_in(sky_.crash)) {
       if (all_.at(id).core)
         all_.crash_while_writing(id, random_.below(7));
@@ -127,6 +140,30 @@ private:
     if (random_.one_in(100))
       all_.cut_off.erase(anybody());
     act(id);
+  }
+
+  bool intervene(int id) {
+    auto& m = all_.at(id);
+    if (what_ == intervention::confirmed_start && m.core && all_.leaders_seen() == 0 && random_.one_in(3)) {
+      m.core->confirm_new_group(); // on any number of nodes
+    } else if (what_ == intervention::replacement && m.core && m.core->is_leader() && random_.one_in(20)) {
+      interventions_ += m.core->replace_voter(node_id{anybody()}, node_id{anybody()}) ? 1 : 0;
+    } else if (what_ == intervention::recovery && m.applied > log_index{} && !m.stored_entries.empty()
+               && random_.one_in(1000)) {
+      all_.recover(id);
+      ++interventions_;
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /// After an intervention, too, every seat has its voter again.
+  void check_seats(int leader) {
+    const auto& members = all_.at(leader).core->members();
+    for (auto seat : seats_of(members))
+      if (!members.has(voter{seat, all_.at(seat.value()).disk}))
+        all_.broken = "liveness: a seat stays empty" + describe();
   }
 
   bool leads_alone() {
@@ -239,6 +276,8 @@ private:
       all_.finish(id);
     }
     for (int i = 0; i < 200; ++i) {
+      if (what_ != intervention::none && i % 50 == 0)
+        connect_all();
       all_.settle();
       for (int id = 1; id <= all_.size(); ++id)
         all_.tick(id);
@@ -258,6 +297,14 @@ private:
     for (int id = 1; id <= all_.size(); ++id)
       if (all_.at(id).applied != all_.at(leader).core->last_index() || all_.at(id).machine != all_.at(leader).machine)
         all_.broken = numbered("liveness: node ", static_cast<std::uint64_t>(id)) + " stays behind" + describe();
+    check_seats(leader);
+  }
+
+  void connect_all() {
+    for (int id = 1; id <= all_.size(); ++id)
+      for (int other = 1; other <= all_.size(); ++other)
+        if (other != id)
+          all_.at(id).core->met(node_id{other});
   }
 
   std::string describe() {
@@ -280,6 +327,8 @@ private:
   weather sky_;
   int founders_;
   cluster all_;
+  intervention what_;
+  std::uint64_t interventions_ = 0;
   int proposals_ = 0;
   std::uint64_t snapshots_ = 0;
   std::uint64_t changes_ = 0;
@@ -295,7 +344,36 @@ std::string found_out(disk_faults faults) {
   return {};
 }
 
+run_result play_with(intervention what, std::uint64_t seeds) {
+  run_result sum;
+  test::seed_watch watch;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    watch.begins(seed);
+    auto result = random_run{seed, {}, what}.play(4000);
+    sum.leaders += result.leaders;
+    sum.interventions += result.interventions;
+    if (!result.broken.empty())
+      CAF_FAIL("seed " << seed << ": " << result.broken);
+  }
+  return sum;
+}
+
 } // namespace
+
+CAF_TEST(a group that is recovered from any node reuses no position and regains its voters) {
+  auto seeds = test::seeds_wanted(300);
+  CAF_CHECK_GREATER(play_with(intervention::recovery, seeds).interventions, seeds / 2);
+}
+
+CAF_TEST(replacing voters breaks no promise) {
+  auto seeds = test::seeds_wanted(300);
+  CAF_CHECK_GREATER(play_with(intervention::replacement, seeds).interventions, seeds / 4);
+}
+
+CAF_TEST(confirmed majorities found only one group) {
+  auto seeds = test::seeds_wanted(300);
+  CAF_CHECK_GREATER(play_with(intervention::confirmed_start, seeds).leaders, seeds);
+}
 
 CAF_TEST(loss and repetition and reordering and crashes break no promise) {
   run_result sum;

@@ -108,6 +108,7 @@ std::string show(const message& m) {
       out << (m.leader == no_node ? " no leader is known" : " ask " + std::to_string(m.leader.value()));
     break;
   case message_type::timeout_now:
+  case message_type::profile:
     break;
   }
   return out.str();

@@ -1,0 +1,57 @@
+// The Raft driver's care for absent controllers: it replaces lost voters, and explains why there is no leader.
+#include "actors/controller/missing_quorum.hpp"
+#include "actors/controller/raft_driver.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+namespace {
+
+/// An ordinary election is over long before.
+constexpr std::int64_t explain_after_ticks = 3'000 / raft_tick_ms;
+constexpr std::int64_t explain_every_ticks = 500 / raft_tick_ms;
+
+} // namespace
+
+void raft_driver_state::exchange_profiles(const peer_status& status) {
+  replacement_.met(status.node);
+  if (!voter_rack_ || status.protocol < peer_protocol::release_0_3)
+    return;
+  raft::message profile;
+  profile.type = raft::message_type::profile;
+  profile.from = node_;
+  profile.to = status.node;
+  profile.rack = *voter_rack_;
+  send_all({profile});
+}
+
+void raft_driver_state::replace_voters(const replace_lost_voters& message) {
+  if (!core_->is_leader())
+    return;
+  auto swap =
+      replacement_.decide(node_, core_->current().term, core_->members(), core_->others(), message.policy, ticks_);
+  if (!swap || !core_->replace_voter(swap->lost, swap->spare))
+    return;
+  spdlog::warn("raft_driver: controller {} has been absent for broker_replace_after_ms: node {} takes its vote",
+               swap->lost.value(), swap->spare.value());
+  arm();
+}
+
+void raft_driver_state::watch_quorum() {
+  ++ticks_;
+  if (core_->current().leader != raft::no_node)
+    led_at_ticks_ = ticks_;
+  if (ticks_ % explain_every_ticks != 0)
+    return;
+  std::string problem;
+  if (ticks_ - led_at_ticks_ >= explain_after_ticks) {
+    auto present = peers_.nodes();
+    present.push_back(node_);
+    problem = explain_missing_quorum(core_->outlook(), present);
+  }
+  if (std::exchange(problem_, problem) != problem)
+    tell_subscribers();
+}
+
+} // namespace troupe

@@ -1,0 +1,47 @@
+#include "cli/recover/node_directory.hpp"
+
+#include "cli/common/confirmation.hpp"
+#include "cli/topology/file_arguments.hpp"
+
+#include <filesystem>
+
+#include <sys/stat.h>
+
+namespace troupe::command {
+
+void directory_arguments::add_to(CLI::App& app) {
+  add_node_options(app, file, request);
+  app.add_flag("-y,--yes", is_confirmed, "Do not ask for confirmation");
+  add_json_flag(app, is_json, "Print one JSON object");
+}
+
+bool directory_arguments::confirm(const streams& to, const std::string& prompt) const {
+  to.out.flush();
+  if (is_confirmed || ask_for_yes(to, prompt + " Type yes to continue: "))
+    return true;
+  report(to, "nothing was changed: confirm with --yes");
+  return false;
+}
+
+result<void> check_directory_owner(const std::string& directory) {
+  struct stat found {};
+  auto is_there = ::stat(directory.c_str(), &found) == 0;
+  if (!is_there && ::stat(std::filesystem::path{directory}.parent_path().c_str(), &found) != 0)
+    return {};
+  if (found.st_uid == ::geteuid() || found.st_uid == 0)
+    return {};
+  return fail(errc::permission_denied,
+              directory + " belongs to user id " + std::to_string(found.st_uid)
+                  + ": run this command as the node's user, for example with `sudo -u troupe`");
+}
+
+std::optional<std::int32_t> find_active_controller(const config::topology& file, const std::string& path) {
+  auto connection = connection_to(file.nodes, path);
+  connection.timeout_ms = 2'000;
+  if (connection.servers.empty())
+    return std::nullopt;
+  auto quorum = session::open(connection).and_then([](auto opened) { return opened->admin().describe_quorum(); });
+  return quorum && quorum->leader >= 0 ? std::optional{quorum->leader} : std::nullopt;
+}
+
+} // namespace troupe::command

@@ -1,0 +1,91 @@
+// troupe recover: rebuilds the metadata quorum from a stopped node, or lets a fenced node rejoin.
+#include "cli/commands.hpp"
+#include "cli/config/cluster_file.hpp"
+#include "cli/recover/node_directory.hpp"
+#include "cli/recover/recovery_report.hpp"
+#include "runtime/base/clock.hpp"
+
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+struct recover_arguments : directory_arguments {
+  bool rejoins = false;
+};
+
+/// Shows the risks, asks, carries the plan out and prints the next steps.
+template <class Plan>
+int carry_out(const recover_arguments& arguments, const streams& to, const Plan& plan,
+              result<void> (*apply)(storage::file_system&, const Plan&)) {
+  if (!arguments.is_json && !plan.is_done)
+    to.out << risks_text(plan) << '\n';
+  auto is_wanted = plan.is_done || arguments.confirm(to, "This cannot be undone.");
+  if (is_wanted)
+    if (auto applied = apply(storage::posix_file_system(), plan); !applied)
+      return report(to, "cannot change " + plan.directory + ": " + applied.error().message()
+                            + "; correct that and run this command again");
+  auto steps = next_steps(plan);
+  if (arguments.is_json) {
+    auto line = plan_as_json(plan);
+    line.update({{"done", is_wanted}, {"changed", is_wanted && !plan.is_done}, {"next_steps", steps}});
+    to.out << to_line(std::move(line));
+  } else if (is_wanted) {
+    to.out << (plan.is_done ? "This has been done already." : "Done.") << " Next steps:\n";
+    for (std::size_t i = 0; i < steps.size(); ++i)
+      to.out << "  " << i + 1 << ". " << steps[i] << '\n';
+  }
+  return is_wanted ? exit_done : exit_failed;
+}
+
+int report_unplanned(const streams& to, const error& why) {
+  return why == errc::corrupt || why == errc::io_error || why == errc::permission_denied ? report(to, why.message())
+                                                                                         : report(to, why);
+}
+
+int run_recover(const recover_arguments& arguments, const streams& to) {
+  auto file = load_selected_node(to, arguments.file, arguments.request);
+  const auto* node = file ? file->find(file->selected) : nullptr;
+  if (!node || report_foreign_data(to, *node))
+    return exit_usage;
+  if (auto owned = check_directory_owner(node->data_directory); !owned)
+    return report(to, owned.error());
+  auto& fs = storage::posix_file_system();
+  if (arguments.rejoins) {
+    auto plan = recovery::plan_rejoin(fs, node->data_directory, node_id{node->node_id});
+    return plan ? carry_out(arguments, to, *plan, recovery::rejoin) : report_unplanned(to, plan.error());
+  }
+  auto plan = recovery::plan_recovery(fs, node->data_directory, node_id{node->node_id}, system_clock{}.wall());
+  if (!plan)
+    return report_unplanned(to, plan.error());
+  if (plan->is_done)
+    return carry_out(arguments, to, *plan, recovery::recover);
+  const auto& members = plan->members;
+  if (node->peer_listener.empty() && members.voters.size() == 1 && members.has(node_id{node->node_id}))
+    return report(to, "node " + node->name + " runs alone and has no quorum to recover: just start it");
+  if (auto active = find_active_controller(*file, arguments.file))
+    return report(to, "the cluster has a quorum, with node " + std::to_string(*active)
+                          + " as its active controller: start this node instead; to replace that quorum, stop every "
+                            "node first");
+  return carry_out(arguments, to, *plan, recovery::recover);
+}
+
+} // namespace
+
+void add_recover_command(CLI::App& app, invocation& chosen) {
+  auto arguments = std::make_shared<recover_arguments>();
+  auto* recover =
+      add_command(app, "recover",
+                  "Rebuild the controller quorum from one stopped node, after a majority of the controllers is lost\n"
+                  "for good. Shows what may be lost, and changes nothing until you confirm. Run it on one node only:\n"
+                  "all other nodes that have kept their data are then fenced, until you run it there with --rejoin.",
+                  "  troupe recover /etc/troupe/troupe.toml --name n1\n"
+                  "  troupe recover /etc/troupe/troupe.toml --name n4 --rejoin\n");
+  arguments->add_to(*recover);
+  recover->add_flag("--rejoin", arguments->rejoins, "Let a fenced node join the recovered cluster with its records");
+  recover->callback(
+      [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_recover(*arguments, to); }; });
+}
+
+} // namespace troupe::command

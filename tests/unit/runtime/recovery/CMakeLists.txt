@@ -1,0 +1,1 @@
+troupe_test(recovery ROOMS runtime/recovery runtime/simulated)
