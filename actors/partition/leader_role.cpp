@@ -184,6 +184,8 @@ void leader_role::delete_records(const delete_records_request& request) {
   else {
     deletions_.push_back({before, request.tag, request.reply_to});
     replica_.delete_if_due();
+    if (before <= log().log_start()) // a retry
+      call_followers();
     answer_deletions();
     return;
   }
@@ -219,6 +221,8 @@ void leader_role::on_durable(offset end) {
 
 void leader_role::log_start_moved() {
   carry_out(core_.log_start_moved(log().log_start(), context_.now_ms()));
+  if (!deletions_.empty())
+    call_followers();
   answer_deletions();
 }
 
@@ -257,11 +261,12 @@ void leader_role::answer_replica(const replication::follower_answer& answer) {
 }
 
 /// Who waits for an answer of this leadership from before, or has been refused because it had not begun, asks anew.
+/// A follower that does not fetch, because its disk is full, learns the log start offset from this.
 void leader_role::call_followers() {
   if (!context_.environment.gate)
     return;
   for (auto node : context_.role.state.replicas)
-    if (node != context_.environment.self)
+    if (node != context_.environment.self && !core_.is_parked(node))
       answer_replica({node, core_.epoch(), 0, replication::replica_code::ask_again, {}, {}, {}});
 }
 

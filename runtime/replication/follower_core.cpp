@@ -3,6 +3,7 @@
 #include "runtime/base/check.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::replication {
 
@@ -12,6 +13,10 @@ follower_effects follower_core::begin(std::int64_t now_ms) {
   effects_.clear();
   go_on(now_ms);
   return effects_;
+}
+
+bool follower_core::awaits_disk() const {
+  return (state_ == follower_state::storing || state_ == follower_state::waiting) && know_.durable_end < know_.log_end;
 }
 
 /// The next fetch, if it is time for one.
@@ -77,8 +82,13 @@ follower_effects follower_core::log_start_durable(offset at, std::int64_t now_ms
   if (at <= know_.log_start || at > know_.log_end) // what it is of goes: the log begins anew elsewhere
     return effects_;
   know_.log_start = at;
-  if (state_ == follower_state::fetching)
+  auto is_owed = std::exchange(owes_log_start_, false);
+  if (state_ == follower_state::fetching) {
     go_on(now_ms);
+  } else if (is_owed && awaits_disk() && know_.connected) { // only to report it: the answer is ignored
+    ++round_;
+    emit(kind::fetch);
+  }
   return effects_;
 }
 
@@ -125,8 +135,12 @@ follower_effects follower_core::answered(const replica_records& answer, std::spa
   effects_.clear();
   if (answer.code == replica_code::ask_again) {
     auto waits = state_ == follower_state::fetching || state_ == follower_state::resting;
-    if (waits && answer.epoch == know_.epoch)
+    if (waits && answer.epoch == know_.epoch) {
       go_on(now_ms);
+    } else if (awaits_disk() && answer.epoch == know_.epoch && answer.log_start > know_.log_start) {
+      owes_log_start_ = true; // the disk may be full until these records are deleted
+      take_log_start(answer);
+    }
     return effects_;
   }
   if (!expects(answer))

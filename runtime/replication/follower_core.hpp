@@ -121,6 +121,7 @@ public:
   const char* complaint() const { return complaint_; }
 
 private:
+  bool awaits_disk() const;
   void go_on(std::int64_t now_ms);
   void rest(std::int64_t now_ms);
   void refuse(const char* complaint, std::int64_t now_ms);
@@ -135,8 +136,9 @@ private:
   const char* find_fault(std::span<const batch_extent> batches) const;
   void emit(follower_effect::kind what, offset at = {}) { effects_.push_back({what, at}); }
 
-  follower_start know_;     ///< kept up to date
-  offset log_start_wanted_; ///< the leader's
+  follower_start know_;         ///< kept up to date
+  offset log_start_wanted_;     ///< the leader's
+  bool owes_log_start_ = false; ///< the leader announced it while the log awaited the disk
   random_source random_;
   follower_state state_ = follower_state::waiting;
   std::uint64_t round_;

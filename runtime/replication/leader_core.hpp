@@ -155,6 +155,8 @@ public:
   /// Nor as long as there is no room on the way to it. A tick is due now and then, to look again.
   void set_room(node_id follower, bool is_there);
   bool may_hold(node_id follower) const;
+  /// Whether a fetch of that follower waits for records.
+  bool is_parked(node_id follower) const;
   /// Whoever is held back is so until then at the most.
   effects release(std::int64_t until_ms, std::int64_t now_ms);
   /// Valid until the next call.

@@ -160,6 +160,10 @@ bool leader_core::may_hold(node_id node) const {
   return std::any_of(replicas_.begin(), replicas_.end(), [node](auto& r) { return r.node == node && !r.counts(); });
 }
 
+bool leader_core::is_parked(node_id node) const {
+  return std::any_of(replicas_.begin(), replicas_.end(), [node](auto& r) { return r.node == node && r.parked; });
+}
+
 effects leader_core::disconnected(node_id node, std::int64_t now_ms) {
   begin();
   now_ms_ = now_ms;

@@ -154,6 +154,17 @@ CAF_TEST(the leader hears of a log start once it is durable) {
   CAF_CHECK_EQUAL(s.print(s.core.log_start_durable(offset{4}, s.now_ms)), "");
 }
 
+CAF_TEST(a follower that waits for its disk still deletes records and reports that) {
+  story s{following(10)};
+  s.begin();
+  CAF_CHECK_EQUAL(s.answer(records(2, 10), {batch(10, 12, 5)}), "append, hw 10");
+  CAF_CHECK_EQUAL(s.answer(refusal(0, replica_code::ask_again, {}, 8)), "start 8");
+  CAF_CHECK_EQUAL(s.print(s.core.log_start_durable(offset{8}, s.now_ms)), "fetch 3 from 13 of 5");
+  CAF_CHECK(s.core.fetch().log_start == offset{8} && s.core.fetch().durable_end == offset{10});
+  CAF_CHECK_EQUAL(s.answer(records(3, 10, 8), {batch(13, 13, 5)}), "");
+  CAF_CHECK_EQUAL(s.print(s.core.durable(offset{13}, s.now_ms)), "fetch 4 from 13 of 5");
+}
+
 CAF_TEST(only what is durable may go) {
   story s{following(10)};
   s.begin();
