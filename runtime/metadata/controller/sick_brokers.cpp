@@ -48,8 +48,8 @@ decision controller_core::on(const report_sickness& what) {
   auto after = sickness_after(before, what);
   if (after != before)
     draft(made, {broker_sickness_record{what.node, what.epoch, after}});
-  // If all disks are slow, the other brokers report that before this one repeats its report.
-  if (after.cause == sickness_cause::slow_disk && !before)
+  // If all disks are slow or full, the other brokers report that before this one repeats its report.
+  if (!before && (after.cause == sickness_cause::slow_disk || after.cause == sickness_cause::full_disk))
     return made;
   broker_standing standing{*tentative_};
   if (standing.is_healthy(what.node))

@@ -34,6 +34,7 @@ CAF_TEST_FIXTURE_SCOPE(sick_brokers_tests, three_brokers)
 CAF_TEST(a sick broker keeps only what no other replica can lead) {
   spread("alone", {1});
   CAF_CHECK(report(1, sickness_cause::full_disk) == errc::none);
+  report(1, sickness_cause::full_disk);
   CAF_CHECK(is("a", 2, {2, 3}) && is("alone", 1, {1}));
   CAF_CHECK(broker_of(1).full && !broker_of(1).fenced && !may_join(1));
   CAF_CHECK_EQUAL(sickness_text(broker_of(1).sickness), "the disk is full: /data");
@@ -69,6 +70,12 @@ CAF_TEST(nothing moves when all disks are slow) {
     report(node, sickness_cause::slow_disk);
   CAF_CHECK(is("a", 1, {1, 2, 3}));
   CAF_CHECK(broker_of(1).is_sick() && may_join(1));
+}
+
+CAF_TEST(nothing moves when all disks fill up together) {
+  for (int node : {1, 2, 3, 1, 2, 3})
+    report(node, sickness_cause::full_disk);
+  CAF_CHECK(is("a", 1, {1, 2, 3}));
 }
 
 CAF_TEST(a network fault neither replaces nor clears the sickness of a disk) {
