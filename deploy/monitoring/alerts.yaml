@@ -43,6 +43,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A broker rejects records because its disk is full."
+      - alert: TroupeDiskSick
+        expr: troupe_disk_sick > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports {{ $labels.cause }} for {{ $labels.directory }}."
+      - alert: TroupeMetadataStale
+        expr: troupe_metadata_stale > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot apply new metadata and serves no clients."
       - alert: TroupeCertificateExpiring
         expr: (troupe_peer_certificate_expiry_seconds > 0) - time() < 30 * 86400
         labels: {severity: warning}

@@ -81,6 +81,23 @@ tests:
             exp_annotations: {summary: "A broker rejects records because its disk is full."}
   - interval: 1m
     input_series:
+      - {series: 'troupe_disk_sick{job="troupe",instance="n1",directory="/data",cause="hung_disk"}', values: 0x30 1x60}
+      - {series: 'troupe_metadata_stale{job="troupe",instance="n1"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeDiskSick, eval_time: 30m}
+      - alertname: TroupeDiskSick
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1, directory: /data, cause: hung_disk}
+            exp_annotations: {summary: "n1 reports hung_disk for /data."}
+      - {alertname: TroupeMetadataStale, eval_time: 30m}
+      - alertname: TroupeMetadataStale
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 cannot apply new metadata and serves no clients."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_peer_certificate_expiry_seconds{job="troupe",instance="n1"}', values: 2594000x90}
     alert_rule_test:
       - {alertname: TroupeCertificateExpiring, eval_time: 30m}
