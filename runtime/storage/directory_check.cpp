@@ -140,10 +140,10 @@ result<std::vector<known_segment>> segments_of(file_system& fs, const std::strin
 }
 
 /// Walks over one segment; the index is checked along with it, if wanted.
-class segment_check {
+class segment_verifier {
 public:
-  segment_check(file_system& fs, const std::string& directory, const known_segment& segment,
-                const std::vector<epoch_start>& epochs, const finding_sink& report)
+  segment_verifier(file_system& fs, const std::string& directory, const known_segment& segment,
+                   const std::vector<epoch_start>& epochs, const finding_sink& report)
       : fs_(fs), segment_(segment), epochs_(epochs), report_(report),
         path_(segment_path(directory, segment.partition, segment.info.name())), name_(relative_to(directory, path_)),
         index_path_(index_path(directory, segment.partition, segment.info.name())),
@@ -319,7 +319,7 @@ result<directory_totals> verify_directory(file_system& fs, const std::string& di
     auto* state = known->find(name);
     for (auto& segment : *segments) {
       ++totals.segments;
-      segment_check check{fs, directory, segment, state ? state->epochs : no_epochs, counted};
+      segment_verifier check{fs, directory, segment, state ? state->epochs : no_epochs, counted};
       auto size = check.run([&](const stored_batch&) { ++totals.batches; }, true);
       if (!size)
         return fail(std::move(size));
@@ -357,7 +357,7 @@ result<void> dump_segments(file_system& fs, const std::string& directory, std::o
       return fail(std::move(segments));
     auto* state = known->find(name);
     for (auto& segment : *segments) {
-      segment_check check{fs, directory, segment, state ? state->epochs : no_epochs, report};
+      segment_verifier check{fs, directory, segment, state ? state->epochs : no_epochs, report};
       if (auto done = check.run(sink, false); !done)
         return fail(std::move(done));
     }
