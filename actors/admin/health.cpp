@@ -36,11 +36,14 @@ std::optional<http_response> health_page(const admin_environment& environment, c
     auto sickness = environment.health->sickness();
     if (sickness)
       body["sickness"] = sickness_json(sickness);
-    body["status"] = !runs         ? name(phase)
-                     : sickness    ? "sick"
-                     : !quorum     ? "no_quorum"
-                     : waiting > 0 ? "degraded"
-                                   : "ready";
+    auto corrupt = environment.corruption->size();
+    if (corrupt > 0)
+      body["corrupt_replicas"] = corrupt;
+    body["status"] = !runs                        ? name(phase)
+                     : sickness                   ? "sick"
+                     : !quorum                    ? "no_quorum"
+                     : waiting > 0 || corrupt > 0 ? "degraded"
+                                                  : "ready";
     body["quorum"] = quorum;
     if (auto problem = environment.quorum_problem->get(); !problem.empty())
       body["quorum_problem"] = problem;

@@ -61,7 +61,7 @@ http_response method_refusal(std::string allow, std::string_view why) {
 }
 
 std::optional<http_response> screen_request(const http_request& request, std::string_view allowed_hosts) {
-  auto is_api = request.path.starts_with(api_path_prefix);
+  auto is_api = request.path.starts_with(api_path_prefix) || request.path == pre_stop_path;
   auto is_post = is_api && request.method == "POST";
   if (!is_post && request.method != "GET" && request.method != "HEAD")
     return method_refusal("GET, HEAD", "only GET and HEAD are supported, and POST below /v2/");
@@ -110,7 +110,8 @@ bool is_addressed_locally(const http_request& request) {
 }
 
 bool is_monitoring_path(std::string_view path) {
-  return path == "/metrics" || path == "/health" || path == "/health/live" || path == "/health/ready";
+  return path == "/metrics" || path == "/health" || path == "/health/live" || path == "/health/ready"
+         || path == caught_up_path || path == ok_to_stop_path;
 }
 
 std::string topic_of_page(const http_request& request) { return topic_in("/v1/topics/{topic}", request); }

@@ -7,6 +7,10 @@
 
 namespace troupe::admin {
 
+constexpr std::string_view caught_up_path = "/health/caught-up";
+constexpr std::string_view ok_to_stop_path = "/health/ok-to-stop";
+constexpr std::string_view pre_stop_path = "/health/pre-stop";
+
 using http::http_request;
 using http::http_response;
 using http::parse_target;

@@ -8,6 +8,7 @@
 #include "actors/admin/v1_pages.hpp"
 #include "actors/interface/threads.hpp"
 #include "runtime/metrics/text.hpp"
+#include "runtime/net/address.hpp"
 
 #include <algorithm>
 
@@ -61,6 +62,7 @@ http_response pages_state::page(const http_request& request) const {
 void pages_state::start(admin_environment environment) {
   environment_ = std::move(environment);
   own_access_ = environment_.access;
+  has_caught_up_ = false;
   update({view_});
 }
 
@@ -93,7 +95,33 @@ void pages_state::take(const security_probed& probed) {
     serve(request);
 }
 
+void pages_state::serve_blocking(const http::responder& respond, std::function<http_response()> page) {
+  if (!console_.run([respond, page = std::move(page)] { respond(page()); }))
+    respond(refusal(503, "too many requests are waiting; retry later"));
+}
+
+// A node stays caught up when it falls behind later: under overload all could, and clients would find no node.
+bool pages_state::serve_probe(const page_request& request) {
+  const auto& [what, respond] = request;
+  if (what.path == caught_up_path) {
+    has_caught_up_ = environment_.phase->load() == node_phase::ready
+                     && (has_caught_up_ || is_caught_up(environment_, *view_->image));
+    respond(json_response({{"caught_up", has_caught_up_}}, has_caught_up_ ? 200 : 503));
+  } else if (what.path != pre_stop_path) {
+    return false;
+  } else if (!net::is_loopback(what.client.host)) {
+    respond(refusal(403, "this route is served only over loopback"));
+  } else if (what.method != "POST") {
+    respond(method_refusal("POST", "this route needs POST"));
+  } else {
+    serve_blocking(respond, [turn = stop_turn_, environment = environment_] { return turn->ask(environment); });
+  }
+  return true;
+}
+
 void pages_state::request(page_request& request) {
+  if (serve_probe(request))
+    return;
   probe();
   if (is_probing_ && !environment_.access.is_known && awaiting_probe_.size() < awaiting_probe_max)
     awaiting_probe_.push_back(std::move(request));
@@ -110,6 +138,8 @@ void pages_state::serve(page_request& request) {
     respond(std::move(user.error()));
   else if (const auto* route = find_route(request.what).target)
     console_.submit({route, std::move(request.what), std::move(*user), environment_, view_, respond});
+  else if (request.what.path == ok_to_stop_path)
+    serve_blocking(respond, std::bind_front(ok_to_stop_page, environment_, request.what));
   else if (auto topic = topic_of_records(request.what); !topic.empty())
     start_search(request, topic);
   else

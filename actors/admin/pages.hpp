@@ -7,6 +7,7 @@
 #include "actors/admin/console/service.hpp"
 #include "actors/admin/http.hpp"
 #include "actors/admin/recent_records.hpp"
+#include "actors/admin/stop_routes.hpp"
 #include "actors/http/site.hpp"
 #include "actors/interface/broker_view.hpp"
 
@@ -61,6 +62,9 @@ private:
   /// Starts to ask the brokers for their rules, if those are needed and unknown.
   void probe();
   void serve(page_request& request);
+  /// The routes that need no login; false for all others.
+  bool serve_probe(const page_request& request);
+  void serve_blocking(const http::responder& respond, std::function<http_response()> page);
   void give_up_old_searches();
   http_response page(const http_request& request) const;
   void start_search(page_request& request, const std::string& topic);
@@ -75,6 +79,8 @@ private:
   view_ptr view_ = std::make_shared<broker_view>();
   std::map<std::uint64_t, search> searches_;
   std::uint64_t last_search_ = 0;
+  bool has_caught_up_ = false; ///< since the node started
+  std::shared_ptr<stop_turn> stop_turn_ = std::make_shared<stop_turn>();
   console_service console_;
 };
 

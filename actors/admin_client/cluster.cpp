@@ -18,7 +18,7 @@ to_quorum_members(const std::vector<wire::describe_quorum_response::replica_stat
   for (const auto& replica : replicas) {
     auto caught_up = replica.last_caught_up_timestamp;
     members.push_back({replica.replica_id, replica.log_end_offset,
-                       caught_up < 0 ? -1 : std::max<std::int64_t>(0, now.value() - caught_up)});
+                       caught_up < 0 ? -1 : std::max<std::int64_t>(0, now.value() - caught_up), caught_up});
   }
   std::ranges::sort(members, {}, &admin_client::quorum_member::id);
   return members;

@@ -146,6 +146,7 @@ void add_cluster_commands(CLI::App& app, invocation& chosen) {
   add_changes(*cluster, chosen);
   add_reassign_command(*cluster, chosen);
   add_elect_command(*cluster, chosen);
+  add_stop_command(*cluster, chosen);
   add_broker_config_commands(*cluster, chosen);
   add_upgrade_command(*cluster, chosen);
   auto status = add_client_command(

@@ -63,6 +63,21 @@ nlohmann::json object_at(const std::string& url, const security::client_security
   return body.is_object() ? body : nlohmann::json{};
 }
 
+/// `cluster` is the page /v2/cluster. Without it, `health` still has a count for its own node.
+std::vector<std::string> corruption_in(const nlohmann::json& cluster, const nlohmann::json& health) {
+  std::vector<std::string> all;
+  auto on_node = [](const nlohmann::json& page) {
+    return "node " + std::to_string(part<std::int32_t>(page, "node").value_or(-1)) + ": ";
+  };
+  if (cluster.contains("nodes"))
+    for (const auto& node : cluster.at("nodes"))
+      for (auto i = 0; auto message = part<std::string>(node, "corruption/" + std::to_string(i)); ++i)
+        all.push_back(on_node(node) + *message);
+  if (auto count = part<std::int64_t>(health, "corrupt_replicas"); count && all.empty())
+    all.push_back(on_node(health) + std::to_string(*count) + " replica(s) are corrupt and not repaired: see its log");
+  return all;
+}
+
 /// Nothing: nobody is there, or something else than a node of this cluster.
 std::optional<admin_status> ask_admin(const config::address& where, const std::string& cluster_id,
                                       security::client_security credentials) {
@@ -88,6 +103,8 @@ std::optional<admin_status> ask_admin(const config::address& where, const std::s
                      part<std::int32_t>(health, "node").value_or(-1),
                      part<std::string>(health, "sickness/message").value_or("")};
   admin.quorum_problem = part<std::string>(health, "quorum_problem").value_or("");
+  if (admin.is_ready)
+    admin.corruption = corruption_in(object_at(url + "/v2/cluster", credentials), health);
   auto started_s = part<double>(overview, "metrics/process_start_time_seconds/0/value");
   auto now_ms = part<std::int64_t>(overview, "node/now_ms");
   if (started_s && now_ms)

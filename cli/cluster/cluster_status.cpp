@@ -162,6 +162,8 @@ std::vector<std::string> problems_of(const cluster_status& status) {
   if (status.under_replicated.count > 0)
     problems.push_back(tally_sentence(status.under_replicated, " is under-replicated", " are under-replicated"));
   problems.insert(problems.end(), status.actor_problems.begin(), status.actor_problems.end());
+  if (status.admin)
+    problems.insert(problems.end(), status.admin->corruption.begin(), status.admin->corruption.end());
   if (status.admin && !(status.admin->is_live && status.admin->is_ready))
     problems.push_back("the admin listener at " + status.admin->address + " reports that the node is not "
                        + (status.admin->is_live ? "ready" : "live"));

@@ -41,7 +41,8 @@ struct admin_status {
   std::int64_t uptime_ms = -1;
   std::int64_t restarting = 0; // actors that have failed and wait to be started again
   std::int32_t node = -1;
-  std::string sickness{}; ///< empty: it is healthy
+  std::string sickness{};                ///< empty: it is healthy
+  std::vector<std::string> corruption{}; ///< on all nodes that it reaches
   std::string quorum_problem{};
 };
 

@@ -15,6 +15,9 @@ namespace {
 constexpr std::int64_t look_interval_ms = 1000;
 /// While topics wait for the brokers that their replicas need.
 constexpr std::int64_t make_interval_ms = 200;
+constexpr std::int64_t ready_interval_ms = 50;
+constexpr std::int64_t unfence_timeout_ms = 30'000;
+constexpr auto all_ready = "all nodes are ready";
 constexpr std::int64_t question_timeout_ms = 1500;
 constexpr std::int64_t apply_timeout_ms = 5000;
 
@@ -62,7 +65,8 @@ cluster_watch::cluster_watch(std::vector<config::address> servers, std::vector<c
       stop_descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   CHECK(descriptor_ >= 0 && stop_descriptor_ >= 0, "the kernel has eventfd");
   now_.topics_to_make = startup_.topics_left();
-  if (!servers_.empty())
+  is_watching_ = !servers_.empty();
+  if (is_watching_)
     thread_ = std::thread{[this] { run(); }};
 }
 
@@ -96,6 +100,37 @@ void cluster_watch::tell(std::string text) {
   wake(descriptor_);
 }
 
+void cluster_watch::await_brokers(std::vector<std::int32_t> brokers) {
+  std::unique_lock lock{mutex_};
+  awaited_ = std::move(brokers);
+  auto is_watching = is_watching_;
+  lock.unlock();
+  if (!is_watching)
+    tell(all_ready);
+}
+
+std::optional<std::vector<std::int32_t>> cluster_watch::awaited() const {
+  std::lock_guard guard{mutex_};
+  return awaited_;
+}
+
+/// Without access to the cluster, the nodes' own word has to do.
+void cluster_watch::announce_if_ready(const std::vector<std::int32_t>& brokers) {
+  auto view = now().view;
+  if (awaits_since_ms_ == 0)
+    awaits_since_ms_ = monotonic_ms();
+  auto is_active = [&](std::int32_t id) {
+    return std::ranges::any_of(view->brokers, [id](const broker_row& row) { return row.id == id && !row.is_fenced; });
+  };
+  auto inactive = view ? std::ranges::find_if_not(brokers, is_active) : brokers.end();
+  if (view ? inactive != brokers.end() && monotonic_ms() - awaits_since_ms_ < unfence_timeout_ms : ++failed_looks_ < 2)
+    return;
+  has_announced_ = true;
+  tell(inactive == brokers.end()
+           ? all_ready
+           : "all nodes are running, but broker " + std::to_string(*inactive) + " is fenced: see `troupe status`");
+}
+
 bool cluster_watch::pause(std::int64_t duration_ms) {
   pollfd stop{stop_descriptor_, POLLIN, 0};
   return ::poll(&stop, 1, static_cast<int>(duration_ms)) <= 0;
@@ -106,13 +141,24 @@ void cluster_watch::run() {
   for (const auto& server : servers_)
     connection.servers.push_back(to_string(server));
   auto connected = session::open(connection);
-  if (!connected)
-    return tell(connected.error().detail);
+  if (!connected) {
+    tell(connected.error().detail);
+    std::unique_lock lock{mutex_};
+    is_watching_ = false;
+    auto is_awaited = awaited_.has_value();
+    lock.unlock();
+    return is_awaited ? tell(all_ready) : void();
+  }
   do {
+    auto brokers = awaited(); // only a later look counts: an earlier one may show a broker's previous run
     look((*connected)->admin());
+    if (brokers && !has_announced_)
+      announce_if_ready(*brokers);
     if (now().view && !startup_.is_done())
       apply_file((*connected)->admin());
-  } while (pause(startup_.is_done() && now().view ? look_interval_ms : make_interval_ms));
+  } while (pause(!startup_.is_done() || !now().view ? make_interval_ms
+                 : has_announced_                   ? look_interval_ms
+                                                    : ready_interval_ms));
 }
 
 void cluster_watch::look(admin_client& client) {

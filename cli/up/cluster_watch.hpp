@@ -38,6 +38,8 @@ public:
   watched_cluster now() const;
   /// Sentences since the last time, each on something that has changed.
   std::vector<std::string> news();
+  /// Reports "all nodes are ready" once these brokers are unfenced, which takes a moment after they have said so.
+  void await_brokers(std::vector<std::int32_t> brokers);
   /// No further questions.
   void stop();
 
@@ -45,6 +47,8 @@ private:
   void run();
   void apply_file(admin_client& client);
   void look(admin_client& client);
+  void announce_if_ready(const std::vector<std::int32_t>& brokers);
+  std::optional<std::vector<std::int32_t>> awaited() const;
   void tell(std::string text);
   /// False when it is time to end.
   bool pause(std::int64_t duration_ms);
@@ -55,8 +59,13 @@ private:
   int descriptor_ = -1;
   int stop_descriptor_ = -1;
   mutable std::mutex mutex_;
-  watched_cluster now_;           ///< guarded
-  std::vector<std::string> news_; ///< guarded
+  watched_cluster now_;                              ///< guarded
+  std::vector<std::string> news_;                    ///< guarded
+  std::optional<std::vector<std::int32_t>> awaited_; ///< guarded
+  bool is_watching_ = false;                         ///< guarded
+  bool has_announced_ = false;                       ///< of the thread, like the next two
+  std::int64_t awaits_since_ms_ = 0;
+  int failed_looks_ = 0;
   std::thread thread_;
 };
 

@@ -227,7 +227,11 @@ private:
         print(text);
     if (!came_up_ && supervisor_.has_come_up()) {
       came_up_ = true;
-      print("all nodes are ready");
+      std::vector<std::int32_t> brokers;
+      for (auto& node : run_.nodes)
+        if (node.is_broker() && client_address(node))
+          brokers.push_back(node.node_id);
+      watch_.await_brokers(std::move(brokers));
     }
     if (has_table_)
       show_table();

@@ -51,8 +51,7 @@ metadata:
 spec:
   serviceName: troupe-nodes
   replicas: 3
-  podManagementPolicy: Parallel # the first start needs every controller
-  minReadySeconds: 30 # time to rejoin the ISRs before the next pod restarts
+  podManagementPolicy: Parallel # no pod becomes ready without a majority of the others
   selector:
     matchLabels:
       app.kubernetes.io/name: troupe
@@ -66,7 +65,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 45 # more than shutdown_timeout_ms
+      terminationGracePeriodSeconds: 604800 # the longest that the preStop hook holds a pod: a week
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -100,10 +99,24 @@ spec:
             httpGet: {path: /health/live, port: admin}
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 45 # more than shutdown_timeout_ms
           readinessProbe:
-            httpGet: {path: /health/ready, port: admin}
+            httpGet: {path: /health/caught-up, port: admin}
             periodSeconds: 5
             timeoutSeconds: 5
+          # A rollout deletes a pod whatever the state of the pods before it, so the node itself waits until it is safe to stop.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sh
+                  - -c
+                  - |
+                    ask() { wget -q -T 30 -O /dev/null "$@" 2>/dev/null; }
+                    until ask --header 'Content-Type: application/json' --post-data '{}' http://127.0.0.1:9644/health/pre-stop; do
+                      ask http://127.0.0.1:9644/health/live || break
+                      sleep 1
+                    done
           resources:
             requests: {cpu: 500m, memory: 2Gi}
             limits: {memory: 2Gi}

@@ -257,6 +257,7 @@ public:
     std::int32_t id = -1;
     std::int64_t end_offset = -1;
     std::int64_t caught_up_ms_ago = -1; ///< -1: unknown
+    std::int64_t caught_up_at_ms = -1;  ///< the same time on the leader's clock
   };
   struct quorum_info {
     std::int32_t leader = -1;

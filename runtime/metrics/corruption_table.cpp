@@ -15,6 +15,23 @@ std::map<topic_partition, corrupt_replica> corruption_table::replicas() const {
   return replicas_;
 }
 
+std::vector<std::string> corruption_table::messages() const {
+  constexpr std::size_t named_max = 10;
+  std::lock_guard lock{mutex_};
+  std::vector<std::string> all;
+  for (auto& [partition, replica] : replicas_) {
+    if (all.size() == named_max) {
+      all.push_back(std::to_string(replicas_.size() - named_max) + " more replicas are corrupt");
+      break;
+    }
+    all.push_back(replica.topic + '/' + std::to_string(partition.partition.value()) + " is corrupt "
+                  + (replica.ranges > 1 ? "in " + std::to_string(replica.ranges) + " places " : "") + "from offset "
+                  + std::to_string(replica.from.value()) + " to " + std::to_string(replica.end.value() - 1)
+                  + " and not repaired: " + replica.cause);
+  }
+  return all;
+}
+
 std::size_t corruption_table::size() const {
   std::lock_guard lock{mutex_};
   return replicas_.size();

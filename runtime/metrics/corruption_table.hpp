@@ -8,6 +8,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace troupe::metrics {
 
@@ -34,6 +35,8 @@ public:
   /// Nothing: the replica is intact, or gone.
   void set(const topic_partition& partition, std::optional<corrupt_replica> replica);
   std::map<topic_partition, corrupt_replica> replicas() const;
+  /// A message for each of the first few replicas, and one for all others.
+  std::vector<std::string> messages() const;
   std::size_t size() const;
 
   void collect(sink& to) const;

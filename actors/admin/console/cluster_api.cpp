@@ -55,6 +55,7 @@ result<json> get_cluster(api_call& call) {
                        {"size_bytes", node.size_bytes},
                        {"connections", node.connections},
                        {"restarts", node.restarts},
+                       {"corruption", node.corruption},
                        {"rates", traffic_json(node.per_second)}});
     else
       nodes.push_back({{"node", id.value()}, {"error", node.problem}});

@@ -21,6 +21,7 @@ node_stats read_node_stats(const json& page, std::map<std::string, topic_stats>&
   page.at("restarts").get_to(node.restarts);
   page.at("time_ms").get_to(node.time_ms);
   page.at("traffic").get_to(node.counters);
+  node.corruption = page.value("corruption", node.corruption);
   for (const auto& topic : page.at("led").items())
     for (const auto& row : topic.value()) {
       auto [partition, start, end, size_bytes] = row.get<std::array<std::int64_t, 4>>();
@@ -75,8 +76,9 @@ std::string node_stats_page(const admin_environment& environment, const metadata
               {"time_ms", environment.clock->monotonic_ns() / ns_per_ms},
               {"traffic", std::move(counters)},
               {"client_rules", client_rules_json(environment.access.own)},
+              {"corruption", environment.corruption->messages()},
               {"led", std::move(led)}}
-      .dump();
+      .dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
 const partition_stats* cluster_stats::find(const std::string& topic, std::int32_t partition) const {

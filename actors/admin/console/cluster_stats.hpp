@@ -43,6 +43,7 @@ struct node_stats {
   std::int64_t time_ms = 0; ///< on the node's monotonic clock
   std::map<std::string, traffic> counters;
   std::optional<traffic> per_second;
+  std::vector<std::string> corruption{};
 };
 
 struct cluster_stats {

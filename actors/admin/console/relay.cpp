@@ -1,6 +1,7 @@
 #include "actors/admin/console/relay.hpp"
 
 #include "actors/admin/console/cluster_stats.hpp"
+#include "actors/admin/stop_routes.hpp"
 #include "actors/admin/v1_pages.hpp"
 #include "actors/interface/peer_call.hpp"
 #include "runtime/base/cursor.hpp"
@@ -83,6 +84,8 @@ private:
   std::string render(std::string_view target) const {
     if (target == node_stats_target)
       return node_stats_page(environment_, *view_.image);
+    if (target == stop_intent_target)
+      return stop_intent_page(environment_);
     http_request request;
     auto page = parse_target(target, request) ? v1_page(environment_, view_, request) : std::nullopt;
     return page ? std::move(page->body) : std::string{};

@@ -25,7 +25,8 @@ interface Broker {
   sickness: { cause: string; message: string } | null;
   endpoints: { listener: string; host: string; port: number }[];
 }
-interface NodeStats { node: number; error?: string; version?: string; size_bytes?: number; connections?: number; restarts?: number; rates?: Rates | null }
+interface NodeStats { node: number; error?: string; version?: string; size_bytes?: number; connections?: number; restarts?: number; rates?: Rates | null;
+  corruption?: string[] }
 interface QuorumMember { node: number; role: string; lag: number | null; caught_up_ms_ago: number | null }
 interface Cluster {
   self: number; has_quorum: boolean; brokers: Broker[]; nodes: NodeStats[]; rates: Rates | null;

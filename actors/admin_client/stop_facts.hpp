@@ -1,0 +1,14 @@
+// Asks a cluster for what check_stop() needs.
+#pragma once
+
+#include "runtime/metadata/stop_check.hpp"
+
+#include <troupe/admin.hpp>
+
+namespace troupe::command {
+
+/// Blocks until every node has answered the quorum's leader, for at most 1.5 s. Fails without a quorum. Needs Describe
+/// on the cluster, and Describe and DescribeConfigs on the topics.
+result<metadata::stop_facts> collect_stop_facts(admin_client& admin);
+
+} // namespace troupe::command
