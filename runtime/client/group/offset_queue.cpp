@@ -8,18 +8,35 @@ namespace troupe::client {
 
 namespace {
 
-result<offset_map> fetched_offsets(const member_response& response) {
+/// A partition without a commit is left out.
+using fetched_partitions = std::map<named_partition, result<group_offset>>;
+
+result<fetched_partitions> fetched_offsets(const member_response& response) {
   auto& all = std::get<wire::offset_fetch_response>(response);
-  auto& topics = all.groups.empty() ? all.topics : all.groups.front().topics;
-  auto code = all.groups.empty() ? all.error_code : all.groups.front().error_code;
-  if (auto what = code != 0 ? broker_error(code) : first_partition_error(topics); what.code != errc::none)
-    return tl::unexpected{what};
+  if (auto code = all.groups.empty() ? all.error_code : all.groups.front().error_code; code != 0)
+    return tl::unexpected{broker_error(code)};
+  fetched_partitions found;
+  for (auto& topic : all.groups.empty() ? all.topics : all.groups.front().topics)
+    for (auto& one : topic.partitions) {
+      const named_partition where{topic.name, partition_id{one.partition_index}};
+      if (one.error_code != 0)
+        found.emplace(where, tl::unexpected{broker_error(one.error_code, where.to_string())});
+      else if (one.committed_offset >= 0)
+        found.emplace(where, group_offset{offset{one.committed_offset}, leader_epoch{one.committed_leader_epoch},
+                                          one.metadata.value_or("")});
+    }
+  return found;
+}
+
+result<offset_map> offsets_among(const fetched_partitions& all, const partition_set& wanted) {
   offset_map found;
-  for (auto& topic : topics)
-    for (auto& one : topic.partitions)
-      if (one.committed_offset >= 0)
-        found[{topic.name, partition_id{one.partition_index}}] = {
-            offset{one.committed_offset}, leader_epoch{one.committed_leader_epoch}, one.metadata.value_or("")};
+  for (auto& partition : wanted) {
+    auto one = all.find(partition);
+    if (one != all.end() && !one->second)
+      return tl::unexpected{one->second.error()};
+    if (one != all.end())
+      found.emplace(partition, *one->second);
+  }
   return found;
 }
 
@@ -80,11 +97,14 @@ std::optional<member_request> offset_queue::next_commit() {
 }
 
 std::optional<member_request> offset_queue::next_fetch() {
-  if (fetches_.empty() || (!commits_.empty() && commits_.front().ticket < fetches_.front().ticket))
+  partition_set merged;
+  for (auto& one : fetches_)
+    if (one.is_sent = commits_.empty() || one.ticket < commits_.front().ticket; one.is_sent)
+      merged.insert(one.partitions.begin(), one.partitions.end());
+  if (merged.empty())
     return std::nullopt;
-  fetching_ = fetches_.front().ticket;
   std::vector<wire::offset_fetch_request::offset_fetch_topic> topics;
-  for (auto& [topic, partition] : fetches_.front().partitions)
+  for (auto& [topic, partition] : merged)
     topic_entry(topics, topic).partition_indexes.push_back(partition.value());
   auto& group = member_.options.group_id;
   return wire::offset_fetch_request{group, topics, {{group, {}, -1, topics}}, true};
@@ -122,18 +142,19 @@ bool offset_queue::on_committed(const result<member_response>& response) {
 }
 
 bool offset_queue::on_fetched(const result<member_response>& response) {
-  auto found = response.and_then(fetched_offsets);
-  if (fetches_.empty() || fetches_.front().ticket != fetching_)
-    return found.has_value();
-  auto asked = std::move(fetches_.front());
-  fetches_.pop_front();
-  if (found)
-    outcomes_.push_back({asked.ticket, {}, *found});
-  else if (should_retry(found.error()))
-    fetches_.push_back(std::move(asked)); // an open transaction on its partitions does not delay the others
-  else
-    complete(asked, found.error());
-  return found.has_value();
+  auto all = response.and_then(fetched_offsets);
+  auto is_complete = all.has_value();
+  std::erase_if(fetches_, [&](const entry& one) {
+    if (!one.is_sent)
+      return false;
+    auto found = all.and_then([&](const auto& partitions) { return offsets_among(partitions, one.partitions); });
+    is_complete &= found.has_value();
+    if (!found) // an open transaction on its partitions does not delay the other lookups
+      return !should_retry(found.error()) && complete(one, found.error());
+    outcomes_.push_back({one.ticket, {}, std::move(*found)});
+    return true;
+  });
+  return is_complete;
 }
 
 std::optional<std::int64_t> offset_queue::due_at_ms() const {

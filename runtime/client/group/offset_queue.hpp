@@ -1,5 +1,5 @@
-// A member's commits and lookups of committed offsets. Waiting commits are merged into one request, and one is in
-// flight at a time, so that they take effect in order. A lookup waits for the commits before it. Pure.
+// A member's commits and lookups of committed offsets. Those that wait are merged into one request of each kind, and
+// one is in flight at a time, so that commits take effect in order. A lookup waits for the commits before it. Pure.
 #pragma once
 
 #include "runtime/client/group/membership.hpp"
@@ -46,6 +46,7 @@ private:
     std::int64_t deadline_ms = 0;
     offset_map offsets{};
     partition_set partitions{};
+    bool is_sent = false; ///< of a lookup
   };
 
   std::uint64_t add(std::deque<entry>& to, entry what);
@@ -57,7 +58,6 @@ private:
   std::deque<entry> fetches_;
   std::uint64_t last_ticket_ = 0;
   std::uint64_t committing_ = 0; ///< the last ticket in the request
-  std::uint64_t fetching_ = 0;
   error last_error_{errc::timed_out, {}};
   std::vector<outcome> outcomes_;
 };
