@@ -16,3 +16,5 @@ add_library(compare-slow-disk MODULE slow_disk.cpp)
 target_link_libraries(compare-slow-disk PRIVATE troupe_flags)
 target_compile_options(compare-slow-disk PRIVATE -U_FORTIFY_SOURCE) # which defines pread inline
 set_target_properties(compare-slow-disk PROPERTIES PREFIX "")
+add_executable(compare-actor-load actor_load.cpp)
+target_link_libraries(compare-actor-load PRIVATE troupe_flags troupe_rooms)

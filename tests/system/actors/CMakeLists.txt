@@ -1,3 +1,5 @@
-add_executable(unruly unruly.cpp)
-target_link_libraries(unruly PRIVATE troupe_flags troupe_rooms)
+foreach(program unruly patient)
+  add_executable(${program} ${program}.cpp)
+  target_link_libraries(${program} PRIVATE troupe_flags troupe_rooms)
+endforeach()
 troupe_system_tests(actors)
