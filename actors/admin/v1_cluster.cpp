@@ -37,7 +37,7 @@ cluster_sums sums_of(const metadata::metadata_image& image) {
   image.for_each_topic([&](const metadata::topic& topic) {
     for (auto& partition : topic.partitions) {
       sums.leaderless += partition.leader == metadata::no_leader;
-      sums.under_replicated += partition.isr.size() < partition.replicas.size();
+      sums.under_replicated += std::ssize(partition.isr) < partition.replication_factor();
       if (partition.leader != metadata::no_leader)
         ++sums.nodes[partition.leader].leads;
       for (auto node : partition.replicas) {

@@ -100,21 +100,24 @@ result<admin_client::reassignments> admin_client::list_reassignments() {
 }
 
 result<admin_client::outcomes> admin_client::reassign(const reassignments& targets) {
+  return admin_routing{*this}.reassign(targets, false);
+}
+
+result<admin_client::outcomes> admin_routing::reassign(const admin_client::reassignments& targets, bool is_computed) {
   if (targets.empty())
     return {};
-  wire::alter_partition_reassignments_request request{options_.wire_timeout_ms(), true, {}};
+  wire::alter_partition_reassignments_request request{admin_.options().wire_timeout_ms(), true, {}, is_computed};
   for (const auto& [partition, replicas] : targets) {
     if (request.topics.empty() || request.topics.back().name != partition.first)
       request.topics.push_back({partition.first, {}});
     request.topics.back().partitions.push_back(
         {partition.second, replicas.empty() ? std::nullopt : std::optional{replicas}});
   }
-  return admin_routing{*this}.change<wire::alter_partition_reassignments_response>(
-      request, [](auto& response, outcomes& all) {
-        for (const auto& topic : response.responses)
-          for (const auto& one : topic.partitions)
-            all.push_back(make_outcome(topic.name, one.error_code, one.error_message, one.partition_index));
-      });
+  return change<wire::alter_partition_reassignments_response>(request, [](auto& response, admin_client::outcomes& all) {
+    for (const auto& topic : response.responses)
+      for (const auto& one : topic.partitions)
+        all.push_back(make_outcome(topic.name, one.error_code, one.error_message, one.partition_index));
+  });
 }
 
 result<admin_client::outcomes> admin_client::elect_leaders(const partitions_by_topic& partitions, bool unclean) {

@@ -78,6 +78,9 @@ public:
     return to_controller<Response>(request, take).map([&] { return std::move(all); });
   }
 
+  /// `is_computed`: the partitions are not pinned.
+  result<admin_client::outcomes> reassign(const admin_client::reassignments& targets, bool is_computed);
+
   /// Returns the coordinator's id.
   template <class Response, class Request, class Take>
   result<std::int32_t> to_coordinator(coordinator_type type, const std::string& key, const Request& request, Take take,

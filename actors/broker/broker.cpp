@@ -101,6 +101,9 @@ private:
       children_.add(tree::log_scanner,
                     {.start = [this] { return spawn_log_scanner(self_->system(), plan_.scanner, manager_); }});
     plan_.coordinators.partitions = manager_;
+    if (plan_.has_peers)
+      children_.add(tree::load_reporter,
+                    {.start = [this] { return spawn_load_reporter(self_->system(), plan_.load_reports); }});
     plan_.sessions.producer_ids = start_service(tree::producer_ids, kafka::producer_ids, plan_.sessions.controller);
     plan_.coordinators.directory = std::make_shared<shard_directory>();
     plan_.sessions.groups = group_router(self_->system(), plan_.coordinators.directory);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "actors/controller/broker_registration.hpp"
+#include "actors/controller/load_reporter.hpp"
 #include "actors/controller/raft_messages.hpp"
 #include "actors/coordinator/coordinator_host.hpp"
 #include "actors/coordinator/transaction/transaction_coordinator.hpp"
@@ -90,6 +91,7 @@ struct broker_plan {
   std::size_t share_sessions_max = 0;
   std::size_t readers = 1;
   log_scanner_settings scanner{};
+  load_reporter_settings load_reports;
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

@@ -157,6 +157,7 @@ void controller_state::lead(const raft_leadership& message) {
   if (leading_ && !message.leading) {
     refuse_parked(errc::not_leader);
     core_->abandon();
+    settings_.balancing->resign();
     settings_.monitor->resign();
   }
   if (!std::exchange(leading_, message.leading) && leading_) {
@@ -266,11 +267,22 @@ void controller_state::check_links() {
 }
 
 void controller_state::decide_unasked(const metadata::command& what) {
-  auto decision = core_->decide(what, now_ms());
-  if (!decision.records.empty()) {
+  propose_unasked(core_->decide(what, now_ms()).records);
+}
+
+void controller_state::propose_unasked(const std::vector<metadata::record>& records) {
+  if (!records.empty()) {
     parked_.push_back({true, controller_client{}, {}});
-    self_->send(settings_.raft, raft_proposal{metadata::encode(decision.records), turn_});
+    self_->send(settings_.raft, raft_proposal{metadata::encode(records), turn_});
   }
+}
+
+void controller_state::balance() {
+  auto decided = core_->balance(now_ms());
+  for (const auto& line : decided.news)
+    spdlog::info("controller: {}", line);
+  propose_unasked(decided.records);
+  settings_.balancing->update(core_->moves(now_ms()), *core_->image(), decided.records);
 }
 
 void controller_state::arm_watch() {
@@ -298,9 +310,10 @@ void controller_state::on_election_due() {
   if (auto growth = core_->growth_due(); !growth.partitions.empty()) {
     growth.partitions.resize(std::min(growth.partitions.size(), elections_max));
     spdlog::info("controller: adding replicas to {} partitions of internal topics", growth.partitions.size());
-    decide_unasked(growth);
+    decide_unasked(metadata::move_replicas{std::move(growth), metadata::move_cause::internal_topic});
   }
   replace_voters();
+  balance();
   arm_election();
 }
 

@@ -2,6 +2,7 @@
 // what the quorum has committed, and hands every new image to the metadata cache.
 #pragma once
 
+#include "actors/controller/balancer_metrics.hpp"
 #include "actors/controller/raft_messages.hpp"
 #include "actors/controller/session_monitor.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
@@ -21,6 +22,7 @@ struct controller_settings {
   /// Whether brokers have to say that they live: not where the only one is in this process.
   bool watches_brokers = false;
   std::shared_ptr<session_monitor> monitor = std::make_shared<session_monitor>();
+  std::shared_ptr<balancer_metrics> balancing = std::make_shared<balancer_metrics>();
 };
 
 class controller_state {
@@ -55,6 +57,8 @@ private:
   void discount_stall();
   void check_links();
   void decide_unasked(const metadata::command& what);
+  void propose_unasked(const std::vector<metadata::record>& records);
+  void balance();
   void arm_watch();
   void arm_election();
   void replace_voters();

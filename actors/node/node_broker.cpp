@@ -125,6 +125,20 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
   return settings;
 }
 
+load_reporter_settings load_reporter_settings_of(const node_parts& parts, const metadata_actors& cluster) {
+  auto measure = [files = parts.ports.files, lock = parts.lock,
+                  directories = std::vector{parts.options.data_directory}](metadata::report_load& load) {
+    for (const auto& directory : directories) {
+      auto capacity_bytes = files->capacity_bytes(directory);
+      if (auto free_bytes = capacity_bytes > 0 ? files->free_bytes(directory) : 0; free_bytes) {
+        load.capacity_bytes += static_cast<std::int64_t>(capacity_bytes);
+        load.available_bytes += static_cast<std::int64_t>(std::min(*free_bytes, capacity_bytes));
+      }
+    }
+  };
+  return {node_id{parts.options.node_id}, cluster.controller, cluster.cache, parts.watch.partitions, measure};
+}
+
 kafka::session_environment session_environment_of(const node_parts& parts, const node_shared& shared,
                                                   const metadata_actors& cluster) {
   auto options = std::make_shared<kafka::session_options>();
@@ -205,6 +219,7 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   };
   plan.store_level = [meta](metadata::metadata_level level) { meta->store_level(level); };
   plan.partitions = partition_settings_of(*parts, shared, cluster);
+  plan.load_reports = load_reporter_settings_of(*parts, cluster);
   plan.recovered = parts->recovered;
   auto configs = std::make_shared<dynamic_configs>(system, options);
   plan.apply_configs = [configs](const auto& image, auto* network) { configs->apply(image, network); };

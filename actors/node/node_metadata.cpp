@@ -84,6 +84,7 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
   settings.config.own_incarnation = metadata::broker_incarnation{incarnation.value()};
   if (gate)
     parts.watch.registry->add([sessions = settings.monitor](metrics::sink& to) { sessions->collect(to); });
+  parts.watch.registry->add([balancing = settings.balancing](metrics::sink& to) { balancing->collect(to); });
   auto core = root.adopt(tree::controller, spawn_on_thread(system, own_threads, controller, std::move(settings)));
   controller_access_settings access{core, gate, node_id{parts.options.node_id}, parts.ports.clock};
   access.reports_links = !parts.options.is_worker_only();

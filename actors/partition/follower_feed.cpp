@@ -7,7 +7,8 @@
 namespace troupe {
 
 catch_up_window& follower_feed::way_to(node_id follower) const {
-  auto is_slow = context_.throttles(context_.options.follower_throttled_replicas, follower);
+  auto is_slow =
+      context_.throttles(context_.options.follower_throttled_replicas, follower) || context_.throttles_move(follower);
   return is_slow ? *context_.environment.catching_up_slowly : *context_.environment.catching_up;
 }
 

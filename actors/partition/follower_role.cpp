@@ -41,6 +41,8 @@ follower_role::follower_role(const partition_context& context, local_replica& re
     : context_(context), replica_(replica), truncation_(truncation), reads_(reads),
       core_(follower_start_of(context, replica, last_round)) {
   replica_.settle(replica_.high_watermark());
+  if (is_moved_here())
+    core_.hold(context_.environment.quotas->moves.free_at_ms());
   carry_out(core_.begin(context_.now_ms()));
 }
 
@@ -56,6 +58,8 @@ void follower_role::on_alarm() { carry_out(core_.tick(context_.now_ms())); }
 void follower_role::options_changed() {
   auto until_ms =
       context_.throttles_follower() ? context_.environment.quotas->follower.free_at_ms() : context_.now_ms();
+  if (is_moved_here())
+    until_ms = std::max(until_ms, context_.environment.quotas->moves.free_at_ms());
   carry_out(core_.release(until_ms, context_.now_ms()));
 }
 
@@ -100,13 +104,24 @@ void follower_role::on_answer(const replica_answered& message) {
     auto found = log().end_in_history(answer.diverging.epoch);
     own = {found.epoch, found.end};
   }
+  if (!extents.empty() && is_moved_here())
+    pay_for_move(extents.back().last + 1, answer.high_watermark, message.body.size());
   if (!extents.empty() && !is_up_to_date(extents.back().last + 1, answer.high_watermark)
       && context_.throttles_follower()) {
     auto& quota = context_.environment.quotas->follower;
     quota.pay(message.body.size(), context_.now_ns());
-    core_.hold(quota.free_at_ms());
+    core_.hold(std::max(quota.free_at_ms(), is_moved_here() ? context_.environment.quotas->moves.free_at_ms() : 0));
   }
   carry_out(core_.answered(answer, extents, own, context_.now_ms()), *batches);
+}
+
+/// The last response of a move delays only the next moves.
+void follower_role::pay_for_move(offset end, offset high_watermark, std::size_t size_bytes) {
+  auto backlog_bytes = backlog_.backlog_bytes(log().log_end(), end, high_watermark, size_bytes);
+  auto& quota = context_.environment.quotas->moves;
+  quota.pay(backlog_bytes, context_.now_ns());
+  if (backlog_bytes > 0 && !is_up_to_date(end, high_watermark))
+    core_.hold(quota.free_at_ms());
 }
 
 /// Whether it is in sync, or is about to be: it has what is committed.

@@ -6,6 +6,7 @@
 #include "actors/partition/local_replica.hpp"
 #include "actors/partition/log_truncation.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
+#include "runtime/replication/backlog_meter.hpp"
 #include "runtime/replication/follower_core.hpp"
 
 #include <span>
@@ -35,6 +36,8 @@ private:
   void carry_out(replication::follower_effects effects, std::span<storage::tail_batch> batches = {});
   void take_rest_of_empty(std::vector<storage::tail_batch>& batches) const;
   bool is_up_to_date(offset end, offset high_watermark) const;
+  bool is_moved_here() const { return context_.throttles_move(context_.environment.self); }
+  void pay_for_move(offset end, offset high_watermark, std::size_t size_bytes);
   void append_replicated(std::span<storage::tail_batch> batches);
   void begin_cut(offset at, bool anew);
   const storage::partition_log& log() const { return replica_.log(); }
@@ -44,6 +47,7 @@ private:
   log_truncation& truncation_;
   consumer_reads& reads_;
   replication::follower_core core_;
+  replication::backlog_meter backlog_;
   deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
 };
 

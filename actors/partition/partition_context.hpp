@@ -84,6 +84,10 @@ struct partition_context {
   }
   bool throttles_leader() const { return throttles(options.leader_throttled_replicas, environment.self); }
   bool throttles_follower() const { return throttles(options.follower_throttled_replicas, environment.self); }
+  /// Whether the balancer is adding the replica on `node`.
+  bool throttles_move(node_id node) const {
+    return is_automatic(role.state.cause) && std::ranges::count(role.state.adding, node) > 0;
+  }
 
   template <class Message>
   void send_to_replica(node_id to, const Message& message, std::vector<bytes> batches = {}) const {

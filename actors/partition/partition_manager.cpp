@@ -65,6 +65,8 @@ void partition_manager_state::set_quotas() {
   };
   set(environment.quotas->leader, "leader.replication.throttled.rate");
   set(environment.quotas->follower, "follower.replication.throttled.rate");
+  if (auto rate = next_.image->move_settings().bytes_per_second; rate > 0)
+    environment.quotas->moves.set_rate(rate, environment.clock->monotonic_ns());
 }
 
 void partition_manager_state::take_whole_image(const metadata::metadata_image& image,

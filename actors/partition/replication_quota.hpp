@@ -34,6 +34,7 @@ private:
 struct replication_quotas {
   replication_quota leader;   ///< what is served
   replication_quota follower; ///< what is fetched
+  replication_quota moves;    ///< the backlog that is fetched for automatic moves
 };
 
 } // namespace troupe

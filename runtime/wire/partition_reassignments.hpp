@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/wire/message.hpp"
+#include "runtime/wire/move_report.hpp"
 
 namespace troupe::wire {
 
@@ -21,10 +22,25 @@ struct alter_partition_reassignments_request {
 
     bool operator==(const reassignable_topic&) const = default;
   };
+  struct partition_pin {
+    std::string topic;
+    std::int32_t partition = -1; ///< -1: all
+    bool is_pinned = true;
+
+    bool operator==(const partition_pin&) const = default;
+  };
 
   std::int32_t timeout_ms = 60'000;
   bool allow_replication_factor_change = true;
   std::vector<reassignable_topic> topics;
+  // Troupe's extensions. Drains and pins come without `topics`.
+  bool is_computed = false; ///< the partitions of `topics` are not pinned
+  std::vector<std::int32_t> drain = {};
+  std::vector<std::int32_t> undrain = {};
+  std::vector<partition_pin> pins = {};
+  bool validate_only = false; ///< of drains and pins
+
+  bool alters_placement() const { return !drain.empty() || !undrain.empty() || !pins.empty() || validate_only; }
 
   bool operator==(const alter_partition_reassignments_request&) const = default;
 };
@@ -34,6 +50,18 @@ void describe(F& f, alter_partition_reassignments_request& m) {
   f("timeout_ms", m.timeout_ms);
   f("allow_replication_factor_change", m.allow_replication_factor_change, since(1));
   f("topics", m.topics);
+  f("is_computed", m.is_computed, always.tagged(1000));
+  f("drain", m.drain, always.tagged(1001));
+  f("undrain", m.undrain, always.tagged(1002));
+  f("pins", m.pins, always.tagged(1003));
+  f("validate_only", m.validate_only, always.tagged(1004));
+}
+
+template <class F>
+void describe(F& f, alter_partition_reassignments_request::partition_pin& m) {
+  f("topic", m.topic);
+  f("partition", m.partition);
+  f("is_pinned", m.is_pinned);
 }
 
 template <class F>
@@ -71,6 +99,7 @@ struct alter_partition_reassignments_response {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message;
   std::vector<reassignable_topic_response> responses;
+  bool placement_altered = false; ///< Troupe's extension: the drains and pins were understood and accepted
 
   bool operator==(const alter_partition_reassignments_response&) const = default;
 };
@@ -82,6 +111,7 @@ void describe(F& f, alter_partition_reassignments_response& m) {
   f("error_code", m.error_code);
   f("error_message", m.error_message);
   f("responses", m.responses);
+  f("placement_altered", m.placement_altered, always.tagged(1000));
 }
 
 template <class F>
@@ -110,6 +140,7 @@ struct list_partition_reassignments_request {
 
   std::int32_t timeout_ms = 60'000;
   std::optional<std::vector<reassignment_topic>> topics; // null: all
+  bool include_progress = false; ///< Troupe's extension: asks for `progress` instead of `topics`
 
   bool operator==(const list_partition_reassignments_request&) const = default;
 };
@@ -118,6 +149,7 @@ template <class F>
 void describe(F& f, list_partition_reassignments_request& m) {
   f("timeout_ms", m.timeout_ms);
   f("topics", m.topics);
+  f("include_progress", m.include_progress, always.tagged(1000));
 }
 
 template <class F>
@@ -149,6 +181,7 @@ struct list_partition_reassignments_response {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message;
   std::vector<ongoing_topic_reassignment> topics;
+  move_report progress = {};
 
   bool operator==(const list_partition_reassignments_response&) const = default;
 };
@@ -159,6 +192,7 @@ void describe(F& f, list_partition_reassignments_response& m) {
   f("error_code", m.error_code);
   f("error_message", m.error_message);
   f("topics", m.topics);
+  f("progress", m.progress, always.tagged(1000));
 }
 
 template <class F>

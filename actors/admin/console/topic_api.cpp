@@ -15,7 +15,7 @@ struct topic_row {
   topic_row(const metadata::topic& of, const cluster_stats& stats) : topic(&of) {
     for (const auto& partition : of.partitions) {
       offline += partition.leader == metadata::no_leader;
-      under_replicated += partition.isr.size() < partition.replicas.size();
+      under_replicated += std::ssize(partition.isr) < partition.replication_factor();
       unreachable += partition.leader != metadata::no_leader
                      && std::ranges::any_of(partition.isr, [&](node_id node) { return stats.is_unreachable(node); });
     }

@@ -2,6 +2,7 @@
 // who leads.
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "actors/kafka/handlers/controller_operation.hpp"
+#include "actors/kafka/handlers/placement_handler.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 #include "runtime/wire/elect_leaders.hpp"
@@ -79,7 +80,10 @@ public:
         for (auto node : *partition.replicas)
           item.replicas->emplace_back(node);
       }
-    ask(context, std::move(what), request.timeout_ms);
+    if (request.is_computed && context.view.image->level() >= metadata::metadata_level::release_0_3)
+      ask(context, metadata::move_replicas{std::move(what)}, request.timeout_ms);
+    else
+      ask(context, std::move(what), request.timeout_ms);
   }
 
 private:
@@ -134,7 +138,14 @@ result<operation_ptr> handle_elect_leaders(const operation_context& context, con
 
 result<operation_ptr> handle_alter_partition_reassignments(const operation_context& context,
                                                            const wire::request_header& header, const bytes& body) {
-  return begin<reassignment_operation, wire::alter_partition_reassignments_request>(context, header, body);
+  auto request = wire::decode<wire::alter_partition_reassignments_request>(body, header.version);
+  if (!request)
+    return fail(std::move(request));
+  if (request->alters_placement())
+    return alter_placement(context, *request);
+  auto work = std::make_unique<reassignment_operation>();
+  work->start(context, *request);
+  return work;
 }
 
 result<operation_ptr> handle_list_partition_reassignments(const operation_context& context,
@@ -142,6 +153,8 @@ result<operation_ptr> handle_list_partition_reassignments(const operation_contex
   auto request = wire::decode<wire::list_partition_reassignments_request>(body, header.version);
   if (!request)
     return fail(std::move(request));
+  if (request->include_progress)
+    return report_moves(context, request->timeout_ms);
   std::optional<std::vector<metadata::named_partition>> wanted;
   if (request->topics) {
     wanted.emplace();

@@ -42,6 +42,8 @@ public:
   };
 
   void take(const report_load& report, std::int64_t now_ms) { reports_.take(report, now_ms); }
+  /// An operator has reassigned partitions: optional moves wait, so that the result can be seen.
+  void defer(std::int64_t now_ms) { calm_since_ms_ = now_ms; }
   /// To be called about once a second. The caller applies the step to the image before the next call.
   step advance(const image_ptr& image, const balancer_options& options, std::int64_t now_ms);
   move_status describe(const metadata_image& image, const balancer_options& options, std::int64_t now_ms);

@@ -77,12 +77,15 @@ alter_reassignments_reply controller_core::reassign(const alter_reassignments& w
 
 decision controller_core::on(const alter_reassignments& what) {
   decision made;
+  balancer_.defer(now_ms_);
   made.answer = reassign(what, std::nullopt, made);
   return made;
 }
 
 decision controller_core::on(const move_replicas& what) {
   decision made;
+  if (what.cause == move_cause::manual)
+    balancer_.defer(now_ms_);
   made.answer = reassign(what.what, what.cause, made);
   return made;
 }

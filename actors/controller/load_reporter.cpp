@@ -1,0 +1,71 @@
+#include "actors/controller/load_reporter.hpp"
+
+#include "actors/scheduler/deadline_timer.hpp"
+
+#include <caf/actor_system.hpp>
+#include <caf/event_based_actor.hpp>
+
+namespace troupe {
+
+namespace {
+
+class load_reporter final : public caf::event_based_actor {
+public:
+  load_reporter(caf::actor_config& config, load_reporter_settings settings)
+      : caf::event_based_actor(config), settings_(std::move(settings)) {}
+
+  const char* name() const override { return "load_reporter"; }
+
+  caf::behavior make_behavior() override {
+    send(settings_.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(this)});
+    return {
+        [this](const metadata_update& update) { on_metadata(update); },
+        [this](const controller_reply&) { awaits_reply_ = false; },
+    };
+  }
+
+  void on_exit() override { settings_ = {}; }
+
+private:
+  void on_metadata(const metadata_update& update) {
+    image_ = update.image;
+    auto interval_ms = image_->move_settings().report_interval_ms;
+    if (std::exchange(interval_ms_, interval_ms) != interval_ms && interval_ms > 0)
+      timer_.set(timer_.now_ms() + first_delay_ms);
+  }
+
+  void report() {
+    if (interval_ms_ <= 0)
+      return;
+    const auto* self = image_->find_broker(settings_.self);
+    auto is_serving = self && !self->fenced;
+    timer_.set(timer_.now_ms() + (is_serving ? interval_ms_ : first_delay_ms));
+    if (!is_serving || std::exchange(awaits_reply_, true))
+      return;
+    metadata::report_load load{settings_.self, self->epoch};
+    if (self->sickness.cause != metadata::sickness_cause::hung_disk)
+      settings_.measure_disks(load);
+    settings_.partitions->for_each([&load](const metrics::partition_facts& one) {
+      if (load.topics.empty() || load.topics.back().id != one.id)
+        load.topics.push_back({one.id, {}});
+      load.topics.back().sizes.emplace_back(one.partition, one.counters.size_bytes.value());
+    });
+    send(settings_.controller, controller_request{{}, std::move(load), caf::actor_cast<controller_client>(this)});
+  }
+
+  static constexpr std::int64_t first_delay_ms = 500;
+
+  load_reporter_settings settings_;
+  metadata::image_ptr image_;
+  std::int32_t interval_ms_ = 0;
+  bool awaits_reply_ = false;
+  deadline_timer timer_{this, [this] { report(); }};
+};
+
+} // namespace
+
+caf::actor spawn_load_reporter(caf::actor_system& system, load_reporter_settings settings) {
+  return system.spawn<load_reporter>(std::move(settings));
+}
+
+} // namespace troupe
