@@ -16,6 +16,7 @@ void add_reassign_command(CLI::App& cluster, invocation& chosen); ///< one of th
 void add_upgrade_command(CLI::App& cluster, invocation& chosen);  ///< another
 void add_elect_command(CLI::App& cluster, invocation& chosen);
 void add_stop_command(CLI::App& cluster, invocation& chosen);
+void add_balance_commands(CLI::App& cluster, invocation& chosen);
 void add_broker_config_commands(CLI::App& cluster, invocation& chosen);
 void add_transaction_commands(CLI::App& app, invocation& chosen);
 void add_topic_commands(CLI::App& app, invocation& chosen);

@@ -1,4 +1,5 @@
 // troupe cluster status, add-controller, remove-controller, unregister
+#include "actors/admin_client/placement_admin.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -23,6 +24,9 @@ int show_cluster(const cluster_arguments& arguments, const streams& to, admin_cl
   auto view = look_at_everything(client);
   if (!view)
     return report(to, view.error());
+  if (view->controller >= 0)
+    if (auto moves = describe_moves(client))
+      view->balancer = std::move(*moves);
   if (arguments.is_json)
     to.out << view_as_json(*view) << '\n';
   else
@@ -131,8 +135,7 @@ void add_changes(CLI::App& cluster, invocation& chosen) {
              "another voter takes over. The last voter cannot be removed.",
              remove_controller);
   add_change(cluster, chosen, "unregister",
-             "Unregister a decommissioned broker. First move its replicas with `troupe cluster reassign --without`\n"
-             "and stop it.",
+             "Unregister a decommissioned broker. First move its replicas with `troupe cluster drain` and stop it.",
              unregister);
 }
 
@@ -147,6 +150,7 @@ void add_cluster_commands(CLI::App& app, invocation& chosen) {
   add_reassign_command(*cluster, chosen);
   add_elect_command(*cluster, chosen);
   add_stop_command(*cluster, chosen);
+  add_balance_commands(*cluster, chosen);
   add_broker_config_commands(*cluster, chosen);
   add_upgrade_command(*cluster, chosen);
   auto status = add_client_command(

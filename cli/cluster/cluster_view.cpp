@@ -1,5 +1,7 @@
 #include "cli/cluster/cluster_view.hpp"
 
+#include "actors/admin_client/placement_admin.hpp"
+#include "cli/cluster/move_text.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
@@ -66,6 +68,13 @@ std::string broker_text(const broker_row& broker) {
   return broker.lagging == 0 ? text : text + ", out of sync " + std::to_string(broker.lagging);
 }
 
+std::string drain_text(const cluster_view& view, const broker_row& broker) {
+  if (!view.balancer
+      || std::ranges::count(view.balancer->drained, broker.id, &wire::move_report::drained_broker::node) == 0)
+    return {};
+  return broker.replicas > 0 ? ", draining" : ", drained";
+}
+
 } // namespace
 
 void count_partitions(const std::vector<topic_info>& topics, cluster_view& into) {
@@ -97,7 +106,7 @@ std::string view_as_text(const cluster_view& view) {
   table.row({"controller", view.controller < 0 ? "none" : std::to_string(view.controller)});
   table.row({"quorum", quorum_text(view)});
   for (auto& broker : view.brokers) {
-    table.row({"broker " + std::to_string(broker.id), broker_text(broker)});
+    table.row({"broker " + std::to_string(broker.id), broker_text(broker) + drain_text(view, broker)});
     if (!broker.sickness.empty())
       table.row({"", "sick: " + broker.sickness});
   }
@@ -106,6 +115,8 @@ std::string view_as_text(const cluster_view& view) {
   table.row({"  leaderless", tally_text(view.leaderless)});
   table.row({"  under min.insync.replicas", tally_text(view.under_min_isr)});
   table.row({"  under-replicated", tally_text(view.under_replicated)});
+  if (view.balancer)
+    table.row({"balancer", balancer_summary(*view.balancer)});
   return table.str();
 }
 
@@ -123,6 +134,8 @@ std::string view_as_json(const cluster_view& view) {
                {"leaderless", tally_json(view.leaderless)},
                {"under_min_isr", tally_json(view.under_min_isr)},
                {"under_replicated", tally_json(view.under_replicated)}});
+  if (view.balancer)
+    line["balancer"] = move_report_json<json>(*view.balancer);
   return dump(line);
 }
 

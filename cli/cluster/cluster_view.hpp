@@ -4,6 +4,7 @@
 
 #include "cli/cluster/cluster_status.hpp"
 #include "cli/common/session.hpp"
+#include "runtime/wire/move_report.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -40,6 +41,7 @@ struct cluster_view {
   partition_tally leaderless;
   partition_tally under_min_isr;
   partition_tally under_replicated;
+  std::optional<wire::move_report> balancer = {}; ///< only for `troupe cluster status`
 };
 
 /// Counts partitions, whose brokers are there already.

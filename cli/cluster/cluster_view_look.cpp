@@ -1,6 +1,7 @@
 // Asks a cluster's nodes for what cluster_view.hpp describes.
 #include "cli/cluster/cluster_view.hpp"
 
+#include "actors/admin_client/placement_admin.hpp"
 #include "cli/common/outcome.hpp"
 #include "cli/topic/topic_settings.hpp"
 
@@ -60,7 +61,7 @@ result<cluster_view> look_at_partitions(admin_client& client) {
   cluster_view view;
   if (auto asked = take_brokers(client, view); !asked)
     return fail(std::move(asked));
-  auto topics = client.list_topics();
+  auto topics = list_established_replicas(client);
   if (!topics)
     return fail(std::move(topics));
   count_partitions(*topics, view);
@@ -72,7 +73,7 @@ result<cluster_view> look_at_everything(admin_client& client) {
   auto view = look_at_partitions(client);
   if (!view || view->under_replicated.count == 0)
     return view;
-  auto topics = client.list_topics();
+  auto topics = list_established_replicas(client);
   if (!topics)
     return fail(std::move(topics));
   take_under_min_isr(client, *topics, *view);

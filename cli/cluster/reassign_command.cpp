@@ -1,4 +1,5 @@
 // troupe cluster reassign: spreads the replicas of partitions over brokers, and waits until they are there.
+#include "actors/admin_client/placement_admin.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
@@ -86,7 +87,9 @@ int cancel_reassignments(const reassign_arguments& arguments, const streams& to,
              : report_partitions(to, client.reassign(cancelled), arguments.is_json, "cancelled the reassignment");
 }
 
-result<placement> plan(const reassign_arguments& arguments, admin_client& client) {
+result<placement> plan(reassign_arguments arguments, const wire::move_report& balancer, admin_client& client) {
+  for (const auto& broker : balancer.drained)
+    arguments.without.push_back(broker.node);
   auto view = look_at_partitions(client);
   if (!view)
     return fail(std::move(view));
@@ -101,10 +104,23 @@ result<placement> plan(const reassign_arguments& arguments, admin_client& client
   return all;
 }
 
+/// Otherwise the balancer would move replicas back to the brokers of --without.
+result<void> keep_off(const reassign_arguments& arguments, const streams& to, admin_client& client) {
+  std::vector<partition_pin> pins;
+  for (const auto& topic : arguments.topics)
+    pins.push_back({topic});
+  auto is_drain = pins.empty();
+  return (is_drain ? set_drained(client, arguments.without, true) : set_pins(client, std::move(pins))).map([&] {
+    report(to, is_drain ? "auto_balance is on, so the brokers stay drained until `troupe cluster undrain`"
+                        : "auto_balance is on, so the topics stay pinned until `troupe cluster unpin`");
+  });
+}
+
 int reassign(const reassign_arguments& arguments, const streams& to, admin_client& client) {
   if (arguments.cancels)
     return cancel_reassignments(arguments, to, client);
-  auto all = plan(arguments, client);
+  auto balancer = describe_moves(client).value_or(wire::move_report{});
+  auto all = plan(arguments, balancer, client);
   if (!all)
     return report(to, all.error());
   if (arguments.is_json)
@@ -117,6 +133,9 @@ int reassign(const reassign_arguments& arguments, const streams& to, admin_clien
   auto refused = begin_copies(client, *all);
   if (!refused)
     return report(to, refused.error());
+  if (balancer.auto_balance && !arguments.without.empty())
+    if (auto kept = keep_off(arguments, to, client); !kept)
+      refused->push_back(sentence_of(kept.error()));
   progress shown{to.err, arguments.shows_progress};
   auto done = wait_for_copies(client, *all, arguments.give_up_ms, shown);
   for (auto& why : *refused)
@@ -134,7 +153,7 @@ void add_reassign_command(CLI::App& cluster, invocation& chosen) {
       "Balance partition replicas across brokers and racks with as few moves as possible, after adding a broker\n"
       "or before removing one. Partitions stay available. Waits until the new replicas are in sync.",
       "  troupe cluster reassign --dry-run\n"
-      "  troupe cluster reassign --without 3                  drain broker 3\n"
+      "  troupe cluster reassign --without 3                  move all replicas off broker 3\n"
       "  troupe cluster reassign orders --replication-factor 3\n",
       reassign);
   auto& arguments = *added.arguments;

@@ -1,5 +1,6 @@
 #include "cli/cluster/replica_placement.hpp"
 
+#include "actors/admin_client/placement_admin.hpp"
 #include "cli/common/interruption.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/node_list_text.hpp"
@@ -41,7 +42,7 @@ std::string change(int from, int into) {
 } // namespace
 
 result<placement> look_at_replicas(admin_client& client, const std::vector<std::string>& topics) {
-  auto there = client.list_topics();
+  auto there = list_established_replicas(client);
   if (!there)
     return fail(std::move(there));
   for (auto& name : topics)
@@ -79,7 +80,7 @@ result<std::size_t> count_unfinished(admin_client& client, const placement& all)
     now[{one.topic, one.partition.value()}] = std::move(one.before);
   left = std::count_if(all.begin(), all.end(), [&](auto& one) {
     auto found = now.find({one.topic, one.partition.value()});
-    return found != now.end() && found->second != one.after;
+    return one.changes() && found != now.end() && found->second != one.after;
   });
   return static_cast<std::size_t>(left);
 }
@@ -93,7 +94,7 @@ result<std::vector<std::string>> begin_copies(admin_client& client, placement& a
   for (auto& one : all)
     if (one.changes())
       targets[{one.topic, one.partition.value()}] = one.after;
-  auto started = client.reassign(targets);
+  auto started = move_replicas(client, targets);
   if (!started)
     return fail(std::move(started));
   std::vector<std::string> refused;

@@ -30,6 +30,8 @@ std::string initial_topology(const init_arguments& arguments, const std::filesys
   auto text = "data_directory = " + path("data") + "\nkafka_port = " + std::to_string(arguments.ports.kafka_port)
               + "\npeer_port = " + std::to_string(arguments.ports.peer_port)
               + "\nadmin_port = " + std::to_string(arguments.ports.admin_port) + '\n';
+  text +=
+      "\n# Even out the brokers, and recreate the replicas of one that is away for 15 minutes.\nauto_balance = true\n";
   if (arguments.is_secure) {
     text += "\nsecurity_protocol = \"SASL_SSL\"\ntls_directory = " + path("certs") + '\n';
     text += "ssl_principal_mapping_rules = 'RULE:^CN=([^,]+)$/$1/,DEFAULT'\n";

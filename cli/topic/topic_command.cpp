@@ -1,4 +1,5 @@
 // troupe topic: its subcommands, and create, list and delete.
+#include "actors/admin_client/placement_admin.hpp"
 #include "cli/cluster/cluster_status.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -67,7 +68,7 @@ std::vector<std::string> topic_summary(const topic_info& topic) {
 }
 
 int list_topics(const topic_arguments& arguments, const streams& to, admin_client& client) {
-  auto topics = client.list_topics();
+  auto topics = arguments.is_detailed ? list_established_replicas(client) : client.list_topics();
   if (!topics)
     return report(to, topics.error());
   text_table table;

@@ -1,6 +1,7 @@
 #include "cli/topology/reconcile.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/placement_admin.hpp"
 #include "cli/security/security_plan.hpp"
 #include "cli/topology/states.hpp"
 #include "runtime/wire/raft_voters.hpp"
@@ -70,7 +71,13 @@ struct operation_runner {
       if (one.from != one.to)
         targets[{one.topic, one.partition}] = one.to;
     }
-    return admin.reassign(targets).and_then(&all_succeeded).and_then([&] { return options.await_moves(awaited); });
+    return move_replicas(admin, targets).and_then(&all_succeeded).and_then([&] {
+      return options.await_moves(awaited);
+    });
+  }
+
+  result<void> operator()(topology::drain_broker how) const {
+    return set_drained(admin, {how.node}, true).and_then([&] { return options.await_drain(how.node); });
   }
 
   result<void> operator()(topology::set_voter how) const {

@@ -12,6 +12,8 @@ struct reconcile_options {
   bool prune = false;
   /// Waits for the reassignments that a step has started.
   std::function<result<void>(const placement&)> await_moves = {};
+  /// Waits until a drained broker is empty.
+  std::function<result<void>(std::int32_t broker)> await_drain = {};
 };
 
 struct reconciliation {

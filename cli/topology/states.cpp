@@ -1,6 +1,7 @@
 #include "cli/topology/states.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/placement_admin.hpp"
 #include "config/node/broker_settings.hpp"
 
 #include <algorithm>
@@ -36,7 +37,7 @@ struct cluster_state_reader {
   }
 
   result<void> read_topics() {
-    return admin.list_topics().map([&](const std::vector<admin_client::topic_info>& topics) {
+    return list_established_replicas(admin).map([&](const std::vector<admin_client::topic_info>& topics) {
       for (auto& topic : topics) {
         auto& partitions = state.topics[topic.name].partitions = {};
         for (auto& partition : topic.partitions)
@@ -85,6 +86,29 @@ struct cluster_state_reader {
       if (auto read = read_sizes(broker.id).and_then([&] { return read_settings(broker.id); }); !read)
         return read;
     }
+    return {};
+  }
+
+  /// Apache Kafka and older releases have no balancer.
+  result<void> read_balancer() {
+    auto report = describe_moves(admin);
+    if (!report)
+      return report.error() == errc::unsupported_version ? result<void>{} : fail(std::move(report));
+    state.auto_balance = report->auto_balance;
+    for (auto& broker : report->drained)
+      if (auto found = state.brokers.find(broker.node); found != state.brokers.end())
+        found->second.is_drained = true;
+    if (report->state == "unknown" || report->moving > std::ssize(report->moves))
+      return {};
+    std::set<std::pair<std::string, std::int32_t>> manual;
+    for (auto& move : report->moves)
+      if (move.cause == "manual")
+        manual.emplace(move.topic, move.partition);
+    for (auto& [name, topic] : state.topics)
+      for (std::int32_t number = 0; auto& partition : topic.partitions) {
+        partition.is_moving = partition.is_moving && manual.contains({name, number});
+        ++number;
+      }
     return {};
   }
 
@@ -170,6 +194,7 @@ result<topology::cluster_state> read_cluster_state(admin_client& admin, const to
   for (auto [is_needed, read] : {std::pair{scope < placement, &reader::read_topics},
                                  {scope >= placement, &reader::read_placement},
                                  {scope >= placement, &reader::read_brokers},
+                                 {scope >= placement, &reader::read_balancer},
                                  {scope == additive || scope == everything, &reader::read_topic_configs},
                                  {scope != missing || !desired.actors.empty(), &reader::read_actors},
                                  {scope != placement, &reader::read_groups},

@@ -1,4 +1,5 @@
 // troupe plan, apply and topology draw
+#include "cli/cluster/drain.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
@@ -48,6 +49,10 @@ public:
     options_.await_moves = [this](const placement& moves) {
       progress shown{to_.err, arguments_.shows_progress};
       return wait_for_copies(admin_, moves, arguments_.give_up_ms, shown);
+    };
+    options_.await_drain = [this](std::int32_t broker) {
+      progress shown{to_.err, arguments_.shows_progress};
+      return wait_until_drained(admin_, broker, arguments_.give_up_ms, shown);
     };
   }
 

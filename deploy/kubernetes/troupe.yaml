@@ -9,6 +9,7 @@ data:
     data_directory = "/var/lib/troupe"
     tls_directory = "/etc/troupe/certs"
     log_format = "json"
+    auto_balance = true
 
     [[node]]
     name = "troupe-"

@@ -29,11 +29,14 @@ class placement_planner {
 public:
   placement_planner(const desired_state& desired, const cluster_state& actual, plan& into)
       : desired_(desired), actual_(actual), plan_(into) {
-    for (auto& [id, broker] : actual.brokers)
-      if (is_wanted_broker(desired, id) && broker.is_live)
+    for (auto& [id, broker] : actual.brokers) {
+      if (!is_wanted_broker(desired, id) || broker.is_drained)
+        continue;
+      if (broker.is_live)
         targets_.push_back({node_id{id}, broker.rack});
-      else if (is_wanted_broker(desired, id))
+      else
         offline_.push_back(id);
+    }
   }
 
   void add_topic(const std::string& name, const topic_state& topic) {
@@ -66,8 +69,26 @@ public:
     auto fills = [&](auto& entry) {
       return desired_.nodes.contains(entry.first) && 2 * before[entry.first] < entry.second;
     };
-    if (drains || std::ranges::any_of(count_replicas(balanced, &partition_move::to), fills))
+    if (!actual_.auto_balance && (drains || std::ranges::any_of(count_replicas(balanced, &partition_move::to), fills)))
       partitions_ = std::move(balanced);
+  }
+
+  /// The balancer would refill a broker that is merely emptied.
+  void drain_undeclared() {
+    auto replicas = count_replicas(partitions_, &partition_move::to);
+    for (auto& [id, broker] : actual_.brokers) {
+      if (is_wanted_broker(desired_, id) || (replicas[id] == 0 && (broker.is_drained || !broker.is_live)))
+        continue;
+      change what{change_action::reassign,
+                  "partitions",
+                  "",
+                  {transition("drain broker " + std::to_string(id), std::to_string(replicas[id]), "0 replicas")}};
+      for (auto& one : partitions_)
+        if (std::ranges::count(one.to, id) > 0)
+          what.bytes_to_move +=
+              actual_.topics.at(one.topic).partitions[static_cast<std::size_t>(one.partition)].size_bytes;
+      plan_.changes.push_back({std::move(what), drain_broker{id}});
+    }
   }
 
   void finish() {
@@ -81,7 +102,7 @@ public:
         what.bytes_to_move += std::ranges::count(one.from, id) == 0 ? state.size_bytes : 0;
       started += state.is_moving ? 1 : 0;
       if (state.is_moving || one.from != one.to)
-        how.moves.push_back(std::move(one));
+        how.moves.push_back(one);
     }
     what.details.push_back("partitions: " + std::to_string(how.moves.size())
                            + (started > 0 ? ", " + std::to_string(started) + " already in progress" : ""));
@@ -176,6 +197,8 @@ void plan_placement(const desired_state& desired, const cluster_state& actual, c
       planner.add_topic(name, topic);
   planner.balance();
   planner.finish();
+  if (actual.auto_balance)
+    planner.drain_undeclared();
 }
 
 void plan_membership(const desired_state& desired, const cluster_state& actual, plan& into) {

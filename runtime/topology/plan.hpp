@@ -44,10 +44,14 @@ struct set_voter {
 struct unregister_broker {
   std::int32_t node = 0;
 };
+struct drain_broker {
+  std::int32_t node = 0;
+};
 struct manual_step {};
 
-using operation = std::variant<manual_step, create_topic, add_partitions, configure_topic, delete_topic,
-                               configure_actor, delete_actor, move_partitions, set_voter, unregister_broker>;
+using operation =
+    std::variant<manual_step, create_topic, add_partitions, configure_topic, delete_topic, configure_actor,
+                 delete_actor, move_partitions, set_voter, unregister_broker, drain_broker>;
 
 struct planned_change {
   change what;

@@ -38,7 +38,7 @@ struct desired_state {
 struct partition_state {
   broker_ids replicas = {}; ///< the target, while it is being reassigned
   std::int64_t size_bytes = 0;
-  bool is_moving = false;
+  bool is_moving = false; ///< other than by the balancer
 };
 
 struct topic_state {
@@ -52,6 +52,7 @@ struct broker_state {
   std::string rack = {};
   bool is_live = true;
   config_map settings = {};
+  bool is_drained = false;
 };
 
 /// Any running node that can host actors.
@@ -68,6 +69,7 @@ struct cluster_state {
   std::set<std::int32_t> voters;
   std::set<std::int32_t> caught_up; ///< voters and observers that follow the metadata log
   std::set<std::string> groups;     ///< needed only if an actor is to be created
+  bool auto_balance = false;        ///< the controller fills and drains brokers itself
 };
 
 } // namespace troupe::topology

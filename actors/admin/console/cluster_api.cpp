@@ -4,6 +4,7 @@
 #include "actors/admin/console/config_changes.hpp"
 #include "actors/admin/console/relay.hpp"
 #include "actors/admin/v1_cluster.hpp"
+#include "actors/admin_client/placement_admin.hpp"
 
 namespace troupe::admin {
 
@@ -65,6 +66,9 @@ result<json> get_cluster(api_call& call) {
   out["quorum"] = environment.has_quorum->load()
                       ? quorum_json(call.admin.describe_quorum())
                       : quorum_json(fail(errc::not_leader, "the metadata quorum has no leader"));
+  auto moves = environment.has_quorum->load() ? command::describe_moves(call.admin)
+                                              : fail(errc::not_leader, "the metadata quorum has no leader");
+  out["balancer"] = moves ? command::move_report_json<json>(*moves) : json{{"error", moves.error().detail}};
   return out;
 }
 

@@ -28,10 +28,19 @@ interface Broker {
 interface NodeStats { node: number; error?: string; version?: string; size_bytes?: number; connections?: number; restarts?: number; rates?: Rates | null;
   corruption?: string[] }
 interface QuorumMember { node: number; role: string; lag: number | null; caught_up_ms_ago: number | null }
+interface Move {
+  topic: string; partition: number; cause: string; adding: number[]; removing: number[];
+  size_bytes: number | null; copied_bytes: number | null; time_left_ms: number | null; obstacle: string;
+}
+interface Balancer {
+  state: string; auto_balance: boolean; reason: string; moving: number; queued: number; bytes_left: number; time_left_ms: number | null;
+  moves: Move[]; drained: { node: number; replicas: number }[]; pinned: { topic: string; partitions: number[] }[];
+}
 interface Cluster {
   self: number; has_quorum: boolean; brokers: Broker[]; nodes: NodeStats[]; rates: Rates | null;
   topics: number; partitions: number; leaderless: number; under_replicated: number;
   quorum: { error?: string; epoch?: number; high_watermark?: number; members: QuorumMember[] };
+  balancer: Balancer | { error: string };
 }
 
 interface Supervised { actor: string; supervisor: string; state: string; restarts: number; why: string }

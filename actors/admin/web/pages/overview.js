@@ -1,6 +1,7 @@
 // The cluster's health, traffic, brokers and metadata quorum.
 import { badge, card, columns, link, loaded, name, nodeLink, note, page, problem, tiles } from "../components/basics.js";
 import { trafficCharts } from "../components/chart.js";
+import { balancerCard } from "../components/moves.js";
 import { numberColumn, table } from "../components/table.js";
 import { usePoll } from "../core/api.js";
 import { byteRate, bytes, count, duration, rate, sum } from "../core/format.js";
@@ -76,6 +77,7 @@ export const overviewPage = poll => page("Overview", null, loaded(poll, cluster 
     }),
     trafficCharts("cluster"),
     card("Brokers", brokerTable(cluster)),
+    cluster.brokers.length > 1 && cluster.has_quorum && balancerCard(cluster.balancer),
     columns(quorumCard(cluster), h(BusiestTopics, null)),
   ];
 }));

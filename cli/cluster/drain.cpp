@@ -1,0 +1,45 @@
+#include "cli/cluster/drain.hpp"
+
+#include "actors/admin_client/placement_admin.hpp"
+#include "cli/cluster/move_text.hpp"
+#include "cli/common/interruption.hpp"
+#include "cli/common/moment.hpp"
+
+#include <algorithm>
+
+namespace troupe::command {
+
+result<void> wait_until_drained(admin_client& client, std::int32_t broker, std::int64_t give_up_ms, progress& shown) {
+  constexpr std::int64_t poll_ms = 250;
+  /// Long enough for a broker to restart, and for every broker to learn of the drain.
+  constexpr std::int64_t stuck_max_ms = 15'000;
+  interruption interrupted;
+  const auto name = "broker " + std::to_string(broker);
+  std::pair<std::int32_t, std::int64_t> least{INT32_MAX, INT64_MAX}; // replicas, bytes
+  auto progressed_ms = monotonic_ms();
+  auto unstuck_ms = progressed_ms;
+  for (;; sleep_ms(poll_ms)) {
+    auto report = describe_moves(client);
+    auto now_ms = monotonic_ms();
+    auto state = report ? name + " is no longer drained" : sentence_of(report.error());
+    auto is_stuck = report.has_value();
+    if (report)
+      if (auto own = std::ranges::find(report->drained, broker, &wire::move_report::drained_broker::node);
+          own != report->drained.end()) {
+        if (own->replicas == 0)
+          return {};
+        if (std::pair left{own->replicas, report->bytes_left}; left < least) {
+          least = left;
+          progressed_ms = now_ms;
+        }
+        is_stuck = report->state == "blocked" && report->moving == 0;
+        state = name + " has " + std::to_string(own->replicas) + " replica(s) left; " + balancer_summary(*report);
+      }
+    unstuck_ms = is_stuck ? unstuck_ms : now_ms;
+    if (interrupted.has_come() || now_ms - unstuck_ms >= stuck_max_ms || now_ms - progressed_ms >= give_up_ms)
+      return fail(errc::timed_out, state + "; `troupe cluster moves` shows how it goes on");
+    shown.show([&] { return state; });
+  }
+}
+
+} // namespace troupe::command
