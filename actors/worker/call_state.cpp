@@ -44,6 +44,8 @@ const clock_port& call_state::clock() const {
 void call_state::accept() {
   stores.accept();
   outputs.accept();
+  late_records += std::exchange(tentative_late_records, 0);
+  record_time_ms.reset();
   if (!tentative_commits.empty())
     for (auto& [input, position] : std::exchange(tentative_commits, {}))
       manual_commits[input] = position;
@@ -52,6 +54,8 @@ void call_state::accept() {
 void call_state::roll_back() {
   stores.roll_back();
   outputs.roll_back();
+  tentative_late_records = 0;
+  record_time_ms.reset();
   tentative_commits.clear();
   wants_stop = false;
 }

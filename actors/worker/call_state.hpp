@@ -8,10 +8,11 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/batch_cursor.hpp"
 #include "runtime/worker/failure_tracker.hpp"
-#include "runtime/worker/state_store.hpp"
+#include "runtime/worker/stored_time.hpp"
 
 #include <troupe/context.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <set>
 
@@ -19,12 +20,24 @@ namespace troupe::worker {
 
 constexpr std::size_t call_output_max_bytes = 64 * limits::mib;
 constexpr std::size_t timers_max = 100'000;
+constexpr std::chrono::milliseconds timer_delay_max = std::chrono::years{100};
+
+inline std::chrono::milliseconds bounded_delay(std::chrono::milliseconds delay) {
+  return std::clamp(delay, {}, timer_delay_max);
+}
 
 /// Fails the current call for a limit or a mistake in the definition, which never makes its record a dead letter.
 template <class Exception>
 [[noreturn]] void throw_instance_fault(state_store& stores, const std::string& why, bool is_store_full = false) {
   stores.note_fault({why, {}, is_store_full});
   throw Exception{why};
+}
+
+/// Throws std::length_error if a change of the stores has met a limit.
+template <class T>
+void require_stored(state_store& stores, const result<T>& stored) {
+  if (!stored)
+    throw_instance_fault<std::length_error>(stores, stored.error().detail, stored.error() == errc::no_space);
 }
 
 class timer_queue {
@@ -72,6 +85,7 @@ public:
 
   const clock_port& clock() const;
   std::int64_t monotonic_ms() const { return clock().monotonic_ns() / ns_per_ms; }
+  std::int64_t wall_ms() const { return clock().wall().value(); }
 
   /// One of these ends each call.
   void accept();
@@ -86,6 +100,7 @@ public:
   const call_settings settings;
   call_progress progress;
   state_store stores;
+  stored_time times{stores};
   std::vector<typed_store> typed_stores;
   timer_queue timers;
   output_buffer outputs;
@@ -93,6 +108,12 @@ public:
   client::offset_map manual_commits;
   std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
   bool wants_stop = false;
+  std::optional<std::int64_t> record_time_ms; ///< set while a record is handled
+  std::uint64_t late_records = 0;             ///< of accepted calls
+  std::uint64_t tentative_late_records = 0;
+  // Which members the handler has.
+  bool takes_timers = false;
+  bool takes_windows = false;
 };
 
 } // namespace troupe::worker

@@ -12,7 +12,6 @@ namespace troupe {
 namespace {
 
 constexpr std::size_t quoted_data_max_bytes = 40;
-constexpr std::chrono::milliseconds timer_delay_max = std::chrono::years{100};
 
 /// Only in a catch block.
 std::string caught_text() {
@@ -72,10 +71,28 @@ const std::string* detail::byte_store::find(std::string_view key) const { return
 std::vector<std::string> detail::byte_store::keys() const { return table_->sorted_keys(); }
 std::size_t detail::byte_store::size() const { return table_->size(); }
 
-void detail::byte_store::set(std::string_view key, std::optional<std::string_view> value) {
-  if (auto stored = table_->set(key, value); !stored)
-    worker::throw_instance_fault<std::length_error>(table_->store(), stored.error().detail,
-                                                    stored.error() == errc::no_space);
+void detail::byte_store::set(std::string_view key, std::optional<std::string_view> value,
+                             const std::optional<put_options>& options) {
+  std::optional<std::int64_t> expires_at_ms;
+  if (options && options->ttl) {
+    if (!call_)
+      throw std::logic_error{"only a store from context::store() can expire entries"};
+    expires_at_ms = call_->wall_ms() + worker::bounded_delay(*options->ttl).count();
+  }
+  worker::require_stored(table_->store(), options ? table_->put(key, value, expires_at_ms) : table_->set(key, value));
+}
+
+void detail::byte_store::scan(key_kind kind, std::optional<std::string_view> from, std::optional<std::string_view> to,
+                              std::string_view prefix, const visitor& visit) const {
+  const auto order = kind == key_kind::bytes     ? worker::key_order::bytes
+                     : kind == key_kind::integer ? worker::key_order::integer
+                                                 : worker::key_order::real;
+  std::string current; // the visitor may erase the row
+  for (auto row = table_->first_from(order, from); row; row = table_->first_after(order, current)) {
+    current = row->key;
+    if ((to && !worker::is_before(order, current, *to)) || !current.starts_with(prefix) || !visit(current, row->value))
+      return;
+  }
 }
 
 void detail::byte_store::note_unreadable(std::string_view key) const {
@@ -93,11 +110,15 @@ std::shared_ptr<void>& context::store_slot(std::string_view name, const std::typ
   return state_->typed_stores.back().object;
 }
 
-worker::state_table& context::table(std::string_view name) {
+void context::require_stores() const {
   if (state_->settings.definition.is_queue())
     detail::reject_use(*this, "a queue worker has no stores, because any worker may get any key");
   if (!state_->settings.has_stores)
     detail::reject_use(*this, "a consumer or a stateless actor type has no stores: use an [[actor]] or cluster::run()");
+}
+
+worker::state_table& context::table(std::string_view name) {
+  require_stores();
   if (name.find(worker::state_name_separator) != std::string_view::npos)
     worker::throw_instance_fault<std::invalid_argument>(state_->stores,
                                                         "the store name '" + std::string{name} + "' contains '/'");
@@ -136,18 +157,18 @@ void context::renew() { ++state_->progress.calls; } // the timeout counts from t
 // --- timers ---
 
 context::timer_id context::after(std::chrono::milliseconds delay, timer_action action) {
-  return add_timer(*state_, std::clamp(delay, {}, timer_delay_max), 0, std::move(action));
+  return add_timer(*state_, worker::bounded_delay(delay), 0, std::move(action));
 }
 
 context::timer_id context::every(std::chrono::milliseconds period, timer_action action) {
   if (period.count() <= 0)
     throw std::invalid_argument{"the period of a timer must be at least 1 ms"};
-  period = std::min(period, timer_delay_max);
+  period = worker::bounded_delay(period);
   return add_timer(*state_, period, period.count(), std::move(action));
 }
 
 void context::cancel(timer_id timer) { state_->timers.cancel(timer); }
-std::int64_t context::now() const { return state_->clock().wall().value(); }
+std::int64_t context::now() const { return state_->wall_ms(); }
 
 // --- the definition ---
 

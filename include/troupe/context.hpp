@@ -6,6 +6,8 @@
 #pragma once
 
 #include <troupe/message.hpp>
+#include <troupe/store.hpp>
+#include <troupe/timer.hpp>
 
 #include <chrono>
 #include <functional>
@@ -16,8 +18,7 @@ namespace troupe {
 
 namespace worker {
 class call_state;
-class state_table;
-} // namespace worker
+}
 
 class context;
 
@@ -26,65 +27,9 @@ namespace detail {
 /// Throws std::logic_error, for a mistake that is not the fault of the current record.
 [[noreturn]] void reject_use(const context& in, const std::string& why);
 
-class byte_store {
-public:
-  explicit byte_store(worker::state_table& table) : table_(&table) {}
-
-  const std::string* find(std::string_view key) const;
-  void set(std::string_view key, std::optional<std::string_view> value);
-  std::vector<std::string> keys() const;
-  std::size_t size() const;
-
-  /// Decodes the key or the value of an entry.
-  template <class T>
-  T decode(std::string_view key, std::string_view data) const {
-    try {
-      return codec<T>::decode(data);
-    } catch (...) {
-      note_unreadable(key);
-      throw;
-    }
-  }
-
-private:
-  void note_unreadable(std::string_view key) const;
-
-  worker::state_table* table_;
-};
-
-template <class T>
-using argument = std::conditional_t<std::is_same_v<T, std::string>, std::string_view, const T&>;
+class byte_windows;
 
 } // namespace detail
-
-/// A key-value store in memory, private to one instance. Its changes are committed to the actor's changelog topic
-/// together with the input offsets, and restored wherever the instance runs next.
-template <class Key, class Value>
-class key_value_store {
-public:
-  explicit key_value_store(worker::state_table& table) : bytes_(table) {}
-
-  std::optional<Value> get(detail::argument<Key> key) const {
-    const auto raw_key = encoded(key);
-    const auto* found = bytes_.find(raw_key);
-    return found ? std::optional<Value>{bytes_.decode<Value>(raw_key, *found)} : std::nullopt;
-  }
-  /// Throws std::length_error for an entry above 1,000,000 bytes, or if the stores would exceed store_max_bytes.
-  void put(detail::argument<Key> key, detail::argument<Value> value) { bytes_.set(encoded(key), encoded(value)); }
-  void erase(detail::argument<Key> key) { bytes_.set(encoded(key), std::nullopt); }
-  std::size_t size() const { return bytes_.size(); }
-
-  /// Calls visit(key, value) in the order of the encoded keys, which it copies and sorts. `visit` may change the store.
-  template <class Visitor>
-  void for_each(Visitor&& visit) const {
-    for (const auto& key : bytes_.keys())
-      if (const auto* value = bytes_.find(key))
-        visit(bytes_.decode<Key>(key, key), bytes_.decode<Value>(key, *value));
-  }
-
-private:
-  detail::byte_store bytes_;
-};
 
 /// A handle; copies refer to the same instance.
 class context {
@@ -110,11 +55,30 @@ public:
     using typed = key_value_store<Key, Value>;
     auto& slot = store_slot(name, typeid(typed));
     if (!slot)
-      slot = std::make_shared<typed>(table(name));
+      slot = std::make_shared<typed>(table(name), state_.get());
     return *static_cast<typed*>(slot.get());
   }
 
-  /// Timers run between records and wait while outputs are backed up. They end with their handler: set them in start().
+  /// Sets the stored timer of `key`, replacing any earlier one. It commits with the stores, survives every failure, and
+  /// calls the handler's expired() once. `when` is a delay, a wall_time or an event_time.
+  template <class Key>
+  void schedule(const Key& key, const timer_time& when) {
+    schedule_encoded(encoded(key), when);
+  }
+  template <class Key>
+  void unschedule(const Key& key) {
+    unschedule_encoded(encoded(key));
+  }
+  /// When the key's stored timer is due, in milliseconds since 1970.
+  template <class Key>
+  std::optional<std::int64_t> scheduled(const Key& key) {
+    return scheduled_encoded(encoded(key));
+  }
+  /// The latest time of a record that this instance has seen since it first used event time; 0 without any.
+  std::int64_t watermark();
+
+  /// Timers in memory. They run between records and wait while outputs are backed up. They end with their handler: set
+  /// them in start().
   timer_id after(std::chrono::milliseconds delay, timer_action action);
   timer_id every(std::chrono::milliseconds period, timer_action action);
   void cancel(timer_id timer);
@@ -156,6 +120,12 @@ public:
 private:
   friend void detail::reject_use(const context& in, const std::string& why);
 
+  friend class detail::byte_windows;
+
+  void schedule_encoded(std::string_view key, const timer_time& when);
+  void unschedule_encoded(std::string_view key);
+  std::optional<std::int64_t> scheduled_encoded(std::string_view key);
+  void require_stores() const;
   void note_unreadable_option(std::string_view key) const;
   std::shared_ptr<void>& store_slot(std::string_view name, const std::type_info& type);
   worker::state_table& table(std::string_view name);

@@ -7,3 +7,4 @@
 #include <troupe/admin.hpp>
 #include <troupe/application.hpp>
 #include <troupe/cluster.hpp>
+#include <troupe/windows.hpp>

@@ -1,13 +1,17 @@
 // The key-value stores of one instance: named tables with one undo log, one list of changes and one size limit.
 //
 //     changelog key = table name '/' key        changelog value = the value, or null for a deletion
+//
+// A table is a hash map. It gets an ordered index when it is first scanned, so other tables do not pay for one.
 #pragma once
 
 #include "runtime/base/error.hpp"
+#include "runtime/worker/state_order.hpp"
 
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -19,6 +23,10 @@ constexpr std::size_t state_entry_max_bytes = 1'000'000;
 /// What an entry counts against the limit besides its key and value.
 constexpr std::size_t state_entry_overhead_bytes = 112;
 constexpr char state_name_separator = '/';
+/// Starts the names of the tables that hold timers, windows and expiry times (stored_time.hpp).
+constexpr std::string_view reserved_table_prefix = "__troupe.";
+/// Precedes a table's name in the name of the table that holds the expiry times of its keys.
+constexpr std::string_view expiry_table_prefix = "__troupe.expiry.";
 
 /// An exception during a call of the handler that is not the fault of its record.
 struct instance_fault {
@@ -29,6 +37,12 @@ struct instance_fault {
 
 class state_store;
 
+/// Valid until the next change.
+struct state_row {
+  std::string_view key;
+  std::string_view value;
+};
+
 class state_table {
 public:
   state_table(state_store& store, std::string name) : store_(store), name_(std::move(name)) {}
@@ -37,7 +51,16 @@ public:
   const std::string* find(std::string_view key) const;
   /// A null value deletes the key. Errors, which change nothing: too_large (the entry), no_space (the store).
   result<void> set(std::string_view key, std::optional<std::string_view> value);
+  void erase(std::string_view key) { (void)set(key, std::nullopt); } // a deletion cannot fail
+  /// As set(), and replaces the key's expiry time, which set() keeps.
+  result<void> put(std::string_view key, std::optional<std::string_view> value,
+                   std::optional<std::int64_t> expires_at_ms = std::nullopt);
   std::vector<std::string> sorted_keys() const;
+  /// The first row at or after `from`, or the first of all.
+  std::optional<state_row> first_from(key_order order, std::optional<std::string_view> from);
+  std::optional<state_row> first_after(key_order order, std::string_view key);
+  /// Of a table whose values start with a time: the row with the lowest one, and of those the lowest key.
+  std::optional<state_row> earliest();
   std::size_t size() const noexcept { return size_; }
   const std::string& name() const noexcept { return name_; }
   state_store& store() const noexcept { return store_; }
@@ -54,6 +77,25 @@ private:
   };
   using entry = std::pair<const std::string, cell>;
 
+  struct by_key {
+    using is_transparent = void;
+    static std::string_view key_of(const entry* one) { return one->first; }
+    static std::string_view key_of(std::string_view key) { return key; }
+    bool operator()(const auto& a, const auto& b) const { return is_before(order, key_of(a), key_of(b)); }
+
+    key_order order;
+  };
+  using timed_entry = std::pair<std::int64_t, const entry*>;
+  struct by_time {
+    bool operator()(const timed_entry& a, const timed_entry& b) const {
+      return a.first != b.first ? a.first < b.first : a.second->first < b.second->first;
+    }
+  };
+  using key_index = std::set<const entry*, by_key>;
+
+  const key_index& indexed(key_order order);
+  std::optional<state_row> row_at(key_index::const_iterator position) const;
+  void update_indexes(const entry& at, const std::optional<std::string>& value);
   /// Returns the previous value.
   std::optional<std::string> replace(entry& at, std::optional<std::string> value);
 
@@ -61,6 +103,10 @@ private:
   std::string name_;
   std::unordered_map<std::string, cell, key_hash, std::equal_to<>> cells_;
   std::size_t size_ = 0;
+  // The indexes hold only the keys that have a value.
+  std::optional<key_index> keys_;
+  std::optional<std::set<timed_entry, by_time>> times_;
+  state_table* expiry_ = nullptr; ///< null until a key has had an expiry time
 };
 
 class state_store {
@@ -73,6 +119,8 @@ public:
 
   state_table& table(std::string_view name);
   std::size_t size_bytes() const noexcept { return size_bytes_; }
+  /// In the order in which they were first used or restored.
+  const std::vector<state_table*>& reserved_tables() const noexcept { return reserved_; }
 
   /// Keeps the changes since the last accept() or roll_back().
   void accept() noexcept {
@@ -80,6 +128,15 @@ public:
     fault_.reset();
   }
   void roll_back();
+  /// Runs `change`, which returns a result, and undoes it if that is an error.
+  template <class Change>
+  auto atomically(const Change& change) {
+    const auto before = undo_.size();
+    auto outcome = change();
+    if (!outcome)
+      undo_to(before);
+    return outcome;
+  }
   /// Kept until the call ends, because a handler may wrap the exception, and CAF turns it into an error.
   void note_fault(instance_fault fault) { fault_ = std::move(fault); }
   const std::optional<instance_fault>& fault() const noexcept { return fault_; }
@@ -98,9 +155,12 @@ private:
     state_table::entry* entry;
   };
 
+  void undo_to(std::size_t size);
+
   std::size_t max_bytes_;
   std::size_t size_bytes_ = 0;
   std::map<std::string, state_table, std::less<>> tables_;
+  std::vector<state_table*> reserved_;
   std::vector<location> changed_;
   std::vector<std::pair<location, std::optional<std::string>>> undo_;
   std::optional<instance_fault> fault_;

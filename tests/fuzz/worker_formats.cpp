@@ -1,8 +1,36 @@
-// Commit metadata and worker reports: whatever is read can be written and read again unchanged.
+// Commit metadata and worker reports: whatever is read can be written and read again unchanged. Any rows of
+// timers and windows can be restored.
 #include "runtime/base/check.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/report.hpp"
+#include "runtime/worker/stored_time.hpp"
+#include "runtime/worker/window_table.hpp"
+
+namespace {
+
+/// Each line is a changelog key and a value, with a tab between them.
+void restore_and_drain(std::string_view text) {
+  using namespace troupe::worker;
+  state_store store{0};
+  while (!text.empty()) {
+    auto line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+    auto key = line.substr(0, line.find('\t'));
+    (void)store.restore(std::string{reserved_table_prefix}.append(key),
+                        line.substr(std::min(line.size(), key.size() + 1)));
+  }
+  stored_time times{store};
+  times.expire(0);
+  times.note_activity(0);
+  times.advance_idle(INT64_MAX);
+  for (auto left = times.pending_count(); auto due = times.take_due(0);) {
+    CHECK(left-- > 0);
+    CHECK(parse_window({due->key, due->value}).closes_at_ms == due->due_ms());
+  }
+}
+
+} // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe;
@@ -13,5 +41,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(!worker::has_lost_changelog({}, commit) || worker::marked_changelog_end({}, commit) == offset{0});
   if (auto report = worker::decode_report(text))
     CHECK(worker::decode_report(encode_report(*report)).value() == *report);
+  restore_and_drain(text);
   return 0;
 }

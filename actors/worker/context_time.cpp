@@ -1,0 +1,115 @@
+// The out-of-line parts of stored timers and windows.
+#include "actors/worker/call_state.hpp"
+#include "runtime/worker/window_table.hpp"
+
+#include <troupe/windows.hpp>
+
+namespace troupe {
+
+namespace {
+
+std::int64_t checked_span_ms(const std::string& name, const char* what, std::chrono::milliseconds span,
+                             std::int64_t min_ms) {
+  if (span.count() < min_ms || span > worker::timer_delay_max)
+    throw std::invalid_argument{"windows '" + name + "': the " + what + " is " + std::to_string(span.count())
+                                + " ms, but must be between " + std::to_string(min_ms) + " ms and 100 years"};
+  return span.count();
+}
+
+void check_record_time(std::int64_t time_ms, std::int64_t wall_ms) {
+  if (time_ms < 0)
+    throw std::out_of_range{"the record's time is " + std::to_string(time_ms) + ", so it belongs to no window"};
+  if (time_ms > wall_ms + worker::event_time_ahead_max_ms)
+    throw std::out_of_range{"the record's time " + std::to_string(time_ms)
+                            + " is more than an hour ahead of the clock (" + std::to_string(wall_ms)
+                            + "): times are milliseconds since 1970"};
+}
+
+} // namespace
+
+// --- stored timers ---
+
+void context::schedule_encoded(std::string_view key, const timer_time& when) {
+  require_stores();
+  if (!state_->takes_timers)
+    detail::reject_use(*this, "schedule() needs a handler with expired(const troupe::timer&, troupe::context&)");
+  auto domain = worker::time_domain::wall;
+  std::int64_t due_ms = 0;
+  if (const auto* delay = std::get_if<std::chrono::milliseconds>(&when)) {
+    due_ms = now() + worker::bounded_delay(*delay).count();
+  } else if (const auto* wall = std::get_if<wall_time>(&when)) {
+    due_ms = wall->ms;
+  } else {
+    watermark();
+    domain = worker::time_domain::event;
+    due_ms = std::get<event_time>(when).ms;
+  }
+  worker::require_stored(state_->stores, state_->times.schedule(key, domain, due_ms));
+}
+
+void context::unschedule_encoded(std::string_view key) {
+  require_stores();
+  state_->times.unschedule(key);
+}
+
+std::optional<std::int64_t> context::scheduled_encoded(std::string_view key) {
+  require_stores();
+  return state_->times.scheduled(key);
+}
+
+std::int64_t context::watermark() {
+  if (auto known = state_->times.watermark())
+    return *known;
+  require_stores();
+  worker::require_stored(state_->stores, state_->times.start_watermark(state_->record_time_ms, now()));
+  return *state_->times.watermark();
+}
+
+// --- windows ---
+
+detail::byte_windows::byte_windows(std::string name, std::chrono::milliseconds size,
+                                   std::optional<std::chrono::milliseconds> advance, window_options options)
+    : name_(std::move(name)), table_name_(std::string{worker::window_table_prefix} + name_),
+      size_ms_(checked_span_ms(name_, advance ? "size" : "gap", size, 1)),
+      advance_ms_(advance ? checked_span_ms(name_, "advance", *advance, 1) : 0), options_(std::move(options)) {
+  checked_span_ms(name_, "grace period", options_.grace, 0);
+  checked_span_ms(name_, "idle time", options_.idle, 0);
+  if (advance && (advance_ms_ > size_ms_ || size_ms_ > advance_ms_ * worker::overlapping_windows_max))
+    throw std::invalid_argument{"windows '" + name_ + "': the size must be 1 to "
+                                + std::to_string(worker::overlapping_windows_max) + " times the advance"};
+}
+
+bool detail::byte_windows::add(std::string_view key, const message& input, context& in,
+                               const aggregator& aggregate) const {
+  auto& state = *in.state_;
+  auto& table = in.table(table_name_);
+  if (!state.takes_windows)
+    reject_use(in, "windows '" + name_ + "' need a handler with closed(const troupe::window&, troupe::context&)");
+  const auto time_ms = state.record_time_ms.value_or(input.timestamp());
+  check_record_time(time_ms, state.wall_ms());
+  const auto watermark_ms = in.watermark();
+  worker::require_stored(state.stores, state.times.set_idle(name_, options_.idle.count()));
+  const byte_store from{table};
+  auto added = worker::window_table{table, {size_ms_, advance_ms_, options_.grace.count()}}.add(
+      key, time_ms, watermark_ms, [&](const auto& values) { return aggregate(from, values); });
+  worker::require_stored(state.stores, added);
+  if (*added)
+    return true;
+  ++state.tentative_late_records;
+  if (!options_.late.empty())
+    in.send(options_.late, input.forwarded());
+  return false;
+}
+
+void detail::byte_windows::visit_open(std::string_view key, context& in,
+                                      const std::function<void(const window&)>& visit) const {
+  auto& table = in.table(table_name_);
+  auto open = worker::window_table{table, {}}.open(key);
+  std::vector<std::string> values; // the visitor may update the windows
+  for (const auto& one : open)
+    values.emplace_back(one.value);
+  for (std::size_t i = 0; i < open.size(); ++i)
+    visit({byte_store{table}, {name_, key, open[i].start_ms, open[i].end_ms, values[i]}});
+}
+
+} // namespace troupe

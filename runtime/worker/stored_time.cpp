@@ -1,0 +1,199 @@
+#include "runtime/worker/stored_time.hpp"
+
+#include "runtime/base/crc32c.hpp"
+
+#include <algorithm>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::string_view timer_table = "__troupe.timer";
+constexpr std::string_view event_timer_table = "__troupe.event-timer";
+constexpr std::string_view watermark_table = "__troupe.watermark";
+constexpr std::string_view idle_table = "__troupe.idle";
+/// Keeps sums of stored times from overflowing.
+constexpr std::int64_t stored_time_max_ms = INT64_MAX / 4;
+
+std::string encoded_time(std::int64_t time_ms) {
+  std::string text;
+  append_time(text, time_ms);
+  return text;
+}
+
+std::int64_t bounded_time(std::string_view value) {
+  return std::clamp(read_time(value), -stored_time_max_ms, stored_time_max_ms);
+}
+
+std::optional<std::int64_t> earliest_time(state_table* table) {
+  auto row = table ? table->earliest() : std::nullopt;
+  return row ? std::optional{bounded_time(row->value)} : std::nullopt;
+}
+
+std::optional<std::int64_t> time_of_key(const state_table* table, std::string_view key) {
+  const auto* value = table ? table->find(key) : nullptr;
+  return value ? std::optional{bounded_time(*value)} : std::nullopt;
+}
+
+void erase_key(state_table* table, std::string_view key) {
+  if (table)
+    table->erase(key);
+}
+
+due_row take_earliest(state_table& table, time_domain domain) {
+  auto first = *table.earliest();
+  due_row due{&table, std::string{first.key}, std::string{first.value}, domain};
+  table.erase(due.key);
+  return due;
+}
+
+} // namespace
+
+std::uint64_t due_row::id() const {
+  return (std::uint64_t{crc32c(table->name() + value.substr(0, time_bytes))} | 1u) << 32 | crc32c(key);
+}
+
+void stored_time::refresh() {
+  for (; known_tables_ < stores_.reserved_tables().size(); ++known_tables_) {
+    auto* table = stores_.reserved_tables()[known_tables_];
+    const std::string_view name = table->name();
+    if (name == timer_table)
+      timers_ = table;
+    else if (name == event_timer_table)
+      event_timers_ = table;
+    else if (name == watermark_table)
+      watermark_ = table;
+    else if (name == idle_table)
+      idle_ = table;
+    else if (name.starts_with(expiry_table_prefix))
+      expiring_.push_back({table, &stores_.table(name.substr(expiry_table_prefix.size()))});
+    if (name == event_timer_table || name.starts_with(window_table_prefix))
+      event_tables_.insert(std::ranges::upper_bound(event_tables_, table->name(), {}, &state_table::name), table);
+  }
+}
+
+// --- timers ---
+
+result<void> stored_time::schedule(std::string_view key, time_domain domain, std::int64_t due_ms) {
+  refresh();
+  const bool is_wall = domain == time_domain::wall;
+  return stores_.atomically([&] {
+    erase_key(is_wall ? event_timers_ : timers_, key);
+    return stores_.table(is_wall ? timer_table : event_timer_table).set(key, encoded_time(due_ms));
+  });
+}
+
+void stored_time::unschedule(std::string_view key) {
+  refresh();
+  erase_key(timers_, key);
+  erase_key(event_timers_, key);
+}
+
+std::optional<std::int64_t> stored_time::scheduled(std::string_view key) {
+  refresh();
+  auto due_ms = time_of_key(timers_, key);
+  return due_ms ? due_ms : time_of_key(event_timers_, key);
+}
+
+std::size_t stored_time::pending_count() {
+  refresh();
+  auto count = timers_ ? timers_->size() : 0;
+  for (const auto* table : event_tables_)
+    count += table->size();
+  return count;
+}
+
+// --- the watermark ---
+
+std::optional<std::int64_t> stored_time::watermark() {
+  refresh();
+  return time_of_key(watermark_, {});
+}
+
+void stored_time::set_watermark(std::int64_t time_ms) {
+  (void)watermark_->set({}, encoded_time(time_ms)); // the row exists, so it needs no room
+}
+
+result<void> stored_time::start_watermark(std::optional<std::int64_t> record_ms, std::int64_t wall_ms) {
+  if (watermark())
+    return {};
+  auto started = stores_.table(watermark_table).set({}, encoded_time(0));
+  if (started && record_ms)
+    observe(*record_ms, wall_ms);
+  return started;
+}
+
+void stored_time::observe(std::int64_t record_ms, std::int64_t wall_ms) {
+  if (auto now = watermark(); now && record_ms > *now && record_ms <= wall_ms + event_time_ahead_max_ms)
+    set_watermark(record_ms);
+}
+
+result<void> stored_time::set_idle(std::string_view name, std::int64_t idle_ms) {
+  refresh();
+  if (time_of_key(idle_, name).value_or(0) == idle_ms)
+    return {};
+  return stores_.table(idle_table).set(name, idle_ms > 0 ? std::optional{encoded_time(idle_ms)} : std::nullopt);
+}
+
+void stored_time::note_activity(std::int64_t monotonic_ms) {
+  active_at_ms_ = monotonic_ms;
+  active_watermark_ms_ = watermark().value_or(0);
+}
+
+std::optional<std::int64_t> stored_time::idle_due_ms() {
+  auto event_ms = earliest_time(earliest_event_table());
+  auto idle_ms = earliest_time(idle_);
+  if (!event_ms || !idle_ms || !watermark())
+    return std::nullopt;
+  return active_at_ms_ + std::max(*idle_ms, *event_ms - active_watermark_ms_);
+}
+
+void stored_time::advance_idle(std::int64_t monotonic_ms) {
+  if (auto due_ms = idle_due_ms(); due_ms && *due_ms <= monotonic_ms && !has_due_event())
+    set_watermark(*earliest_time(earliest_event_table()));
+}
+
+// --- what is due ---
+
+void stored_time::expire(std::int64_t wall_ms) {
+  refresh();
+  for (auto [times, entries] : expiring_)
+    while (earliest_time(times).value_or(INT64_MAX) <= wall_ms)
+      entries->erase(take_earliest(*times, time_domain::wall).key);
+}
+
+std::optional<std::int64_t> stored_time::wall_due_ms() {
+  refresh();
+  auto due_ms = earliest_time(timers_);
+  for (auto [times, entries] : expiring_)
+    if (auto one = earliest_time(times); one && (!due_ms || one < due_ms))
+      due_ms = one;
+  return due_ms;
+}
+
+state_table* stored_time::earliest_event_table() {
+  refresh();
+  state_table* found = nullptr;
+  auto found_ms = INT64_MAX;
+  for (auto* table : event_tables_)
+    if (auto one = earliest_time(table); one && *one < found_ms) {
+      found = table;
+      found_ms = *one;
+    }
+  return found;
+}
+
+bool stored_time::has_due_event() {
+  auto due_ms = earliest_time(earliest_event_table());
+  return due_ms && due_ms <= watermark();
+}
+
+std::optional<due_row> stored_time::take_due(std::optional<std::int64_t> wall_ms) {
+  if (has_due_event())
+    return take_earliest(*earliest_event_table(), time_domain::event);
+  if (auto due_ms = earliest_time(timers_); due_ms && due_ms <= wall_ms)
+    return take_earliest(*timers_, time_domain::wall);
+  return std::nullopt;
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,99 @@
+// The timers, expiry times and watermark of an instance. They are rows of reserved tables, so they commit and roll back
+// with the other state. Pure. Times are encoded as in state_order.hpp.
+//
+// clang-format off
+//     table                   key                 value
+//     __troupe.timer          the timer's key     when it is due, by the wall clock
+//     __troupe.event-timer    the timer's key     when it is due, by the watermark
+//     __troupe.window.NAME    see window_table.hpp
+//     __troupe.expiry.NAME    a key of NAME       when it expires, by the wall clock
+//     __troupe.watermark      empty               the watermark
+//     __troupe.idle           a name of windows   their idle time
+// clang-format on
+#pragma once
+
+#include "runtime/worker/state_store.hpp"
+
+namespace troupe::worker {
+
+constexpr std::string_view window_table_prefix = "__troupe.window.";
+/// A record from further in the future does not move the watermark. As Kafka's log.message.timestamp.after.max.ms.
+constexpr std::int64_t event_time_ahead_max_ms = 3'600'000;
+
+enum class time_domain : std::uint8_t { wall, event };
+
+/// A timer that is due or a window that closes.
+struct due_row {
+  state_table* table = nullptr;
+  std::string key{};
+  std::string value{};
+  time_domain domain = time_domain::wall;
+
+  std::int64_t due_ms() const { return read_time(value); }
+  bool is_window() const { return table->name().starts_with(window_table_prefix); }
+  /// The same in each attempt, and never 0.
+  std::uint64_t id() const;
+};
+
+class stored_time {
+public:
+  explicit stored_time(state_store& stores) : stores_(stores) {}
+
+  /// If not, none of the functions that take a time has anything to do.
+  bool is_used() const noexcept { return !stores_.reserved_tables().empty(); }
+
+  /// Replaces the key's timer. Errors as state_table::set().
+  result<void> schedule(std::string_view key, time_domain domain, std::int64_t due_ms);
+  void unschedule(std::string_view key);
+  /// When the key's timer is due.
+  std::optional<std::int64_t> scheduled(std::string_view key);
+  /// Timers and open windows.
+  std::size_t pending_count();
+
+  /// Nothing until start_watermark().
+  std::optional<std::int64_t> watermark();
+  /// From now on, records move the watermark. `record_ms` is the time of the current one. Errors as state_table::set().
+  result<void> start_watermark(std::optional<std::int64_t> record_ms, std::int64_t wall_ms);
+  void observe(std::int64_t record_ms, std::int64_t wall_ms);
+
+  /// 0: these windows close only by records. The shortest time of all names applies. Errors as state_table::set().
+  result<void> set_idle(std::string_view name, std::int64_t idle_ms);
+  /// Without further records, the watermark follows the monotonic clock from here, once the idle time has passed.
+  void note_activity(std::int64_t monotonic_ms);
+  /// When advance_idle() next makes something due.
+  std::optional<std::int64_t> idle_due_ms();
+  /// Moves the watermark no further than needed for that, so that as few records as possible are late.
+  void advance_idle(std::int64_t monotonic_ms);
+
+  /// Erases the entries whose time to live has passed.
+  void expire(std::int64_t wall_ms);
+  /// The next timer or expiry, by the wall clock.
+  std::optional<std::int64_t> wall_due_ms();
+  bool has_due_event();
+  /// Erases and returns the earliest row that is due. Without `wall_ms`, only those of event time count.
+  std::optional<due_row> take_due(std::optional<std::int64_t> wall_ms);
+
+private:
+  struct expiring_table {
+    state_table* times;
+    state_table* entries;
+  };
+
+  /// Finds the reserved tables that were added since the last call.
+  void refresh();
+  state_table* earliest_event_table();
+  void set_watermark(std::int64_t time_ms);
+
+  state_store& stores_;
+  std::size_t known_tables_ = 0;
+  state_table* timers_ = nullptr;
+  state_table* event_timers_ = nullptr;
+  state_table* watermark_ = nullptr;
+  state_table* idle_ = nullptr;
+  std::vector<state_table*> event_tables_; ///< by name
+  std::vector<expiring_table> expiring_;
+  std::int64_t active_at_ms_ = 0;
+  std::int64_t active_watermark_ms_ = 0;
+};
+
+} // namespace troupe::worker

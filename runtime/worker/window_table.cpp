@@ -1,0 +1,111 @@
+#include "runtime/worker/window_table.hpp"
+
+#include <algorithm>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::size_t window_key_size_bytes = 4;
+
+std::string window_key_prefix(std::string_view key) {
+  std::string text;
+  text.reserve(window_key_size_bytes + key.size() + time_bytes);
+  for (int shift = 24; shift >= 0; shift -= 8)
+    text += static_cast<char>(key.size() >> shift);
+  text += key;
+  return text;
+}
+
+std::string window_key(std::string_view key, std::int64_t start_ms) {
+  auto text = window_key_prefix(key);
+  append_time(text, start_ms);
+  return text;
+}
+
+std::string_view without_prefix(std::string_view text, std::size_t size) {
+  return text.substr(std::min(size, text.size()));
+}
+
+} // namespace
+
+window_row parse_window(state_row row) {
+  auto rest = without_prefix(row.key, window_key_size_bytes);
+  auto key = rest.substr(0, rest.size() - std::min(time_bytes, rest.size()));
+  return {key, read_time(rest, key.size()), read_time(row.value, time_bytes), read_time(row.value),
+          without_prefix(row.value, 2 * time_bytes)};
+}
+
+result<void> window_table::write(const window_row& window) {
+  std::string value;
+  value.reserve(2 * time_bytes + window.value.size());
+  append_time(value, window.closes_at_ms);
+  append_time(value, window.end_ms);
+  value += window.value;
+  return table_.set(window_key(window.key, window.start_ms), value);
+}
+
+result<bool> window_table::add(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms,
+                               const aggregator& aggregate) {
+  return spans_.advance_ms > 0 ? add_to_fixed(key, time_ms, watermark_ms, aggregate)
+                               : add_to_session(key, time_ms, watermark_ms, aggregate);
+}
+
+/// As in Kafka Streams, windows start at multiples of the advance, and not before 1970.
+result<bool> window_table::add_to_fixed(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms,
+                                        const aggregator& aggregate) {
+  const auto [size_ms, advance_ms, grace_ms] = spans_;
+  bool is_added = false;
+  for (auto start_ms = time_ms / advance_ms * advance_ms;
+       start_ms >= 0 && start_ms + size_ms > time_ms && start_ms + size_ms + grace_ms > watermark_ms;
+       start_ms -= advance_ms) {
+    std::vector<std::string> values;
+    if (const auto* found = table_.find(window_key(key, start_ms)))
+      values.emplace_back(parse_window({{}, *found}).value);
+    if (auto written = write({key, start_ms, start_ms + size_ms, start_ms + size_ms + grace_ms, aggregate(values)});
+        !written)
+      return fail(std::move(written));
+    is_added = true;
+  }
+  return is_added;
+}
+
+result<bool> window_table::add_to_session(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms,
+                                          const aggregator& aggregate) {
+  const auto gap_ms = spans_.size_ms;
+  window_row joined{key, time_ms, time_ms};
+  std::vector<std::string> values;
+  std::vector<std::int64_t> starts;
+  for (const auto& one : open(key))
+    if (one.start_ms <= time_ms + gap_ms && one.end_ms >= time_ms - gap_ms) {
+      joined.start_ms = std::min(joined.start_ms, one.start_ms);
+      joined.end_ms = std::max(joined.end_ms, one.end_ms);
+      values.emplace_back(one.value);
+      starts.push_back(one.start_ms);
+    }
+  joined.closes_at_ms = joined.end_ms + gap_ms + spans_.grace_ms + 1; // a record exactly one gap later still joins
+  if (joined.closes_at_ms <= watermark_ms)
+    return false;
+  const auto value = aggregate(values);
+  joined.value = value;
+  auto written = table_.store().atomically([&] {
+    for (auto start_ms : starts)
+      if (start_ms != joined.start_ms)
+        table_.erase(window_key(key, start_ms));
+    return write(joined);
+  });
+  if (!written)
+    return fail(std::move(written));
+  return true;
+}
+
+std::vector<window_row> window_table::open(std::string_view key) {
+  const auto prefix = window_key_prefix(key);
+  std::vector<window_row> found;
+  for (auto row = table_.first_from(key_order::bytes, prefix); row && row->key.starts_with(prefix);
+       row = table_.first_after(key_order::bytes, row->key))
+    found.push_back(parse_window(*row));
+  return found;
+}
+
+} // namespace troupe::worker
