@@ -81,6 +81,10 @@ constexpr std::array api_table{
     api_info{api_key::alter_share_group_offsets,     "AlterShareGroupOffsets",      0, 0,  0,  0},
     api_info{api_key::delete_share_group_offsets,    "DeleteShareGroupOffsets",     0, 0,  0,  0},
 };
+
+constexpr std::array extension_table{
+    api_info{api_key::read_actor,                    "ReadActor",                   0, 0,  0,  0},
+};
 // clang-format on
 
 constexpr bool key_before(const api_info& a, const api_info& b) { return a.key < b.key; }
@@ -91,11 +95,13 @@ static_assert(std::is_sorted(api_table.begin(), api_table.end(), key_before), "l
 
 std::span<const api_info> catalog() noexcept { return api_table; }
 
+std::span<const api_info> extensions() noexcept { return extension_table; }
+
 const api_info* find_api(std::int16_t key) noexcept {
   auto wanted = static_cast<api_key>(key);
-  auto i = std::lower_bound(api_table.begin(), api_table.end(), wanted,
-                            [](const api_info& api, api_key k) { return api.key < k; });
-  return i != api_table.end() && i->key == wanted ? &*i : nullptr;
+  auto table = wanted <= api_table.back().key ? catalog() : extensions();
+  auto i = std::ranges::lower_bound(table, wanted, {}, &api_info::key);
+  return i != table.end() && i->key == wanted ? &*i : nullptr;
 }
 
 const api_info& info(api_key key) noexcept {

@@ -79,6 +79,7 @@ enum class api_key : std::int16_t {
   describe_share_group_offsets = 90,
   alter_share_group_offsets = 91,
   delete_share_group_offsets = 92,
+  read_actor = 16000, ///< Troupe's own
 };
 
 struct api_info {
@@ -96,8 +97,10 @@ struct api_info {
   constexpr bool knows(api_version version) const noexcept { return min <= version && version <= max; }
 };
 
-/// Every API, in the order of the keys.
+/// Every API of Kafka, in the order of the keys.
 std::span<const api_info> catalog() noexcept;
+/// Troupe's own APIs. Clients ignore keys that they do not know.
+std::span<const api_info> extensions() noexcept;
 
 /// The entry for the number of an API as it stands in a request; nullptr when there is none.
 const api_info* find_api(std::int16_t key) noexcept;

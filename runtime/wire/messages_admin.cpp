@@ -6,6 +6,7 @@
 #include "runtime/wire/describe_log_dirs.hpp"
 #include "runtime/wire/describe_producers.hpp"
 #include "runtime/wire/list_config_resources.hpp"
+#include "runtime/wire/read_actor.hpp"
 
 namespace troupe::wire {
 
@@ -23,5 +24,7 @@ TROUPE_WIRE_MESSAGE(describe_log_dirs_request)
 TROUPE_WIRE_MESSAGE(describe_log_dirs_response)
 TROUPE_WIRE_MESSAGE(describe_producers_request)
 TROUPE_WIRE_MESSAGE(describe_producers_response)
+TROUPE_WIRE_MESSAGE(read_actor_request)
+TROUPE_WIRE_MESSAGE(read_actor_response)
 
 } // namespace troupe::wire
