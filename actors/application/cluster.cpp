@@ -151,9 +151,10 @@ cluster::cluster(std::string_view servers) : cluster(options_for(servers)) {}
 cluster::cluster(const remote::remote_options& options) : is_valid_(remote::check(options)) {
   const std::shared_ptr<remote_connection> connection{new remote_connection, remote_connection::destroy};
   access_ = {connection, &connection->gateway.emplace(connection->system, options).access()};
+  connect(access_);
 }
 
-cluster::cluster(const cluster_access& access) : access_(std::make_shared<cluster_access>(access)) {}
+cluster::cluster(const cluster_access& access) : access_(std::make_shared<cluster_access>(access)) { connect(access_); }
 
 job cluster::consume(subscription what, handler_type handler) const {
   auto state = std::make_shared<detail::job_state>(access_);

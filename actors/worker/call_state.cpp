@@ -41,11 +41,19 @@ const clock_port& call_state::clock() const {
   return settings.clock ? *settings.clock : real_time;
 }
 
+void call_state::end_call() {
+  record = nullptr;
+  record_time_ms.reset();
+  reply.clear();
+  progress.timer.store(0, std::memory_order_relaxed);
+  progress.is_ask.store(false, std::memory_order_relaxed);
+}
+
 void call_state::accept() {
   stores.accept();
   outputs.accept();
   late_records += std::exchange(tentative_late_records, 0);
-  record_time_ms.reset();
+  end_call();
   if (!tentative_commits.empty())
     for (auto& [input, position] : std::exchange(tentative_commits, {}))
       manual_commits[input] = position;
@@ -55,7 +63,7 @@ void call_state::roll_back() {
   stores.roll_back();
   outputs.roll_back();
   tentative_late_records = 0;
-  record_time_ms.reset();
+  end_call();
   tentative_commits.clear();
   wants_stop = false;
 }

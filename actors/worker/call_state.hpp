@@ -2,6 +2,7 @@
 // `progress` is shared. After a timeout it is left to the thread that did not return.
 #pragma once
 
+#include "actors/worker/actor_directory.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/limits.hpp"
@@ -69,11 +70,14 @@ struct call_settings {
   const clock_port* clock = nullptr; ///< null: the system clock
   bool has_stores = false;
   bool commits_manually = false;
+  std::shared_ptr<const actor_directory> actors{}; ///< null outside a node
 };
 
 struct call_progress {
   std::atomic<std::uint64_t> calls{0};
   std::atomic<std::int64_t> record_offset{0};
+  std::atomic<std::uint64_t> timer{0};   ///< the due_row::id() of the current call, or 0
+  std::atomic<bool> is_ask{false};       ///< the caller waits for a reply to the current record
   std::atomic<bool> should_yield{false}; ///< ends the step after the current call
   std::atomic<int> thread{0};            ///< the kernel's id of the handler's own thread
 };
@@ -108,12 +112,19 @@ public:
   client::offset_map manual_commits;
   std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
   bool wants_stop = false;
-  std::optional<std::int64_t> record_time_ms; ///< set while a record is handled
-  std::uint64_t late_records = 0;             ///< of accepted calls
+  // Set while a record is handled.
+  const message* record = nullptr;
+  std::optional<std::int64_t> record_time_ms;
+  std::string reply;
+  bool has_new_replies = false;   ///< since the last step
+  std::uint64_t late_records = 0; ///< of accepted calls
   std::uint64_t tentative_late_records = 0;
   // Which members the handler has.
   bool takes_timers = false;
   bool takes_windows = false;
+
+private:
+  void end_call();
 };
 
 } // namespace troupe::worker

@@ -2,6 +2,7 @@
 #include "actors/worker/call_state.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/worker/replies.hpp"
 
 #include <troupe/application.hpp>
 
@@ -12,6 +13,7 @@ namespace troupe {
 namespace {
 
 constexpr std::size_t quoted_data_max_bytes = 40;
+constexpr std::string_view reply_to_header = "reply-to";
 
 /// Only in a catch block.
 std::string caught_text() {
@@ -140,6 +142,36 @@ void context::send(std::string_view topic, const outgoing_message& what) {
     worker::throw_instance_fault<std::length_error>(
         state_->stores, "one call of a handler may send at most 64 MiB: continue in a timer");
   state_->outputs.add(topic, std::move(record));
+}
+
+std::string context::input_of(std::string_view actor) const {
+  if (!state_->settings.actors)
+    detail::reject_use(*this, "only an [[actor]] can tell another one: send() to its input instead");
+  auto topic = state_->settings.actors->input_of(actor);
+  if (!topic)
+    detail::reject_use(*this, "cannot tell actor '" + printable(actor) + "': it does not exist or has no input");
+  return *topic;
+}
+
+void context::reply_encoded(std::string_view value) {
+  if (value.size() > worker::reply_max_bytes)
+    throw std::length_error{"a reply of " + std::to_string(value.size()) + " bytes exceeds the limit of "
+                            + std::to_string(worker::reply_max_bytes)};
+  if (state_->progress.is_ask && state_->record) {
+    state_->reply = value;
+    return;
+  }
+  auto topic = state_->record ? state_->record->header(reply_to_header) : std::nullopt;
+  if (!topic)
+    return;
+  // The sender chooses the topic, so it must not reach one for which only the actor has the permission.
+  if (std::ranges::find(outputs(), *topic) == outputs().end())
+    throw std::invalid_argument{"the reply-to topic '" + printable(*topic) + "' is not among the actor's outputs"};
+  auto answer = state_->record->forwarded();
+  answer.value = value;
+  answer.timestamp = no_timestamp.value();
+  std::erase_if(answer.headers, [](const auto& header) { return header.key == reply_to_header; });
+  send(*topic, answer);
 }
 
 void context::commit(const message& handled) {

@@ -3,6 +3,7 @@
 #include "actors/scheduler/actor_status.hpp"
 #include "actors/scheduler/blocking_pool.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "actors/worker/stored_calls.hpp"
 
 #include <troupe/actor_handler.hpp>
 
@@ -76,6 +77,8 @@ private:
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
     state_.progress.thread = 0;
+    if (step_.handled > 0 && !awaits_actor_ && state_.times.is_used())
+      state_.times.note_activity(state_.monotonic_ms());
     if (!awaits_actor_)
       self_->send(settings_.processor, std::exchange(step_, {}));
   }
@@ -83,7 +86,7 @@ private:
   /// On another thread, while this one waits in its signal handler.
   void on_crash(const crash_report& report) {
     handler_crashed crash{.of = &state_, .report = report};
-    if (step_.cursor && !step_.cursor->is_at_end() && !step_.failure) {
+    if (step_.cursor && !step_.cursor->is_at_end() && !step_.failure && state_.progress.timer == 0) {
       crash.input = step_.cursor->input();
       crash.record_offset = step_.cursor->position().next.value();
     }
@@ -100,6 +103,8 @@ private:
 
   void run_step() {
     using enum handler_step::kind;
+    if (std::exchange(has_actor_response_, false))
+      record_handled();
     if (actor_error_ && step_.what != stop)
       throw std::runtime_error{*actor_error_};
     switch (step_.what) {
@@ -126,7 +131,12 @@ private:
 
   template <class F>
   void call(const F& user_code) {
+    stored_.expire();
     user_code();
+    accept_call();
+  }
+
+  void accept_call() {
     state_.accept();
     count_call();
   }
@@ -139,6 +149,7 @@ private:
   void create_handler() {
     handler_ = settings_.type.create();
     step_.has_flush = handler_->has_flush();
+    stored_.adopt(*handler_);
     if (auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
       actor_ = spawning->spawn(self_->system());
       if (!actor_)
@@ -166,13 +177,15 @@ private:
   /// Only a record can wait. Elsewhere the handler is replaced, which backs off too.
   void on_retry(const retry_later& thrown) {
     if (!step_.cursor)
-      return on_failure({.error = thrown.what()});
+      return on_failure({.error = thrown.what(), .is_instance_fault = true});
     step_.retry = {thrown.what(), thrown.delay().count()};
     state_.roll_back();
   }
 
   void on_failure(handler_failure failure) {
-    if (step_.cursor && !step_.cursor->is_at_end() && !actor_ended_idle_) {
+    failure.timer = state_.progress.timer;
+    if (step_.cursor && !step_.cursor->is_at_end() && !actor_ended_idle_ && failure.timer == 0) {
+      failure.is_ask = state_.progress.is_ask;
       failure.input = step_.cursor->input();
       failure.record_offset = step_.cursor->position().next.value();
     }
@@ -209,9 +222,12 @@ private:
     auto now_ms = state_.monotonic_ms();
     for (int fired = 0; fired == 0 || (fired < step_timers_max && !should_yield()); ++fired) {
       auto action = state_.timers.pop(now_ms);
-      if (!action)
+      if (action)
+        call([&] { (*action)(context_); });
+      if (stored_.fire_next(step_))
+        accept_call();
+      else if (!action)
         return;
-      call([&] { (*action)(context_); });
     }
   }
 
@@ -224,6 +240,14 @@ private:
       state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
       if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
         return send_dead_letter(input, dead->second);
+      const auto time_ms = stored_.observe(input);
+      if (stored_.fire_next(step_)) {
+        accept_call();
+        if (should_yield())
+          return;
+        continue;
+      }
+      stored_.begin_record(input, time_ms);
       state_.outputs.set_origin(offset{input.offset()});
       if (actor_)
         return ask_actor(input);
@@ -240,13 +264,16 @@ private:
   }
 
   void record_handled() {
-    call([this] { step_.cursor->advance(); });
+    stored_.end_record();
+    step_.cursor->advance();
+    accept_call();
     ++step_.handled;
   }
 
   /// It gets a new timestamp, so that retention counts from the failure.
   void send_dead_letter(const message& input, const failed_record& failure) {
     const auto& definition = state_.settings.definition;
+    stored_.fail_record(input, failure.error);
     if (definition.dead_letter_topic.empty()) {
       spdlog::warn("actor {}: dropping {} offset {}: {}", definition.name, step_.cursor->input().to_string(),
                    input.offset(), failure.error);
@@ -285,7 +312,7 @@ private:
   void on_actor_response() {
     if (!std::exchange(awaits_actor_, false))
       return;
-    record_handled();
+    has_actor_response_ = true;
     resume();
   }
 
@@ -302,12 +329,14 @@ private:
   handler_host_settings settings_;
   call_state& state_;
   context context_;
+  stored_calls stored_{state_, context_};
   std::shared_ptr<troupe::detail::any_handler> handler_;
   handler_step step_;
   client::partition_set told_;
   caf::actor actor_; ///< if the handler is a CAF actor
   std::optional<std::string> actor_error_;
   bool awaits_actor_ = false;
+  bool has_actor_response_ = false;
   bool actor_ended_idle_ = false; ///< then no record is to blame
   const bool is_detached_ = has_own_thread(self_);
 };

@@ -9,11 +9,15 @@ namespace {
 
 /// Counting checks instead of time keeps a suspended process from blaming its handlers.
 constexpr int checks_per_handler_timeout = 8;
+constexpr std::int64_t wall_clock_check_ms = 60'000;
 
 failure_policy failure_policy_of(const metadata::actor_definition& actor) {
   return {actor.restart == metadata::actor_restart::never ? 0 : actor.max_restarts,
-          actor.dead_letter_topic.empty() ? 0 : actor.max_attempts, actor.restart_backoff_ms,
-          actor.restart_backoff_max_ms, actor.is_queue()};
+          actor.dead_letter_topic.empty() ? 0 : actor.max_attempts,
+          actor.restart_backoff_ms,
+          actor.restart_backoff_max_ms,
+          actor.is_queue(),
+          actor.max_attempts};
 }
 
 } // namespace
@@ -60,14 +64,26 @@ void handler_slot::start() {
                        .backoff_ms = [this] { return settings_.history->restart_delay_ms; }});
 }
 
-bool handler_slot::has_due_timer() {
-  auto due_ms = state_->timers.next_due_ms();
-  if (!due_ms)
-    return false;
-  auto wait_ms = *due_ms - state_->monotonic_ms();
-  if (wait_ms > 0)
-    timer_.set(due_ms);
-  return wait_ms <= 0;
+handler_slot::due_timers handler_slot::check_timers() {
+  auto& times = state_->times;
+  auto memory_ms = state_->timers.next_due_ms();
+  if (!memory_ms && !times.is_used())
+    return {};
+  const auto now_ms = state_->monotonic_ms();
+  auto wall_ms = times.wall_due_ms();
+  if (wall_ms) // the wall clock may be set meanwhile
+    wall_ms = now_ms + std::min(*wall_ms - state_->wall_ms(), wall_clock_check_ms);
+  auto idle_ms = times.idle_due_ms();
+  std::optional<std::int64_t> wake_ms;
+  auto is_due = [&](std::optional<std::int64_t> at_ms) {
+    if (at_ms > now_ms)
+      wake_ms = std::min(*at_ms, wake_ms.value_or(INT64_MAX));
+    return at_ms && *at_ms <= now_ms;
+  };
+  const due_timers due{is_due(memory_ms) || is_due(wall_ms) || times.has_due_event(), is_due(idle_ms)};
+  if (wake_ms)
+    timer_.set(wake_ms);
+  return due;
 }
 
 void handler_slot::on_timer() {
@@ -99,6 +115,10 @@ bool handler_slot::step_returned(handler_step& step) {
   step.has_store_changes = state_->stores.has_changes();
   step.wants_stop = state_->wants_stop;
   step.store_bytes = state_->stores.size_bytes();
+  step.has_replies = std::exchange(state_->has_new_replies, false);
+  step.stored_timers = state_->times.pending_count();
+  step.late_records = std::exchange(state_->late_records, 0);
+  step.watermark_ms = state_->times.watermark();
   step.last_timer_ms = state_->timers.last_due_ms();
   return true;
 }
@@ -123,9 +143,13 @@ void handler_slot::time_out() {
   }
   if (prepared_)
     prepared_->close(true);
-  tell_.lost({"the handler did not return within handler_timeout_ms ("
-                  + std::to_string(settings_.calls.definition.handler_timeout_ms) + ")",
-              input_, state_->progress.record_offset});
+  const auto timer = state_->progress.timer.load();
+  tell_.lost({.error = "the handler did not return within handler_timeout_ms ("
+                       + std::to_string(settings_.calls.definition.handler_timeout_ms) + ")",
+              .input = timer == 0 ? input_ : std::nullopt,
+              .record_offset = state_->progress.record_offset,
+              .timer = timer,
+              .is_ask = state_->progress.is_ask});
 }
 
 void handler_slot::drop(const effect::drop_handler& how) {

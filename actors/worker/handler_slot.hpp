@@ -37,8 +37,12 @@ public:
   /// Only while it is not busy.
   call_state& state() { return *state_; }
 
+  struct due_timers {
+    bool is_due = false;
+    bool is_due_if_idle = false; ///< if there is no input to wait for
+  };
   /// Only while it is not busy. If a timer is due later, events::wake follows then.
-  bool has_due_timer();
+  due_timers check_timers();
   void run(handler_step step);
   void prepare(effect::prepare records) { prepared_->add(std::move(records)); }
   /// Call it for each handler_step that arrives, to complete its results. False if its handler was replaced.

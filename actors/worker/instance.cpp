@@ -1,6 +1,7 @@
 #include "actors/worker/instance.hpp"
 
 #include "actors/supervision/tree.hpp"
+#include "actors/worker/instance_reads.hpp"
 #include "actors/worker/processor.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/worker/changelog_mark.hpp"
@@ -27,7 +28,9 @@ processor_settings instance_processor_settings(const instance_settings& instance
     for (const auto& input : instance.partitions)
       if (input.topic == topic)
         settings.stream.merged_inputs.push_back(input);
-  if (auto& all = settings.stream.merged_inputs; !all.empty() && all.front().topic == all.back().topic)
+  // A singleton's partitions of one topic are merged only for the watermark's sake.
+  if (auto& all = settings.stream.merged_inputs;
+      all.size() < 2 || (all.front().topic == all.back().topic && !instance.actor->type.traits().keeps_time))
     all.clear();
   return settings;
 }
@@ -59,6 +62,7 @@ public:
         [this](handler_step& step) { processor_.on_step(step); },
         [this](const handler_crashed& crash) { processor_.on_crash(crash); },
         [this](const identity_changed& change) { settings_.identity = change.identity; },
+        [this](state_read& asked) { on_read(std::move(asked.read)); },
         [this](finish_work) { processor_.finish(); },
     };
   }
@@ -158,7 +162,7 @@ private:
 
   supervision::child_id read(std::vector<client::assignment> assignments) {
     auto options = processor_consumer_options({.assignments = std::move(assignments)});
-    if (actor_.definition.inputs.size() > 1)
+    if (actor_.definition.inputs.size() > 1 || actor_.type.traits().keeps_time)
       options.max_partition_fetch_bytes =
           std::clamp<std::size_t>(merged_fetch_bytes / options.assignments.size(), 16 * limits::kib, limits::mib);
     options.isolation = client::isolation_level::read_committed;
@@ -305,9 +309,26 @@ private:
         supervision::run_after(self_, commit_retry_time,
                                [this] { commit_offsets(); }); // until the transaction times out
       else if (!failed("commit", outcome.what))
-        processor_.committed();
+        on_committed();
     });
   }
+
+  void on_committed() {
+    serve_reads();
+    processor_.committed();
+  }
+
+  // --- reads ---
+
+  void on_read(std::shared_ptr<pending_read> read) {
+    if (!actor_.has_changelog())
+      return read->answer(refuse_read(wire::error_code::invalid_request,
+                                      "its type is stateless, so it has no stores and keeps no replies"));
+    reads_.add(std::move(read));
+    processor_.request_read();
+  }
+
+  void serve_reads() override { reads_.serve(processor_.stores()); }
 
   // --- ending ---
 
@@ -328,6 +349,7 @@ private:
   supervision::supervisor children_;
   output_writer writer_;
   processor processor_;
+  instance_reads reads_{self_, *actor_.cluster, settings_.identity};
   client::transactional_producer_actor transactions_;
   supervision::child_id transactions_id_ = 0;
   supervision::child_id restorer_ = 0;
@@ -346,6 +368,7 @@ private:
 handler_settings handler_settings_of(const instance_settings& instance) {
   const auto& actor = *instance.actor;
   call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
+  calls.actors = actor.actors;
   return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
 }
 

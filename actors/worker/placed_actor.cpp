@@ -3,6 +3,7 @@
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/actor_topics.hpp"
 #include "actors/worker/instance.hpp"
+#include "actors/worker/instance_reads.hpp"
 #include "actors/worker/ownership.hpp"
 #include "actors/worker/queue_worker.hpp"
 #include "actors/worker/required_configs.hpp"
@@ -57,6 +58,11 @@ public:
           kill_instances();
           finish({notice.why.code,
                   "cannot join the group '" + ownership_group(actor_->definition) + "': " + notice.why.message()});
+        },
+        [this](state_read& asked) {
+          auto found = instances_.find(asked.read->request.instance);
+          if (found != instances_.end() && found->second.running && !actor_->definition.is_queue())
+            self_->send(found->second.running, std::move(asked));
         },
         [this](finish_work) { finish({}); },
     };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/supervision/supervision_log.hpp"
+#include "actors/worker/actor_directory.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/status_table.hpp"
 #include "runtime/worker/trial_gate.hpp"
@@ -24,6 +25,7 @@ struct placed_settings {
   bool is_local = false;                ///< cluster::work(): all instances run here, so no group divides them
   std::map<std::string, std::string> group_configs{};                  ///< of local workers
   std::shared_ptr<trial_gate> trials = std::make_shared<trial_gate>(); ///< one for each node or job
+  std::shared_ptr<const actor_directory> actors{};                     ///< null in a job
 
   /// An actor without inputs needs one in any case: its group owns that partition.
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }

@@ -31,6 +31,8 @@ void processor::carry_out(step_effect& next) {
     owner_.commit(commit->offsets);
   } else if (std::holds_alternative<effect::record_crash>(next)) {
     owner_.commit_crash(driver_.take_crash());
+  } else if (std::holds_alternative<effect::serve_reads>(next)) {
+    owner_.serve_reads();
   } else if (std::holds_alternative<effect::end>(next)) {
     owner_.on_processor_ended();
   }
@@ -67,6 +69,11 @@ void processor::on_crash(const handler_crashed& crash) {
 
 void processor::committed() {
   machine_.committed();
+  advance();
+}
+
+void processor::request_read() {
+  machine_.request_read(driver_.now_ms());
   advance();
 }
 

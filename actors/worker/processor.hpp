@@ -16,6 +16,8 @@ public:
   virtual void commit_crash(const handler_crashed& crash) = 0;
   /// The processor has stopped. The status says why: stopped, failed, or restarting from the last commit.
   virtual void on_processor_ended() = 0;
+  /// After processor::request_read(): the stores hold only committed state during this call.
+  virtual void serve_reads() {}
 
 protected:
   ~processor_owner() = default;
@@ -38,7 +40,7 @@ public:
   processor(caf::event_based_actor* self, supervision::supervisor& children, output_writer& writer,
             processor_owner& owner, processor_settings settings);
 
-  /// Only before start() and during a commit.
+  /// Only before start(), during a commit and in serve_reads().
   state_store& stores() { return driver_.state().stores; }
 
   /// The owner loads it, and commits its marks with the offsets.
@@ -55,6 +57,7 @@ public:
   void on_step(handler_step& step) { driver_.on_step(step); }
   void on_crash(const handler_crashed& crash);
   void committed();
+  void request_read();
   /// Ends after a last commit; with `drain`, once the input received so far is handled.
   void finish(bool drain = false);
   /// Ends at once, without calling the owner. Unhandled batches are acknowledged, and so are all later ones.

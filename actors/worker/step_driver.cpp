@@ -46,7 +46,9 @@ void step_driver::advance() {
 step_surroundings step_driver::observe() {
   step_surroundings seen{now_ms(), handler_.is_running(), writer_.is_idle(), writer_.is_backed_up()};
   if (machine_.is_handler_idle() && handler_.is_running()) {
-    seen.has_due_timer = handler_.has_due_timer();
+    const auto timers = handler_.check_timers();
+    seen.has_due_timer = timers.is_due;
+    seen.has_idle_timer = timers.is_due_if_idle;
     seen.next_timer_ms = state().timers.next_due_ms();
     seen.store_bytes = state().stores.size_bytes();
   }

@@ -5,6 +5,7 @@
 #include "actors/worker/member_evictor.hpp"
 #include "actors/worker/ownership.hpp"
 #include "actors/worker/placed_actor.hpp"
+#include "actors/worker/read_router.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -42,6 +43,7 @@ public:
         [this](const metadata_update& update) { on_metadata(update); },
         [this](const peer_status& status) { on_peer_status(status); },
         [this](const peer_received& received) { on_peer_message(received); },
+        [this](state_read& asked) { reads_.route(std::move(asked.read)); },
         [this](finish_work) {
           is_finishing_ = true;
           children_.stop(std::chrono::milliseconds{settings_.stop_timeout_ms}, [this] { self_->quit(); });
@@ -63,17 +65,34 @@ private:
     image_ = update.image;
     const auto& delta = *update.delta;
     if (delta.everything || delta.actors) {
-      wanted_.clear();
-      for (const auto& [actor, configs] : image_->actors())
-        if (auto definition = metadata::parse_actor(actor, configs); !definition)
-          spdlog::error("actor {}: cannot run here: {}", actor, definition.error().message());
-        else if (can_run(*definition))
-          wanted_.emplace(actor, std::move(*definition));
+      read_definitions();
       reconcile();
     }
     const auto* offsets = image_->find_topic(metadata::offsets_topic_name);
     if (offsets && (delta.everything || std::ranges::count(delta.topics, offsets->id, &metadata::topic_change::id) > 0))
       evict_disconnected();
+  }
+
+  void read_definitions() {
+    wanted_.clear();
+    actor_directory::inputs_by_actor inputs;
+    for (const auto& [actor, configs] : image_->actors()) {
+      auto definition = metadata::parse_actor(actor, configs);
+      if (!definition) {
+        spdlog::error("actor {}: cannot run here: {}", actor, definition.error().message());
+        continue;
+      }
+      if (!definition->inputs.empty())
+        inputs[actor] = definition->inputs.front();
+      if (can_run(*definition))
+        wanted_.emplace(actor, std::move(*definition));
+    }
+    directory_->set(std::move(inputs));
+  }
+
+  caf::actor running_actor(const std::string& actor) const {
+    auto found = hosted_.find(actor);
+    return found == hosted_.end() ? caf::actor{} : found->second.running;
   }
 
   bool can_run(const metadata::actor_definition& actor) const {
@@ -127,7 +146,8 @@ private:
                                         settings_.stop_timeout_ms * 2 / 3,
                                         false,
                                         {},
-                                        trials_});
+                                        trials_,
+                                        directory_});
       return one.running;
     };
     auto on_end = [this, &one](const std::string& why) {
@@ -151,7 +171,7 @@ private:
     evictor_->check(std::move(groups));
   }
 
-  // --- reports: a message is a report, or empty to ask for one ---
+  // --- reports: a message that is not a read is a report, or empty to ask for one ---
 
   void report() {
     node_report now{report_.node, report_.name, report_.types, statuses_->list()};
@@ -189,6 +209,7 @@ private:
   }
 
   void on_peer_status(const peer_status& status) {
+    reads_.on(status);
     auto is_lost = connected_.update(status);
     if (connected_.contains(status.node)) {
       send_to(status.node, bytes::copy_of(encode_report(report_)));
@@ -203,6 +224,8 @@ private:
   void on_peer_message(const peer_received& received) {
     if (received.head.empty())
       return send_to(received.from, bytes::copy_of(encode_report(report_)));
+    if (is_read_message(received.head.view()))
+      return reads_.on(received);
     auto theirs = decode_report(received.head.view());
     if (!theirs)
       spdlog::warn("worker: node {} sent a malformed message: {}", received.from.value(), theirs.error().detail);
@@ -228,6 +251,9 @@ private:
   std::shared_ptr<trial_gate> trials_ = std::make_shared<trial_gate>(settings_.gate != nullptr);
   std::map<std::int32_t, trial_claim> claims_; ///< of the connected nodes
   std::optional<member_evictor> evictor_;
+  std::shared_ptr<actor_directory> directory_ = std::make_shared<actor_directory>();
+  read_router reads_{self_, settings_.node, settings_.gate, settings_.board,
+                     [this](const std::string& actor) { return running_actor(actor); }};
   bool is_reporting_ = false;
   bool is_finishing_ = false;
 };

@@ -4,6 +4,7 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
+#include "cli/topology/actor_call_command.hpp"
 #include "cli/topology/actor_recovery_command.hpp"
 #include "runtime/topology/actor_status.hpp"
 
@@ -78,6 +79,20 @@ std::string status_table(const json& objects) {
   return table.str();
 }
 
+/// Empty unless an instance has stored timers or uses event time.
+std::string time_table(const json& instances) {
+  text_table table;
+  for (auto& one : instances) {
+    if (one["timers"] == 0 && one["watermark_ms"].is_null())
+      continue;
+    if (table.empty())
+      table.row({"INSTANCE", "TIMERS", "WATERMARK-MS", "LATE-RECORDS"});
+    table.row({status_cell(one["instance"]), status_cell(one["timers"]), status_cell(one["watermark_ms"]),
+               status_cell(one["late_records"])});
+  }
+  return table.empty() ? "" : '\n' + table.str();
+}
+
 int show_actors(const actor_arguments& arguments, const streams& to, admin_client& admin) {
   auto actors = list_actors(admin);
   auto workers = actors.and_then([&](auto&) { return list_workers(admin); });
@@ -105,7 +120,9 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   if (arguments.is_json)
     to.out << to_line(status);
   else
-    to.out << status_table(json::array({status})) << '\n' << configs.str() << '\n' << status_table(status["instances"]);
+    to.out << status_table(json::array({status})) << '\n'
+           << configs.str() << '\n'
+           << status_table(status["instances"]) << time_table(status["instances"]);
   return exit_done;
 }
 
@@ -123,7 +140,7 @@ int request_control(const actor_arguments& arguments, const streams& to, admin_c
 } // namespace
 
 void add_actor_commands(CLI::App& app, invocation& chosen) {
-  auto* actor = add_command(app, "actor", "Inspect, control and repair the actors that a topology has placed.",
+  auto* actor = add_command(app, "actor", "Inspect, message, control and repair the actors that a topology has placed.",
                             "  troupe actor list\n");
   actor->require_subcommand(1);
   add_listing_command(*actor, chosen, "list", "List the actors with their state, nodes, lag, restarts and last error.",
@@ -139,6 +156,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
   add("resume", "Continue a paused actor from its commits.", request_control<actor_control::resume>);
   add("restart", "Restart every instance of an actor from its commits, failed ones too.",
       request_control<actor_control::restart>);
+  add_actor_call_commands(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
 }
 

@@ -5,6 +5,7 @@
 //     }
 #pragma once
 
+#include <troupe/entity.hpp>
 #include <troupe/handler.hpp>
 
 namespace troupe {
@@ -18,6 +19,11 @@ public:
     return add(std::move(name), handler_type::from([arguments...] { return T{arguments...}; }));
   }
   application& add(std::string name, handler_type type);
+  /// One T for each key: see <troupe/entity.hpp>.
+  template <detail::entity_code T>
+  application& add_entity(std::string name) {
+    return add<detail::entity_handler<T>>(std::move(name));
+  }
 
   const std::map<std::string, handler_type, std::less<>>& types() const noexcept { return types_; }
 

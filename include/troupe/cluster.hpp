@@ -13,6 +13,7 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/report.hpp"
 
+#include <troupe/actor_calls.hpp>
 #include <troupe/consumer_options.hpp>
 #include <troupe/group_options.hpp>
 #include <troupe/handler.hpp>
@@ -94,7 +95,8 @@ private:
 };
 
 /// Copies share one connection, which also stays open for their producers and jobs. Thread-safe.
-class cluster {
+/// See <troupe/actor_calls.hpp> for ask(), tell(), get(), scan() and entity().
+class cluster : public actor_calls {
 public:
   /// A Troupe or Kafka cluster at "HOST:PORT,HOST:PORT". It connects, and reconnects, in the background.
   explicit cluster(std::string_view servers);

@@ -48,6 +48,19 @@ public:
     send(topic, {.key = encoded(key), .value = encoded(value)});
   }
 
+  /// Sends to the first input of another [[actor]], or of this one. As with send(), that topic must be an output.
+  template <class Key, class Value>
+  void tell(std::string_view actor, const Key& key, const Value& value) {
+    send(input_of(actor), key, value);
+  }
+  /// Answers the current record if it is an ask, once its effects are committed; a later call replaces the answer. If
+  /// the record has a `reply-to` header instead, sends to that topic, which must be listed in `outputs`. Otherwise it
+  /// does nothing. Throws std::length_error above 900,000 bytes.
+  template <class Value>
+  void reply(const Value& value) {
+    reply_encoded(encoded(value));
+  }
+
   bool has_stores() const;
   /// The store with this name, which must not contain '/'. Not available in cluster::consume() or a queue.
   template <class Key, class Value>
@@ -122,6 +135,8 @@ private:
 
   friend class detail::byte_windows;
 
+  std::string input_of(std::string_view actor) const;
+  void reply_encoded(std::string_view value);
   void schedule_encoded(std::string_view key, const timer_time& when);
   void unschedule_encoded(std::string_view key);
   std::optional<std::int64_t> scheduled_encoded(std::string_view key);

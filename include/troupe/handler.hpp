@@ -4,6 +4,9 @@
 //     void operator()(const troupe::message&, troupe::context&);      // each record
 //     void start(troupe::context&);                                   // first, with the stores restored
 //     void flush(troupe::context&);                                   // before each commit; may send and change stores
+//     void expired(const troupe::timer&, troupe::context&);           // each stored timer, see context::schedule()
+//     void closed(const troupe::window&, troupe::context&);           // each window, see <troupe/windows.hpp>
+//     troupe::event_time time_of(const troupe::message&);             // a record's time, instead of its timestamp
 //     void assigned(std::string_view topic, std::int32_t partition);  // in a consumer, may return the first offset
 //     void revoked(std::string_view topic, std::int32_t partition);
 //     static constexpr bool stateless = true;                         // uses no store, so needs no changelog topic
@@ -49,7 +52,8 @@ constexpr int handler_concurrency_max = 1'024;
 struct handler_traits {
   bool is_stateless = false;
   bool needs_own_thread = false;
-  int concurrency = 0; ///< 0: it has no prepare()
+  int concurrency = 0;     ///< 0: it has no prepare()
+  bool keeps_time = false; ///< it has stored timers or windows
 };
 
 namespace detail {
@@ -67,6 +71,11 @@ public:
   virtual std::shared_ptr<void> prepare(const message&) const { return nullptr; }
   /// Consumes what prepare() has returned.
   virtual void handle_prepared(const message&, void*, context&) {}
+  virtual void expired(const timer&, context&) {}
+  virtual bool has_expired() const { return false; }
+  virtual void closed(const window&, context&) {}
+  virtual bool has_closed() const { return false; }
+  virtual std::int64_t time_of(const message& input) { return input.timestamp(); }
 };
 
 // clang-format off
@@ -78,6 +87,17 @@ concept flushes = requires(T& code, context& in) { code.flush(in); } || requires
 
 template <class T>
 concept prepares = requires(T& code, const message& input) { T::concurrency; code.prepare(input); };
+
+template <class T>
+concept takes_timers = requires(T& code, const timer& due, context& in) { code.expired(due, in); }
+                       || requires(T& code, const timer& due) { code.expired(due); };
+
+template <class T>
+concept takes_windows = requires(T& code, const window& done, context& in) { code.closed(done, in); }
+                        || requires(T& code, const window& done) { code.closed(done); };
+
+template <class T>
+concept has_time_of = requires(T& code, const message& input) { { code.time_of(input) } -> std::same_as<event_time>; };
 // clang-format on
 
 template <class T>
@@ -146,6 +166,26 @@ public:
         handle(input, in);
     }
   }
+  void expired([[maybe_unused]] const timer& due, [[maybe_unused]] context& in) override {
+    if constexpr (requires { code_.expired(due, in); })
+      code_.expired(due, in);
+    else if constexpr (takes_timers<T>)
+      code_.expired(due);
+  }
+  bool has_expired() const override { return takes_timers<T>; }
+  void closed([[maybe_unused]] const window& done, [[maybe_unused]] context& in) override {
+    if constexpr (requires { code_.closed(done, in); })
+      code_.closed(done, in);
+    else if constexpr (takes_windows<T>)
+      code_.closed(done);
+  }
+  bool has_closed() const override { return takes_windows<T>; }
+  std::int64_t time_of(const message& input) override {
+    if constexpr (has_time_of<T>)
+      return code_.time_of(input).ms;
+    else
+      return input.timestamp();
+  }
 
 private:
   template <class Prepared>
@@ -167,6 +207,7 @@ constexpr handler_traits traits_of() {
   handler_traits traits;
   traits.is_stateless = requires { requires T::stateless; };
   traits.needs_own_thread = requires { requires T::own_thread; };
+  traits.keeps_time = takes_timers<T> || takes_windows<T>;
   if constexpr (prepares<T>) {
     static_assert(T::concurrency >= 1 && T::concurrency <= handler_concurrency_max, "concurrency must be 1 to 1,024");
     traits.concurrency = static_cast<int>(T::concurrency);

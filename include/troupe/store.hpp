@@ -25,6 +25,11 @@ namespace detail {
 
 enum class key_kind : std::uint8_t { bytes, integer, real };
 
+template <class Key>
+constexpr auto key_kind_of = std::is_floating_point_v<Key>                           ? key_kind::real
+                             : std::is_integral_v<Key> && !std::is_same_v<Key, bool> ? key_kind::integer
+                                                                                     : key_kind::bytes;
+
 class byte_store {
 public:
   using visitor = std::function<bool(std::string_view key, std::string_view value)>;
@@ -123,9 +128,7 @@ public:
   }
 
 private:
-  static constexpr auto kind = std::is_floating_point_v<Key>                           ? detail::key_kind::real
-                               : std::is_integral_v<Key> && !std::is_same_v<Key, bool> ? detail::key_kind::integer
-                                                                                       : detail::key_kind::bytes;
+  static constexpr auto kind = detail::key_kind_of<Key>;
 
   std::optional<Value> find(std::string_view key) const {
     const auto* found = bytes_.find(key);

@@ -18,7 +18,7 @@ void actor_metrics::define(const metadata::actor_table& actors) {
 void actor_metrics::update(const std::vector<worker::instance_status>& instances) {
   std::lock_guard lock{mutex_};
   for (auto& [name, sum] : actors_) {
-    sum.store_bytes = sum.state_lost = sum.waiting = 0;
+    sum.store_bytes = sum.timers = sum.state_lost = sum.waiting = 0;
     sum.states = {{worker::instance_state::running, 0}};
   }
   auto previous = std::exchange(counted_, {});
@@ -28,13 +28,15 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
       continue;
     auto& before = previous[{now.actor, now.instance}];
     if (now.handled < before.handled || now.restarts < before.restarts || now.dead_letters < before.dead_letters
-        || now.input_gaps < before.input_gaps)
+        || now.input_gaps < before.input_gaps || now.late_records < before.late_records)
       before = {}; // it was placed here again
     auto& sum = known->second;
     sum.handled += now.handled - before.handled;
     sum.restarts += now.restarts - before.restarts;
     sum.dead_letters += now.dead_letters - before.dead_letters;
     sum.input_gaps += now.input_gaps - before.input_gaps;
+    sum.late_records += now.late_records - before.late_records;
+    sum.timers += now.timers;
     sum.store_bytes += now.store_bytes;
     sum.state_lost += now.is_state_lost;
     sum.waiting += now.needs_operator;
@@ -59,6 +61,9 @@ void actor_metrics::collect(metrics::sink& to) const {
   by_actor("troupe_placed_actor_dead_letters_total", kind::counter, "Messages sent to the dead letter topic.",
            &totals::dead_letters);
   by_actor("troupe_placed_actor_store_bytes", kind::gauge, "Size of the stores on this node.", &totals::store_bytes);
+  by_actor("troupe_placed_actor_timers", kind::gauge, "Stored timers and open windows on this node.", &totals::timers);
+  by_actor("troupe_placed_actor_late_records_total", kind::counter, "Records whose windows had all closed.",
+           &totals::late_records);
   by_actor("troupe_placed_actor_input_gaps_total", kind::counter, "Times that input was deleted before it was read.",
            &totals::input_gaps);
   by_actor("troupe_placed_actor_state_lost", kind::gauge, "Instances on this node whose state is lost.",

@@ -23,6 +23,8 @@ private:
     std::uint64_t restarts = 0;
     std::uint64_t dead_letters = 0;
     std::uint64_t store_bytes = 0;
+    std::uint64_t timers = 0;
+    std::uint64_t late_records = 0;
     std::uint64_t input_gaps = 0;
     std::uint64_t state_lost = 0;
     std::uint64_t waiting = 0;

@@ -26,7 +26,7 @@ struct read_actor_request {
   std::string actor{};
   std::int8_t kind = actor_read::locate;
   std::int32_t instance = -1; ///< -1 in a get: the one that the key hashes to
-  std::string store{};
+  std::string store{};        ///< empty: the only one, or else "state"
   std::vector<bytes> keys{};
   std::optional<bytes> from{};
   std::optional<bytes> to{};
@@ -51,7 +51,7 @@ void describe(F& f, read_actor_request& m) {
   f("max_wait_ms", m.max_wait_ms);
 }
 
-/// Errors: RESOURCE_NOT_FOUND (the actor or the store), INVALID_REQUEST, TOPIC_AUTHORIZATION_FAILED;
+/// Errors: RESOURCE_NOT_FOUND (the actor), INVALID_REQUEST, TOPIC_AUTHORIZATION_FAILED;
 /// NOT_LEADER_OR_FOLLOWER while the instance starts or moves; LEADER_NOT_AVAILABLE if it is paused or has failed.
 struct read_actor_response {
   static constexpr auto api = api_key::read_actor;
@@ -69,9 +69,10 @@ struct read_actor_response {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
   std::string input_topic{};
-  std::int32_t instances = 0;
+  std::int32_t instances = 0; ///< 0: a queue
   std::vector<row> rows{};
-  std::optional<bytes> next_key{}; ///< of a scan that has met a limit: where it continues
+  std::optional<bytes> next_key{};   ///< of a scan that has met a limit: where it continues
+  std::vector<std::string> stores{}; ///< of a get or a scan: those that have entries
 
   bool operator==(const read_actor_response&) const = default;
 };
@@ -85,6 +86,7 @@ void describe(F& f, read_actor_response& m) {
   f("instances", m.instances);
   f("rows", m.rows);
   f("next_key", m.next_key);
+  f("stores", m.stores);
 }
 
 template <class F>

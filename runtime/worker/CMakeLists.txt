@@ -1,2 +1,2 @@
 find_package(nlohmann_json REQUIRED)
-troupe_library(runtime/worker DEPENDS runtime/base runtime/client runtime/record LINK nlohmann_json::nlohmann_json)
+troupe_library(runtime/worker DEPENDS runtime/base runtime/client runtime/wire runtime/record LINK nlohmann_json::nlohmann_json)

@@ -4,12 +4,15 @@
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::worker {
 
 namespace {
 
 constexpr std::size_t handler_error_max_bytes = 500;
+/// Nothing says when a timer has succeeded, so the counts are dropped once there are this many.
+constexpr std::size_t failed_timers_max = 1'000;
 
 std::string shortened(std::string_view error) { return printable(error.substr(0, handler_error_max_bytes)); }
 
@@ -19,20 +22,32 @@ std::string handler_failure::to_string() const {
   return (input ? input->to_string() + " offset " + std::to_string(record_offset) + ": " : "") + shortened(error);
 }
 
+failed_record* failure_tracker::find_or_add(const handler_failure& failure) {
+  if (failure.input)
+    return policy_.is_queue ? nullptr : &records_[*failure.input][failure.record_offset];
+  if (failure.timer == 0)
+    return nullptr;
+  if (timers_.size() >= failed_timers_max && !timers_.contains(failure.timer))
+    timers_.clear();
+  forgets_dead_timers_ = false; // their dead letters may be lost with this failure
+  return &timers_[failure.timer];
+}
+
 std::optional<std::int64_t> failure_tracker::failed(const handler_failure& failure, std::int64_t now_ms) {
   if (now_ms - restarted_ms_ >= restart_backoff::well_after_ms)
     other_failures_ = 0;
   std::int64_t in_a_row = 0;
   if (failure.input && policy_.is_queue && failure.is_undecodable && !failure.is_instance_fault)
     return 0;
-  if (failure.input && !policy_.is_queue) {
-    auto& record = records_[*failure.input][failure.record_offset];
+  if (auto* found = find_or_add(failure)) {
+    auto& record = *found;
+    auto max_attempts = std::max(policy_.max_attempts, failure.is_ask ? policy_.max_ask_attempts : 0);
     ++(failure.is_instance_fault ? record.instance_faults : record.attempts);
     in_a_row = record.instance_faults + record.attempts;
     record.full_at_bytes = failure.full_at_bytes;
     record.error = shortened(failure.error);
-    record.is_dead_letter = policy_.max_attempts > 0 && !failure.is_instance_fault
-                            && (failure.is_undecodable || record.attempts >= policy_.max_attempts);
+    record.is_dead_letter =
+        max_attempts > 0 && !failure.is_instance_fault && (failure.is_undecodable || record.attempts >= max_attempts);
     if (record.is_dead_letter)
       return 0;
   } else {
@@ -58,6 +73,12 @@ failed_records failure_tracker::dead_letters(const client::named_partition& inpu
   return dead;
 }
 
+failed_timers failure_tracker::dead_timers() const {
+  failed_timers dead;
+  std::ranges::copy_if(timers_, std::inserter(dead, dead.end()), [](auto& one) { return one.second.is_dead_letter; });
+  return dead;
+}
+
 std::optional<std::pair<std::int64_t, std::size_t>>
 failure_tracker::next_without_room(const client::named_partition& input, std::int64_t record_offset) const {
   if (auto found = records_.find(input); found != records_.end())
@@ -68,6 +89,8 @@ failure_tracker::next_without_room(const client::named_partition& input, std::in
 }
 
 void failure_tracker::committed(const client::offset_map& offsets) {
+  if (std::exchange(forgets_dead_timers_, false))
+    std::erase_if(timers_, [](const auto& one) { return one.second.is_dead_letter; });
   for (const auto& [input, position] : offsets)
     if (auto found = records_.find(input); found != records_.end())
       found->second.erase(found->second.begin(), found->second.lower_bound(position.next.value()));

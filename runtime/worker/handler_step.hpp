@@ -24,6 +24,8 @@ struct handler_step {
   std::uint64_t records_max = UINT64_MAX;
   std::int64_t end_offset = INT64_MAX;               ///< of the first record to leave
   std::optional<client::acknowledge_type> verdict{}; ///< of a queue's record; the handler may change it
+  failed_timers dead_timers{};
+  bool is_input_idle = false; ///< timers: the watermark may follow the clock
 
   // Results.
   std::optional<handler_failure> failure{}; ///< the call was rolled back and the handler destroyed
@@ -31,12 +33,18 @@ struct handler_step {
   bool has_flush = false;
   std::uint64_t handled = 0;
   std::uint64_t dead_lettered = 0;
+  std::uint64_t timers_fired = 0; ///< stored timers and windows, also in a step of records
+  std::uint64_t timers_dead_lettered = 0;
   start_offsets starts{};              ///< returned by assigned()
   client::offset_map manual_commits{}; ///< by context::commit()
   bool has_outputs = false;
   bool has_store_changes = false; ///< since the last commit
   bool wants_stop = false;
+  bool has_replies = false;
   std::size_t store_bytes = 0;
+  std::uint64_t stored_timers = 0;
+  std::uint64_t late_records = 0;
+  std::optional<std::int64_t> watermark_ms{};
   std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
 };
 

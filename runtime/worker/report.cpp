@@ -43,7 +43,10 @@ void to_json(nlohmann::json& out, const instance_status& status) {
          {"last_error", status.last_error},
          {"input_gaps", status.input_gaps},
          {"is_state_lost", status.is_state_lost},
-         {"needs_operator", status.needs_operator}};
+         {"needs_operator", status.needs_operator},
+         {"timers", status.timers},
+         {"late_records", status.late_records},
+         {"watermark_ms", status.watermark_ms}};
   if (status.blocked_at)
     out["blocked_at"] = *status.blocked_at;
 }
@@ -60,6 +63,9 @@ void from_json(const nlohmann::json& in, instance_status& status) {
   status.input_gaps = in.value("input_gaps", std::uint64_t{0});
   status.is_state_lost = in.value("is_state_lost", false);
   status.needs_operator = in.value("needs_operator", false);
+  status.timers = in.value("timers", std::uint64_t{0});
+  status.late_records = in.value("late_records", std::uint64_t{0});
+  status.watermark_ms = in.value("watermark_ms", std::int64_t{-1});
   if (in.contains("blocked_at"))
     status.blocked_at = in.at("blocked_at").get<record_id>();
 }
@@ -112,6 +118,32 @@ std::vector<node_report> worker_board::reports() const {
   for (const auto& [node, report] : reports_)
     all.push_back(report);
   return all;
+}
+
+std::optional<std::pair<std::int32_t, instance_status>> worker_board::find(std::string_view actor,
+                                                                           std::int32_t instance) const {
+  std::lock_guard lock{mutex_};
+  std::optional<std::pair<std::int32_t, instance_status>> found;
+  for (const auto& [node, report] : reports_)
+    for (const auto& one : report.instances) {
+      if ((one.instance != instance && one.instance != no_instance) || one.actor != actor)
+        continue;
+      if (one.state == instance_state::running)
+        return std::pair{node, one};
+      if (!found || one.instance == instance)
+        found = {node, one};
+    }
+  return found;
+}
+
+void worker_board::set_reader(reader to) {
+  std::lock_guard lock{mutex_};
+  reader_ = std::move(to);
+}
+
+worker_board::reader worker_board::current_reader() const {
+  std::lock_guard lock{mutex_};
+  return reader_;
 }
 
 } // namespace troupe::worker

@@ -4,11 +4,17 @@
 #include "runtime/base/error.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
+
+namespace troupe::wire {
+struct read_actor_request;
+struct read_actor_response;
+} // namespace troupe::wire
 
 namespace troupe::worker {
 
@@ -44,6 +50,9 @@ struct instance_status {
   bool is_state_lost = false;            ///< the changelog lacks committed state, so the instance does not run
   bool needs_operator = false;           ///< it waits for a missing topic or node, which last_error names
   std::optional<record_id> blocked_at{}; ///< a record that has failed and is not committed yet
+  std::uint64_t timers = 0;              ///< stored timers and open windows
+  std::uint64_t late_records = 0;        ///< since the instance was placed on this node
+  std::int64_t watermark_ms = -1;        ///< -1: it does not use event time
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
 };
@@ -79,15 +88,26 @@ result<node_report> decode_report(std::string_view text);
 /// The latest reports of this node and of the nodes that it is connected to. Thread-safe.
 class worker_board {
 public:
+  /// Called at most once, on any thread.
+  using read_callback = std::function<void(wire::read_actor_response)>;
+  using reader = std::function<void(const wire::read_actor_request&, read_callback)>;
+
   void set(node_report report);
   void erase(std::int32_t node);
   void clear();
   /// By node id.
   std::vector<node_report> reports() const;
+  /// The node that is furthest with this instance, and the status there. A paused actor's status counts for each one.
+  std::optional<std::pair<std::int32_t, instance_status>> find(std::string_view actor, std::int32_t instance) const;
+
+  /// This node's worker, which passes reads on to their instances; null while there is none.
+  void set_reader(reader to);
+  reader current_reader() const;
 
 private:
   mutable std::mutex mutex_;
   std::map<std::int32_t, node_report> reports_;
+  reader reader_;
 };
 
 /// The consumer group in which nodes divide the instances of a queue, whose share group has the actor's own name.

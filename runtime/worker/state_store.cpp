@@ -135,6 +135,14 @@ state_table& state_store::table(std::string_view name) {
   return created;
 }
 
+std::vector<std::string> state_store::table_names() const {
+  std::vector<std::string> names;
+  for (const auto& [name, one] : tables_)
+    if (one.size() > 0 && !name.starts_with(reserved_table_prefix))
+      names.push_back(name);
+  return names;
+}
+
 void state_store::roll_back() {
   fault_.reset();
   undo_to(0);

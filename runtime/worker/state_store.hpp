@@ -119,6 +119,8 @@ public:
 
   state_table& table(std::string_view name);
   std::size_t size_bytes() const noexcept { return size_bytes_; }
+  /// Of the tables that have entries and are not reserved.
+  std::vector<std::string> table_names() const;
   /// In the order in which they were first used or restored.
   const std::vector<state_table*>& reserved_tables() const noexcept { return reserved_; }
 

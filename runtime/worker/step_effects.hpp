@@ -63,6 +63,9 @@ struct confirm_assignment {
   start_offsets starts{};
 };
 
+/// The stores hold only committed state, until the next effect.
+struct serve_reads {};
+
 // Only of queues.
 struct acknowledge {
   std::vector<client::acknowledgement> records;
@@ -73,9 +76,9 @@ struct drain_queue {};
 
 } // namespace effect
 
-using step_effect =
-    std::variant<effect::run_step, effect::prepare, effect::interrupt_step, effect::write_outputs, effect::drop_handler,
-                 effect::commit, effect::record_crash, effect::warn, effect::end, effect::release_batch,
-                 effect::regulate_input, effect::confirm_assignment, effect::acknowledge, effect::drain_queue>;
+using step_effect = std::variant<effect::run_step, effect::prepare, effect::interrupt_step, effect::write_outputs,
+                                 effect::drop_handler, effect::commit, effect::record_crash, effect::warn, effect::end,
+                                 effect::release_batch, effect::regulate_input, effect::confirm_assignment,
+                                 effect::serve_reads, effect::acknowledge, effect::drain_queue>;
 
 } // namespace troupe::worker

@@ -8,6 +8,8 @@ namespace {
 
 constexpr std::int64_t trial_poll_ms = 100;
 constexpr std::int64_t retry_delay_max_ms = 3'600'000;
+/// A step runs on for this long, or a stream of reads would leave it no time.
+constexpr std::int64_t read_patience_ms = 10;
 
 } // namespace
 
@@ -42,8 +44,10 @@ void step_machine::decide() {
   review();
   if (is_busy_ || rejection_ || before_step())
     return;
-  if ((is_commit_due_ || needs_commit() || phase_ == phase::finishing) && checkpoint())
+  if ((is_commit_due_ || needs_commit() || has_readers_ || phase_ == phase::finishing) && checkpoint())
     return;
+  if (std::exchange(has_readers_, false))
+    return emit(effect::serve_reads{});
   if (phase_ == phase::finishing)
     return has_started_ ? run({handler_step::kind::stop}) : stop();
   if (!is_on_trial())
@@ -61,7 +65,8 @@ void step_machine::run_next() {
     wake_at(retry_at_ms_);
   else if (run_records() || on_idle())
     return;
-  run_timers();
+  if (!run_timers() && seen_.has_idle_timer && is_caught_up())
+    run({.what = handler_step::kind::timers, .is_input_idle = true});
 }
 
 bool step_machine::run_timers() {
@@ -81,6 +86,7 @@ void step_machine::run(handler_step step) {
   last_step_ = step.what;
   if (step.what != handler_step::kind::flush)
     timers_had_turn_ = step.what == handler_step::kind::timers;
+  step.dead_timers = history_.failures.dead_timers();
   is_busy_ = true;
   schedule_commit();
   emit(effect::run_step{std::move(step)});
@@ -148,6 +154,12 @@ bool step_machine::checkpoint() {
     commit();
   }
   return true;
+}
+
+void step_machine::request_read(std::int64_t now_ms) {
+  has_readers_ = true;
+  if (is_busy_)
+    commit_at_ms_ = std::min(commit_at_ms_.value_or(INT64_MAX), now_ms + read_patience_ms);
 }
 
 void step_machine::committed() {

@@ -37,6 +37,7 @@ struct step_surroundings {
   bool has_due_timer = false;
   std::optional<std::int64_t> next_timer_ms{}; ///< on the clock of handler_step::last_timer_ms
   std::size_t store_bytes = 0;
+  bool has_idle_timer = false; ///< one that is due once all input is handled
 };
 
 struct output_failure {
@@ -66,6 +67,8 @@ public:
   void crashed(handler_crash crash) { crash_ = crash_.value_or(std::move(crash)); }
   virtual void output_failed(const output_failure& failure) = 0;
   void committed();
+  /// effect::serve_reads follows as soon as the stores hold only committed state, which brings the commit forward.
+  void request_read(std::int64_t now_ms);
   /// Ends after a last commit; with `drain`, once the input received so far is handled.
   void finish(bool drain);
   /// Ends at once, without effect::end.
@@ -97,6 +100,8 @@ protected:
   virtual bool run_records() = 0;
   /// There is no record to handle now.
   virtual bool on_idle() { return false; }
+  /// Every input is read to its end and handled.
+  virtual bool is_caught_up() { return false; }
   virtual bool is_on_trial() const { return false; }
   /// Takes over the progress of a step. Nothing if it has failed and takes all uncommitted work with it.
   virtual std::optional<output_source> take_result(handler_step& step) = 0;
@@ -180,6 +185,7 @@ private:
   std::optional<std::int64_t> commit_at_ms_;
   bool is_commit_due_ = false;
   bool is_committing_ = false;
+  bool has_readers_ = false;
 
   std::shared_ptr<trial_gate::ticket> ticket_;
   std::string trial_status_;

@@ -65,6 +65,8 @@ void stored_time::refresh() {
       watermark_ = table;
     else if (name == idle_table)
       idle_ = table;
+    else if (name == reply_table)
+      expiring_.push_back({table, table});
     else if (name.starts_with(expiry_table_prefix))
       expiring_.push_back({table, &stores_.table(name.substr(expiry_table_prefix.size()))});
     if (name == event_timer_table || name.starts_with(window_table_prefix))
@@ -154,6 +156,11 @@ void stored_time::advance_idle(std::int64_t monotonic_ms) {
 }
 
 // --- what is due ---
+
+bool stored_time::has_expiring_entries() {
+  refresh();
+  return std::ranges::any_of(expiring_, [](const auto& one) { return one.times->size() > 0; });
+}
 
 void stored_time::expire(std::int64_t wall_ms) {
   refresh();

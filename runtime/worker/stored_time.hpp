@@ -7,6 +7,7 @@
 //     __troupe.event-timer    the timer's key     when it is due, by the watermark
 //     __troupe.window.NAME    see window_table.hpp
 //     __troupe.expiry.NAME    a key of NAME       when it expires, by the wall clock
+//     __troupe.reply          see replies.hpp
 //     __troupe.watermark      empty               the watermark
 //     __troupe.idle           a name of windows   their idle time
 // clang-format on
@@ -17,6 +18,7 @@
 namespace troupe::worker {
 
 constexpr std::string_view window_table_prefix = "__troupe.window.";
+constexpr std::string_view reply_table = "__troupe.reply";
 /// A record from further in the future does not move the watermark. As Kafka's log.message.timestamp.after.max.ms.
 constexpr std::int64_t event_time_ahead_max_ms = 3'600'000;
 
@@ -65,6 +67,7 @@ public:
   /// Moves the watermark no further than needed for that, so that as few records as possible are late.
   void advance_idle(std::int64_t monotonic_ms);
 
+  bool has_expiring_entries();
   /// Erases the entries whose time to live has passed.
   void expire(std::int64_t wall_ms);
   /// The next timer or expiry, by the wall clock.

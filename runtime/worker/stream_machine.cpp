@@ -23,6 +23,7 @@ void stream_machine::assign(client::partition_set partitions, bool is_confirmed)
 }
 
 void stream_machine::add_batch(client::record_batch records, std::uint64_t id) {
+  at_end_.erase({records.topic(), records.partition()});
   if (merger_ && current_phase() == phase::running) { // released at once, or one input could use up the credit of all
     merger_->add(std::move(records));
     regulate_inputs();
@@ -44,6 +45,7 @@ result<void> stream_machine::add_notice(const client::partition_notice& notice, 
     note_gap(notice);
   if (notice.what != end_of_partition || current_phase() != phase::running)
     return {};
+  at_end_.insert(input);
   if (merger_)
     merger_->add_end(input, notice.next);
   else
@@ -241,10 +243,13 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
     crashes_.survived(step.handled);
     is_trying_alone_ = false;
   }
-  // Else the next failure could repeat a dead letter.
-  if (step.records_max != UINT64_MAX || step.dead_lettered > 0)
+  // Else the next failure could repeat a dead letter, and a caller would wait for its reply.
+  if (step.records_max != UINT64_MAX || step.dead_lettered > 0 || step.timers_dead_lettered > 0 || step.has_replies)
     request_commit();
-  if (step.failure && has_flush() && (has_uncommitted_ || step.handled > 0 || step.what == timers))
+  if (step.timers_dead_lettered > 0)
+    history().failures.dead_timers_written();
+  if (step.failure && has_flush()
+      && (has_uncommitted_ || step.handled > 0 || step.timers_fired > 0 || step.what == timers))
     return std::nullopt; // its buffered work is gone
   if (step.what == start) {
     told_partitions_.clear();
@@ -264,7 +269,10 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
     manual_commits_[input] = std::move(position);
   history().status->update([&](instance_status& status) {
     status.handled += step.handled - step.dead_lettered;
-    status.dead_letters += step.dead_lettered;
+    status.dead_letters += step.dead_lettered + step.timers_dead_lettered;
+    status.timers = step.stored_timers;
+    status.late_records += step.late_records;
+    status.watermark_ms = step.watermark_ms.value_or(-1);
     status.store_bytes = step.store_bytes;
   });
   return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt};

@@ -4,6 +4,8 @@
 #include "runtime/worker/input_queue.hpp"
 #include "runtime/worker/step_machine.hpp"
 
+#include <algorithm>
+
 namespace troupe::worker {
 
 struct stream_settings {
@@ -34,6 +36,7 @@ private:
   bool run_assignment() override;
   bool run_records() override;
   bool on_idle() override;
+  bool is_caught_up() override { return !inputs_.current() && std::ranges::includes(at_end_, partitions_); }
   bool is_on_trial() const override { return is_trying_alone_ || crashes_.is_on_trial(); }
   std::optional<output_source> take_result(handler_step& step) override;
   void on_stop_request() override { finish(false); }
@@ -70,6 +73,7 @@ private:
   bool has_uncommitted_ = false;
 
   client::partition_set partitions_;
+  client::partition_set at_end_;          ///< nothing has arrived since their end
   client::partition_set told_partitions_; ///< to the current handler
   start_offsets starts_;
   bool must_confirm_ = false;

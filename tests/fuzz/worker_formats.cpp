@@ -4,6 +4,7 @@
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/report.hpp"
+#include "runtime/worker/state_read.hpp"
 #include "runtime/worker/stored_time.hpp"
 #include "runtime/worker/window_table.hpp"
 
@@ -41,6 +42,14 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(!worker::has_lost_changelog({}, commit) || worker::marked_changelog_end({}, commit) == offset{0});
   if (auto report = worker::decode_report(text))
     CHECK(worker::decode_report(encode_report(*report)).value() == *report);
+  if (auto read = worker::decode_read_message(bytes::copy_of(text))) {
+    CHECK(worker::decode_read_message(encode_read_message(*read)).value() == *read);
+    worker::state_store store{1'000};
+    CHECK(store.table("state").set("k", "v").has_value());
+    if (auto* request = std::get_if<wire::read_actor_request>(&read->body);
+        request && worker::check_read(*request, 1).empty())
+      CHECK(worker::read_stores(store, *request).rows.size() <= 1);
+  }
   restore_and_drain(text);
   return 0;
 }

@@ -54,6 +54,7 @@ route_list record_api();
 route_list group_api();
 route_list transaction_api();
 route_list topology_api();
+route_list actor_call_api();
 route_list security_api();
 
 using route_match = http::router<api_route>::match;

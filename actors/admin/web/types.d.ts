@@ -83,7 +83,7 @@ interface Transaction { id: string; state: string; producer_id: number; coordina
 
 interface Instance {
   instance: number | null; node: string; state: string; lag: number | null; handled: number; dead_letters: number;
-  store_bytes: number; restarts: number; last_error: string;
+  store_bytes: number; restarts: number; last_error: string; timers: number; late_records: number; watermark_ms: number | null;
 }
 interface Actor {
   name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;
@@ -94,6 +94,7 @@ interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; node_nam
 /** What each GET route returns. */
 interface Routes {
   session: Session;
+  "actor/entries": { entries: { key: Bytes; value: Bytes }[]; has_more: boolean };
   cluster: Cluster;
   node: NodeDetails;
   configs: { configs: Config[] };

@@ -13,8 +13,9 @@ namespace {
 
 wire::api_versions_response supported_versions() {
   wire::api_versions_response response;
-  for (auto& api : wire::catalog())
-    response.api_keys.push_back({static_cast<std::int16_t>(api.key), api.advertised_min, api.max});
+  for (auto apis : {wire::catalog(), wire::extensions()})
+    for (auto& api : apis)
+      response.api_keys.push_back({static_cast<std::int16_t>(api.key), api.advertised_min, api.max});
   return response;
 }
 

@@ -111,6 +111,9 @@ constexpr api_row api_rows[] = {
      handle_delete_share_group_offsets},
 };
 
+/// The topics to authorize follow from the actor's definition.
+constexpr api_row read_actor_row{api_key::read_actor, checked_on_lookup, quota_class::fetch, handle_read_actor};
+
 constexpr std::size_t keys_max = 128;
 
 constexpr auto rows_by_key = [] {
@@ -126,7 +129,9 @@ std::span<const api_row> dispatch_table() noexcept { return api_rows; }
 
 const api_row* find_api_row(wire::api_key key) noexcept {
   auto index = static_cast<std::size_t>(key);
-  return index < rows_by_key.size() ? rows_by_key[index] : nullptr;
+  if (index < rows_by_key.size())
+    return rows_by_key[index];
+  return key == read_actor_row.key ? &read_actor_row : nullptr;
 }
 
 handler find_handler(wire::api_key key) noexcept {

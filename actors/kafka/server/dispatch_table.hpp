@@ -37,6 +37,7 @@ struct api_row {
   handler handle;
 };
 
+/// Of Kafka's APIs.
 std::span<const api_row> dispatch_table() noexcept;
 
 /// Null if this node does not serve the API.

@@ -92,5 +92,6 @@ result<operation_ptr> handle_describe_groups(const operation_context&, const wir
 result<operation_ptr> handle_list_groups(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_delete_groups(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_offset_delete(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> handle_read_actor(const operation_context&, const wire::request_header&, const bytes& body);
 
 } // namespace troupe::kafka

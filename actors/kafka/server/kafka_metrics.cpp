@@ -15,12 +15,13 @@ void collect_by_api(metrics::sink& to, const Array& apis, std::string_view name,
                     std::string_view help, Value value) {
   if (!to.family(name, kind, help))
     return;
-  for (auto& info : wire::catalog()) {
-    auto& counted = apis[static_cast<std::size_t>(info.key)];
-    // What nobody asks for is no line.
-    if (counted.requests.value() > 0)
-      to.sample({{"api", info.name}}, value(counted));
-  }
+  for (auto table : {wire::catalog(), wire::extensions()})
+    for (auto& info : table) {
+      auto& counted = apis[std::min(static_cast<std::size_t>(info.key), apis.size() - 1)];
+      // What nobody asks for is no line.
+      if (counted.requests.value() > 0)
+        to.sample({{"api", info.name}}, value(counted));
+    }
 }
 
 } // namespace

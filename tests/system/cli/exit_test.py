@@ -26,6 +26,7 @@ PARTITIONS = 210
 ARGUMENTS = {
     "plan": "{file}", "apply": "{file}",
     "actor describe": "none", "actor pause": "none", "actor resume": "none", "actor restart": "none",
+    "actor ask": "none key", "actor tell": "none key", "actor get": "none key",
     "cluster add-controller": "9", "cluster remove-controller": "9", "cluster unregister": "9",
     "cluster reassign": "--dry-run", "cluster upgrade": "--dry-run", "cluster config alter": "--config log.retention.ms=36h",
     "topic create": "other", "topic describe": "wide", "topic alter": "wide --option retention.ms=36h", "topic offsets": "wide",

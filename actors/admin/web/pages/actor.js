@@ -4,9 +4,10 @@ import { lagChart } from "../components/chart.js";
 import { Action } from "../components/forms.js";
 import { numberColumn, table } from "../components/table.js";
 import { change, usePoll } from "../core/api.js";
-import { bytes, count, plain, rate, sum } from "../core/format.js";
+import { bytes, count, plain, rate, sum, timestamp } from "../core/format.js";
 import { counterRate, sample } from "../core/history.js";
 import { h } from "../core/preact.js";
+import { AskAction, StateCard } from "./actor_state.js";
 
 const CONTROLS = {
   Pause: "Its instances commit and stop handling records until it is resumed.",
@@ -32,10 +33,20 @@ function control(actor, label) {
 /** @param {string[]} topics */
 const topicLinks = topics => (topics.length > 0 ? topics.map(topic => link("topic", topic)) : "–");
 
+/** @param {Instance[]} instances */
+const timeCard = instances => instances.some(one => one.timers > 0 || one.watermark_ms !== null) && card("Time", table("Time", instances, [
+  { title: "Instance", width: 6, sort: "instance", cell: one => plain(one.instance) },
+  numberColumn("Timers and open windows", "timers", count, 14), numberColumn("Late records", "late_records", count, 9),
+  { title: "Watermark", sort: "watermark_ms", cell: one => (one.watermark_ms ? timestamp(one.watermark_ms) : "–") },
+]));
+
 /** @param {{name: string}} props */
 export function ActorPage(props) {
   const poll = usePoll("actor", props, sampleActor);
-  const actions = poll.data && [control(poll.data, poll.data.paused ? "Resume" : "Pause"), control(poll.data, "Restart")];
+  const actions = poll.data && [
+    poll.data.inputs.length > 0 && h(AskAction, { key: "Ask", name: props.name }),
+    control(poll.data, poll.data.paused ? "Resume" : "Pause"), control(poll.data, "Restart"),
+  ];
   return page(props.name, actions, loaded(poll, actor => [
     problem(actor.last_error && `Last error: ${actor.last_error}`),
     tiles({
@@ -52,5 +63,7 @@ export function ActorPage(props) {
       numberColumn("Store", "store_bytes", bytes), numberColumn("Restarts", "restarts"),
       { title: "Last error", cell: one => one.last_error },
     ])),
+    timeCard(actor.instances),
+    h(StateCard, { key: "State", name: actor.name }),
   ]));
 }

@@ -1,0 +1,83 @@
+// Asking actors and reading their stores.
+#include "actors/admin/console/api.hpp"
+#include "actors/admin/recent_records.hpp"
+
+#include <troupe/actor_calls.hpp>
+
+namespace troupe::admin {
+
+namespace {
+
+constexpr std::size_t listed_entry_max_bytes = 4'096;
+/// Enough for a whole entry, also of binary data.
+constexpr std::size_t whole_entry_max_bytes = 4 * limits::mib;
+
+json actor_entry_json(std::string_view key, std::string_view value, std::size_t max_bytes) {
+  record::record_view entry;
+  entry.key = key;
+  entry.value = value;
+  auto shown = record_json(show_record(0, offset{0}, no_timestamp, entry, max_bytes, 0));
+  return {{"key", std::move(shown["key"])}, {"value", std::move(shown["value"])}};
+}
+
+std::chrono::milliseconds actor_call_timeout(const api_call& call) {
+  return std::chrono::milliseconds{call.admin.options().timeout_ms};
+}
+
+result<json> post_actor_ask(api_call& call) {
+  const auto& arguments = call.arguments;
+  return actor_calls{call.admin.access()}
+      .ask(arguments.text("name"), arguments.text("key"), arguments.text("value"), {actor_call_timeout(call)})
+      .map([](const std::string& reply) {
+        return json{{"reply", actor_entry_json({}, reply, whole_entry_max_bytes)["value"]}};
+      });
+}
+
+result<json> post_actor_tell(api_call& call) {
+  const auto& arguments = call.arguments;
+  return actor_calls{call.admin.access()}
+      .tell(arguments.text("name"), arguments.text("key"), arguments.text("value"), {actor_call_timeout(call)})
+      .map(acknowledged);
+}
+
+result<json> get_actor_entries(api_call& call) {
+  const auto& arguments = call.arguments;
+  const actor_calls actors{call.admin.access()};
+  const auto limit = arguments.integer<std::size_t>("limit", 100);
+  const read_options options{arguments.text("store"), arguments.integer("instance", -1), limit + 1,
+                             actor_call_timeout(call)};
+  json out{{"entries", json::array()}, {"has_more", false}};
+  if (arguments.has("key"))
+    return actors.get(arguments.text("name"), arguments.text("key"), options).map([&](const auto& found) {
+      if (found)
+        out["entries"].push_back(actor_entry_json(arguments.text("key"), *found, whole_entry_max_bytes));
+      return out;
+    });
+  auto bound = [&](std::string_view name) {
+    return arguments.has(name) ? std::optional{arguments.text(name)} : std::nullopt;
+  };
+  return actors.scan(arguments.text("name"), bound("from"), bound("to"), options).map([&](const auto& entries) {
+    for (std::size_t i = 0; i < std::min(limit, entries.size()); ++i)
+      out["entries"].push_back(actor_entry_json(entries[i].first, entries[i].second, listed_entry_max_bytes));
+    out["has_more"] = entries.size() > limit;
+    return out;
+  });
+}
+
+} // namespace
+
+route_list actor_call_api() {
+  auto name = parameter::text("name").required();
+  const std::vector message{name, parameter::text("key", limits::mib).required(),
+                            parameter::text("value", limits::mib)};
+  return {{"actors/ask", route_kind::write, post_actor_ask, message, metadata::quota_type::producer_byte_rate},
+          {"actors/tell", route_kind::write, post_actor_tell, message, metadata::quota_type::producer_byte_rate},
+          {"actor/entries",
+           route_kind::read,
+           get_actor_entries,
+           {name, parameter::text("store"), parameter::text("key"), parameter::text("from"), parameter::text("to"),
+            parameter::integer("instance"), parameter::integer("limit", 1, 500)},
+           metadata::quota_type::consumer_byte_rate}};
+}
+
+} // namespace troupe::admin

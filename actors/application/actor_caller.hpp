@@ -1,0 +1,36 @@
+// The actor behind cluster::ask(), tell(), get() and scan().
+//
+// An ask is written to the actor's input by an idempotent producer, so it is there once, in order. Its reply is then
+// read from the instance, with one request for all asks that wait for the same one.
+#pragma once
+
+#include "runtime/wire/read_actor.hpp"
+
+#include <troupe/cluster_access.hpp>
+
+namespace troupe::detail {
+
+/// Each callback is called once, in the caller, unless that is killed.
+struct actor_message {
+  std::string actor;
+  std::string key;
+  std::string value;
+  bool wants_reply = true;
+  std::int64_t timeout_ms = 0;
+  std::function<void(result<std::string>)> done;
+};
+
+/// Retried while the instance starts or moves. A response with an error code becomes an error.
+struct actor_query {
+  wire::read_actor_request request;
+  std::int64_t timeout_ms = 0;
+  std::function<void(result<wire::read_actor_response>)> done;
+};
+
+/// finish_work fails what is in flight, and ends it.
+caf::actor spawn_actor_caller(const cluster_access& cluster);
+
+} // namespace troupe::detail
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::detail::actor_message)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::detail::actor_query)

@@ -1,0 +1,126 @@
+#include <troupe/actor_calls.hpp>
+
+#include "actors/application/actor_caller.hpp"
+#include "actors/application/entity_handle.hpp"
+#include "actors/worker/state_actor.hpp"
+#include "runtime/worker/state_order.hpp"
+
+#include <troupe/blocking.hpp>
+
+#include <mutex>
+
+namespace troupe {
+
+namespace {
+
+/// The caller answers by the timeout, unless it is killed.
+constexpr std::chrono::seconds actor_caller_margin{5};
+
+static_assert(static_cast<int>(detail::key_kind::integer) == static_cast<int>(worker::key_order::integer)
+              && static_cast<int>(detail::key_kind::real) == static_cast<int>(worker::key_order::real));
+
+std::int64_t call_timeout_ms(std::chrono::milliseconds timeout) {
+  return std::clamp<std::chrono::milliseconds>(timeout, {}, std::chrono::years{1}).count();
+}
+
+template <class T>
+result<T> wait_for_caller(const cluster_access& access, const client::awaited<result<T>>& outcome,
+                          std::int64_t timeout_ms) {
+  auto value = outcome.wait(access, std::chrono::milliseconds{timeout_ms} + actor_caller_margin);
+  return value ? std::move(*value) : result<T>{fail(errc::shutting_down, "the client has stopped")};
+}
+
+std::optional<bytes> scan_bound(const std::optional<std::string>& key) {
+  return key ? std::optional{bytes::copy_of(*key)} : std::nullopt;
+}
+
+} // namespace
+
+struct actor_calls::shared_caller {
+  explicit shared_caller(std::shared_ptr<const cluster_access> target) : access(std::move(target)) {}
+  ~shared_caller() { worker::ask_to_finish(actor); }
+
+  /// Starts it at the first call.
+  const caf::actor& get() {
+    std::call_once(started, [this] { actor = detail::spawn_actor_caller(*access); });
+    return actor;
+  }
+
+  result<wire::read_actor_response> query(wire::read_actor_request request, std::chrono::milliseconds timeout) {
+    const client::awaited<result<wire::read_actor_response>> outcome;
+    caf::anon_send(get(), detail::actor_query{std::move(request), call_timeout_ms(timeout),
+                                              [outcome](auto response) { outcome.set(std::move(response)); }});
+    return wait_for_caller(*access, outcome, call_timeout_ms(timeout));
+  }
+
+  std::shared_ptr<const cluster_access> access;
+  std::once_flag started;
+  caf::actor actor;
+};
+
+actor_calls::actor_calls(const cluster_access& access) { connect(std::make_shared<cluster_access>(access)); }
+
+void actor_calls::connect(std::shared_ptr<const cluster_access> access) {
+  caller_ = std::make_shared<shared_caller>(std::move(access));
+}
+
+void actor_calls::send(std::string_view actor, std::string_view key, std::string_view value, bool wants_reply,
+                       const ask_options& options, std::function<void(result<std::string>)> done) const {
+  caf::anon_send(caller_->get(), detail::actor_message{std::string{actor}, std::string{key}, std::string{value},
+                                                       wants_reply, call_timeout_ms(options.timeout), std::move(done)});
+}
+
+result<std::string> actor_calls::send_and_wait(std::string_view actor, std::string_view key, std::string_view value,
+                                               bool wants_reply, const ask_options& options) const {
+  const client::awaited<result<std::string>> outcome;
+  send(actor, key, value, wants_reply, options, [outcome](auto reply) { outcome.set(std::move(reply)); });
+  return wait_for_caller(*caller_->access, outcome, call_timeout_ms(options.timeout));
+}
+
+result<std::optional<std::string>> actor_calls::get_encoded(std::string_view actor, std::string_view key,
+                                                            const read_options& options) const {
+  wire::read_actor_request request{
+      std::string{actor}, wire::actor_read::get, options.instance, options.store, {bytes::copy_of(key)}};
+  return caller_->query(std::move(request), options.timeout).map([](const auto& found) {
+    return found.rows.empty() ? std::nullopt : std::optional{std::string{found.rows.front().value.view()}};
+  });
+}
+
+result<actor_calls::encoded_rows> actor_calls::scan_encoded(std::string_view actor, detail::key_kind kind,
+                                                            const std::optional<std::string>& from,
+                                                            const std::optional<std::string>& to,
+                                                            const read_options& options) const {
+  auto located = caller_->query({.actor = std::string{actor}}, options.timeout);
+  if (!located)
+    return fail(std::move(located));
+  const auto order = static_cast<worker::key_order>(kind);
+  const auto last = options.instance < 0 ? std::max(located->instances - 1, 0) : options.instance;
+  encoded_rows rows;
+  for (auto instance = std::max(options.instance, 0); instance <= last; ++instance) {
+    wire::read_actor_request request{
+        std::string{actor}, wire::actor_read::scan,         instance, options.store, {}, scan_bound(from),
+        scan_bound(to),     static_cast<std::int8_t>(order)};
+    const auto earlier = std::ssize(rows);
+    for (auto left = options.limit; left > 0;) {
+      request.limit = static_cast<std::int32_t>(std::min<std::size_t>(left, wire::actor_read_rows_max));
+      auto page = caller_->query(request, options.timeout);
+      if (!page)
+        return fail(std::move(page));
+      for (const auto& row : page->rows)
+        rows.emplace_back(row.key.view(), row.value.view());
+      request.from = page->next_key;
+      left = page->next_key ? left - std::min(left, page->rows.size()) : 0;
+    }
+    std::inplace_merge(rows.begin(), rows.begin() + earlier, rows.end(),
+                       [order](const auto& a, const auto& b) { return is_before(order, a.first, b.first); });
+    rows.resize(std::min(rows.size(), options.limit));
+  }
+  return rows;
+}
+
+caf::actor actor_calls::entity(std::string_view actor, std::string_view key, const ask_options& options) const {
+  return detail::spawn_entity_handle(caller_->access->system(), {caller_->get(), std::string{actor}, std::string{key},
+                                                                 call_timeout_ms(options.timeout)});
+}
+
+} // namespace troupe

@@ -1,0 +1,137 @@
+#include "cli/topology/actor_call_command.hpp"
+
+#include "cli/common/client_command.hpp"
+#include "cli/common/json.hpp"
+#include "runtime/base/text.hpp"
+
+#include <troupe/actor_calls.hpp>
+
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+struct actor_call_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  std::string name;
+  std::optional<std::string> key;
+  std::string value;
+  read_options read;
+  std::optional<std::string> from;
+  std::optional<std::string> to;
+  bool has_integer_keys = false;
+
+  std::chrono::milliseconds timeout() const { return std::chrono::milliseconds{connection.timeout_ms}; }
+};
+
+void print_actor_value(const actor_call_arguments& arguments, const streams& to, std::string_view key,
+                       const std::string& name, std::string_view value) {
+  if (arguments.is_json) {
+    auto line = json::object();
+    set_bytes(line, "key", key);
+    set_bytes(line, name, value);
+    to.out << to_line(std::move(line));
+  } else {
+    to.out << (arguments.key ? "" : printable(key) + '\t') << printable(value) << '\n';
+  }
+}
+
+int ask_actor(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
+  auto reply = actor_calls{admin.access()}.ask(arguments.name, *arguments.key, arguments.value, {arguments.timeout()});
+  if (!reply)
+    return report(to, reply.error().detail);
+  print_actor_value(arguments, to, *arguments.key, "reply", *reply);
+  return exit_done;
+}
+
+int tell_actor(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
+  auto sent = actor_calls{admin.access()}.tell(arguments.name, *arguments.key, arguments.value, {arguments.timeout()});
+  if (!sent)
+    return report(to, sent.error().detail);
+  if (arguments.is_json)
+    print_actor_value(arguments, to, *arguments.key, "value", arguments.value);
+  return exit_done;
+}
+
+template <class Key>
+int list_actor_entries(const actor_call_arguments& arguments, const streams& to, const actor_calls& actors,
+                       read_options options) {
+  std::optional<Key> first;
+  std::optional<Key> end;
+  try {
+    first = arguments.from ? std::optional{codec<Key>::decode(*arguments.from)} : std::nullopt;
+    end = arguments.to ? std::optional{codec<Key>::decode(*arguments.to)} : std::nullopt;
+  } catch (const decode_error& thrown) {
+    return report_usage(to, error{errc::invalid_argument, std::string{"--from, --to: "} + thrown.what()});
+  }
+  const auto limit = options.limit++;
+  auto entries = actors.scan<Key>(arguments.name, first, end, options);
+  if (!entries)
+    return report(to, entries.error().detail);
+  for (std::size_t i = 0; i < std::min(limit, entries->size()); ++i)
+    print_actor_value(arguments, to, encoded((*entries)[i].first), "value", (*entries)[i].second);
+  if (entries->size() > limit)
+    to.err << "there are more entries: raise --limit, or continue with --from '"
+           << printable(encoded(entries->back().first)) << "'\n";
+  return exit_done;
+}
+
+int get_actor_state(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
+  const actor_calls actors{admin.access()};
+  auto options = arguments.read;
+  options.timeout = arguments.timeout();
+  if (!arguments.key)
+    return arguments.has_integer_keys ? list_actor_entries<std::int64_t>(arguments, to, actors, options)
+                                      : list_actor_entries<std::string>(arguments, to, actors, options);
+  auto found = actors.get(arguments.name, *arguments.key, options);
+  if (!found)
+    return report(to, found.error().detail);
+  if (!*found)
+    return report(to, "actor '" + printable(arguments.name) + "' has no entry for key '" + printable(*arguments.key)
+                          + "'" + (options.store.empty() ? "" : " in a store '" + printable(options.store) + "'"));
+  print_actor_value(arguments, to, *arguments.key, "value", **found);
+  return exit_done;
+}
+
+void add_actor_get_command(CLI::App& actor, invocation& chosen) {
+  auto get = add_listing_command(
+      actor, chosen, "get",
+      "Print the committed value of a key in an actor's store, or without a key, the entries of all instances.\n"
+      "Exits with 1 if the key has no entry.",
+      "  troupe actor get accounts ada\n  troupe actor get counter --store totals --from a --to c\n", get_actor_state);
+  auto& arguments = *get.arguments;
+  get->add_option("ACTOR", arguments.name, "The name of the actor")->required();
+  auto* key = get->add_option("KEY", arguments.key, "The key");
+  get->add_option("--store", arguments.read.store, "The store, if the actor has several")->type_name("NAME");
+  get->add_option("--instance", arguments.read.instance, "The instance, if the store's keys are not those of the input")
+      ->check(non_negative())
+      ->type_name("N");
+  get->add_option("--from", arguments.from, "The first key")->type_name("KEY")->excludes(key);
+  get->add_option("--to", arguments.to, "The first key to leave out")->type_name("KEY")->excludes(key);
+  get->add_option("--limit", arguments.read.limit, "At most this many entries (default 1000)")
+      ->check(CLI::Range(1, 10'000'000).description(""))
+      ->type_name("N")
+      ->excludes(key);
+  get->add_flag("--integer-keys", arguments.has_integer_keys, "Order the keys as integers")->excludes(key);
+}
+
+} // namespace
+
+void add_actor_call_commands(CLI::App& actor, invocation& chosen) {
+  auto ask = add_listing_command(
+      actor, chosen, "ask", "Send a message to a key of an actor, and print the reply once it is committed.",
+      "  troupe actor ask accounts ada 100\n  troupe actor ask accounts ada -- -30\n", ask_actor);
+  auto tell =
+      add_listing_command(actor, chosen, "tell", "Send a message to a key of an actor, without waiting for a reply.",
+                          "  troupe actor tell accounts ada 100\n", tell_actor);
+  for (const auto& added : {ask, tell}) {
+    added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
+    added->add_option("KEY", added.arguments->key, "The key")->required();
+    added->add_option("VALUE", added.arguments->value, "The message; empty if left out");
+  }
+  add_actor_get_command(actor, chosen);
+}
+
+} // namespace troupe::command

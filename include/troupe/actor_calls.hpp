@@ -1,0 +1,130 @@
+// Sending messages to a placed actor and reading its state, from anywhere. troupe::cluster has these functions.
+//
+//     auto answer = cluster.ask("accounts", "ada", -30);          // waits for context::reply()
+//     auto state = cluster.get<account>("accounts", "ada");       // committed state; writes nothing
+//
+// They need a Troupe cluster and an [[actor]]. Sending needs Write on its first input, and reading needs Read on its
+// changelog. The `detail` of an error is a complete message.
+#pragma once
+
+#include "runtime/base/error.hpp"
+
+#include <troupe/store.hpp>
+
+#include <memory>
+
+namespace caf {
+class actor;
+}
+
+namespace troupe {
+
+struct cluster_access;
+
+struct ask_options {
+  std::chrono::milliseconds timeout{10'000};
+};
+
+struct read_options {
+  std::string store{}; ///< empty: the only one, or else that of an entity
+  /// -1: in get(), the one that the key hashes to as a record's key would; in scan(), all.
+  std::int32_t instance = -1;
+  std::size_t limit = 1'000; ///< of scan()
+  std::chrono::milliseconds timeout{10'000};
+};
+
+/// Thread-safe. Messages of one thread to one key keep their order.
+class actor_calls {
+public:
+  /// The access must outlive it. Calls that are in flight when its last copy is destroyed fail.
+  explicit actor_calls(const cluster_access& access);
+
+  /// Writes a record to the actor's first input, and waits until its effects are committed. It takes effect once, also
+  /// across failovers. Without context::reply(), the reply is empty. Errors: not_found (the actor);
+  /// topic_authorization_failed; invalid_record (the handler failed, and nothing took effect); timed_out (it may have
+  /// taken effect, or may still); malformed (it took effect, but the reply is not a Reply).
+  template <class Reply = std::string, class Key, class Value>
+  result<Reply> ask(std::string_view actor, const Key& key, const Value& value, const ask_options& options = {}) const {
+    return send_and_wait(actor, encoded(key), encoded(value), true, options).and_then(decoded<Reply>);
+  }
+  /// Returns at once. `done(result<Reply>)` is called once, on another thread, and must not block. 100,000 asks may be
+  /// in flight.
+  template <class Reply = std::string, class Key, class Value, std::invocable<result<Reply>> Done>
+  void ask(std::string_view actor, const Key& key, const Value& value, Done done,
+           const ask_options& options = {}) const {
+    send(actor, encoded(key), encoded(value), true, options,
+         [done = std::move(done)](const result<std::string>& reply) mutable { done(reply.and_then(decoded<Reply>)); });
+  }
+
+  /// Waits only until the record is written.
+  template <class Key, class Value>
+  result<void> tell(std::string_view actor, const Key& key, const Value& value, const ask_options& options = {}) const {
+    return send_and_wait(actor, encoded(key), encoded(value), false, options).map([](const auto&) {});
+  }
+
+  /// The committed value of a key in one of the actor's stores. It reflects every ask that has returned.
+  template <class Value = std::string, class Key>
+  result<std::optional<Value>> get(std::string_view actor, const Key& key, const read_options& options = {}) const {
+    return get_encoded(actor, encoded(key), options).and_then([](const auto& found) -> result<std::optional<Value>> {
+      if (!found)
+        return std::optional<Value>{};
+      return decoded<Value>(*found).map([](Value value) { return std::optional{std::move(value)}; });
+    });
+  }
+
+  /// The first entries from `from` up to, but without, `to`, ordered as by key_value_store::scan(). It is not a
+  /// snapshot: each instance is read at another moment.
+  template <class Key = std::string, class Value = std::string>
+  result<std::vector<std::pair<Key, Value>>>
+  scan(std::string_view actor, const std::optional<std::type_identity_t<Key>>& from = {},
+       const std::optional<std::type_identity_t<Key>>& to = {}, const read_options& options = {}) const {
+    auto bound = [](const auto& key) { return key ? std::optional{std::string{encoded(*key)}} : std::nullopt; };
+    auto rows = scan_encoded(actor, detail::key_kind_of<Key>, bound(from), bound(to), options);
+    if (!rows)
+      return fail(std::move(rows));
+    std::vector<std::pair<Key, Value>> entries;
+    for (const auto& [raw_key, raw_value] : *rows) {
+      auto key = decoded<Key>(raw_key);
+      auto value = key.and_then([&raw = raw_value](const auto&) { return decoded<Value>(raw); });
+      if (!value)
+        return fail(std::move(value));
+      entries.emplace_back(std::move(*key), std::move(*value));
+    }
+    return entries;
+  }
+
+  /// A CAF handle for one key, wherever its instance runs. It answers a std::string with the reply of an ask, and a
+  /// caf::get_atom with the entity's encoded state, which is empty if there is none. Failures are caf::error.
+  caf::actor entity(std::string_view actor, std::string_view key, const ask_options& options = {}) const;
+
+protected:
+  actor_calls() = default;
+  void connect(std::shared_ptr<const cluster_access> access);
+
+private:
+  struct shared_caller;
+  using encoded_rows = std::vector<std::pair<std::string, std::string>>;
+
+  template <class T>
+  static result<T> decoded(const std::string& data) {
+    try {
+      return codec<T>::decode(data);
+    } catch (const std::exception& thrown) {
+      return fail(errc::malformed, thrown.what());
+    }
+  }
+
+  void send(std::string_view actor, std::string_view key, std::string_view value, bool wants_reply,
+            const ask_options& options, std::function<void(result<std::string>)> done) const;
+  result<std::string> send_and_wait(std::string_view actor, std::string_view key, std::string_view value,
+                                    bool wants_reply, const ask_options& options) const;
+  result<std::optional<std::string>> get_encoded(std::string_view actor, std::string_view key,
+                                                 const read_options& options) const;
+  result<encoded_rows> scan_encoded(std::string_view actor, detail::key_kind kind,
+                                    const std::optional<std::string>& from, const std::optional<std::string>& to,
+                                    const read_options& options) const;
+
+  std::shared_ptr<shared_caller> caller_;
+};
+
+} // namespace troupe

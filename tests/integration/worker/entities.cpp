@@ -1,0 +1,173 @@
+#define CAF_SUITE entities
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/base/random.hpp"
+#include "tests/integration/worker/account.hpp"
+#include "tests/integration/worker/shop.hpp"
+
+#include <troupe/blocking.hpp>
+
+using namespace troupe;
+using namespace troupe::test;
+using namespace std::chrono_literals;
+
+namespace {
+
+struct bank : shop {
+  explicit bank(const std::string& nodes = "{count = 1}", std::uint64_t seed = 1, const std::string& settings = {})
+      : shop({application{}.add_entity<account>("account").types().at("account"), nodes, 3, seed, settings}) {
+    place();
+  }
+
+  /// The reply, or the error.
+  std::string ask(const std::string& key, const std::string& value, std::chrono::milliseconds timeout = 20s) {
+    auto reply = client().ask("a", key, value, {timeout});
+    return reply ? *reply : reply.error().detail;
+  }
+};
+
+bool has_text(const std::string& text, std::string_view part) { return text.find(part) != std::string::npos; }
+
+} // namespace
+
+CAF_TEST(an entity is asked and read on any node) {
+  bank cluster{"{count = 3}"};
+  const auto& client = cluster.client();
+  for (const auto* key : {"ada", "bob", "cy", "dee"}) {
+    CAF_CHECK_EQUAL(client.ask<int>("a", key, 100).value(), 100);
+    CAF_CHECK_EQUAL(cluster.ask(key, "-101"), "refused");
+    CAF_CHECK_EQUAL(client.get<account>("a", key).value().value().balance, 100);
+  }
+  CAF_CHECK_EQUAL(cluster.ask("bob", "-100"), "0");
+  CAF_CHECK(!client.get<account>("a", "bob").value());
+  CAF_REQUIRE(client.tell("a", "cy", 1));
+  CAF_CHECK_EQUAL(cluster.ask("cy", "1"), "102");
+  using entries = std::vector<std::pair<std::string, int>>;
+  CAF_CHECK((client.scan<std::string, int>("a").value() == entries{{"ada", 100}, {"cy", 102}, {"dee", 100}}));
+  CAF_CHECK((client.scan<std::string, int>("a", "b", {}, {.limit = 1}).value() == entries{{"cy", 102}}));
+}
+
+CAF_TEST(a reply brings the commit forward and a read does not see uncommitted state) {
+  bank cluster;
+  cluster.place([](auto& actor) { actor.commit_interval_ms = 20'000; });
+  CAF_CHECK_EQUAL(cluster.ask("ada", "1"), "1");
+  const auto before = cluster.now();
+  CAF_CHECK_EQUAL(cluster.ask("ada", "1"), "2");
+  CAF_CHECK(cluster.now() - before < 200ms);
+  cluster.write("in", {{"ada", "5"}});
+  cluster.advance(500ms);
+  CAF_CHECK_EQUAL(cluster.committed(), 2);
+  CAF_CHECK_EQUAL(cluster.client().get<int>("a", "ada").value().value(), 7);
+  CAF_CHECK_EQUAL(cluster.committed(), 3);
+}
+
+CAF_TEST(a failing ask gets the error and does not block its instance) {
+  bank cluster;
+  CAF_CHECK(has_text(cluster.ask("ada", "ten"), "the handler failed: cannot decode 'ten' as an integer"));
+  CAF_CHECK(has_text(cluster.ask("ada", "huge"), "exceeds the limit of 900000"));
+  CAF_CHECK_EQUAL(cluster.ask("ada", "1"), "1");
+}
+
+CAF_TEST(mistakes get clear errors) {
+  bank cluster;
+  const auto& client = cluster.client();
+  CAF_CHECK_EQUAL(client.ask("nobody", "k", "").error().detail, "actor 'nobody': it does not exist");
+  CAF_CHECK(client.get("nobody", "k").error() == errc::not_found);
+  CAF_CHECK(has_text(client.get("a", "k", {.instance = 3}).error().detail, "there is no instance 3"));
+  CAF_CHECK(has_text(client.get("a", "k", {.store = "__troupe.reply"}).error().detail, "reserved"));
+  CAF_CHECK(client.ask<int>("a", "k", -1).error() == errc::malformed);
+  cluster.place([](auto& actor) { actor.paused = true; });
+  cluster.advance(1s);
+  CAF_CHECK(has_text(client.get("a", "k").error().detail, "is paused"));
+  const auto text = cluster.ask("k", "1", 1s);
+  CAF_CHECK(has_text(text, "is paused") && has_text(text, "may still take effect"));
+}
+
+CAF_TEST(an entity tells another and a Kafka client asks with a header) {
+  bank cluster;
+  cluster.place([](auto& actor) { actor.outputs = {"in", "out"}; });
+  CAF_CHECK_EQUAL(cluster.ask("ada", "gift"), "");
+  CAF_CHECK(cluster.run_until([&] { return cluster.client().get<int>("a", "friend").value() == 7; }));
+  producer outside{cluster.client()};
+  outside.send("in", {.key = "bob", .value = "3", .headers = {{"reply-to", "out"}, {"id", "17"}}});
+  CAF_REQUIRE(outside.flush() && cluster.commits(3));
+  auto replies = cluster.records("out");
+  CAF_REQUIRE_EQUAL(replies.size(), 1u);
+  CAF_CHECK(replies[0].value() == "3" && replies[0].header("id") == "17" && !replies[0].header("reply-to"));
+  outside.send("in", {.key = "bob", .value = "3", .headers = {{"reply-to", "dead"}}});
+  CAF_REQUIRE(outside.flush());
+  CAF_CHECK(cluster.reports("the reply-to topic 'dead' is not among the actor's outputs"));
+}
+
+CAF_TEST(an entity has a timer and a CAF handle) {
+  bank cluster;
+  auto ada = cluster.client().entity("a", "ada");
+  const auto& access = cluster.client().access();
+  CAF_CHECK_EQUAL(client::ask<std::string>(access, ada, std::string{"4"}).value(), "4");
+  CAF_CHECK_EQUAL(client::ask<std::string>(access, ada, std::string{"close later"}).value(), "");
+  CAF_CHECK_EQUAL(client::ask<std::string>(access, ada, caf::get_atom::value).value(), "4");
+  cluster.advance(6s);
+  CAF_CHECK_EQUAL(client::ask<std::string>(access, ada, caf::get_atom::value).value(), "");
+}
+
+CAF_TEST(replies are erased after a while) {
+  bank cluster;
+  CAF_CHECK_EQUAL(cluster.ask("ada", "-1"), "refused");
+  auto store_bytes = [&] {
+    std::uint64_t sum = 0;
+    for (const auto& one : cluster.instances("a"))
+      sum += one.store_bytes;
+    return sum;
+  };
+  CAF_CHECK(cluster.run_until([&] { return store_bytes() > 0; }));
+  CAF_CHECK(cluster.run_until([&] { return store_bytes() == 0; }));
+}
+
+CAF_TEST(an isolated owner answers no read) {
+  bank cluster{"{count = 3}"};
+  cluster.place([](auto& actor) {
+    actor.nodes = {"n1", "n2"};
+    actor.placement = actor_placement::singleton;
+    actor.name = "b";
+  });
+  CAF_REQUIRE(cluster.client().ask("b", "ada", 1));
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.instances("b").size() == 1; }));
+  cluster.isolate(cluster.instances("b").at(0).node);
+  cluster.advance(4s);
+  cluster.write("in", {{"ada", "1"}});
+  CAF_REQUIRE(cluster.run_until([&] {
+    return std::ranges::any_of(cluster.contents("b-changelog"), [](const auto& row) { return row == "state/ada=2"; });
+  }));
+  for (int i = 0; i < 6; ++i) // a new client each time, so that each broker is asked
+    if (auto found = actor_calls{cluster.client().access()}.get<int>("b", "ada", {.timeout = 3s}))
+      CAF_CHECK(*found == 2);
+}
+
+CAF_TEST(every ask takes effect once and in order while nodes are killed) {
+  for (std::uint64_t seed = 1; seed <= 2; ++seed) {
+    bank cluster{"{count = 3}", seed};
+    random_source random{seed};
+    std::map<std::string, int> asked;
+    auto answered = std::make_shared<int>(0);
+    constexpr int rounds = 5, asks = 30;
+    for (int round = 0; round < rounds; ++round) {
+      CAF_REQUIRE(cluster.reaches(instance_state::running, 3));
+      for (int i = 0; i < asks; ++i) {
+        const auto key = std::to_string(random.below(6));
+        auto check = [answered, expected = ++asked[key]](const result<int>& reply) {
+          CAF_CHECK_EQUAL(reply ? std::to_string(*reply) : reply.error().detail, std::to_string(expected));
+          ++*answered;
+        };
+        cluster.client().ask<int>("a", key, 1, check, {60s});
+        cluster.advance(std::chrono::milliseconds{random.below(2)});
+      }
+      const auto victim = cluster.nodes().at(random.below(3));
+      cluster.kill(victim);
+      CAF_REQUIRE(cluster.run_until([&] { return *answered == (round + 1) * asks; }));
+      cluster.start(victim);
+      cluster.advance(2s);
+    }
+    for (const auto& [key, count] : asked)
+      CAF_CHECK_EQUAL(cluster.client().get<int>("a", key).value().value(), count);
+  }
+}
