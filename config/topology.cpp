@@ -267,8 +267,10 @@ void take_environment(node_reading& node, const environment_settings& environmen
 
 /// Derives what depends on every source.
 void complete_node(node_reading& node, const topology_request& request, bool is_member) {
-  if (!request.data_base.empty() && !request.changes.data_directory)
+  if (!request.data_base.empty() && !request.changes.data_directory) {
     node.options.data_directory = request.data_base + "/" + node.options.name;
+    node.options.extra_data_directories.clear();
+  }
   derive_tls(node);
   node.derive_from_join();
   resolve_kafka_network(node, is_member);

@@ -1,10 +1,28 @@
 #include "actors/admin/health.hpp"
 
 #include "actors/admin/v1_cluster.hpp"
+#include "runtime/directories/directory_board.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace troupe::admin {
+
+namespace {
+
+/// For a node with several. True if one has failed.
+bool add_directories(nlohmann::json& body, const admin_environment& environment) {
+  auto all = environment.directories ? environment.directories->summaries() : std::vector<directory_board::summary>{};
+  if (all.size() < 2)
+    return false;
+  for (const auto& one : all) {
+    auto& entry = body["directories"].emplace_back(nlohmann::json{{"path", one.path}, {"online", one.is_online}});
+    if (!one.is_online)
+      entry["failure"] = one.failure;
+  }
+  return !std::ranges::all_of(all, &directory_board::summary::is_online);
+}
+
+} // namespace
 
 std::string_view name(node_phase phase) noexcept {
   switch (phase) {
@@ -39,11 +57,12 @@ std::optional<http_response> health_page(const admin_environment& environment, c
     auto corrupt = environment.corruption->size();
     if (corrupt > 0)
       body["corrupt_replicas"] = corrupt;
-    body["status"] = !runs                        ? name(phase)
-                     : sickness                   ? "sick"
-                     : !quorum                    ? "no_quorum"
-                     : waiting > 0 || corrupt > 0 ? "degraded"
-                                                  : "ready";
+    auto has_failed_directory = add_directories(body, environment);
+    body["status"] = !runs                                                ? name(phase)
+                     : sickness                                           ? "sick"
+                     : !quorum                                            ? "no_quorum"
+                     : waiting > 0 || corrupt > 0 || has_failed_directory ? "degraded"
+                                                                          : "ready";
     body["quorum"] = quorum;
     if (auto problem = environment.quorum_problem->get(); !problem.empty())
       body["quorum_problem"] = problem;

@@ -2,6 +2,7 @@
 
 #include "actors/admin/v1_cluster.hpp"
 #include "actors/supervision/tree.hpp"
+#include "runtime/directories/directory_board.hpp"
 #include "runtime/metrics/process.hpp"
 #include "runtime/metrics/snapshot.hpp"
 
@@ -140,13 +141,32 @@ json supervision_json(const admin_environment& environment, std::uint64_t limit)
           {"connections", environment.connections->size()}};
 }
 
+void add_disk_space(json& to, const std::string& directory) {
+  struct statvfs facts {};
+  if (::statvfs(directory.c_str(), &facts) == 0) {
+    to["total_bytes"] = static_cast<std::uint64_t>(facts.f_blocks) * facts.f_frsize;
+    to["available_bytes"] = static_cast<std::uint64_t>(facts.f_bavail) * facts.f_frsize;
+  }
+}
+
+json directories_json(const directory_board& board) {
+  auto all = json::array();
+  for (const auto& one : board.summaries()) {
+    json out{
+        {"path", one.path}, {"online", one.is_online}, {"replicas", one.replicas}, {"future_replicas", one.futures}};
+    if (one.is_online)
+      add_disk_space(out, one.path);
+    else
+      out["failure"] = one.failure;
+    all.push_back(std::move(out));
+  }
+  return all;
+}
+
 json disk_json(const admin_environment& environment) {
   json out{{"data_directory", environment.data_directory}};
-  struct statvfs facts {};
-  if (::statvfs(environment.data_directory.c_str(), &facts) == 0) {
-    out["total_bytes"] = static_cast<std::uint64_t>(facts.f_blocks) * facts.f_frsize;
-    out["available_bytes"] = static_cast<std::uint64_t>(facts.f_bavail) * facts.f_frsize;
-  }
+  add_disk_space(out, environment.data_directory);
+  out["directories"] = environment.directories ? directories_json(*environment.directories) : json::array();
   auto totals = environment.partitions->all();
   out["logs_bytes"] = totals.size_bytes;
   out["unflushed_bytes"] = totals.unflushed_bytes;

@@ -77,7 +77,8 @@ result<std::vector<admin_client::log_directory>> admin_client::describe_log_dire
     all.push_back({one.log_dir, static_cast<wire::error_code>(one.error_code), one.total_bytes, one.usable_bytes, {}});
     for (const auto& topic : one.topics)
       for (const auto& partition : topic.partitions)
-        all.back().replica_bytes[topic.name][partition_id{partition.partition_index}] = partition.partition_size;
+        if (!partition.is_future_key)
+          all.back().replica_bytes[topic.name][partition_id{partition.partition_index}] = partition.partition_size;
   }
   return kafka_result(response->error_code).map([&] { return std::move(all); });
 }

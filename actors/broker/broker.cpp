@@ -78,10 +78,14 @@ private:
     auto& shared = settings.environment;
     shared.transactions = plan_.transactions.router = transaction_router_.as<transaction_router_actor>();
     gate_ = shared.gate;
-    shared.disk = children_.adopt(tree::disk, plan_.spawn_disk());
-    shared.reader = children_.adopt(tree::reader_keeper,
-                                    self_->spawn(reader_pool, plan_.spawn_reader, plan_.supervision, plan_.readers));
-    shared.flusher = children_.adopt(tree::flusher, plan_.spawn_flusher(shared.disk, shared.reader));
+    auto first = spawn_directory_actors(self_->system(), plan_, plan_.supervision);
+    shared.disk = children_.adopt(tree::disk, first.disk);
+    shared.reader = children_.adopt(tree::reader_keeper, first.reader);
+    shared.flusher = children_.adopt(tree::flusher, first.flusher);
+    auto& directories = settings.directories;
+    directories.actors = {first};
+    for (const auto& extra : plan_.extra_directories)
+      directories.actors.push_back(start_extra_directory(extra, directories.board, directories.actors.size()));
     settings.plays_from = stored_.version;
     manager_ = children_.adopt(tree::partition_manager,
                                spawn_partition_manager(self_->system(), std::move(settings), plan_.recovered));
@@ -89,10 +93,27 @@ private:
     self_->send(manager_, view_subscription{self_});
   }
 
+  directory_actors start_extra_directory(const directory_plan& plan, const std::shared_ptr<directory_board>& board,
+                                         std::size_t index) {
+    if (!board->lock()->is_online(index))
+      return {};
+    auto actors = spawn_directory_actors(self_->system(), plan, plan_.supervision);
+    auto path = board->lock()->directories()[index].path;
+    children_.adopt(tree::data_directory,
+                    supervise_extra_directory(self_->system(), path, actors, plan_.supervision, plan_.stage_timeout),
+                    {.instance = path,
+                     .on_failure = [board, index](const std::string& why) { fail_directory(*board, index, why); }});
+    return actors;
+  }
+
   void on_view(const view_update& update) {
     self_->send(registration_, roles_applied{update.view->image->version()});
     if (is_ending() || update.view->image->version() < stored_.version)
       return;
+    // An older release would take the replicas in the other directories for empty ones.
+    if (!plan_.extra_directories.empty() && update.view->image->level() < metadata::metadata_level::release_0_3)
+      return escalate(restart_policy::exit, "several data directories require metadata.version 9: start with only the "
+                                            "first, run `troupe cluster upgrade`, then add the others");
     self_->send(parent_, update);
     plan_.store_level(update.view->image->level());
     if (std::exchange(view_, update.view))

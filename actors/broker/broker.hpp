@@ -1,10 +1,11 @@
 // The broker of a node: supervises its subtree (actors/supervision/tree.hpp) and starts it in three steps.
 //
 //   broker_registration
-//   -> registered, and the epoch is on disk -> disk, reader_keeper, flusher, partition_manager
+//   -> registered, and the epoch is on disk -> disk, reader_keeper, flusher, data_directory, partition_manager
 //   -> the first view with all partitions   -> producer_ids, coordinators, their routers, kafka_listener -> ready
 #pragma once
 
+#include "actors/broker/data_directory.hpp"
 #include "actors/controller/broker_registration.hpp"
 #include "actors/controller/load_reporter.hpp"
 #include "actors/controller/raft_messages.hpp"
@@ -14,7 +15,6 @@
 #include "actors/partition/partition_manager.hpp"
 #include "actors/share/share_metrics.hpp"
 #include "actors/storage/log_scanner.hpp"
-#include "actors/storage/reader_keeper.hpp"
 #include "actors/supervision/child_spec.hpp"
 
 #include <chrono>
@@ -62,7 +62,8 @@ using broker_actor =
                                caf::replies_to<find_child>::with<caf::strong_actor_ptr>>;
 
 /// The settings of a broker's children. The broker fills in their handles to each other, and calls the functions.
-struct broker_plan {
+/// Its base is the plan of the first data directory.
+struct broker_plan : directory_plan {
   struct listener {
     std::string name;
     kafka::listener_settings settings;
@@ -76,9 +77,6 @@ struct broker_plan {
   std::function<void(metadata::metadata_level)> store_level;
   /// Applies the dynamic broker configs of an image. The network is null without listeners.
   std::function<void(const metadata::metadata_image&, kafka::client_network*)> apply_configs;
-  std::function<disk_actor()> spawn_disk;
-  make_reader spawn_reader;
-  std::function<flusher_actor(const disk_actor&, const reader_actor&)> spawn_flusher;
   partition_manager_settings partitions;
   std::shared_ptr<recovered_partitions> recovered;
   coordinator_host_settings coordinators;
@@ -89,9 +87,9 @@ struct broker_plan {
   kafka::thread_counts client_threads;
   std::shared_ptr<share_metrics> shares = std::make_shared<share_metrics>();
   std::size_t share_sessions_max = 0;
-  std::size_t readers = 1;
   log_scanner_settings scanner{};
   load_reporter_settings load_reports;
+  std::vector<directory_plan> extra_directories{}; ///< numbers 1 and up on the board in `partitions`
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

@@ -1,7 +1,7 @@
 // Divides the process's file descriptors, so that connections can never take those that storage needs.
 #pragma once
 
-#include "config/node_options.hpp"
+#include "config/node/data_directories.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -32,9 +32,9 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   budget.admin_connections = share(16, 64);
   budget.peer_handshakes = share(32, 128);
   auto peer_links = std::max(2 * options.peers.size(), share(32, 256)); // brokers may join later
-  auto reserved = fixed + static_cast<std::size_t>(options.journal_files) + 2 * options.listeners.size() + peer_links
-                  + 2 * budget.written_segments + budget.read_segments + budget.admin_connections
-                  + budget.peer_handshakes + 3 * client_threads;
+  auto reserved = fixed + config::data_directories_of(options).size() * static_cast<std::size_t>(options.journal_files)
+                  + 2 * options.listeners.size() + peer_links + 2 * budget.written_segments + budget.read_segments
+                  + budget.admin_connections + budget.peer_handshakes + 3 * client_threads;
   budget.client_connections = limit - std::min(limit, reserved);
   return budget;
 }

@@ -100,6 +100,10 @@ private:
     is_acute_ = staleness_.is_stale();
     auto now_ns = settings_.clock->monotonic_ns();
     for (auto& one : *settings_.disks) {
+      if (!one.is_online()) {
+        one.cause = sickness_cause{};
+        continue;
+      }
       observe_disk(one, now_ns);
       is_acute_ |= one.detector.state().is_acute();
       if (monitoring::more_severe(worst.cause, one.cause) != worst.cause)

@@ -19,6 +19,8 @@ struct monitored_disk {
   disk_wait_ptr wait;
   monitoring::disk_detector detector{};
   std::atomic<metadata::sickness_cause> cause{}; ///< for the metrics
+  /// A failed directory has no replicas to serve, so it does not make the node sick.
+  std::function<bool()> is_online = [] { return true; };
 };
 
 using monitored_disks = std::deque<monitored_disk>;

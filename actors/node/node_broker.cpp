@@ -1,5 +1,6 @@
 // The settings of a broker's actors, from the node's options.
 #include "actors/node/dynamic_configs.hpp"
+#include "actors/node/node_directories.hpp"
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
@@ -110,7 +111,7 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
   environment.gate = cluster.gate;
   environment.corruption = parts.watch.corruption;
   environment.lag_max_ms = parts.options.replica_lag_time_max_ms;
-  environment.log = parts.ports.sizes.log;
+  environment.log = parts.sizes.log;
   environment.log.producer_expiration_ms = parts.options.producer_id_expiration_ms;
   if (cluster.gate) {
     settings.controller = cluster.controller;
@@ -146,6 +147,7 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   if (!parts.options.listeners.empty())
     options->listener_name = config::effective_listeners(parts.options).front().name;
   options->data_directory = parts.options.data_directory;
+  options->directories = parts.directories;
   options->auto_create_topics = parts.options.auto_create_topics_enable;
   options->request_max_bytes = parts.options.socket_request_max_bytes;
   options->fetch_max_bytes = parts.options.fetch_max_bytes;
@@ -175,30 +177,52 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
 }
 
 /// Each function holds its own reference to the lock, so the node does not restart while one can still be called.
-void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts& parts,
-                  const std::shared_ptr<cleaner_limits>& cleaning) {
+directory_plan directory_plan_of(caf::actor_system& system, const node_parts& parts, const extra_directory& one) {
+  if (!one.journal)
+    return {};
   auto spawn = [&system, own_thread = parts.ports.own_threads, lock = parts.lock,
-                metrics = parts.storage_metrics](auto behavior, const auto&... arguments) {
+                metrics = one.metrics](auto behavior, const auto&... arguments) {
     return spawn_for_disk(system, own_thread, lock, behavior, arguments..., metrics);
   };
   auto* files = parts.ports.files;
-  plan.spawn_disk = [&system, files, own_thread = parts.ports.own_threads, lock = parts.lock, journal = parts.journal,
-                     directory = parts.options.data_directory, metrics = parts.storage_metrics]() -> disk_actor {
+  directory_plan plan;
+  plan.spawn_disk = [&system, files, own_thread = parts.ports.own_threads, lock = parts.lock, journal = one.journal,
+                     directory = one.path, metrics = one.metrics]() -> disk_actor {
     return with_lock(lock, own_thread ? system.spawn<threaded_disk, caf::detached>(journal, files, directory, metrics)
                                       : system.spawn(disk, journal, files, directory, metrics));
   };
-  plan.spawn_flusher = [spawn, segments = parts.segments](const disk_actor& journal, const reader_actor& reads) {
+  plan.spawn_flusher = [spawn, segments = one.segments](const disk_actor& journal, const reader_actor& reads) {
     return spawn(flusher, segments, journal, reads);
   };
-  auto reading = parts.ports.sizes.reading;
-  reading.directory = parts.options.data_directory;
+  auto reading = one.sizes.reading;
+  reading.directory = one.path;
   plan.readers = divide_among_readers(reading);
   plan.spawn_reader = [=](const reader_keeper_actor& keeper) { return spawn(reader, files, reading, keeper); };
-  auto compaction = parts.ports.sizes.compaction;
+  plan.scheduler = one.sizes.segments.scheduler;
+  return plan;
+}
+
+void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts& parts,
+                  const std::shared_ptr<cleaner_limits>& cleaning) {
+  static_cast<directory_plan&>(plan) = directory_plan_of(
+      system, parts, {parts.options.data_directory, parts.sizes, parts.journal, parts.segments, parts.storage_metrics});
+  for (const auto& extra : parts.extra_directories)
+    plan.extra_directories.push_back(directory_plan_of(system, parts, extra));
+  auto* files = parts.ports.files;
+  auto compaction = parts.sizes.compaction;
   compaction.directory = parts.options.data_directory;
   compaction.seed = parts.ports.seed;
-  plan.partitions.make_cleaner = [=](const caf::actor_addr& owner) {
-    return spawn(limited_log_cleaner, owner, files, compaction, cleaning);
+  plan.partitions.make_cleaner = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, files, compaction,
+                                  cleaning, metrics = parts.storage_metrics](const caf::actor_addr& owner) {
+    return spawn_for_disk(system, own_thread, lock, limited_log_cleaner, owner, files, compaction, cleaning, metrics);
+  };
+  auto& directories = plan.partitions.directories;
+  directories.board = parts.directories;
+  directories.files = files;
+  directories.controller = plan.registration.controller;
+  directories.disk_reserve_bytes = parts.journal->options().disk_reserve_bytes;
+  directories.make_mover = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, files] {
+    return with_lock(lock, spawn_replica_mover(system, own_thread, files));
   };
 }
 
@@ -215,7 +239,9 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   auto meta = std::make_shared<meta_file_writer>(parts, cluster.gate);
   plan.store_registration = [meta, parts](const broker_registered& registered) {
     auto joined = meta->join(registered.cluster_id, registered.epoch);
-    return joined ? storage::forget_damage(*parts->ports.files, parts->options.data_directory) : joined;
+    auto epoch = has_peers(parts->options) ? registered.epoch.value() : 0;
+    return joined.and_then([&] { return storage::forget_damage(*parts->ports.files, parts->options.data_directory); })
+        .and_then([&] { return register_extra_directories(*parts, registered.cluster_id, epoch); });
   };
   plan.store_level = [meta](metadata::metadata_level level) { meta->store_level(level); };
   plan.partitions = partition_settings_of(*parts, shared, cluster);

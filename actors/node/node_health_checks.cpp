@@ -2,6 +2,7 @@
 
 #include "actors/node/health_monitor.hpp"
 #include "actors/supervision/tree.hpp"
+#include "config/node/data_directories.hpp"
 
 namespace troupe {
 
@@ -15,16 +16,21 @@ constexpr std::uint64_t disk_reserve_max_bytes = 8 * limits::mib;
 struct disk_prober_state {
   static inline const char* name = "disk_prober";
   std::shared_ptr<storage::watched_disk> disk;
+  std::function<bool()> is_online;
 };
 
 using disk_prober_actor = caf::stateful_actor<disk_prober_state>;
 
 void probe_disk(disk_prober_actor* self) {
+  if (!self->state.is_online())
+    return;
   auto pause = self->state.disk->probe() ? probe_interval_while_slow : probe_interval;
   supervision::run_after(self, pause, [self] { probe_disk(self); });
 }
 
-caf::behavior disk_prober(disk_prober_actor* self, std::shared_ptr<storage::watched_disk> disk) {
+caf::behavior disk_prober(disk_prober_actor* self, std::shared_ptr<storage::watched_disk> disk,
+                          std::function<bool()> is_online) {
+  self->state.is_online = std::move(is_online);
   self->state.disk = std::move(disk);
   probe_disk(self);
   return {[](caf::unit_t) {}}; // an actor without a behavior would end
@@ -36,9 +42,11 @@ node_ports with_watched_disks(node_ports ports, const config::node_options& opti
   if (ports.watched_files)
     return ports;
   auto file_bytes = static_cast<std::uint64_t>(options.journal_file_bytes);
-  storage::watched_disk_options disk{options.data_directory, options.slow_disk_ms,
-                                     std::min(file_bytes / 16, disk_reserve_max_bytes), file_bytes / 2};
-  ports.disks.push_back(std::make_shared<storage::watched_disk>(*ports.files, *ports.clock, disk));
+  for (const auto& path : config::data_directories_of(options)) {
+    storage::watched_disk_options disk{path, options.slow_disk_ms, std::min(file_bytes / 16, disk_reserve_max_bytes),
+                                       file_bytes / 2};
+    ports.disks.push_back(std::make_shared<storage::watched_disk>(*ports.files, *ports.clock, disk));
+  }
   ports.watched_files = storage::make_watched_file_system(*ports.files, ports.disks);
   ports.files = ports.watched_files.get();
   return ports;
@@ -47,14 +55,21 @@ node_ports with_watched_disks(node_ports ports, const config::node_options& opti
 void start_health_checks(caf::actor_system& system, supervision::supervisor& root, const node_parts& parts,
                          const metadata_actors& cluster) {
   auto disks = std::make_shared<monitored_disks>();
-  for (const auto& disk : parts.ports.disks) {
+  for (std::size_t i = 0; i < parts.ports.disks.size(); ++i) {
+    auto is_online = [board = parts.directories, i] { return board->lock()->is_online(i); };
+    if (!is_online())
+      continue;
+    const auto& disk = parts.ports.disks[i];
     auto& monitored = disks->emplace_back();
     monitored.disk = disk;
-    monitored.wait = parts.storage_metrics->wait;
-    auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk]() -> result<caf::actor> {
-      return spawn_for_disk(system, own_thread, lock, disk_prober, disk);
+    monitored.wait = (i == 0 ? parts.storage_metrics : parts.extra_directories[i - 1].metrics)->wait;
+    monitored.is_online = is_online;
+    auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk,
+                  is_online]() -> result<caf::actor> {
+      return spawn_for_disk(system, own_thread, lock,
+                            [disk, is_online](disk_prober_actor* self) { return disk_prober(self, disk, is_online); });
     };
-    root.add(supervision::tree::disk_prober, {.start = start});
+    root.add(supervision::tree::disk_prober, {.instance = i == 0 ? "" : disk->options().directory, .start = start});
   }
   health_monitor_settings settings{node_id{parts.options.node_id},
                                    metadata::broker_incarnation{cluster.incarnation.value()},

@@ -1,6 +1,7 @@
 #include "actors/node/node_monitoring.hpp"
 
 #include "actors/monitoring/metrics_sampler.hpp"
+#include "actors/node/node_directories.hpp"
 #include "actors/supervision/tree.hpp"
 #include "config/node/admin_listener.hpp"
 
@@ -40,6 +41,7 @@ void start_monitoring(caf::actor_system& system, supervision::supervisor& root, 
     settings.groups = {shared.group_metrics, &shared.group_metrics->by_group};
   auto& registry = *parts.watch.registry;
   registry.add(std::bind_front(collect_disk_space, options.data_directory));
+  registry.add([board = parts.directories](metrics::sink& to) { collect_directories(*board, to); });
   registry.add([isr = settings.isr](metrics::sink& to) { isr->collect(to); });
   registry.add([actors = settings.actors, board = shared.workers, self = options.node_id](metrics::sink& to) {
     for (const auto& report : board->reports())

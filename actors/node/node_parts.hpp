@@ -61,6 +61,15 @@ struct node_ports {
   storage::watched_disks disks{}; ///< one for each data directory
 };
 
+/// A data directory besides the first. One that had failed at the start has only its path.
+struct extra_directory {
+  std::string path;
+  node_sizes sizes{};
+  std::shared_ptr<storage::journal> journal{};
+  std::shared_ptr<storage::segment_store> segments{};
+  storage_metrics_ptr metrics{};
+};
+
 struct node_parts {
   config::node_options options;
   node_ports ports;
@@ -78,6 +87,9 @@ struct node_parts {
   storage_metrics_ptr storage_metrics;
   admin::admin_environment watch;                 ///< what those are shown who watch the node
   std::shared_ptr<admin_handover> admin_listener; ///< null unless it runs already
+  node_sizes sizes{};                             ///< the first directory's share of those in `ports`
+  std::shared_ptr<directory_board> directories{};
+  std::vector<extra_directory> extra_directories{}; ///< numbers 1 and up on that board
 };
 
 /// Creates `ports.security` unless it exists.

@@ -29,10 +29,22 @@ void partition_manager_state::start(partition_manager_settings settings,
   settings_ = std::move(settings);
   recovered_ = std::move(recovered);
   supervisor_.log_to(settings_.supervision);
+  directories_.start(std::move(settings_.directories), settings_.environment, recovered_, calls_for_directories());
   last_expiry_ns_ = settings_.environment.clock->monotonic_ns();
   if (settings_.environment.gate)
     self_->send(settings_.environment.gate, peer_subscription{peer_service::replication, self_});
   self_->delayed_send(self_, tick_delay(settings_.retention_check_interval_ms), housekeeping_tick{});
+}
+
+replica_directories::manager_calls partition_manager_state::calls_for_directories() {
+  return {
+      [this](const auto& names) { refresh(names); },
+      [this](const topic_partition& name) {
+        auto found = children_.find(name);
+        return found == children_.end() ? std::nullopt : std::optional{found->second};
+      },
+      [this](const metadata::topic& topic, partition_id id) { return settings_.table->add(topic.id, topic.name, id); },
+      [this](const metadata::topic& topic) { return log_options_of(options_of(topic), settings_.environment.log); }};
 }
 
 void partition_manager_state::update(const metadata_update& update) {
@@ -43,6 +55,7 @@ void partition_manager_state::update(const metadata_update& update) {
   *settings_.environment.expires_markers = update.image->level() >= metadata::metadata_level::release_0_3;
   if (!plays_ || update.delta->everything || update.delta->broker_configs)
     set_quotas();
+  directories_.update(update, !plays_ || update.delta->everything);
   if (!std::exchange(plays_, true) || update.delta->everything)
     take_whole_image(*update.image, before.get());
   else if (update.delta->broker_configs)
@@ -98,6 +111,8 @@ void partition_manager_state::take_topic(const metadata::topic& topic, bool opti
     auto i = static_cast<std::size_t>(id.value());
     auto& state = topic.partitions[i];
     (*routes)[i] = (*followers)[i] = nullptr;
+    if (!may_run({topic.id, id}))
+      continue;
     if (!holds_replica(state, settings_.environment.self)) {
       tell_former_replica(topic, id, state);
       continue;
@@ -105,7 +120,7 @@ void partition_manager_state::take_topic(const metadata::topic& topic, bool opti
     auto [known, is_new] = children_.try_emplace({topic.id, id});
     auto& child = known->second;
     if (is_new) {
-      child = launch(topic, id, state, false);
+      child = launch(topic, id, state);
     } else if (child) {
       self_->send(child, role_of(state));
       if (options_changed)
@@ -117,13 +132,31 @@ void partition_manager_state::take_topic(const metadata::topic& topic, bool opti
   next_.set_followers(topic.id, std::move(followers));
 }
 
+/// Stops the actor of a replica whose directory has failed or is changing.
+bool partition_manager_state::may_run(const topic_partition& name) {
+  auto verdict = directories_.verdict_on(name);
+  if (verdict == replica_directories::verdict::stop && children_.erase(name) > 0)
+    supervisor_.remove(child_ids_.extract(name).mapped());
+  return verdict == replica_directories::verdict::run;
+}
+
+void partition_manager_state::refresh(const std::set<topic_partition>& names) {
+  std::map<topic_id, std::vector<partition_id>> by_topic;
+  for (const auto& name : names)
+    if (next_.image->find_partition(name))
+      by_topic[name.topic].push_back(name.partition);
+  for (const auto& [id, partitions] : by_topic)
+    take_topic(*next_.image->find_topic(id), true, &partitions);
+  publish();
+}
+
 /// What it has is removed, for which it takes the actor; the replica may be wanted here again.
 void partition_manager_state::tell_former_replica(const metadata::topic& topic, partition_id id,
                                                   const metadata::partition& state) {
   topic_partition name{topic.id, id};
   if (auto child = children_.find(name); child == children_.end()) {
     if (recovered_->contains(name))
-      children_[name] = launch(topic, id, state, false);
+      children_[name] = launch(topic, id, state);
   } else if (child->second) {
     self_->send(child->second, role_of(state));
   }
@@ -134,22 +167,24 @@ metadata::topic_options partition_manager_state::options_of(const metadata::topi
 }
 
 partition_internal partition_manager_state::launch(const metadata::topic& topic, partition_id id,
-                                                   const metadata::partition& state, bool revived) {
+                                                   const metadata::partition& state) {
   auto from = std::make_shared<partition_start>();
   from->name = {topic.id, id};
   from->topic_name = topic.name;
   from->manager = self_->address();
   from->role = role_of(state);
   from->connected = connected_.nodes();
-  from->revived = revived;
+  auto is_restart = child_ids_.contains(from->name);
+  from->revived = directories_.take_resumed(from->name) || is_restart;
   from->options = options_of(topic);
   if (auto found = recovered_->find(from->name); found != recovered_->end()) {
     from->recovered = std::move(found->second);
     recovered_->erase(found);
   }
   from->counters = settings_.table->add(topic.id, topic.name, id);
-  auto child = spawn_partition(self_->system(), settings_.environment, std::move(from));
-  if (revived)
+  auto environment = directories_.environment_of(from->name, settings_.environment);
+  auto child = spawn_partition(self_->system(), std::move(environment), std::move(from));
+  if (is_restart)
     supervisor_.restarted(child_ids_.at({topic.id, id}), supervision::untyped(child));
   else
     supervise(topic, id, child);
@@ -167,7 +202,7 @@ void partition_manager_state::supervise(const metadata::topic& topic, partition_
     publish();
   };
   options.start = [this, name] {
-    self_->send(settings_.environment.flusher, recall_partition{name, self_});
+    self_->send(directories_.environment_of(name, settings_.environment).flusher, recall_partition{name, self_});
     return caf::actor{};
   };
   child_ids_[name] = supervisor_.add(supervision::tree::partition, std::move(options), supervision::untyped(child));
@@ -176,41 +211,37 @@ void partition_manager_state::supervise(const metadata::topic& topic, partition_
 void partition_manager_state::remove_topic(const metadata::topic& topic) {
   settings_.table->remove(topic.id);
   auto leaves = std::make_shared<departure>();
+  std::size_t local = 0;
   for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
     topic_partition name{topic.id, partition_id{static_cast<std::int32_t>(i)}};
-    auto child = children_.find(name);
-    if (child == children_.end())
-      continue;
-    leaves->gone.partitions.push_back(name);
-    supervisor_.remove(child_ids_.at(name));
-    if (child->second) {
-      leaving_[child->second->id()] = leaves;
+    auto ending = directories_.forget(name, leaves->gone);
+    if (auto child = children_.extract(name)) {
+      ++local;
+      supervisor_.remove(child_ids_.extract(name).mapped());
+      ending = child.mapped() ? child.mapped()->id() : 0;
+    }
+    if (ending != 0) {
+      leaving_[ending] = leaves;
       ++leaves->running;
     }
-    children_.erase(child);
-    child_ids_.erase(name);
   }
   next_.erase_routes(topic.id);
-  if (!leaves->gone.partitions.empty())
-    spdlog::info("partition_manager: topic {} was deleted; removing its {} local partition(s)", topic.name,
-                 leaves->gone.partitions.size());
-  if (leaves->running == 0 && !leaves->gone.partitions.empty())
-    self_->send(settings_.environment.flusher, std::move(leaves->gone));
+  if (local > 0)
+    spdlog::info("partition_manager: topic {} was deleted; removing its {} local partition(s)", topic.name, local);
+  if (leaves->running == 0)
+    directories_.remove(std::move(leaves->gone));
 }
 
 // The topic was deleted, and the node stopped before the files were.
 void partition_manager_state::remove_leftovers() {
-  remove_partitions gone;
-  std::erase_if(*recovered_, [&](auto& found) {
-    auto is_gone = !next_.image->find_topic(found.first.topic);
-    if (is_gone)
-      gone.partitions.push_back(found.first);
-    return is_gone;
-  });
-  if (gone.partitions.empty())
+  auto names = directories_.leftovers();
+  if (names.empty())
     return;
-  spdlog::info("partition_manager: removing {} partitions of deleted topics", gone.partitions.size());
-  self_->send(settings_.environment.flusher, std::move(gone));
+  spdlog::info("partition_manager: removing {} partitions of deleted topics", names.size());
+  replica_directories::removals gone;
+  for (const auto& name : names)
+    directories_.forget(name, gone);
+  directories_.remove(std::move(gone));
 }
 
 void partition_manager_state::publish() {
@@ -257,6 +288,7 @@ void partition_manager_state::pass_on(compaction_wanted& order) {
   if (!cleaner_)
     cleaner_ = supervisor_.adopt(supervision::tree::log_cleaner, settings_.make_cleaner(self_->address()),
                                  {.on_failure = [this](const std::string& why) { on_cleaner_failure(why); }});
+  directories_.address(order);
   self_->send(cleaner_, std::move(order));
 }
 
@@ -277,15 +309,19 @@ void partition_manager_state::on_down(const caf::down_msg& down) {
     auto leaves = std::move(leaving->second);
     leaving_.erase(leaving);
     if (--leaves->running == 0)
-      self_->send(settings_.environment.flusher, std::move(leaves->gone));
+      directories_.remove(std::move(leaves->gone));
+  } else {
+    directories_.on_down(down);
   }
 }
 
 void partition_manager_state::restart(partition_recalled& message) {
   auto child = children_.find(message.partition);
   auto* topic = next_.image->find_topic(message.partition.topic);
-  if (child == children_.end() || !topic)
-    return; // deleted meanwhile
+  auto is_moving = directories_.awaits_recall(message.partition);
+  auto is_restarting = child != children_.end() && !child->second;
+  if (!topic || !(is_moving || is_restarting))
+    return; // deleted or offline meanwhile
   if (!message.state) {
     spdlog::critical("partition_manager: partition {}-{} cannot be recovered: {}", topic->name,
                      message.partition.partition.value(), message.state.error().message());
@@ -302,8 +338,10 @@ void partition_manager_state::restart(partition_recalled& message) {
     stop(caf::exit_reason::unhandled_exception);
     return;
   }
+  if (is_moving)
+    return directories_.on_recalled(message.partition, std::move(*message.state));
   (*recovered_)[message.partition] = std::move(*message.state);
-  child->second = launch(*topic, message.partition.partition, state, true);
+  child->second = launch(*topic, message.partition.partition, state);
   route(message.partition, child->second);
   publish();
 }
@@ -339,7 +377,7 @@ partition_manager(partition_manager_actor::stateful_pointer<partition_manager_st
       [state](proposals_due) { state->ask_controller(); },
       [state](const controller_reply& m) { state->on_answer(m); },
       [state](compaction_wanted& m) { state->pass_on(m); },
-      [](directories_changed) {},
+      [state](directories_changed) { state->on_directories_changed(); },
   };
 }
 

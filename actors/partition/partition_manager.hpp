@@ -6,6 +6,7 @@
 #include "actors/interface/node_health.hpp"
 #include "actors/partition/partition.hpp"
 #include "actors/partition/proposal_desk.hpp"
+#include "actors/partition/replica_directories.hpp"
 #include "actors/storage/log_cleaner.hpp"
 #include "actors/supervision/latest_value.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -29,10 +30,8 @@ struct partition_manager_settings {
   std::shared_ptr<metrics::partition_table> table;
   supervision_log_ptr supervision;
   std::shared_ptr<const node_health> health = std::make_shared<node_health>();
+  directory_settings directories{}; ///< `environment` has the actors of the first
 };
-
-/// What recovery found, by partition; moved out as partitions start.
-using recovered_partitions = std::map<topic_partition, storage::recovered_partition>;
 
 class partition_manager_state {
 public:
@@ -51,6 +50,7 @@ public:
   void on_peer_status(const peer_status& status);
   void on_proposal(const isr_proposed& message);
   void pass_on(compaction_wanted& order);
+  void on_directories_changed() { directories_.on_board_changed(); }
   void ask_controller();
   void on_answer(const controller_reply& reply);
   void stop(const caf::error& reason);
@@ -62,11 +62,13 @@ private:
   void take_topic(const metadata::topic& topic, bool options_changed, const std::vector<partition_id>* only = nullptr);
   void tell_former_replica(const metadata::topic& topic, partition_id id, const metadata::partition& state);
   metadata::topic_options options_of(const metadata::topic& topic) const;
-  partition_internal launch(const metadata::topic& topic, partition_id partition, const metadata::partition& state,
-                            bool revived);
+  partition_internal launch(const metadata::topic& topic, partition_id partition, const metadata::partition& state);
   partition_role role_of(const metadata::partition& state) const;
   void tell_roles(const std::vector<node_id>& brokers);
   void refuse(node_id to, const replication::replica_fetch& fetch);
+  bool may_run(const topic_partition& name);
+  void refresh(const std::set<topic_partition>& names);
+  replica_directories::manager_calls calls_for_directories();
   void remove_topic(const metadata::topic& topic);
   void remove_leftovers();
   void on_cleaner_failure(const std::string& why);
@@ -80,13 +82,14 @@ private:
   /// The partitions of a deleted topic, whose files are removed once all of their actors have ended: nothing that
   /// these sent to the disk is still on its way then.
   struct departure {
-    remove_partitions gone;
+    replica_directories::removals gone;
     std::size_t running = 0;
   };
 
   std::map<topic_partition, partition_internal> children_; ///< an empty handle: it died and is being brought back
   std::map<topic_partition, supervision::child_id> child_ids_;
   supervision::supervisor supervisor_{self_, name};
+  replica_directories directories_{self_, supervisor_};
   std::unordered_map<caf::actor_id, std::shared_ptr<departure>> leaving_;
   std::shared_ptr<const broker_view> view_ = std::make_shared<broker_view>();
   broker_view next_;

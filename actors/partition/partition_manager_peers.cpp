@@ -69,8 +69,9 @@ partition_role partition_manager_state::role_of(const metadata::partition& state
     if (node == self)
       role.self_epoch = epoch;
     if (state.replicas.size() > 1)
-      role.brokers.push_back(
-          {node, epoch, known->fenced || known->shutting_down || is_too_sick_for_isr(*next_.image, *known, state)});
+      role.brokers.push_back({node, epoch,
+                              known->fenced || known->shutting_down || std::ranges::count(state.offline, node) > 0
+                                  || is_too_sick_for_isr(*next_.image, *known, state)});
   }
   return role;
 }
@@ -159,6 +160,8 @@ void partition_manager_state::ask_controller() {
 }
 
 void partition_manager_state::on_answer(const controller_reply& reply) {
+  if (reply.tag.part == replica_directories::report_part)
+    return;
   for (auto& [name, answer] : proposals_.answered(reply))
     if (auto child = children_.find(name); child != children_.end() && child->second)
       self_->send(child->second, std::move(answer));

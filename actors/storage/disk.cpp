@@ -375,6 +375,7 @@ void disk_state::die(const error& why) {
   if (std::exchange(is_broken_, true))
     return;
   spdlog::critical("disk: fatal error writing the journal: {}", why.message());
+  metrics_->on_fatal_error(why);
   self_->quit(caf::exit_reason::unhandled_exception);
 }
 

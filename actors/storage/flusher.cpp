@@ -226,6 +226,7 @@ void flusher_state::stop(const caf::error& reason) {
 void flusher_state::die(const error& why) {
   is_broken_ = true;
   spdlog::critical("flusher: fatal error writing segments: {}", why.message());
+  metrics_->on_fatal_error(why);
   self_->quit(caf::exit_reason::unhandled_exception);
 }
 

@@ -8,7 +8,7 @@
 
 namespace troupe::testing {
 
-/// Small enough for a disk in memory.
+/// Small enough for a disk in memory. Keeps extra_data_directories, such as "disk2,disk3", which share that disk.
 config::node_options on_small_disk(config::node_options node);
 
 class simulated_process {

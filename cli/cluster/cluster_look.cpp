@@ -36,7 +36,8 @@ node_status describe_node(admin_client& client, const broker_row& broker) {
     if (directory.code == wire::error_code::none)
       node.disks.push_back(std::move(disk));
     else
-      node.disk_problem = "the data directory " + directory.path + " has failed: " + wire::name(directory.code);
+      node.disk_problem += (node.disk_problem.empty() ? "" : "; ") + ("the data directory " + directory.path)
+                           + " has failed: " + wire::name(directory.code);
   }
   return node;
 }

@@ -1,6 +1,7 @@
 #include "config/cluster/topology_derivation.hpp"
 
 #include "config/node/admin_listener.hpp"
+#include "config/node/data_directories.hpp"
 #include "config/node/listener.hpp"
 #include "config/text/quantity.hpp"
 
@@ -124,23 +125,27 @@ class taken_by_members {
 public:
   void check(const member_reading& member, mistakes& found) {
     auto& options = member.node.options;
-    auto& host = member.own.host;
     if (auto* other = take(ids_, options.node_id, member))
       found.push_back({member.where("id"), "two nodes have the id " + std::to_string(options.node_id),
                        ordinal(*other) + " already uses it; choose another 'id'"});
     if (auto* other = take(names_, options.name, member))
       found.push_back({member.where("name"), "two nodes have the name '" + options.name + "'",
                        "line " + std::to_string(other->at.line) + " already uses it; choose another 'name'"});
-    else if (auto* with_data = take(directories_, {host, options.data_directory}, member))
-      found.push_back({member.where("data_directory"),
-                       "two nodes would keep their data in '" + options.data_directory + "'",
-                       ordinal(*with_data) + " has that directory; give one of them another"});
+    else
+      check_directories(member, found);
     auto addresses = addresses_of(options);
     check_own_addresses(member, addresses, found);
     check_addresses(member, addresses, found);
   }
 
 private:
+  void check_directories(const member_reading& member, mistakes& found) {
+    for (const auto& path : data_directories_of(member.node.options))
+      if (auto* other = take(directories_, {member.own.host, path}, member); other && other != &member)
+        found.push_back({member.where("data_directory"), "two nodes would keep their data in '" + path + "'",
+                         ordinal(*other) + " has that directory; give one of them another"});
+  }
+
   /// Whoever has it already.
   template <class Key>
   static const member_reading* take(std::map<Key, const member_reading*>& taken, const Key& key,
@@ -211,11 +216,16 @@ void derive_members(std::vector<member_reading>& members, const cluster_options&
     if (!member.node.has("name"))
       options.name = "n" + std::to_string(options.node_id);
     if (member.has_own("count"))
-      for (auto* text : {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
-                         &options.data_directory, &options.rack, &options.advertised_peer_listener})
+      for (auto* text :
+           {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
+            &options.data_directory, &options.extra_data_directories, &options.rack, &options.advertised_peer_listener})
         fill_in(*text, options);
     if (!data_base.empty() || !member.node.has("data_directory"))
       options.data_directory = (data_base.empty() ? options.data_directory : data_base) + "/" + options.name;
+    if (!data_base.empty())
+      options.extra_data_directories.clear();
+    else if (!member.node.has("extra_data_directories"))
+      change_extra_directories(options, [&](std::string& path) { path += "/" + options.name; });
     derive_addresses(member, cluster, on_host[member.own.host], members.size() == 1 && !options.joins());
   }
   derive_replication(members);

@@ -48,7 +48,7 @@ constexpr kafka_key_rule key_rules[] = {
      "*", "it tunes the JVM broker's threads, buffers or timers"},
     {"metric.reporters metrics.*sample* metrics.recording.level kafka.metrics.* auto.include.jmx.reporter log4j.*", "*",
      "metrics are served at /metrics, and log_level controls the log"},
-    {"metadata.log.dir", "*", "the metadata log is in the data directory"},
+    {"metadata.log.dir", "*", "the metadata log is in the first data directory"},
     {"cluster.id inter.broker.protocol.version log.message.format.version log.message.downconversion.enable "
      "unstable.*.enable broker.id.generation.enable reserved.broker.max.id",
      "*", "a cluster formats its own storage and negotiates its versions"},

@@ -38,8 +38,6 @@ tl::expected<raw_value, refusal> translate(const kafka_alias& alias, std::string
   auto what = "'" + std::string{written_name} + "' is " + (text.empty() ? "empty" : text);
   if (alias.unit_ms != 0)
     return to_milliseconds(alias, text, std::move(what));
-  if (alias.option == "data_directory" && text.find(',') != std::string::npos)
-    return tl::unexpected(refusal{std::move(what), "a node has one data directory"});
   text = lower_case(text);
   if (alias.option == "authorizer_enable") {
     if (text.empty() || matches_any("org.apache.kafka.*.standardauthorizer kafka.security.*.aclauthorizer", text))

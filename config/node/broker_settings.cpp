@@ -1,5 +1,6 @@
 #include "config/node/broker_settings.hpp"
 
+#include "config/node/data_directories.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
@@ -38,6 +39,8 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
     if (!is_identity && !option.topic)
       settings.built_in[name] = by_default;
   }
+  for (auto paths = config::data_directories_of(options); const auto& path : std::span{paths}.subspan(1))
+    settings.set["log.dirs"] += "," + path;
   if (!options.rack.empty())
     settings.set["replica.selector.class"] = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
   if (!options.is_worker_only()) // Kafka has no such role

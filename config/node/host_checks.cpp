@@ -1,7 +1,9 @@
 #include "config/node/host_checks.hpp"
 
 #include "config/node/admin_listener.hpp"
+#include "config/node/data_directories.hpp"
 #include "config/node/listener_security.hpp"
+#include "runtime/directories/directory_paths.hpp"
 #include "runtime/security/http_client.hpp"
 
 #include <cerrno>
@@ -13,18 +15,34 @@
 
 namespace troupe::config {
 
-std::optional<mistake> check_foreign_data(const node_options& node) {
-  auto contains = [&](const std::string& name) {
-    return ::access((node.data_directory + '/' + name).c_str(), F_OK) == 0;
-  };
+namespace {
+
+std::optional<mistake> check_foreign_data_in(const std::string& directory) {
+  auto contains = [&](const std::string& name) { return ::access((directory + '/' + name).c_str(), F_OK) == 0; };
   if (contains("meta")) // Troupe's own data must keep opening, whatever lies beside it
     return std::nullopt;
   for (const auto* name : {"meta.properties", "__cluster_metadata-0", "recovery-point-offset-checkpoint"})
     if (contains(name))
       return mistake{{},
-                     "the data directory " + node.data_directory + " holds Apache Kafka's data (" + name + ")",
+                     "the data directory " + directory + " holds Apache Kafka's data (" + name + ")",
                      "Troupe cannot read it; choose another directory with --data or log.dirs, and copy the topics "
                      "with MirrorMaker 2"};
+  return std::nullopt;
+}
+
+} // namespace
+
+std::optional<mistake> check_foreign_data(const node_options& node) {
+  std::vector<std::string> resolved;
+  for (const auto& directory : data_directories_of(node)) {
+    if (auto foreign = check_foreign_data_in(directory))
+      return foreign;
+    std::error_code failed;
+    auto path = std::filesystem::weakly_canonical(std::filesystem::absolute(directory, failed), failed);
+    resolved.push_back(failed ? directory : path.string());
+  }
+  if (auto conflict = directories::path_conflict(resolved))
+    return mistake{{}, std::move(*conflict), "check the symbolic links and relative paths in log.dirs"};
   return std::nullopt;
 }
 
@@ -59,12 +77,14 @@ mistakes check_local_files(const node_options& node) {
   mistakes found;
   if (auto foreign = check_foreign_data(node))
     found.push_back(std::move(*foreign));
-  std::error_code unused;
-  auto existing = std::filesystem::absolute(node.data_directory, unused);
-  while (existing.has_relative_path() && !std::filesystem::exists(existing, unused))
-    existing = existing.parent_path();
-  if (::access((existing / ".").c_str(), W_OK) != 0)
-    found.push_back({{}, "this user cannot write to the data directory " + node.data_directory, std::strerror(errno)});
+  for (const auto& directory : data_directories_of(node)) {
+    std::error_code unused;
+    auto existing = std::filesystem::absolute(directory, unused);
+    while (existing.has_relative_path() && !std::filesystem::exists(existing, unused))
+      existing = existing.parent_path();
+    if (::access((existing / ".").c_str(), W_OK) != 0)
+      found.push_back({{}, "this user cannot write to the data directory " + directory, std::strerror(errno)});
+  }
   append(found, unreadable_files(node));
   return found;
 }

@@ -1,11 +1,13 @@
 // The checks and derived values that need all of a node's options to have been read.
 #include "config/node/admin_listener.hpp"
+#include "config/node/data_directories.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/node_reading.hpp"
 #include "config/node/security_checks.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/directories/directory_paths.hpp"
 
 #include <filesystem>
 #include <utility>
@@ -56,6 +58,7 @@ void node_reading::expand_home(const std::optional<std::string>& home) {
     directories += ',' + directory;
   }
   options.file_directories = directories.substr(1);
+  change_extra_directories(options, [&](std::string& path) { expand("extra_data_directories", path); });
 }
 
 void node_reading::check_allowed_hosts() {
@@ -160,6 +163,8 @@ void node_reading::check() {
   options.transaction_state_log_replication_factor_is_set = said("transaction_state_log_replication_factor");
   if (options.data_directory.empty())
     found.push_back({where("data_directory"), "'data_directory' is empty", "specify a directory"});
+  else if (auto conflict = directories::path_conflict(data_directories_of(options)))
+    found.push_back({where("extra_data_directories"), std::move(*conflict), "list one directory for each disk"});
   if (auto admin = parse_admin_listener(options.admin_listener, where("admin_listener")); !admin)
     append(found, std::move(admin.error()));
   else if (auto problem = *admin ? security_problem(admin_security(**admin, options)) : ""; !problem.empty())

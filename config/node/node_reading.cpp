@@ -2,6 +2,7 @@
 
 #include "config/kafka/kafka_keys.hpp"
 #include "config/kafka/kafka_network.hpp"
+#include "config/node/data_directories.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/text/quantity.hpp"
@@ -192,12 +193,20 @@ void node_reading::take_option(std::string_view name, const raw_value& value, co
     set_at[own_name] = at;
     return;
   }
+  auto sets_directories = alias && own_name == "data_directory";
+  if (sets_directories) {
+    set_data_directories(changed, std::string{changed.data_directory});
+    if (changed.extra_data_directories.empty() && ranks.contains({"extra_data_directories", 0}))
+      changed.extra_data_directories = options.extra_data_directories;
+  }
   auto [entry, is_first] = ranks.emplace(own_name, alias ? alias->rank : 0);
   if (entry == ranks.lower_bound({own_name, 0})) {
     // On the command line the last value wins.
     if (!is_first && at.line > 0 && changed != options)
       found.push_back({at, "'" + std::string{name} + "' is set twice",
                        "line " + std::to_string(where(own_name).line) + " gives it another value under another name"});
+    if (sets_directories && changed.extra_data_directories != options.extra_data_directories)
+      set_at["extra_data_directories"] = at;
     options = std::move(changed);
     set_at[own_name] = at;
   }
@@ -340,6 +349,8 @@ void node_reading::take(const overrides& changes) {
   take(settings, unknown_keys::refuse);
   if (changes.data_directory) {
     options.data_directory = *changes.data_directory;
+    if (where("extra_data_directories").source != "--set")
+      options.extra_data_directories.clear();
     set_at["data_directory"] = {"--data", 0, 0};
   }
   if (changes.listeners.empty())

@@ -174,7 +174,7 @@ simulated_file_system::verdict simulated_file_system::begin(std::string_view kin
     if (auto found = failures_.find(number); found != failures_.end())
       return {outcome::failure, found->second};
   for (auto& standing : standing_)
-    if (standing.kind == kind && path.find(standing.part) != std::string::npos)
+    if ((standing.kind.empty() || standing.kind == kind) && path.find(standing.part) != std::string::npos)
       return {outcome::failure, standing.code};
   return {};
 }

@@ -67,6 +67,7 @@ public:
   /// to make durable, all others do nothing. Reads count, too.
   void fail_after(std::uint64_t n, errc code) { failures_[operations_ + n] = code; }
   /// Every operation of a kind ("write", "sync", "read", "open" ...) on paths that contain `part` fails, until cleared.
+  /// An empty kind is every kind: with the path of a data directory, its disk has failed.
   void fail_always(std::string kind, std::string part, errc code);
   void clear_failures();
   /// The modification time of every file.

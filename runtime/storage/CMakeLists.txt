@@ -1,1 +1,1 @@
-troupe_library(runtime/storage DEPENDS runtime/base runtime/record)
+troupe_library(runtime/storage DEPENDS runtime/directories runtime/base runtime/record)

@@ -48,7 +48,8 @@ interface SupervisionEvent { number: number; when_ms: number; what: string; acto
 interface Connection { number: number; peer: string; client: string; requests: number; received_bytes: number; sent_bytes: number; waiting_requests: number }
 interface NodeDetails {
   node: { node: number; version: string; now_ms: number };
-  disk: { data_directory: string; total_bytes?: number; available_bytes?: number; logs_bytes: number; unflushed_bytes: number; segments: number };
+  disk: { data_directory: string; total_bytes?: number; available_bytes?: number; logs_bytes: number; unflushed_bytes: number; segments: number;
+    directories?: DataDirectory[] };
   clients: { connections: Connection[]; count: number };
   supervision: { actors: Supervised[]; partitions: number };
   parents: Fields;
@@ -108,4 +109,8 @@ interface Routes {
   users: { users: Query[] };
   acls: { acls: Query[] };
   quotas: { quotas: Query[] };
+}
+
+interface DataDirectory {
+  path: string; online: boolean; replicas: number; future_replicas: number; total_bytes?: number; available_bytes?: number; failure?: string;
 }

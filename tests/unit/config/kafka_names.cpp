@@ -93,7 +93,7 @@ CAF_TEST(bad and contradictory values are refused) {
   for (const std::string value : {"0", "'7d'", "true", "2147483648"})
     CAF_CHECK_EQUAL(hints_for("log.retention.hours = " + value),
                     "it must be a whole number of hours from 1 to 2147483647, or -1 for no limit");
-  CAF_CHECK_EQUAL(hints_for("log.dirs = '/a,/b'"), "a node has one data directory");
+  CAF_CHECK_EQUAL(hints_for("log.dirs = '/a,/a/b'"), "list one directory for each disk");
   CAF_CHECK_EQUAL(hints_for("log.roll.ms = 1\nlog_roll_ms = 2"), "line 1 gives it another value under another name");
   CAF_CHECK_EQUAL(hints_for("[[node]]\nid = 1\nnode.id = 2"), "remove this one or 'id'");
 }

@@ -47,13 +47,25 @@ function latencyCard(before, now) {
 
 /** @param {NodeDetails} details */
 const diskCard = details => card("Disk", facts({
-  "Directory": name(details.disk.data_directory),
-  "Free": `${bytes(details.disk.available_bytes)} of ${bytes(details.disk.total_bytes)}`,
+  ...(details.disk.directories?.length ?? 0) > 1 ? {} : {
+    "Directory": name(details.disk.data_directory),
+    "Free": `${bytes(details.disk.available_bytes)} of ${bytes(details.disk.total_bytes)}`,
+  },
   "Logs": bytes(details.disk.logs_bytes),
   "Only in the journal": bytes(details.disk.unflushed_bytes),
   "Segments": count(details.disk.segments),
   "Journal files": `${metric(details, "troupe_journal_files")} of ${metric(details, "troupe_journal_files_limit")}`,
 }));
+
+/** @param {DataDirectory[]} directories */
+const directoriesCard = directories => directories.length > 1 && card("Data directories",
+  table("Data directories", directories, [
+    { title: "Directory", sort: "path", cell: one => name(one.path) },
+    { title: "State", cell: one => one.online ? "Online" : "Failed" },
+    numberColumn("Replicas", "replicas"), numberColumn("Moving in", "future_replicas"),
+    { title: "Free", numeric: true, cell: one => one.online ? `${bytes(one.available_bytes)} of ${bytes(one.total_bytes)}` : "–" },
+  ]),
+  ...directories.filter(one => !one.online).map(one => note(`${one.path} has failed: ${one.failure}`)));
 
 /** @param {NodeDetails} details */
 const memoryCard = details => card("Memory", facts({
@@ -92,7 +104,8 @@ export function NodePage({ query }) {
       "Open files": count(metric(details, "process_open_fds")),
     }),
     tabs("node", query, {
-      Metrics: [trafficCharts(`node ${id}`), columns(latencyCard(recent.current[0], details), diskCard(details), memoryCard(details))],
+      Metrics: [directoriesCard(details.disk.directories ?? []), trafficCharts(`node ${id}`),
+        columns(latencyCard(recent.current[0], details), diskCard(details), memoryCard(details))],
       Connections: connectionsCard(details),
       Supervision: columns(card("Supervision", supervisionTree(details)), card("Failures and restarts", supervisionEvents(details))),
       Configuration: h(Configs, { type: "broker", name: id }),

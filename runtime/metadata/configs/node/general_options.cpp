@@ -21,7 +21,9 @@ constexpr node_row general_rows[] = {
     node_row{"rack", text, &node_options::rack, 0, 0, "",
              "The node's rack. A partition's replicas are spread across racks."},
     node_row{"data_directory", text, &node_options::data_directory, 0, 0, "",
-             "Directory for all of the node's data; created if missing."},
+             "Directory for the metadata log and the replicas; created if missing."},
+    node_row{"extra_data_directories", option_kind::list, &node_options::extra_data_directories, 0, 0, "",
+             "More directories for replicas, one for each disk. If one fails, only its replicas go offline."},
     node_row{"admin_listener", text, &node_options::admin_listener, 0, 0, "",
              "Where health, metrics and the console are served over HTTP: auto (127.0.0.1:9644 if that is free), off, "
              "or HOST:PORT[,tls][,insecure]."},

@@ -1,0 +1,1 @@
+troupe_library(runtime/directories DEPENDS runtime/base)
