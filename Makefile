@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test ecosystem clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout ecosystem clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
 
 JOBS ?= $(shell nproc)
 install := scripts/install-dependencies.sh
@@ -62,6 +62,10 @@ deb-test: deb ## install that package on this machine, use it, purge it
 deploy-test: build ## test the image's files in namespaces (as root), the manifests, alert rules and Grafana queries
 	@$(install) deploy
 	@tests/system/deploy/run.sh
+
+rollout: build ## test rollouts of the StatefulSet with Kubernetes' own controller manager (as root, with micromamba)
+	@$(install) deploy
+	@tests/system/deploy/rollout.sh $(CASES)
 
 ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafka Streams
 	@$(install) ecosystem

@@ -78,8 +78,8 @@ void segment_repair::announce(const storage::verifier_report& report) const {
   auto& table = *context_.environment.corruption;
   for (auto& range : report.repaired) {
     table.repaired.add();
-    spdlog::info("partition {}: repaired a corrupt segment from another replica; verified it up to offset {}",
-                 context_.label(), range.end.value() - 1);
+    spdlog::info("partition {}: repaired a corrupt segment, and verified it up to offset {}", context_.label(),
+                 range.end.value() - 1);
   }
   if (auto& range = report.found) {
     table.found.add();

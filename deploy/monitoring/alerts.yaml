@@ -43,6 +43,23 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A broker rejects records because its disk is full."
+      - alert: TroupeCorruptionNotRepaired
+        expr: troupe_corrupt_replicas > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has corrupt records that no replica could repair."
+      - alert: TroupeCorruptionFound
+        expr: increase(troupe_corruption_found_total[6h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found corrupt records: check its disks."
+      - alert: TroupeScanOverdue
+        expr: time() - (troupe_scan_last_completed_timestamp_seconds > 0) > 2 * (troupe_scan_interval_seconds > 0)
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The background scan of {{ $labels.instance }} has completed no pass in two intervals."
       - alert: TroupeDiskSick
         expr: troupe_disk_sick > 0
         for: 1m

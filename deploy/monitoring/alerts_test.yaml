@@ -333,3 +333,34 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: troupe, actor: copier}
             exp_annotations: {summary: "Actor copier has sent records to its dead letter topic."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_corrupt_replicas{job="troupe",instance="n1"}', values: 0x25 1x60}
+    alert_rule_test:
+      - {alertname: TroupeCorruptionNotRepaired, eval_time: 30m}
+      - alertname: TroupeCorruptionNotRepaired
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 has corrupt records that no replica could repair."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_corruption_found_total{job="troupe",instance="n1"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeCorruptionFound, eval_time: 30m}
+      - alertname: TroupeCorruptionFound
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 has found corrupt records: check its disks."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_scan_last_completed_timestamp_seconds{job="troupe",instance="n1"}', values: 60x240}
+      - {series: 'troupe_scan_interval_seconds{job="troupe",instance="n1"}', values: 3600x240}
+    alert_rule_test:
+      - {alertname: TroupeScanOverdue, eval_time: 2h}
+      - alertname: TroupeScanOverdue
+        eval_time: 4h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "The background scan of n1 has completed no pass in two intervals."}

@@ -1,10 +1,11 @@
-// The small files of a data directory: checkpoint, meta, index, and the headers of the journal. The first
+// The small files of a data directory: checkpoint, meta, index, scan, and the headers of the journal. The first
 // byte chooses. Each input is read as it is, and again with its checksum put right.
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/data_directory.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
+#include "runtime/storage/scan/scan_state.hpp"
 #include "runtime/storage/segment/index_file.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
@@ -87,6 +88,18 @@ std::string index_around(std::string_view content) {
   return file;
 }
 
+void check_scan_state(std::string_view file) {
+  if (auto found = decode_scan_state(file))
+    CHECK(decode_scan_state(encode_scan_state(*found)).value() == *found);
+}
+
+std::string scan_state_around(std::string_view content) {
+  auto file = encode_scan_state({}).substr(0, sizeof(std::uint32_t)) + std::string{content};
+  char checksum[sizeof(std::uint32_t)];
+  store_be(checksum, crc32c(file));
+  return file.append(checksum, sizeof checksum);
+}
+
 void check_journal_headers(std::string_view data) {
   std::string block{data};
   block.resize(block_size_bytes);
@@ -125,6 +138,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   default:
     check_journal_headers(in.rest());
+    check_scan_state(in.rest());
+    check_scan_state(scan_state_around(in.rest()));
   }
   return 0;
 }

@@ -285,11 +285,10 @@ result<segment_batches> segment_reader::read(const segment_read& order) {
     if (extent.end <= out.next)
       continue;
     if (auto done = read_segment(order, extent, out); !done) {
-      if (!rot_ && !may_pass(done.error()))
-        rot_ = {order.partition, extent.name(), 0, 0, std::max(out.next, extent.base), extent.end};
+      auto failure = note_failure(order.partition, extent, out.next, done.error());
       if (!out.batches.empty())
         return out;
-      return fail(std::move(done));
+      return failure;
     }
     if (out.next < extent.end) // full, or at the limit
       break;
@@ -365,6 +364,13 @@ tl::unexpected<error> segment_reader::note_rot(const open_segment& segment, cons
   return fail(errc::corrupt, segment.log->path() + " at " + std::to_string(damage.position) + ": " + damage.sentence);
 }
 
+tl::unexpected<error> segment_reader::note_failure(const topic_partition& partition, const segment_extent& extent,
+                                                   offset from, const error& why) {
+  if (!rot_ && !may_pass(why))
+    rot_ = {partition, extent.name(), 0, 0, std::max(from, extent.base), extent.end};
+  return tl::unexpected{why};
+}
+
 result<time_match> segment_reader::find_by_time(const segment_time_search& order) {
   rot_.reset();
   time_match out;
@@ -374,7 +380,7 @@ result<time_match> segment_reader::find_by_time(const segment_time_search& order
       continue;
     auto segment = open(order.partition, extent, extent.end);
     if (!segment)
-      return fail(std::move(segment));
+      return note_failure(order.partition, extent, out.next, segment.error());
     source from{*this, **segment, extent.size_bytes};
     auto start = index_floor((*segment)->index, extent.base, out.next);
     // Up to an entry whose maximum is below the timestamp there is nothing to be found.
@@ -385,7 +391,7 @@ result<time_match> segment_reader::find_by_time(const segment_time_search& order
     while (true) {
       auto batch = walk.next();
       if (!batch)
-        return fail(std::move(batch));
+        return note_failure(order.partition, extent, walk.expected(), batch.error());
       auto reached = *batch ? (*batch)->view.base_offset() : extent.end;
       if (auto& damage = walk.damaged(); damage && reached > order.from && damage->expected < order.limit)
         return note_rot(**segment, *damage, reached);

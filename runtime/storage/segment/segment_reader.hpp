@@ -90,6 +90,8 @@ private:
   result<void> read_segment(const segment_read& order, const segment_extent& extent, segment_batches& out);
   result<bytes> chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes);
   tl::unexpected<error> note_rot(const open_segment& segment, const segment_walk::damage& damage, offset reached);
+  tl::unexpected<error> note_failure(const topic_partition& partition, const segment_extent& extent, offset from,
+                                     const error& why);
   void report(const std::string& sentence) const;
 
   file_system& fs_;

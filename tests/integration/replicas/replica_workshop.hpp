@@ -108,6 +108,8 @@ public:
   /// The partition and the brokers, as the controller has them.
   std::string describe() const;
   const metrics::partition_counters& counters(int id) const;
+  /// Of the node's current run.
+  const std::shared_ptr<metrics::corruption_table>& corruption(int id) const { return nodes_.at(id)->corruption; }
   replica_mail& mail(int id) { return nodes_.at(id)->mail; }
   bool is_up(int id) const { return nodes_.at(id)->manager != nullptr; }
   test::simulated_file_system& disk(int id) { return nodes_.at(id)->disk; }
@@ -143,6 +145,7 @@ private:
     replica_mail mail;
     std::shared_ptr<metrics::partition_table> table;
     metrics::partition_counters_ptr counters;
+    std::shared_ptr<metrics::corruption_table> corruption;
     metadata::broker_epoch life;
     broker_lease_ptr lease;
     bool was_kept = true; ///< the disk, since the last life

@@ -1,12 +1,17 @@
-"""Bits that flip in the files of a stopped node: reported with file and offset, never served, nothing else dropped."""
+"""Damaged files: reported with file and offset, never served, repaired from a replica, and nothing else dropped."""
+import json
+import os
 import pathlib
 import random
 import re
 import shutil
 
 import load
+import admin_http
+import cluster
 import node
 import process
+from monitored import values
 from report import Cases, check, check_equal
 
 cases = Cases("damage")
@@ -249,3 +254,119 @@ def a_file_that_is_cut_off():
     check_equal(refused - set(in_file), set(), "batches refused that other files hold")
     check(gone <= refused, "a batch was served that is not there")
     return f"{len(refused)} batches of that file are refused, {len(gone)} of them are gone"
+
+
+class ScannedCluster(cluster.Cluster):
+    """Three nodes with three segments of one partition, which no consumer reads."""
+
+    def __init__(self, name, replicas=3, interval="1s"):
+        super().__init__(process.workdir(name), settings={"log_scan_interval_ms": f'"{interval}"', "journal_file_bytes": '"32MiB"'})
+        self.replicas, self.values, self.bad_sector = replicas, [], self.folder / "bad-sector"
+        for member in self.members:
+            member.admin = f"127.0.0.1:{self.fresh_port()}"
+            member.env = {"LD_PRELOAD": str(load.PROGRAMS / "faults-bad-sector.so"), "BAD_SECTOR": str(self.bad_sector)}
+        self.write()
+
+    def __enter__(self):
+        self.start()
+        self.create_topic("cold", 1, self.replicas, {"segment.bytes": "1048576"})
+        self.produce(28)
+        check_equal(self.stop(), 0, "exit code")  # which flushes everything
+        self.start()
+        process.wait_until(lambda: self.led_by_somebody("cold", 1), 60, "a leader")
+        self.leader = self.member(self.leaders("cold")[0])
+        self.follower = next(member for member in self.members if member is not self.leader)
+        return self
+
+    def produce(self, count):
+        added = [b"%06d" % (len(self.values) + i) * 16_000 for i in range(count)]
+        self.members[0].command("produce", "cold", "--batch-size", "100000", input=b"\n".join(added) + b"\n")
+        self.values += added
+
+    def check_records(self):
+        done = self.members[0].tool("consume", "cold", "--from", "beginning", "--until-end", "--server", self.address, deadline_s=60)
+        check(done.stdout.split() == self.values, f"{len(done.stdout.split())} of {len(self.values)} records: {done.stderr[-500:]}")
+
+    def status(self):
+        return self.follower.tool("status", "--server", self.address, "--admin", self.follower.admin)
+
+
+def segments_of(member):
+    return sorted(member.data.rglob("topics/*/0/*.log"))
+
+
+def await_metric(member, name, wanted):
+    process.wait_until(lambda: values([member], name) == [wanted], 60, f"{name} of {member.name} to be {wanted}", step_s=0.1)
+
+
+def cached_pages(path):
+    return int(process.run(["fincore", "--noheadings", "--output", "PAGES", path]).stdout)
+
+
+@cases.case
+def the_scan_repairs_what_no_consumer_reads():
+    """Each kind of damage, under a running leader and a running follower."""
+    with ScannedCluster("scan") as made:
+        for member in (made.leader, made.follower):
+            first, middle, last = segments_of(member)
+            intact = {path: path.read_bytes() for path in (first, middle, last)}
+            harms = (lambda path=first: flip(path, 500_000), first.unlink, middle.unlink, last.unlink,
+                     lambda path=middle: os.truncate(path, 1000), lambda path=middle: made.bad_sector.write_text(f"{4096 * 70} {path}"),
+                     lambda path=first: shutil.rmtree(path.parent))
+            for count, harm in zip((1, 2, 3, 4, 5, 6, 9), harms, strict=True):
+                harm()
+                await_metric(member, "troupe_corruption_repaired_total", count)
+                check({path: path.read_bytes() for path in intact} == intact, f"the files after repair {count}")
+            await_metric(member, "troupe_corruption_found_total", 9)
+            index = first.with_suffix(".index")
+            process.wait_until(lambda member=member: len(list(member.data.rglob("*.index"))) == 3, 60, "three indexes")
+            rebuilt = index.read_bytes()
+            flip(index, 40)
+            process.wait_until(lambda index=index, rebuilt=rebuilt: index.read_bytes() == rebuilt, 60, "the index")
+        made.produce(3)
+        made.check_records()
+        check_equal(made.status().returncode, 0, "exit code of troupe status")
+
+
+@cases.case
+def the_scan_restores_segments_that_are_missing_at_the_start():
+    """Long before the next pass is due. The scan leaves the page cache alone."""
+    with ScannedCluster("start", interval="7d") as made:
+        await_metric(made.follower, "troupe_scan_progress_ratio", 1)
+        check_equal(made.follower.stop(), 0, "exit code")
+        first, middle, last = segments_of(made.follower)
+        intact = {path: path.read_bytes() for path in (first, last)}
+        for path in intact:
+            path.unlink()
+        made.follower.start()
+        await_metric(made.follower, "troupe_corruption_repaired_total", 2)
+        check({path: path.read_bytes() for path in intact} == intact, "the restored files")
+        check_equal(made.follower.stop(), 0, "exit code")
+        (made.follower.data / "scan").write_text("damaged")
+        with middle.open("rb") as file:
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        before = cached_pages(middle)
+        made.follower.start()
+        await_metric(made.follower, "troupe_scan_progress_ratio", 1)
+        check(values([made.follower], "troupe_scan_read_bytes_total")[0] > 2_500_000, "the new pass has read everything")
+        check_equal(cached_pages(middle), before, "pages of a segment in the page cache")
+
+
+@cases.case
+def the_scan_names_what_it_cannot_repair():
+    with ScannedCluster("single", replicas=1) as made:
+        path = segments_of(made.leader)[1]
+        flip(path, 500_000)
+        damaged = path.read_bytes()
+        await_metric(made.leader, "troupe_corrupt_replicas", 1)
+        process.wait_until(lambda: f"node {made.leader.node_id}: cold/0 is corrupt".encode() in made.status().stderr, 60, "troupe status")
+        status = made.status()
+        check(status.returncode == 1 and path.name.encode() in status.stderr, status.stderr.decode())
+        health = json.loads(admin_http.get(int(made.leader.admin.split(":")[1]), "/health")[2])
+        check_equal((health["status"], health["corrupt_replicas"], health["ready"]), ("degraded", 1, True), "/health")
+        check("there is no other replica" in made.leader.log_text(), "the log says why")
+        check(path.read_bytes() == damaged, "the damaged file was changed")
+        flip(path, 500_000)  # as from a backup
+        await_metric(made.leader, "troupe_corrupt_replicas", 0)
+        made.check_records()
+        return status.stderr.decode()

@@ -81,6 +81,7 @@ const refusals client_refusals[] = {
     {{"config", "show"}, "--name", {"nobody"}},
     {{"config", "show"}, "--overlay", {"/nonexistent.toml"}},
     {{"cluster", "elect-leaders"}, "--partition", {"-1", "x"}},
+    {{"cluster", "ok-to-stop", "1"}, "--wait", no_duration},
     {{"cluster", "config", "describe"}, "--broker", {"-1", "x"}},
     {{"cluster", "config", "alter", "--reset=x"}, "--broker", {"-1", "x"}},
     {{"cluster", "config", "alter"}, "--config", no_setting},

@@ -78,6 +78,7 @@ CAF_TEST(every help has an example and the exit codes) {
                            "help",
                            "version",
                            "cluster elect-leaders",
+                           "cluster ok-to-stop",
                            "cluster config alter",
                            "transaction list",
                            "transaction describe",

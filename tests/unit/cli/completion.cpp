@@ -56,8 +56,9 @@ CAF_TEST(options of the command and no other) {
   CAF_CHECK_EQUAL(candidates({"topic", "alter", "--res"}), (words{"--reset"}));
   CAF_CHECK(has({"consume", "--"}, "--until-end"));
   CAF_CHECK_EQUAL(candidates({"up", "--n"}), (words{"--nodes"}));
-  CAF_CHECK_EQUAL(candidates({"cluster", ""}), (words{"add-controller", "config", "elect-leaders", "reassign",
-                                                      "remove-controller", "status", "unregister", "upgrade"}));
+  CAF_CHECK_EQUAL(candidates({"cluster", ""}),
+                  (words{"add-controller", "config", "elect-leaders", "ok-to-stop", "reassign", "remove-controller",
+                         "status", "unregister", "upgrade"}));
   CAF_CHECK_EQUAL(candidates({"node", "x", "--na"}), (words{"--name"}));
   CAF_CHECK(!has({"produce", "--"}, "--until-end"));
   CAF_CHECK(has({"produce", "orders", "--"}, "--help"));

@@ -114,3 +114,25 @@ CAF_TEST(a large range gets time for the transfer of one batch) {
   CAF_REQUIRE(core.found({offset{0}, offset{9}, std::uint64_t{1} << 30}, {node_id{2}}, now));
   CAF_CHECK_EQUAL(core.timeout_ms(), 27'000);
 }
+
+CAF_TEST(a copy that may differ is written only if all of it fits) {
+  auto epoch_at = [](offset) { return leader_epoch{2}; };
+  const std::vector first{repair_fixture::batch(10, 14, 2)}, second{repair_fixture::batch(15, 19, 2)};
+  for (std::uint64_t second_size : {100, 200, 300}) {
+    repair_core core;
+    core.found({offset{10}, offset{20}, 400, false, true, 1'000}, {node_id{2}}, now);
+    CAF_CHECK(!core.place(first, 200, epoch_at));
+    CAF_REQUIRE(core.measure(first, 200, epoch_at));
+    CAF_CHECK_EQUAL(core.wanted_from().value(), 15);
+    CAF_CHECK(!core.place(second, second_size, epoch_at));
+    CAF_REQUIRE_EQUAL(core.measure(second, second_size, epoch_at).has_value(), second_size == 200);
+    if (second_size != 200)
+      continue;
+    CAF_CHECK(core.wanted_from() == offset{10} && core.place(first, 200, epoch_at) == 0u);
+    core.patching(offset{15}, 200);
+    CAF_CHECK(core.patched(core.round(), true, now));
+    CAF_CHECK(core.range().position == 1'200 && core.place(second, 200, epoch_at) == 0u);
+    core.patching(offset{20}, 200);
+    CAF_CHECK(!core.patched(core.round(), true, now) && core.is_idle());
+  }
+}
