@@ -59,6 +59,7 @@ struct simulated_host {
   int number;
   test::simulated_file_system disk;
   simulated_process process;
+  std::shared_ptr<const application> types; ///< null: those of the cluster
 };
 
 } // namespace
@@ -241,8 +242,15 @@ void test_cluster::start(std::string_view node) {
   kill(node);
   auto& host = parts_->host(node);
   node_ports ports{nullptr, &parts_->runtime.clock, parts_->runtime.random.next()};
-  ports.actor_types = parts_->types;
+  ports.actor_types = host.types ? host.types : parts_->types;
   or_throw(host.process.start(host.options, host.disk, std::move(ports)));
+}
+
+void test_cluster::upgrade(std::string_view node, application actors) {
+  if (is_running(node))
+    stop(node);
+  parts_->host(node).types = std::make_shared<application>(std::move(actors));
+  start(node);
 }
 
 void test_cluster::cut(std::string_view node, std::string_view other) {

@@ -4,6 +4,7 @@
 #include "actors/scheduler/blocking_pool.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/stored_calls.hpp"
+#include "runtime/worker/state_version.hpp"
 
 #include <troupe/actor_handler.hpp>
 
@@ -156,9 +157,29 @@ private:
         throw std::logic_error{"the handler's factory returned a null actor"};
       self_->monitor(actor_);
     }
+    migrate();
     handler_->start(context_);
     if (settings_.prepared)
       settings_.prepared->attach(as_callee());
+  }
+
+  /// A call of its own, so that a start() that fails does not repeat it.
+  void migrate() {
+    const auto version = settings_.type.traits().version;
+    if (version == 1 || !state_.settings.has_stores)
+      return;
+    const auto from = state_version(state_.stores, version).value(); // the instance has checked it
+    if (from == version)
+      return;
+    const auto has_state = state_.stores.size_bytes() > 0;
+    migration_ = "from version " + std::to_string(from) + " to " + std::to_string(version);
+    if (auto stored = set_state_version(state_.stores, version); !stored)
+      throw std::length_error{stored.error().detail};
+    if (has_state)
+      handler_->migrate(from, context_);
+    accept_call();
+    if (auto done = std::exchange(migration_, {}); has_state)
+      spdlog::info("actor {}: instance {}: migrated the state {}", context_.name(), context_.instance(), done);
   }
 
   void destroy_handler() {
@@ -198,6 +219,8 @@ private:
       if (fault->is_store_full)
         failure.full_at_bytes = 0;
     }
+    if (!migration_.empty())
+      failure.error = "cannot migrate the state " + migration_ + ": " + failure.error;
     step_.failure = std::move(failure);
     destroy_handler();
     state_.roll_back();
@@ -335,6 +358,7 @@ private:
   client::partition_set told_;
   caf::actor actor_; ///< if the handler is a CAF actor
   std::optional<std::string> actor_error_;
+  std::string migration_; ///< while one runs
   bool awaits_actor_ = false;
   bool has_actor_response_ = false;
   bool actor_ended_idle_ = false; ///< then no record is to blame

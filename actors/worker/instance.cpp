@@ -5,6 +5,7 @@
 #include "actors/worker/processor.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/worker/changelog_mark.hpp"
+#include "runtime/worker/state_version.hpp"
 
 #include <troupe/transactional_producer.hpp>
 
@@ -195,6 +196,11 @@ private:
     children_.remove(std::exchange(restorer_, 0));
     changelog_end_ = std::max(changelog_end_, restored_); // a reset of the offsets removes the mark
     show_state_lost(false);
+    if (auto version = state_version(processor_.stores(), actor_.version()); !version) {
+      settings_.history->failure_code = version.error().code;
+      settings_.history->note_failure(version.error().detail, std::nullopt);
+      return quit(version.error().detail);
+    }
     if (!has_commit_ && !actor_.definition.inputs.empty() && processor_.stores().size_bytes() > 0) {
       auto text =
           "it has state but no committed offsets, so inputs that it has handled may count twice; " + reset_hint();

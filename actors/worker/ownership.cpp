@@ -2,6 +2,7 @@
 
 #include "runtime/record/partitioner.hpp"
 #include "runtime/worker/placement.hpp"
+#include "runtime/worker/state_version.hpp"
 
 namespace troupe::worker {
 
@@ -10,9 +11,19 @@ namespace {
 /// Members learn of a rebalance from a heartbeat, so this is part of the failover time.
 constexpr std::int64_t ownership_heartbeat_ms = 200;
 
+/// Only these can run every instance, because they may have migrated any.
+std::vector<client::member_subscription> newest_members(std::vector<client::member_subscription> members) {
+  auto newest = 1;
+  for (const auto& one : members)
+    newest = std::max(newest, announced_version(one.user_data));
+  std::erase_if(members, [newest](const auto& one) { return announced_version(one.user_data) < newest; });
+  return members;
+}
+
 client::group_assignment assign_instances(const metadata::actor_definition& actor,
-                                          const std::vector<client::member_subscription>& members,
+                                          const std::vector<client::member_subscription>& all_members,
                                           client::topic_leaders topics) {
+  const auto members = newest_members(all_members);
   if (actor.is_queue()) // its instances are the partitions of a topic that does not exist
     topics = {{ownership_group(actor), std::vector<node_id>(static_cast<std::size_t>(actor.instances))}};
   std::vector<instance_place> places;
@@ -59,6 +70,7 @@ client::group_options ownership_options(const placed_settings& actor) {
   options.protocol = client::group_protocol::classic;
   options.assignors = {{"troupe-placement", std::bind_front(assign_instances, definition), true,
                         definition.placement == metadata::actor_placement::with_leader}};
+  options.user_data = announce_version(actor.version());
   options.session_timeout_ms = actor.session_timeout_ms;
   options.heartbeat_interval_ms = ownership_heartbeat_ms;
   options.rebalance_timeout_ms = actor.stop_timeout_ms + actor.session_timeout_ms;

@@ -222,7 +222,9 @@ private:
 
   void add_instance(std::int32_t number, client::partition_set partitions) {
     const auto& definition = actor_->definition;
-    auto history = make_history(definition, actor_->statuses->add({definition.name, number}));
+    auto history = make_history(
+        definition,
+        actor_->statuses->add({.actor = definition.name, .instance = number, .version = actor_->version()}));
     auto& one = instances_[number] = {std::move(partitions), changelog_id(), history};
     auto spawn = [this, number, &one]() -> result<caf::actor> {
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;

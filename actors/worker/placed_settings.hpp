@@ -29,6 +29,7 @@ struct placed_settings {
 
   /// An actor without inputs needs one in any case: its group owns that partition.
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }
+  int version() const { return has_changelog() ? type.traits().version : 1; }
   bool is_exactly_once() const { return definition.guarantee == metadata::actor_guarantee::exactly_once; }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }
 };

@@ -54,6 +54,7 @@ public:
 private:
   struct hosted_actor {
     metadata::actor_definition definition;
+    bool awaits_upgrade = false;
     supervision::child_id id = 0;
     caf::actor running{};
     status_entry status{}; ///< while it is paused or waits for its restart
@@ -64,7 +65,7 @@ private:
   void on_metadata(const metadata_update& update) {
     image_ = update.image;
     const auto& delta = *update.delta;
-    if (delta.everything || delta.actors) {
+    if (delta.everything || delta.actors || delta.cluster) {
       read_definitions();
       reconcile();
     }
@@ -100,9 +101,16 @@ private:
            && (actor.nodes.empty() || std::ranges::count(actor.nodes, settings_.name) > 0);
   }
 
+  /// A node of release 0.2.0 would ignore the version of the state.
+  bool awaits_upgrade(const metadata::actor_definition& actor) const {
+    return !actor.is_queue() && settings_.types.types().at(actor.type).traits().version > 1
+           && image_->level() < metadata::metadata_level::release_0_3;
+  }
+
   bool is_current(const hosted_actor& one) const {
     auto found = wanted_.find(one.definition.name);
-    return found != wanted_.end() && found->second == one.definition;
+    return found != wanted_.end() && found->second == one.definition
+           && one.awaits_upgrade == awaits_upgrade(one.definition);
   }
 
   /// An actor whose definition has changed finishes before its successor starts.
@@ -121,7 +129,7 @@ private:
     });
     for (const auto& [actor, definition] : wanted_)
       if (!hosted_.contains(actor))
-        host(hosted_[actor] = {definition});
+        host(hosted_[actor] = {definition, awaits_upgrade(definition)});
     if (!std::exchange(is_reporting_, true))
       report();
   }
@@ -130,6 +138,14 @@ private:
     const auto& actor = one.definition.name;
     if (one.definition.paused) {
       one.status = statuses_->add({actor, no_instance, instance_state::paused});
+      return;
+    }
+    if (one.awaits_upgrade) {
+      one.status = statuses_->add(
+          {.actor = actor,
+           .last_error =
+               "a type with a version needs metadata.version 9: upgrade all nodes, then run `troupe cluster upgrade`",
+           .needs_operator = true});
       return;
     }
     auto spawn = [this, &one]() -> result<caf::actor> {

@@ -9,7 +9,8 @@
 //     };
 //
 // Each call loads the object of the record's key, or of the timer's in expired(), and saves it afterwards. A key starts
-// as T{}, and an object that equals T{} is not stored, so `*this = {}` deletes it.
+// as T{}, and an object that equals T{} is not stored, so `*this = {}` deletes it. The objects are in the
+// store "state"; a migrate() is called once for each instance, on a T{}, to rewrite that.
 #pragma once
 
 #include <troupe/handler.hpp>
@@ -23,6 +24,10 @@ concept entity_code = std::default_initializable<T> &&(
 template <entity_code T>
 class entity_handler {
 public:
+  static constexpr int version = traits_of<T>().version;
+
+  void migrate(int from, context& in) const requires migrates<T> { T{}.migrate(from, in); }
+
   void operator()(const message& input, context& in) const {
     if (!input.has_key())
       throw decode_error{"a message to an entity", input.value(), "it has no key"};

@@ -15,9 +15,12 @@
 //     static constexpr int concurrency = 64;                          // calls of prepare() at a time; declare both
 //     T prepare(const troupe::message&) const;                        // ahead of the record's turn, on other threads
 //     void operator()(const troupe::message&, T, troupe::context&);   // in order; without the T if it is void
+//
+//     static constexpr int version = 2;                               // of the stores' layout, from 1; declare both
+//     void migrate(int from, troupe::context&);                       // before start(), once for state that is older
 // clang-format on
 //
-// Each context parameter may be left out.
+// Each context parameter but that of migrate() may be left out.
 //
 // Each instance has its own handler object, which gets one call at a time and may block. One that throws is destroyed
 // and replaced. Its successor continues at the failed record or, if the type has flush(), at the last commit.
@@ -54,6 +57,7 @@ struct handler_traits {
   bool needs_own_thread = false;
   int concurrency = 0;     ///< 0: it has no prepare()
   bool keeps_time = false; ///< it has stored timers or windows
+  int version = 1;
 };
 
 namespace detail {
@@ -71,6 +75,7 @@ public:
   virtual std::shared_ptr<void> prepare(const message&) const { return nullptr; }
   /// Consumes what prepare() has returned.
   virtual void handle_prepared(const message&, void*, context&) {}
+  virtual void migrate(int, context&) {}
   virtual void expired(const timer&, context&) {}
   virtual bool has_expired() const { return false; }
   virtual void closed(const window&, context&) {}
@@ -87,6 +92,9 @@ concept flushes = requires(T& code, context& in) { code.flush(in); } || requires
 
 template <class T>
 concept prepares = requires(T& code, const message& input) { T::concurrency; code.prepare(input); };
+
+template <class T>
+concept migrates = requires(T& code, context& in) { T::version; code.migrate(1, in); };
 
 template <class T>
 concept takes_timers = requires(T& code, const timer& due, context& in) { code.expired(due, in); }
@@ -166,6 +174,10 @@ public:
         handle(input, in);
     }
   }
+  void migrate([[maybe_unused]] int from, [[maybe_unused]] context& in) override {
+    if constexpr (migrates<T>)
+      code_.migrate(from, in);
+  }
   void expired([[maybe_unused]] const timer& due, [[maybe_unused]] context& in) override {
     if constexpr (requires { code_.expired(due, in); })
       code_.expired(due, in);
@@ -211,6 +223,12 @@ constexpr handler_traits traits_of() {
   if constexpr (prepares<T>) {
     static_assert(T::concurrency >= 1 && T::concurrency <= handler_concurrency_max, "concurrency must be 1 to 1,024");
     traits.concurrency = static_cast<int>(T::concurrency);
+  }
+  if constexpr (migrates<T>) {
+    static_assert(T::version >= 1, "versions start at 1");
+    static_assert(
+        !requires { requires T::stateless; }, "a stateless type has nothing to migrate");
+    traits.version = static_cast<int>(T::version);
   }
   return traits;
 }

@@ -68,6 +68,8 @@ public:
   void stop(std::string_view node);
   /// Starts a node unless it runs, without waiting until it is ready.
   void start(std::string_view node);
+  /// Stops the node and starts it with another program, which it keeps from then on.
+  void upgrade(std::string_view node, application actors);
   /// Nothing passes between the two until heal(). They notice after a second.
   void cut(std::string_view node, std::string_view other);
   /// Cuts all links of a node.

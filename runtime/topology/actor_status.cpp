@@ -100,6 +100,7 @@ nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                     {"late_records", status.late_records},
                     {"watermark_ms", status.watermark_ms < 0 ? json() : json(status.watermark_ms)},
                     {"state_lost", status.is_state_lost},
+                    {"version", one.node.empty() || number == worker::no_instance ? json() : json(status.version)},
                     {"blocked_at", status.blocked_at ? json{{"topic", status.blocked_at->topic},
                                                             {"partition", status.blocked_at->partition},
                                                             {"offset", status.blocked_at->offset}}

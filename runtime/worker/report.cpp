@@ -47,6 +47,8 @@ void to_json(nlohmann::json& out, const instance_status& status) {
          {"timers", status.timers},
          {"late_records", status.late_records},
          {"watermark_ms", status.watermark_ms}};
+  if (status.version != 1)
+    out["version"] = status.version;
   if (status.blocked_at)
     out["blocked_at"] = *status.blocked_at;
 }
@@ -66,6 +68,7 @@ void from_json(const nlohmann::json& in, instance_status& status) {
   status.timers = in.value("timers", std::uint64_t{0});
   status.late_records = in.value("late_records", std::uint64_t{0});
   status.watermark_ms = in.value("watermark_ms", std::int64_t{-1});
+  status.version = in.value("version", 1);
   if (in.contains("blocked_at"))
     status.blocked_at = in.at("blocked_at").get<record_id>();
 }

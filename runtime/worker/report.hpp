@@ -53,6 +53,7 @@ struct instance_status {
   std::uint64_t timers = 0;              ///< stored timers and open windows
   std::uint64_t late_records = 0;        ///< since the instance was placed on this node
   std::int64_t watermark_ms = -1;        ///< -1: it does not use event time
+  std::int32_t version = 1;              ///< of the type, to which the instance migrates its state before it runs
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
 };

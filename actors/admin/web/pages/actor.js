@@ -60,7 +60,7 @@ export function ActorPage(props) {
       { title: "Node", width: 8, sort: "node", cell: one => name(one.node || "–") },
       { title: "State", width: 8, sort: "state", cell: one => stateBadge(one.state) },
       numberColumn("Lag", "lag"), numberColumn("Handled", "handled", count, 9), numberColumn("Dead letters", "dead_letters", count, 8),
-      numberColumn("Store", "store_bytes", bytes), numberColumn("Restarts", "restarts"),
+      numberColumn("Store", "store_bytes", bytes), numberColumn("Version", "version"), numberColumn("Restarts", "restarts"),
       { title: "Last error", cell: one => one.last_error },
     ])),
     timeCard(actor.instances),

@@ -1,0 +1,19 @@
+// The version of the handler type that an instance's state was written by or migrated to. It is a row of a reserved
+// table, so it commits with the state and survives a reset of the offsets. State without that row has version 1.
+#pragma once
+
+#include "runtime/worker/state_store.hpp"
+
+namespace troupe::worker {
+
+/// Errors: malformed; unsupported_version if it is above `supported`. Each detail is a complete message.
+result<int> state_version(state_store& stores, int supported);
+/// Error: no_space.
+result<void> set_state_version(state_store& stores, int version);
+
+/// As a member of the actor's group announces it. Version 1 is empty, as in release 0.2.0.
+std::string announce_version(int version);
+/// 1 for whatever is not a version.
+int announced_version(std::string_view text);
+
+} // namespace troupe::worker
