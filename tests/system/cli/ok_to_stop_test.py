@@ -89,10 +89,10 @@ def a_user_who_cannot_see_all_topics_gets_no_consent():
     with SecureCluster() as nodes:
         nodes.admin("topic", "create", "hidden")
         nodes.admin("cluster", "ok-to-stop", 1, "--wait", "60s")
-        nodes.admin("user", "create", "robot", "--password-stdin", input=b"robot-password\n")
+        nodes.admin("user", "create", "robot", "--password-file", "-", input=b"robot-password\n")
         ask = ("cluster", "ok-to-stop", 1, "--command-config", nodes.properties_of("robot", "robot-password"))
         process.wait_until(lambda: "uthoriz" in run(*ask, code=1)[0], 30, "a refusal without ACLs")
-        nodes.admin("acl", "add", "--principal", "User:robot", "--operation", "describe", "--cluster")
+        nodes.admin("acl", "add", "--user", "robot", "--operation", "describe", "--cluster")
         process.wait_until(lambda: "not allowed to describe" in run(*ask, code=1)[0], 30, "a refusal without ACLs on topics")
 
 
