@@ -15,7 +15,13 @@ from containers import pod_container
 from report import check
 
 NAMESPACE = "shop"
-PODS = f"/api/v1/namespaces/{NAMESPACE}/pods"
+
+
+def collection(version, plural):
+    return f"/{'api' if version == 'v1' else 'apis'}/{version}/namespaces/{NAMESPACE}/{plural}"
+
+
+PODS = collection("v1", "pods")
 
 
 class ControlPlane:
@@ -67,7 +73,7 @@ class ControlPlane:
     def create(self, manifest):
         kind, version = manifest["kind"].lower(), manifest["apiVersion"]
         plural = kind[:-1] + "ies" if kind.endswith("y") else kind + "s"
-        self.must("POST", f"/{'api' if version == 'v1' else 'apis'}/{version}/namespaces/{NAMESPACE}/{plural}", manifest)
+        self.must("POST", collection(version, plural), manifest)
 
     def pods(self):
         return {int(pod["metadata"]["name"].rsplit("-", 1)[1]): pod for pod in self.must("GET", PODS)["items"]}

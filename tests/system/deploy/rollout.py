@@ -8,13 +8,13 @@ import wire
 import yaml
 from black_holes import Network, host
 from containers import check_records, write
-from control_plane import NAMESPACE, PODS, ControlPlane, Kubelet
+from control_plane import PODS, ControlPlane, Kubelet, collection
 from engine import Image
 from monitored import DEPLOY, issue_certificates
 from report import Cases, check, check_equal, main
 
 cases = Cases("rollout")
-SET = f"/apis/apps/v1/namespaces/{NAMESPACE}/statefulsets/troupe"
+SET = collection("apps/v1", "statefulsets") + "/troupe"
 RATE = "follower.replication.throttled.rate"
 HOLD_S = 12  # twice what the hook takes in a healthy cluster
 
