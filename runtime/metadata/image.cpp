@@ -2,7 +2,6 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/cluster_lineage.hpp"
-#include "runtime/metadata/archive/framing.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/security_image.hpp"
@@ -444,79 +443,6 @@ result<applied> apply(const image_ptr& image, std::span<const record> records, m
       return fail(std::move(done));
   }
   return std::move(builder).finish();
-}
-
-bytes encode_snapshot(const metadata_image& image) {
-  std::vector<record> records;
-  if (!image.cluster_id().empty())
-    records.push_back(cluster_record{image.lineage()});
-  for (auto& [feature, level] : image.features())
-    records.push_back(feature_level_record{feature, level});
-  broker_epoch largest{0};
-  image.for_each_broker([&](const broker& b) {
-    records.push_back(
-        register_broker_record{b.node, b.incarnation, b.epoch, b.endpoints, b.rack, b.fenced, b.served_epoch});
-    if (b.shutting_down)
-      records.push_back(shut_down_broker_record{b.node, b.epoch});
-    if (b.is_sick() && image.level() >= metadata_level::release_0_3)
-      records.push_back(broker_sickness_record{b.node, b.epoch, b.sickness});
-    else if (b.full)
-      records.push_back(broker_room_record{b.node, b.epoch, false});
-    if (b.drained)
-      records.push_back(broker_drain_record{b.node, true});
-    if (b.absent_ms != 0)
-      records.push_back(broker_absence_record{b.node, b.absent_ms});
-    largest = std::max(largest, b.epoch);
-  });
-  if (image.last_broker_epoch() > largest)
-    records.push_back(broker_epoch_record{image.last_broker_epoch()});
-  image.group_configs().for_each([&records](const std::string& group, const config_overrides& configs) {
-    for (const auto& [key, value] : configs)
-      records.push_back(group_config_record{group, key, value});
-  });
-  image.client_metrics().for_each([&records](const std::string& name, const config_overrides& configs) {
-    records.push_back(client_metrics_record{name, {configs.begin(), configs.end()}});
-  });
-  image.for_each_broker_config([&](node_id node, const config_overrides& configs) {
-    for (auto& [key, value] : configs)
-      records.push_back(broker_config_record{node, key, value});
-  });
-  image.for_each_topic([&](const topic& t) {
-    records.push_back(topic_record{t.name, t.id});
-    partition_id next{0};
-    for (auto& p : t.partitions) {
-      records.push_back(partition_record{t.id, next, p.replicas, p.isr, p.leader, p.leader_epoch, p.partition_epoch,
-                                         p.elr, p.last_known_elr, p.adding, p.removing});
-      if (!p.offline.empty())
-        records.push_back(offline_replicas_record{t.id, next, p.offline});
-      if (p.pinned || p.cause != move_cause::manual)
-        records.push_back(partition_placement_record{t.id, next, p.pinned, p.cause});
-      ++next;
-    }
-    for (auto& [key, value] : t.configs)
-      records.push_back(topic_config_record{t.id, key, value});
-    if (!t.excluded_brokers.empty() && image.level() >= metadata_level::release_0_3)
-      records.push_back(excluded_brokers_record{t.id, t.excluded_brokers});
-  });
-  for (auto& [name, configs] : image.actors())
-    records.push_back(actor_record{name, {configs.begin(), configs.end()}});
-  if (image.next_producer_id().value() > 0)
-    records.push_back(producer_ids_record{image.next_producer_id()});
-  if (image.move_settings() != move_settings{})
-    records.push_back(move_settings_record{image.move_settings()});
-  for (auto& r : image.security().snapshot())
-    records.push_back(std::move(r));
-  return encode_frame(frame_kind::snapshot, image.version(), records);
-}
-
-result<image_ptr> decode_snapshot(std::string_view data) {
-  auto frame = decode_frame(frame_kind::snapshot, data);
-  if (!frame)
-    return fail(std::move(frame));
-  auto built = apply(metadata_image::empty(), frame->records, frame->version);
-  if (!built)
-    return fail(std::move(built));
-  return built->image;
 }
 
 } // namespace troupe::metadata
