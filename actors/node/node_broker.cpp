@@ -128,10 +128,10 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
 
 load_reporter_settings load_reporter_settings_of(const node_parts& parts, const metadata_actors& cluster) {
   auto measure = [files = parts.ports.files, lock = parts.lock,
-                  directories = std::vector{parts.options.data_directory}](metadata::report_load& load) {
-    for (const auto& directory : directories) {
-      auto capacity_bytes = files->capacity_bytes(directory);
-      if (auto free_bytes = capacity_bytes > 0 ? files->free_bytes(directory) : 0; free_bytes) {
+                  board = parts.directories](metadata::report_load& load) {
+    for (const auto& directory : board->summaries()) {
+      auto capacity_bytes = directory.is_online ? files->capacity_bytes(directory.path) : 0;
+      if (auto free_bytes = capacity_bytes > 0 ? files->free_bytes(directory.path) : 0; free_bytes) {
         load.capacity_bytes += static_cast<std::int64_t>(capacity_bytes);
         load.available_bytes += static_cast<std::int64_t>(std::min(*free_bytes, capacity_bytes));
       }

@@ -79,7 +79,7 @@ struct balancer::round {
   const balancer_options& options;
   std::int64_t now_ms;
   std::set<node_id> holders = {}; ///< of replicas
-  std::vector<node_id> away = {}; ///< of the holders that are not drained
+  std::vector<node_id> away = {}; ///< of the holders that are neither drained nor recorded as lost
   bool is_paused = false;
   bool drains = false;
   std::size_t moving = 0;
@@ -143,8 +143,9 @@ void balancer::count_absences(round& now) {
     if (is_away(now.image, b))
       now.away.push_back(b.node);
   });
-  now.is_paused = now.options.auto_balance && now.away.size() >= 2 && 4 * now.away.size() >= holders;
   auto limit_ms = now.options.broker_replace_after_ms;
+  std::erase_if(now.away, [&](node_id node) { return now.image.find_broker(node)->absent_ms >= limit_ms; });
+  now.is_paused = now.options.auto_balance && now.away.size() >= 2 && 4 * now.away.size() >= holders;
   auto before = std::exchange(absent_ms_, {});
   now.image.for_each_broker([&](const broker& b) {
     if (!is_away(now.image, b)) {
@@ -155,7 +156,7 @@ void balancer::count_absences(round& now) {
     auto known = before.find(b.node);
     auto absent_ms = known == before.end() ? b.absent_ms : known->second + (now.is_paused ? 0 : now.now_ms - last_ms_);
     absent_ms_[b.node] = absent_ms;
-    if (!now.options.auto_balance || !contains(now.away, b.node) || b.absent_ms >= limit_ms)
+    if (!now.options.auto_balance || !contains(now.away, b.node))
       return;
     if (absent_ms >= limit_ms || absent_ms - b.absent_ms >= limit_ms / absence_records)
       now.made.records.push_back(broker_absence_record{b.node, absent_ms});
@@ -272,6 +273,19 @@ cluster_load balancer::load_of(const round& now, std::vector<topic_partition>& n
   return cluster;
 }
 
+std::string balancer::leaderless_obstacle(const round& now) const {
+  std::string text;
+  for_each_partition(now.image, [&](const topic& t, partition_id id, const partition& p) {
+    if (p.leader != no_leader || !text.empty())
+      return;
+    for (auto node : p.replicas)
+      if (const auto* b = now.image.find_broker(node); (b && b->drained) || is_lost(now, node))
+        text = t.name + "-" + std::to_string(id.value()) + " cannot move off " + brokers_text({node})
+               + ": it has no leader; start a broker that has its data, or delete the topic";
+  });
+  return text;
+}
+
 void balancer::plan(round& now) {
   std::erase_if(moved_at_ms_, [&](const auto& entry) { return now.now_ms - entry.second >= moved_lately_ms; });
   plan_limits limits;
@@ -284,6 +298,8 @@ void balancer::plan(round& now) {
   limits.is_idle = now.copying == 0;
   std::vector<topic_partition> names;
   auto planned = plan_moves(load_of(now, names), limits);
+  if (planned.obstacle.empty())
+    planned.obstacle = leaderless_obstacle(now);
   std::map<move_cause, alter_reassignments> by_cause;
   for (auto& move : planned.moves) {
     const auto& name = names[move.partition];

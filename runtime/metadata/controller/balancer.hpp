@@ -58,6 +58,7 @@ private:
   cluster_load load_of(const round& now, std::vector<topic_partition>& names) const;
   planned_partition load_of(const topic_partition& name, const partition& state) const;
   bool is_lost(const round& now, node_id node) const;
+  std::string leaderless_obstacle(const round& now) const;
   void publish_settings(round& now) const;
 
   std::int64_t settle_ms_;
