@@ -28,6 +28,7 @@ ARGUMENTS = {
     "actor describe": "none", "actor pause": "none", "actor resume": "none", "actor restart": "none",
     "actor ask": "none key", "actor tell": "none key", "actor get": "none key",
     "cluster add-controller": "9", "cluster remove-controller": "9", "cluster unregister": "9",
+    "cluster drain": "9", "cluster undrain": "9", "cluster pin": "wide", "cluster unpin": "wide",
     "cluster reassign": "--dry-run", "cluster upgrade": "--dry-run", "cluster config alter": "--config log.retention.ms=36h",
     "topic create": "other", "topic describe": "wide", "topic alter": "wide --option retention.ms=36h", "topic offsets": "wide",
     "topic delete-records": "wide --before beginning", "topic delete": "other",

@@ -188,6 +188,21 @@ CAF_TEST(an offline broker keeps its replicas while it is declared) {
   CAF_CHECK_EQUAL(summary(), "~3[unregister the stopped broker]");
 }
 
+CAF_TEST(the balancer is left to fill and drain brokers) {
+  actual.auto_balance = true;
+  add_broker(4);
+  CAF_CHECK_EQUAL(summary(), "");
+  desired.nodes.erase(3);
+  CAF_CHECK_EQUAL(summary(), ">[drain broker 3: 2 -> 0 replicas]");
+  CAF_CHECK_EQUAL(std::get<drain_broker>(make_plan(desired, actual, plan_scope::placement).changes.at(0).how).node, 3);
+}
+
+CAF_TEST(a drained broker is not filled) {
+  add_broker(4);
+  actual.brokers[4].is_drained = true;
+  CAF_CHECK_EQUAL(summary(), "");
+}
+
 CAF_TEST(a file with some of the nodes drains none) {
   desired.nodes.erase(1);
   desired.has_all_nodes = false;
