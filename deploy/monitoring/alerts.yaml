@@ -110,6 +110,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A broker is down or unreachable. Run `troupe cluster status`."
+      - alert: TroupeBalancerStuck
+        expr: max by (job) (troupe_balancer_state{state=~"paused|blocked"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The balancer cannot repair the cluster. Run `troupe cluster moves`."
       - alert: TroupePartitionsOffline
         expr: max by (job) (troupe_cluster_leaderless_partitions) > 0
         for: 1m

@@ -169,6 +169,17 @@ tests:
             exp_annotations: {summary: "Partitions have no leader and cannot be read or written."}
   - interval: 1m
     input_series:
+      - {series: 'troupe_balancer_state{job="troupe",instance="n1",state="blocked"}', values: 0x30 1x60}
+      - {series: 'troupe_balancer_state{job="troupe",instance="n1",state="balanced"}', values: 1x30 0x60}
+    alert_rule_test:
+      - {alertname: TroupeBalancerStuck, eval_time: 30m}
+      - alertname: TroupeBalancerStuck
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe}
+            exp_annotations: {summary: "The balancer cannot repair the cluster. Run `troupe cluster moves`."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_under_min_isr_partitions{job="troupe",instance="n1"}', values: 0x30 2x60}
     alert_rule_test:
       - {alertname: TroupeUnderMinIsr, eval_time: 30m}
