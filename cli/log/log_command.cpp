@@ -3,10 +3,14 @@
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/consume/record_format.hpp"
+#include "config/node/data_directories.hpp"
 #include "config/text/quantity.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/directories/catalog.hpp"
 #include "runtime/record/compression.hpp"
 #include "runtime/storage/directory_check.hpp"
 
+#include <filesystem>
 #include <ostream>
 
 namespace troupe::command {
@@ -22,6 +26,33 @@ struct log_arguments {
   bool shows_progress = false;
 };
 
+/// One directory, or a list as in log.dirs. Points out a list that is shorter than the node's.
+std::vector<std::string> chosen_directories(const log_arguments& arguments, const streams& to) {
+  config::node_options node;
+  if (std::error_code unused; std::filesystem::exists(arguments.directory, unused))
+    node.data_directory = arguments.directory;
+  else
+    config::set_data_directories(node, arguments.directory);
+  auto chosen = config::data_directories_of(node);
+  auto known = storage::read_file(storage::posix_file_system(), directories::catalog_path(chosen.front()), limits::gib)
+                   .and_then(directories::decode_catalog)
+                   .value_or(directories::catalog{});
+  std::string all;
+  for (const auto& entry : known)
+    all += (all.empty() ? "" : ",") + entry.path;
+  if (known.size() > chosen.size())
+    to.err << "This node has more data directories; to read all of them, give " << printable(all) << '\n';
+  return chosen;
+}
+
+/// With several directories, a file's name begins with its own.
+template <class Located>
+Located located_in(const std::string& directory, const log_arguments& arguments, Located what) {
+  if (directory != arguments.directory)
+    what.file = directory + "/" + what.file;
+  return what;
+}
+
 void print_finding(const log_arguments& arguments, const streams& to, const storage::finding& found) {
   if (!arguments.is_json) {
     to.out << found.file << " at " << found.position << ": " << found.sentence << '\n';
@@ -30,16 +61,30 @@ void print_finding(const log_arguments& arguments, const streams& to, const stor
   to.out << to_line({{"finding", found.sentence}, {"file", found.file}, {"position", found.position}});
 }
 
-int verify_log(const log_arguments& arguments, const streams& to) {
+result<storage::directory_totals> verify_directories(const log_arguments& arguments, const streams& to) {
   progress shown{to.err, arguments.shows_progress};
-  auto totals = storage::verify_directory(
-      storage::posix_file_system(), arguments.directory,
-      [&](const storage::finding& found) { print_finding(arguments, to, found); },
-      [&](std::uint64_t read) {
-        shown.show([&] { return bytes_for_people(static_cast<double>(read)) + " checked"; });
-      });
+  storage::directory_totals all;
+  for (const auto& directory : chosen_directories(arguments, to)) {
+    auto totals = storage::verify_directory(
+        storage::posix_file_system(), directory,
+        [&](const storage::finding& found) { print_finding(arguments, to, located_in(directory, arguments, found)); },
+        [&](std::uint64_t read) {
+          shown.show([&] { return bytes_for_people(static_cast<double>(all.segment_bytes + read)) + " checked"; });
+        });
+    if (!totals)
+      return fail(totals.error().code, "cannot check " + directory + ": " + totals.error().message());
+    using sums = storage::directory_totals;
+    for (auto sum : {&sums::findings, &sums::partitions, &sums::segments, &sums::segment_bytes, &sums::batches,
+                     &sums::journal_groups, &sums::journal_entries})
+      all.*sum += *totals.*sum;
+  }
+  return all;
+}
+
+int verify_log(const log_arguments& arguments, const streams& to) {
+  auto totals = verify_directories(arguments, to);
   if (!totals)
-    return report(to, "cannot check " + arguments.directory + ": " + totals.error().message());
+    return report(to, totals.error().detail);
   if (arguments.is_json) {
     to.out << to_line({{"ok", totals->findings == 0},
                        {"findings", totals->findings},
@@ -134,7 +179,9 @@ int dump_log(const log_arguments& arguments, const streams& to) {
   if (!only || !format)
     return report_usage(to, only ? format.error() : only.error());
   std::uint64_t damaged = 0;
-  auto sink = [&](const storage::stored_batch& stored) {
+  std::string directory;
+  auto sink = [&](const storage::stored_batch& found) {
+    auto stored = located_in(directory, arguments, found);
     auto topic = stored.partition.topic.to_string();
     if (!arguments.with_records || !arguments.is_json)
       to.out << (arguments.is_json ? to_json(stored, topic) : to_text(stored, topic)) << '\n';
@@ -145,13 +192,16 @@ int dump_log(const log_arguments& arguments, const streams& to) {
   };
   auto on_finding = [&](const storage::finding& found) {
     ++damaged;
-    print_finding(arguments, to, found);
+    print_finding(arguments, to, located_in(directory, arguments, found));
   };
   auto& fs = storage::posix_file_system();
-  auto dumped = arguments.only_journal ? storage::dump_journal(fs, arguments.directory, *only, sink, on_finding)
-                                       : storage::dump_segments(fs, arguments.directory, *only, sink, on_finding);
-  if (!dumped)
-    return report(to, "cannot read " + arguments.directory + ": " + dumped.error().message());
+  for (const auto& next : chosen_directories(arguments, to)) {
+    directory = next;
+    auto dumped = arguments.only_journal ? storage::dump_journal(fs, directory, *only, sink, on_finding)
+                                         : storage::dump_segments(fs, directory, *only, sink, on_finding);
+    if (!dumped)
+      return report(to, "cannot read " + directory + ": " + dumped.error().message());
+  }
   return damaged == 0 ? int{exit_done} : report(to, "corrupt locations: " + with_commas(damaged));
 }
 
@@ -161,7 +211,8 @@ CLI::App* add_log_command(CLI::App& parent, invocation& chosen, const std::share
                           const std::string& name, const std::string& description, const std::string& example,
                           log_action action) {
   auto* app = add_command(parent, name, description, example);
-  app->add_option("DIR", arguments->directory, "The data directory of a stopped node")->required();
+  app->add_option("DIR", arguments->directory, "The data directory of a stopped node, or several with commas")
+      ->required();
   add_json_flag(*app, arguments->is_json, "Print one JSON object per line");
   app->callback([arguments, action, &chosen] {
     chosen = [arguments, action](const streams& to) { return action(*arguments, to); };
