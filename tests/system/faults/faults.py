@@ -11,6 +11,7 @@ import bad_input
 import certificates
 import crash
 import damage
+import directories
 import failing_disk
 import failover
 import memory
@@ -28,7 +29,7 @@ def main():
     options = parser.parse_args()
     rows = []
     clusters = (failover, whole_cluster, certificates, quorum)
-    for module in (startup, bad_input, damage, failing_disk, memory, crash, *clusters):
+    for module in (startup, bad_input, damage, failing_disk, directories, memory, crash, *clusters):
         cases = module.cases
         given = [vars(options)] if module in (crash, *clusters) else []
         chosen = [w for w in options.only if any(w in c.__name__ for c in cases.cases) or w == cases.title]

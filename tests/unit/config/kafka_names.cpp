@@ -89,6 +89,19 @@ CAF_TEST(renamed options are accepted) {
   CAF_CHECK(first_node("offsets.topic.replication.factor = 3\n[[node]]").offsets_topic_replication_factor_is_set);
 }
 
+CAF_TEST(log dirs lists several data directories) {
+  for (const auto* text : {"log.dirs = '/a, /b,/c'", "log.dirs = ['/a', '/b', '/c']\nlog.dir = '/d'",
+                           "extra_data_directories = '/b,/c'\nlog.dirs = '/a'", "[[node]]\nlog.dirs = '/a,/b,/c'"}) {
+    CAF_CHECK_EQUAL(first_node(text).data_directory, "/a");
+    CAF_CHECK_EQUAL(first_node(text).extra_data_directories, "/b,/c");
+  }
+  CAF_CHECK_EQUAL(first_node("log.dirs = '/a,/b'", {"log.dirs=/c"}).extra_data_directories, "");
+  CAF_CHECK_EQUAL(first_node("data_directory = '/a,b'").data_directory, "/a,b");
+  CAF_CHECK_EQUAL(first_node("log.dirs = '/a,/b'\n[[node]]\n[[node]]").extra_data_directories, "/b/n1");
+  CAF_CHECK_EQUAL(hints_for("[[node]]\nlog.dirs = '/a,/b'\n[[node]]\nlog.dirs = '/c,/b'"),
+                  "node 'n1' at line 1 has that directory; give one of them another");
+}
+
 CAF_TEST(bad and contradictory values are refused) {
   for (const std::string value : {"0", "'7d'", "true", "2147483648"})
     CAF_CHECK_EQUAL(hints_for("log.retention.hours = " + value),
