@@ -4,6 +4,7 @@
 #include "actors/node/node_peers.hpp"
 #include "actors/storage/disk_scheduler.hpp"
 #include "config/node/data_directories.hpp"
+#include "runtime/base/cluster_lineage.hpp"
 #include "runtime/base/random.hpp"
 
 #include <filesystem>
@@ -29,6 +30,9 @@ std::array<std::uint8_t, 16> random_id(random_source& random) {
   return id;
 }
 
+/// An extra directory has it without the lineage, because `troupe recover` changes only the first directory.
+std::string plain_cluster_id(const std::string& lineage) { return cluster_lineage::parse(lineage).cluster_id; }
+
 directory_locks& locks_of(node_parts& parts) {
   if (auto* all = dynamic_cast<directory_locks*>(parts.lock.get()))
     return *all;
@@ -52,7 +56,7 @@ result<opened_directories> recover_extras(node_parts& parts, const std::string& 
     extra.sizes =
         directory_share_of(ports.sizes, parts.options, ports.own_threads ? make_disk_scheduler(*ports.clock) : nullptr);
     auto wanted = directory_options(parts, i, extra.sizes);
-    wanted.cluster_id = cluster_id;
+    wanted.cluster_id = plain_cluster_id(cluster_id);
     wanted.lock = locks_of(parts).extra[extra.path];
     recoveries[i] = std::async(ports.own_threads ? std::launch::async | std::launch::deferred : std::launch::deferred,
                                [files = ports.files, wanted] { return storage::open_data_directory(*files, wanted); });
@@ -204,10 +208,11 @@ result<void> register_extra_directories(const node_parts& parts, const std::stri
     if (!parts.directories->lock()->is_online(i))
       continue;
     const auto& path = parts.extra_directories[i - 1].path;
-    auto joined = storage::join_cluster(*parts.ports.files, path, cluster_id, broker_epoch).and_then([&] {
-      parts.directories->lock()->set_broker_epoch(i, broker_epoch);
-      return storage::forget_damage(*parts.ports.files, path);
-    });
+    auto joined =
+        storage::join_cluster(*parts.ports.files, path, plain_cluster_id(cluster_id), broker_epoch).and_then([&] {
+          parts.directories->lock()->set_broker_epoch(i, broker_epoch);
+          return storage::forget_damage(*parts.ports.files, path);
+        });
     if (!joined && joined.error() == errc::wrong_format)
       return joined;
     if (!joined && !storage::may_pass(joined.error()))

@@ -1,5 +1,6 @@
 #include "runtime/storage/directories/directory_survey.hpp"
 
+#include "runtime/base/cluster_lineage.hpp"
 #include "runtime/directories/directory_paths.hpp"
 
 #include <algorithm>
@@ -61,9 +62,9 @@ private:
     if (meta.node != node_)
       return fail(errc::wrong_format, path + " belongs to node " + std::to_string(meta.node.value()) + ", not to node "
                                           + std::to_string(node_.value()));
-    if (first_ && !first_->cluster_id.empty() && !meta.cluster_id.empty() && first_->cluster_id != meta.cluster_id)
-      return fail(errc::wrong_format,
-                  path + " belongs to the cluster " + meta.cluster_id + ", not to " + first_->cluster_id);
+    auto cluster = first_ ? cluster_lineage::parse(first_->cluster_id).cluster_id : "";
+    if (!cluster.empty() && !meta.cluster_id.empty() && cluster != meta.cluster_id)
+      return fail(errc::wrong_format, path + " belongs to the cluster " + meta.cluster_id + ", not to " + cluster);
     for (const auto& other : out_.directories)
       if (other.id == topic_id{meta.directory_id})
         return fail(errc::invalid_argument,
