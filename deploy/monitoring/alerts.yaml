@@ -37,6 +37,19 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is over 85% full."
+      - alert: TroupeDataDirectoryLow
+        expr: >-
+          troupe_data_directory_available_bytes / troupe_data_directory_size_bytes < 0.15
+          unless on (job, instance) troupe_disk_available_bytes / troupe_disk_size_bytes < 0.15
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.directory }} on {{ $labels.instance }} is over 85% full."
+      - alert: TroupeDataDirectoryFailed
+        expr: troupe_data_directory_online == 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The data directory {{ $labels.directory }} of {{ $labels.instance }} has failed."
       - alert: TroupeDiskFull
         expr: max by (job) (troupe_cluster_full_brokers) > 0
         for: 1m

@@ -71,6 +71,24 @@ tests:
             exp_annotations: {summary: "The disk of n1 is over 85% full."}
   - interval: 1m
     input_series:
+      - {series: 'troupe_data_directory_available_bytes{job="troupe",instance="n1",directory="/b"}', values: 16x30 14x60}
+      - {series: 'troupe_data_directory_size_bytes{job="troupe",instance="n1",directory="/b"}', values: 100x90}
+      - {series: 'troupe_data_directory_online{job="troupe",instance="n1",directory="/c"}', values: 1x30 0x60}
+    alert_rule_test:
+      - {alertname: TroupeDataDirectoryLow, eval_time: 30m}
+      - alertname: TroupeDataDirectoryLow
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1, directory: /b}
+            exp_annotations: {summary: "The disk of /b on n1 is over 85% full."}
+      - {alertname: TroupeDataDirectoryFailed, eval_time: 30m}
+      - alertname: TroupeDataDirectoryFailed
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1, directory: /c}
+            exp_annotations: {summary: "The data directory /c of n1 has failed."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_cluster_full_brokers{job="troupe",instance="n1"}', values: 0x30 1x60}
     alert_rule_test:
       - {alertname: TroupeDiskFull, eval_time: 30m}
