@@ -23,8 +23,8 @@ result<void> check_may_bootstrap(const config::topology& file, const std::string
   if (meta && !meta->cluster_id.empty())
     return fail(errc::already_exists, node.data_directory + " already belongs to cluster " + meta->cluster_id
                                           + "; if its quorum is lost, see `troupe recover --help`");
-  if (auto active = find_active_controller(file, path))
-    return fail(errc::already_exists, "the cluster already runs, with node " + std::to_string(*active)
+  if (auto active = find_active_quorum(file, path))
+    return fail(errc::already_exists, "the cluster already runs, with node " + std::to_string(active->controller)
                                           + " as its active controller: just start this node");
   return check_directory_owner(node.data_directory);
 }

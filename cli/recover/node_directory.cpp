@@ -35,13 +35,19 @@ result<void> check_directory_owner(const std::string& directory) {
                   + ": run this command as the node's user, for example with `sudo -u troupe`");
 }
 
-std::optional<std::int32_t> find_active_controller(const config::topology& file, const std::string& path) {
+std::optional<active_quorum> find_active_quorum(const config::topology& file, const std::string& path) {
   auto connection = connection_to(file.nodes, path);
   connection.timeout_ms = 2'000;
   if (connection.servers.empty())
     return std::nullopt;
-  auto quorum = session::open(connection).and_then([](auto opened) { return opened->admin().describe_quorum(); });
-  return quorum && quorum->leader >= 0 ? std::optional{quorum->leader} : std::nullopt;
+  auto opened = session::open(connection);
+  if (!opened)
+    return std::nullopt;
+  auto& admin = (*opened)->admin();
+  auto quorum = admin.describe_quorum();
+  if (!quorum || quorum->leader < 0)
+    return std::nullopt;
+  return active_quorum{quorum->leader, admin.describe_cluster().value_or(admin_client::cluster_info{}).id};
 }
 
 } // namespace troupe::command

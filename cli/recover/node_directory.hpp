@@ -20,7 +20,12 @@ struct directory_arguments {
 /// Files that another user creates would be unwritable for the node. A missing directory counts as its parent.
 result<void> check_directory_owner(const std::string& directory);
 
-/// The active controller that the file's brokers report; nothing if none does within two seconds.
-std::optional<std::int32_t> find_active_controller(const config::topology& file, const std::string& path);
+struct active_quorum {
+  std::int32_t controller = -1;
+  std::string cluster_id; ///< empty: not known
+};
+
+/// What the file's brokers report; nothing if none names an active controller within two seconds.
+std::optional<active_quorum> find_active_quorum(const config::topology& file, const std::string& path);
 
 } // namespace troupe::command

@@ -44,6 +44,14 @@ int report_unplanned(const streams& to, const error& why) {
                                                                                          : report(to, why);
 }
 
+std::string why_not_recover(const active_quorum& active, const std::string& cluster_id) {
+  if (!active.cluster_id.empty() && active.cluster_id != cluster_id)
+    return "other nodes of the file have formed the cluster " + active.cluster_id + ", but this node belongs to "
+           + cluster_id + ": to recover that one, stop them and empty their data directories";
+  return "the cluster has a quorum, with node " + std::to_string(active.controller)
+         + " as its active controller: start this node instead; to replace that quorum, stop every node first";
+}
+
 int run_recover(const recover_arguments& arguments, const streams& to) {
   auto file = load_selected_node(to, arguments.file, arguments.request);
   const auto* node = file ? file->find(file->selected) : nullptr;
@@ -64,10 +72,8 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
   const auto& members = plan->members;
   if (node->peer_listener.empty() && members.voters.size() == 1 && members.has(node_id{node->node_id}))
     return report(to, "node " + node->name + " runs alone and has no quorum to recover: just start it");
-  if (auto active = find_active_controller(*file, arguments.file))
-    return report(to, "the cluster has a quorum, with node " + std::to_string(*active)
-                          + " as its active controller: start this node instead; to replace that quorum, stop every "
-                            "node first");
+  if (auto active = find_active_quorum(*file, arguments.file))
+    return report(to, why_not_recover(*active, plan->lineage.cluster_id));
   return carry_out(arguments, to, *plan, recovery::recover);
 }
 

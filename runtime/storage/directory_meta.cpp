@@ -1,5 +1,4 @@
 // The meta file of a data directory: short lines for people, the last one a checksum over those before it.
-#include "runtime/base/cluster_lineage.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/storage/data_directory.hpp"
 
@@ -101,9 +100,7 @@ result<void> join_cluster(file_system& fs, const std::string& directory, const s
   auto before = read_meta(fs, directory);
   if (!before)
     return fail(std::move(before));
-  // `troupe recover` rewrites only the first of a node's directories; the others follow here.
-  auto is_recovered = cluster_lineage::parse(cluster_id).supersedes(cluster_lineage::parse(before->cluster_id));
-  if (!before->cluster_id.empty() && before->cluster_id != cluster_id && !is_recovered)
+  if (!before->cluster_id.empty() && before->cluster_id != cluster_id)
     return fail(errc::wrong_format,
                 directory + " belongs to the cluster " + before->cluster_id + ", not to " + cluster_id);
   auto meta = *before;

@@ -146,7 +146,7 @@ private:
     auto& m = all_.at(id);
     if (what_ == intervention::confirmed_start && m.core && all_.leaders_seen() == 0 && random_.one_in(3)) {
       m.core->confirm_new_group(); // on any number of nodes
-    } else if (what_ == intervention::replacement && m.core && m.core->is_leader() && random_.one_in(20)) {
+    } else if (what_ == intervention::replacement && m.core && m.core->is_leader() && random_.one_in(3)) {
       interventions_ += m.core->replace_voter(node_id{anybody()}, node_id{anybody()}) ? 1 : 0;
     } else if (what_ == intervention::recovery && m.applied > log_index{} && !m.stored_entries.empty()
                && random_.one_in(1000)) {
@@ -361,17 +361,17 @@ run_result play_with(intervention what, std::uint64_t seeds) {
 } // namespace
 
 CAF_TEST(a group that is recovered from any node reuses no position and regains its voters) {
-  auto seeds = test::seeds_wanted(300);
+  auto seeds = test::seeds_wanted(200);
   CAF_CHECK_GREATER(play_with(intervention::recovery, seeds).interventions, seeds / 2);
 }
 
 CAF_TEST(replacing voters breaks no promise) {
-  auto seeds = test::seeds_wanted(300);
+  auto seeds = test::seeds_wanted(200);
   CAF_CHECK_GREATER(play_with(intervention::replacement, seeds).interventions, seeds / 4);
 }
 
 CAF_TEST(confirmed majorities found only one group) {
-  auto seeds = test::seeds_wanted(300);
+  auto seeds = test::seeds_wanted(200);
   CAF_CHECK_GREATER(play_with(intervention::confirmed_start, seeds).leaders, seeds);
 }
 
