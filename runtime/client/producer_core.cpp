@@ -68,13 +68,25 @@ void producer_core::take_record(topic_state& topic, record_run run, new_record& 
     return;
   }
   if (auto to = topic.choose(record)) {
-    put(topic.at(to->value()), run, record, generation, now_ms);
+    auto* known = topic.at(to->value());
+    put(known ? *known : add_lane(topic, *to), run, record, generation, now_ms);
     return;
   }
   fail_one(run, generation,
            {errc::unknown_topic_or_partition, topic.name + " has no partition "
                                                   + std::to_string(record.partition.value()) + ", it has "
                                                   + std::to_string(topic.partition_count)});
+}
+
+producer_core::lane& producer_core::add_lane(topic_state& topic, partition_id partition) {
+  auto& added = lanes_.emplace_back(topic.index, partition, rules_);
+  if (auto is_reachable = topic.reachable[static_cast<std::size_t>(partition.value())])
+    added.queue.leader_changed(*is_reachable);
+  if (id_ != no_producer_id)
+    added.queue.set_identity(id_, epoch_);
+  else if (identity_error_)
+    added.queue.no_identity(*identity_error_);
+  return *(topic.at(partition.value()) = &added);
 }
 
 std::optional<partition_id> producer_core::topic_state::choose(const new_record& record) {
@@ -84,7 +96,7 @@ std::optional<partition_id> producer_core::topic_state::choose(const new_record&
   }
   if (record.key)
     return record::partition_of_key(record.key->view(), partition_count);
-  if (!at(sticky).is_reachable)
+  if (!is_reachable(sticky))
     next_sticky();
   return partition_id{sticky};
 }
@@ -93,7 +105,7 @@ std::optional<partition_id> producer_core::topic_state::choose(const new_record&
 void producer_core::topic_state::next_sticky() noexcept {
   auto count = partition_count;
   for (std::int32_t step = 1; step < count; ++step)
-    if (at((sticky + step) % count).is_reachable) {
+    if (is_reachable((sticky + step) % count)) {
       sticky = (sticky + step) % count;
       return;
     }
@@ -191,34 +203,33 @@ void producer_core::fail_one(const record_run& run, std::uint64_t generation, er
 // --- what is known of the cluster ---
 
 topic_index producer_core::add_topic(std::string name) {
-  topics_.push_back({std::move(name)});
-  return static_cast<topic_index>(topics_.size() - 1);
+  topics_.push_back({std::move(name), static_cast<topic_index>(topics_.size())});
+  return topics_.back().index;
 }
 
 bool producer_core::has_records_for(topic_index topic) const {
-  auto has_records = [](const lane* one) { return one->open.builder || !one->queue.empty(); };
+  auto has_records = [](const lane* one) { return one && (one->open.builder || !one->queue.empty()); };
   return !topics_[topic].waiting.empty() || std::ranges::any_of(topics_[topic].lanes, has_records);
 }
 
 void producer_core::topic_changed(topic_index topic) {
-  for (auto* lane : topics_[topic].lanes) {
-    lane->queue.restart();
-    touch(*lane);
-  }
+  for (auto* lane : topics_[topic].lanes)
+    if (lane) {
+      lane->queue.restart();
+      touch(*lane);
+    }
 }
 
 void producer_core::topic_found(std::int32_t partition_count, std::int64_t now_ms, topic_index topic) {
   auto& found = topics_[topic];
   auto is_new = !has_topic(topic);
-  for (auto next = static_cast<std::int32_t>(found.lanes.size()); next < partition_count; ++next) {
-    found.lanes.push_back(&lanes_.emplace_back(topic, partition_id{next}, rules_));
-    if (id_ != no_producer_id)
-      found.at(next).queue.set_identity(id_, epoch_);
-  }
+  found.lanes.resize(std::max(found.lanes.size(), static_cast<std::size_t>(partition_count)));
+  found.reachable.resize(found.lanes.size());
   for (auto gone = partition_count; gone < found.partition_count; ++gone) {
-    found.at(gone).is_reachable = false;
-    give_up(found.at(gone), {errc::unknown_topic_or_partition,
-                             found.name + " was recreated with " + std::to_string(partition_count) + " partitions"});
+    found.reachable[static_cast<std::size_t>(gone)] = false;
+    if (auto* lane = found.at(gone))
+      give_up(*lane, {errc::unknown_topic_or_partition,
+                      found.name + " was recreated with " + std::to_string(partition_count) + " partitions"});
   }
   found.partition_count = partition_count;
   if (found.sticky >= partition_count)
@@ -231,18 +242,20 @@ void producer_core::topic_found(std::int32_t partition_count, std::int64_t now_m
 }
 
 void producer_core::leader_changed(partition_id of, bool is_reachable, topic_index topic) {
-  auto& lane = topics_[topic].at(of.value());
-  lane.is_reachable = is_reachable;
-  lane.queue.leader_changed(is_reachable);
-  touch(lane);
+  topics_[topic].reachable[static_cast<std::size_t>(of.value())] = is_reachable;
+  if (auto* lane = topics_[topic].at(of.value())) {
+    lane->queue.leader_changed(is_reachable);
+    touch(*lane);
+  }
 }
 
 void producer_core::answered(partition_id by, delivery_queue::answer what, std::int64_t now_ms, topic_index topic) {
   if (topic >= topics_.size() || by.value() < 0 || by.value() >= partition_count(topic))
     return;
-  auto& lane = topics_[topic].at(by.value());
-  lane.queue.answered(std::move(what), now_ms);
-  touch(lane);
+  if (auto* lane = topics_[topic].at(by.value())) {
+    lane->queue.answered(std::move(what), now_ms);
+    touch(*lane);
+  }
 }
 
 void producer_core::set_identity(producer_id id, producer_epoch epoch) {
@@ -266,6 +279,7 @@ void producer_core::set_transactional_identity(producer_id id, producer_epoch ep
 }
 
 void producer_core::no_identity(errc why) {
+  identity_error_ = why;
   for (auto& lane : lanes_)
     if (lane.queue.needs_identity() || !lane.queue.has_identity())
       lane.queue.no_identity(why);
@@ -328,7 +342,7 @@ void producer_core::touch(lane& which) {
 }
 
 void producer_core::pump(lane& which, std::int64_t now_ms) {
-  while (which.is_reachable) {
+  while (is_reachable(which)) {
     if (auto order = which.queue.next(now_ms)) {
       orders_.push_back({which.id, order->number, std::move(order->data), order->warrant, which.topic});
       continue;
@@ -349,7 +363,7 @@ std::optional<std::int64_t> producer_core::due_of(const lane& which, std::int64_
   auto due = which.queue.due_at_ms();
   if (which.open.builder) {
     // Once it has lingered, it waits for an answer, or for its deadline.
-    auto waits = which.is_reachable && which.queue.has_room(now_ms);
+    auto waits = is_reachable(which) && which.queue.has_room(now_ms);
     auto at = which.open.opened_ms + (waits ? options_.linger_ms : options_.delivery_timeout_ms);
     due = due ? std::min(*due, at) : at;
   }

@@ -106,7 +106,8 @@ private:
     std::int64_t opened_ms = 0;
     std::uint64_t generation = 0;
   };
-  /// What leads to one partition.
+  /// What leads to one partition. Only those that have had a record have one: a process may have hundreds of producers
+  /// that each write to one of a thousand partitions.
   struct lane {
     lane(topic_index of, partition_id which, const delivery_rules& rules) : topic(of), id(which), queue(rules) {}
 
@@ -114,7 +115,6 @@ private:
     partition_id id;
     delivery_queue queue;
     open_batch open;
-    bool is_reachable = false;
     bool is_dirty = false;  ///< is in dirty_
     bool is_active = false; ///< is in active_
   };
@@ -127,13 +127,16 @@ private:
   };
   struct topic_state {
     std::string name;
-    std::vector<lane*> lanes{}; ///< by partition; from partition_count on: of an earlier topic of that name
+    topic_index index = 0;
+    std::vector<lane*> lanes{}; ///< by partition, or null; from partition_count on: of an earlier topic of that name
+    std::vector<std::optional<bool>> reachable{}; ///< likewise; empty: not known yet
     std::int32_t partition_count = 0;
     std::int32_t sticky = 0; ///< the partition for records without a key
     std::deque<waiting_record> waiting{};
     error why_missing{errc::unknown_topic_or_partition, {}};
 
-    lane& at(std::int32_t partition) { return *lanes[static_cast<std::size_t>(partition)]; }
+    lane*& at(std::int32_t partition) { return lanes[static_cast<std::size_t>(partition)]; }
+    bool is_reachable(std::int32_t partition) const { return reachable[static_cast<std::size_t>(partition)] == true; }
     std::optional<partition_id> choose(const new_record& record);
     void next_sticky() noexcept;
   };
@@ -146,6 +149,8 @@ private:
                     const result<topic_index>& topic);
   void take_record(topic_state& topic, record_run run, new_record& record, std::uint64_t generation,
                    std::int64_t now_ms);
+  lane& add_lane(topic_state& topic, partition_id partition);
+  bool is_reachable(const lane& which) const { return topics_[which.topic].is_reachable(which.id.value()); }
   void put(lane& to, const record_run& run, const new_record& record, std::uint64_t generation, std::int64_t now_ms);
   void open(lane& which, std::uint64_t generation, std::int64_t now_ms);
   void close(lane& which);
@@ -175,6 +180,7 @@ private:
   std::uint64_t seed_;
   producer_id id_ = no_producer_id;
   producer_epoch epoch_{-1};
+  std::optional<errc> identity_error_; ///< why there is no first id yet
   bool wants_identity_ = false;
   bool awaits_identity_ = false;
   bool is_transactional_ = false;
