@@ -257,8 +257,14 @@ void controller_state::decide_what_is_due() {
 }
 
 void controller_state::check_links() {
-  for (auto& report : core_->network_faults_due(now_ms()))
+  for (auto& report : core_->network_faults_due(now_ms())) {
+    const auto* known = core_->image()->find_broker(report.node);
+    if (report.recovered)
+      spdlog::info("controller: the links of broker {} are up again", report.node.value());
+    else if (known && known->sickness != report.what)
+      spdlog::warn("controller: broker {} steps aside: {}", report.node.value(), metadata::sickness_text(report.what));
     decide_unasked(report);
+  }
   if (auto voter = core_->links().successor_due(*core_->image(), now_ms())) {
     spdlog::warn("controller: node {} reaches more brokers than this node: transferring quorum leadership",
                  voter->value());
