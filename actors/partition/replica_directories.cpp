@@ -173,9 +173,18 @@ std::size_t replica_directories::choose(const location& at) {
     return 0;
   if (board().lock()->is_online(at.target))
     return at.target;
-  for (auto i = free_bytes_.size(); i < settings_.actors.size(); ++i)
-    free_bytes_.push_back(board().lock()->is_online(i) ? settings_.files->free_bytes(path_of(i)).value_or(0) : 0);
-  return board().lock()->choose(free_bytes_);
+  for (auto i = spaces_.size(); i < settings_.actors.size(); ++i)
+    spaces_.push_back(space_of(i));
+  return board().lock()->choose(spaces_);
+}
+
+directories::free_space replica_directories::space_of(std::size_t index) const {
+  if (!board().lock()->is_online(index))
+    return {};
+  auto path = path_of(index);
+  auto free_bytes = settings_.files->free_bytes(path).value_or(0);
+  return {free_bytes,
+          free_bytes < std::max(settings_.files->capacity_bytes(path) / 10, 2 * settings_.disk_reserve_bytes)};
 }
 
 void replica_directories::report(const topic_partition& name, replica_state state) {
@@ -192,7 +201,7 @@ void replica_directories::remove_stale(const topic_partition& name) {
 // --- after a round of reviews ---
 
 void replica_directories::conclude() {
-  free_bytes_.clear();
+  spaces_.clear();
   if (auto count = std::exchange(recreated_, 0))
     spdlog::info("partition_manager: recreating {} offline replica(s) in other data directories", count);
   auto is_stored = store_catalog();

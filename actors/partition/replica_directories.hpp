@@ -100,6 +100,7 @@ private:
   void review_online(const topic_partition& name, const metadata::partition& state);
   void place(const topic_partition& name, const directories::location& at);
   std::size_t choose(const directories::location& at);
+  directories::free_space space_of(std::size_t index) const;
   void report(const topic_partition& name, metadata::replica_state state);
   void remove_stale(const topic_partition& name);
   void apply(std::set<topic_partition> names);
@@ -131,11 +132,11 @@ private:
   const clock_port* clock_ = nullptr;
   std::shared_ptr<recovered_partitions> recovered_;
   manager_calls calls_;
-  metadata::image_ptr image_;             ///< null until the first one that counts
-  std::set<std::size_t> failed_;          ///< directories whose failure has been handled
-  std::vector<std::uint64_t> free_bytes_; ///< by directory; measured at most once for each round of reviews
-  std::set<topic_partition> due_;         ///< to review again after a pause
-  std::set<topic_partition> superseded_;  ///< their stale logs go once the catalog is stored
+  metadata::image_ptr image_;                   ///< null until the first one that counts
+  std::set<std::size_t> failed_;                ///< directories whose failure has been handled
+  std::vector<directories::free_space> spaces_; ///< by directory; measured at most once for each round of reviews
+  std::set<topic_partition> due_;               ///< to review again after a pause
+  std::set<topic_partition> superseded_;        ///< their stale logs go once the catalog is stored
   std::vector<metadata::report_replicas::item> reports_;
   std::map<topic_partition, move> moves_;
   std::map<std::uint64_t, supervision::child_id> installers_; ///< by move id

@@ -76,11 +76,7 @@ inline constexpr child_spec
 /// The rows that exist for each [[actor]]. Its definition sets the back-off and the restart limit of its handlers.
 inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_instance, &actor_client, &actor_handler};
 
-/// The rows that exist only on a node with several data directories.
-inline constexpr std::array extra{&data_directory, &extra_disk, &extra_reader_keeper, &extra_flusher, &replica_mover,
-                                  &replica_installer};
-
-/// Every other row below the root.
+/// Every other row below the root, except those that only a node with several data directories has.
 inline constexpr std::array all{
   &native_listener, &native_connection, &metrics_sampler, &worker, &admin_relay, &disk_prober, &health_monitor,
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,

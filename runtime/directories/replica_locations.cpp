@@ -67,17 +67,18 @@ void replica_locations::set_broker_epoch(std::size_t index, std::int64_t epoch) 
   ++version_;
 }
 
-std::size_t replica_locations::choose(std::span<const std::uint64_t> free_bytes) const {
+std::size_t replica_locations::choose(std::span<const free_space> spaces) const {
   std::uint64_t most = 0;
   for (std::size_t i = 0; i < directories_.size(); ++i)
     if (is_online(i))
-      most = std::max(most, free_bytes[i]);
+      most = std::max(most, spaces[i].size_bytes);
   auto rank = [&](std::size_t i) {
-    return std::pair{directories_[i].replicas + directories_[i].futures, most - free_bytes[i]};
+    return std::pair{directories_[i].replicas + directories_[i].futures, most - spaces[i].size_bytes};
   };
   auto best = nowhere;
   for (std::size_t i = 0; i < directories_.size(); ++i)
-    if (is_online(i) && free_bytes[i] >= most / 10 && (best == nowhere || rank(i) < rank(best)))
+    if (is_online(i) && !(spaces[i].is_low && spaces[i].size_bytes < most / 2)
+        && (best == nowhere || rank(i) < rank(best)))
       best = i;
   return best;
 }

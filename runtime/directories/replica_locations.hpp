@@ -47,6 +47,11 @@ struct location {
   bool is_moving() const { return home != nowhere && target != nowhere && target != home; }
 };
 
+struct free_space {
+  std::uint64_t size_bytes = 0;
+  bool is_low = false;
+};
+
 class replica_locations {
 public:
   explicit replica_locations(std::vector<directory> directories) : directories_(std::move(directories)) {}
@@ -65,9 +70,9 @@ public:
   bool fail(std::size_t index, std::string why);
   void set_broker_epoch(std::size_t index, std::int64_t epoch);
 
-  /// For a new log: the online directory with the fewest replicas, then the most room. One with less than a tenth of
-  /// the room of another is passed over. `free_bytes` is by directory.
-  std::size_t choose(std::span<const std::uint64_t> free_bytes) const;
+  /// For a new log: the online directory with the fewest replicas, then the most room. One that is low on space is
+  /// passed over if another has twice as much. `spaces` is by directory.
+  std::size_t choose(std::span<const free_space> spaces) const;
   /// Makes `index` the home. What the former home has becomes stale.
   void settle(const topic_partition& name, std::size_t index);
   void set_assigned(const topic_partition& name, bool is_assigned);

@@ -9,6 +9,8 @@ using namespace troupe::directories;
 
 namespace {
 
+using spaces = std::vector<free_space>;
+
 topic_partition log_number(std::int32_t n) { return {topic_id{{9}}, partition_id{n}}; }
 
 replica_locations three_directories() {
@@ -19,12 +21,12 @@ replica_locations three_directories() {
 
 CAF_TEST(a new log goes where there are fewest and then where there is most room) {
   auto all = three_directories();
-  CAF_CHECK_EQUAL(all.choose(std::vector<std::uint64_t>{50, 90, 70}), 1u);
+  CAF_CHECK_EQUAL(all.choose(spaces{{5}, {90}, {70}}), 1u);
   all.settle(log_number(0), 1);
-  CAF_CHECK_EQUAL(all.choose(std::vector<std::uint64_t>{50, 90, 70}), 2u);
-  CAF_CHECK_EQUAL(all.choose(std::vector<std::uint64_t>{5, 90, 8}), 1u);
+  CAF_CHECK_EQUAL(all.choose(spaces{{5}, {90}, {70}}), 2u);
+  CAF_CHECK_EQUAL(all.choose(spaces{{5, true}, {90}, {8, true}}), 1u);
   all.fail(2, "broken");
-  CAF_CHECK_EQUAL(all.choose(std::vector<std::uint64_t>{50, 90, 70}), 0u);
+  CAF_CHECK_EQUAL(all.choose(spaces{{5}, {90}, {70}}), 0u);
 }
 
 CAF_TEST(the catalog decides between two logs of a partition) {
