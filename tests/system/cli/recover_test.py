@@ -17,7 +17,7 @@ from report import Cases, check, check_equal, main  # noqa: E402
 from up_test import troupe  # noqa: E402
 
 cases = Cases("recover")
-SMALL = {"journal_file_bytes": '"16MiB"'}
+SMALL = {"journal_file_bytes": '"32MiB"'}
 DEADLINE_S = 60
 
 
@@ -233,7 +233,7 @@ def a_confirmed_majority_starts_a_new_cluster(folder):
 @cases.case
 def one_node_grows_into_three(folder):
     seed = f"127.0.0.1:{process.free_port()}"
-    common = {"admin_listener": "off", "journal_file_bytes": "16MiB"}
+    common = {"admin_listener": "off", "journal_file_bytes": "32MiB"}
     with contextlib.ExitStack() as stack:
         first = stack.enter_context(node.Node(folder / "grow1", settings=common))
         first.create_topic("t")
