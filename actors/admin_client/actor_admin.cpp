@@ -76,10 +76,12 @@ result<std::vector<worker::node_report>> list_workers(admin_client& admin) {
     auto part = worker::decode_report(text);
     if (!part)
       return fail(std::move(part));
-    if (reports.empty() || reports.back().node != part->node)
+    if (reports.empty() || reports.back().node != part->node) {
       reports.push_back(std::move(*part));
-    else
+    } else {
       std::ranges::move(part->instances, std::back_inserter(reports.back().instances));
+      std::ranges::move(part->standbys, std::back_inserter(reports.back().standbys));
+    }
   }
   return reports;
 }

@@ -45,8 +45,10 @@ void start_monitoring(caf::actor_system& system, supervision::supervisor& root, 
   registry.add([isr = settings.isr](metrics::sink& to) { isr->collect(to); });
   registry.add([actors = settings.actors, board = shared.workers, self = options.node_id](metrics::sink& to) {
     for (const auto& report : board->reports())
-      if (report.node == self)
+      if (report.node == self) {
         actors->update(report.instances);
+        actors->update_standbys(report.standbys);
+      }
     actors->collect(to);
   });
   root.add(supervision::tree::metrics_sampler, {.start = [&system, settings]() -> result<caf::actor> {

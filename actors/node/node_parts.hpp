@@ -28,6 +28,9 @@ class admin_handover;
 class application;
 class port_reservation;
 struct node_memory;
+namespace worker {
+class state_backends;
+}
 
 /// Sizes that no configuration names, because there is nothing to choose. A simulation makes them tiny.
 struct node_sizes {
@@ -58,7 +61,8 @@ struct node_ports {
   bool runs_actors = true;
   /// Set by open_node(), which also points `files` to it.
   std::shared_ptr<storage::file_system> watched_files{};
-  storage::watched_disks disks{}; ///< one for each data directory
+  storage::watched_disks disks{};                         ///< one for each data directory
+  std::shared_ptr<worker::state_backends> actor_states{}; ///< null: RocksDB, in the data directory
 };
 
 /// A data directory besides the first. One that had failed at the start has only its path.

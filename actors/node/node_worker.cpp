@@ -1,7 +1,9 @@
 // The settings of a node's worker, from the node's options.
 #include "actors/builtin/builtin_actors.hpp"
+#include "actors/node/node_memory.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/remote/cluster_connection.hpp"
+#include "actors/worker/rocksdb_backends.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/worker.hpp"
 
@@ -11,6 +13,8 @@ namespace {
 
 /// Only a fallback: a node that dies is evicted from the groups at once.
 constexpr std::int64_t worker_session_timeout_ms = 10'000;
+/// Of the memory budget. The record cache gives way when this is used.
+constexpr std::int64_t state_cache_divisor = 8;
 
 } // namespace
 
@@ -42,6 +46,11 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
     owner->second.seed = seed;
     return std::shared_ptr<const cluster_access>{owner, &owner->second};
   };
+  settings.backends = parts.ports.actor_states;
+  if (!settings.backends)
+    settings.backends = worker::make_rocksdb_backends(
+        options.data_directory + "/actors",
+        static_cast<std::size_t>(parts.ports.pools->plan.budget_bytes / state_cache_divisor));
   settings.board = shared.workers;
   settings.log = parts.watch.supervision;
   settings.has_own_threads = parts.ports.own_threads;

@@ -8,6 +8,7 @@
 #include "config/topology.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/wire/alter_configs.hpp"
+#include "runtime/worker/simulated_backends.hpp"
 
 #include <list>
 
@@ -60,6 +61,7 @@ struct simulated_host {
   test::simulated_file_system disk;
   simulated_process process;
   std::shared_ptr<const application> types; ///< null: those of the cluster
+  std::shared_ptr<worker::simulated_backends> actor_states = std::make_shared<worker::simulated_backends>();
 };
 
 } // namespace
@@ -185,11 +187,20 @@ void test_cluster::define(const actor_definition& actor) {
 }
 
 std::vector<placed_instance> test_cluster::instances(std::string_view actor) const {
+  return reported(actor, &worker::node_report::instances);
+}
+
+std::vector<placed_instance> test_cluster::standbys(std::string_view actor) const {
+  return reported(actor, &worker::node_report::standbys);
+}
+
+std::vector<placed_instance> test_cluster::reported(std::string_view actor,
+                                                    std::vector<instance_status> worker::node_report::*kind) const {
   std::vector<placed_instance> all;
   for (const auto& one : parts_->hosts)
     if (const auto* access = one.process.access())
       for (const auto& report : access->sessions.workers->reports())
-        for (const auto& instance : report.instances)
+        for (const auto& instance : report.*kind)
           if (report.node == one.options.node_id && instance.actor == actor)
             all.push_back({instance, report.name});
   std::ranges::stable_sort(all, {}, &instance_status::instance);
@@ -243,6 +254,8 @@ void test_cluster::start(std::string_view node) {
   auto& host = parts_->host(node);
   node_ports ports{nullptr, &parts_->runtime.clock, parts_->runtime.random.next()};
   ports.actor_types = host.types ? host.types : parts_->types;
+  host.actor_states->disown();
+  ports.actor_states = host.actor_states;
   or_throw(host.process.start(host.options, host.disk, std::move(ports)));
 }
 
@@ -251,6 +264,11 @@ void test_cluster::upgrade(std::string_view node, application actors) {
     stop(node);
   parts_->host(node).types = std::make_shared<application>(std::move(actors));
   start(node);
+}
+
+void test_cluster::damage_state(std::string_view node) {
+  for (auto& [name, one] : parts_->host(node).actor_states->all)
+    one->fault = error{errc::corrupt, "a block has a wrong checksum"};
 }
 
 void test_cluster::cut(std::string_view node, std::string_view other) {

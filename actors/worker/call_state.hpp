@@ -85,7 +85,7 @@ struct call_progress {
 class call_state {
 public:
   explicit call_state(call_settings given)
-      : settings(std::move(given)), stores(static_cast<std::size_t>(settings.definition.store_max_bytes)) {}
+      : settings(std::move(given)), stores(static_cast<std::size_t>(settings.definition.store_limit_bytes())) {}
 
   const clock_port& clock() const;
   std::int64_t monotonic_ms() const { return clock().monotonic_ns() / ns_per_ms; }

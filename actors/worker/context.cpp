@@ -34,6 +34,12 @@ context::timer_id add_timer(worker::call_state& state, std::chrono::milliseconds
   return state.timers.add(state.monotonic_ms() + delay.count(), period_ms, std::move(action));
 }
 
+/// A backend that has failed finds nothing, which a handler must not take for an answer.
+void require_backend(worker::state_store& stores) {
+  if (auto problem = stores.backend() ? stores.backend()->failure() : std::nullopt)
+    worker::throw_instance_fault<std::runtime_error>(stores, problem->message());
+}
+
 void set_verdict(worker::call_state& state, client::acknowledge_type type) {
   if (!state.verdict)
     worker::throw_instance_fault<std::logic_error>(state.stores,
@@ -69,7 +75,13 @@ void detail::reject_use(const context& in, const std::string& why) {
 
 // --- stores ---
 
-const std::string* detail::byte_store::find(std::string_view key) const { return table_->find(key); }
+const std::string* detail::byte_store::find(std::string_view key) const {
+  const auto* found = table_->find(key);
+  if (!found)
+    require_backend(table_->store());
+  return found;
+}
+
 std::vector<std::string> detail::byte_store::keys() const { return table_->sorted_keys(); }
 std::size_t detail::byte_store::size() const { return table_->size(); }
 
@@ -95,6 +107,7 @@ void detail::byte_store::scan(key_kind kind, std::optional<std::string_view> fro
     if ((to && !worker::is_before(order, current, *to)) || !current.starts_with(prefix) || !visit(current, row->value))
       return;
   }
+  require_backend(table_->store());
 }
 
 void detail::byte_store::note_unreadable(std::string_view key) const {

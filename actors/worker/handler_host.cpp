@@ -143,7 +143,7 @@ private:
   }
 
   bool should_yield() const {
-    return state_.wants_stop || state_.outputs.size_bytes() >= step_output_bytes
+    return state_.wants_stop || state_.stores.needs_commit() || state_.outputs.size_bytes() >= step_output_bytes
            || state_.progress.should_yield.load(std::memory_order_relaxed);
   }
 
@@ -371,7 +371,7 @@ caf::actor spawn_handler_host(caf::actor_system& system, handler_host_settings s
   if (!settings.has_own_thread)
     return spawn_state<handler_host>(system, std::move(settings));
   if (!settings.type.traits().needs_own_thread && handlers_with_own_thread >= own_threads_max)
-    return system.spawn<state_actor<handler_host, handler_host_settings, pooled_actor>>(std::move(settings));
+    return spawn_state_to_block<handler_host>(system, true, std::move(settings));
   ++handlers_with_own_thread;
   return spawn_state<handler_host, caf::detached>(system, std::move(settings));
 }

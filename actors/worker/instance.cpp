@@ -20,8 +20,8 @@ constexpr std::int64_t transaction_timeout_max_ms = 900'000; // the default of t
 constexpr std::int64_t abort_timeout_ms = 2'000;
 constexpr std::chrono::seconds restore_stall_time{30};
 constexpr std::chrono::milliseconds commit_retry_time{20};
-/// Divided among the partitions of merged inputs, each of which holds a few fetches.
-constexpr std::size_t merged_fetch_bytes = 4 * limits::mib;
+/// An idle instance notes this often that its local state is complete.
+constexpr std::chrono::minutes local_state_interval{1};
 
 processor_settings instance_processor_settings(const instance_settings& instance) {
   processor_settings settings{.handler = handler_settings_of(instance), .stream = {.is_job = !instance.actor->node}};
@@ -60,7 +60,10 @@ public:
         [this](client::handed_batch& batch) { on_batch(batch); },
         [this](const client::partition_notice& notice) { on_notice(notice); },
         [this](const client::delivery_report& report) { on_report(report); },
-        [this](handler_step& step) { processor_.on_step(step); },
+        [this](handler_step& step) {
+          if (check_local_state())
+            processor_.on_step(step);
+        },
         [this](const handler_crashed& crash) { processor_.on_crash(crash); },
         [this](const identity_changed& change) { settings_.identity = change.identity; },
         [this](state_read& asked) { on_read(std::move(asked.read)); },
@@ -141,7 +144,10 @@ private:
     }
     changelog_end_ = marked_changelog_end(settings_.changelog, offsets_);
     settings_.history->status->set_state(instance_state::restoring);
-    restorer_ = read({{changelog_.topic, changelog_.partition}});
+    auto from = restorer_.open(settings_.standby.get());
+    if (!from)
+      return quit(from.error().detail);
+    restore_reader_ = read({*from});
     watch_restore();
   }
 
@@ -162,15 +168,8 @@ private:
   }
 
   supervision::child_id read(std::vector<client::assignment> assignments) {
-    auto options = processor_consumer_options({.assignments = std::move(assignments)});
-    if (actor_.definition.inputs.size() > 1 || actor_.type.traits().keeps_time)
-      options.max_partition_fetch_bytes =
-          std::clamp<std::size_t>(merged_fetch_bytes / options.assignments.size(), 16 * limits::kib, limits::mib);
-    options.isolation = client::isolation_level::read_committed;
-    options.buffer_memory_bytes = 4 * limits::mib;
-    options.max_unanswered_bytes = 2 * limits::mib;
-    auto me = [self = self_->address()](caf::actor_system&) { return caf::actor_cast<client::batch_handler>(self); };
-    auto consumer = client::spawn_consumer(self_->system(), *actor_.cluster, std::move(options), me);
+    const auto is_merged = actor_.definition.inputs.size() > 1 || actor_.type.traits().keeps_time;
+    auto consumer = spawn_reader(self_, *actor_.cluster, std::move(assignments), is_merged);
     if (!consumer) {
       quit(consumer.error().message());
       return 0;
@@ -180,21 +179,23 @@ private:
   }
 
   void watch_restore() {
-    supervision::run_after(self_, restore_stall_time, [this, before = restored_] {
-      if (restorer_ == 0)
+    supervision::run_after(self_, restore_stall_time, [this, before = restorer_.next()] {
+      if (restore_reader_ == 0)
         return;
-      if (restored_ != before)
+      if (restorer_.next() != before)
         return watch_restore();
       show_state_lost(has_seen_changelog_end_);
       quit("cannot restore the stores: " + changelog_.to_string() + " is readable up to offset "
-           + std::to_string(restored_.value()) + ", and the last commit needs " + std::to_string(changelog_end_.value())
+           + std::to_string(before.value()) + ", and the last commit needs " + std::to_string(changelog_end_.value())
            + (has_seen_changelog_end_ ? "; if its records are lost, " + reset_hint() : ""));
     });
   }
 
   void on_restored() {
-    children_.remove(std::exchange(restorer_, 0));
-    changelog_end_ = std::max(changelog_end_, restored_); // a reset of the offsets removes the mark
+    children_.remove(std::exchange(restore_reader_, 0));
+    copy_ = restorer_.take();
+    copy_->hand_over(processor_.stores());
+    changelog_end_ = std::max(changelog_end_, copy_->next()); // a reset of the offsets removes the mark
     show_state_lost(false);
     if (auto version = state_version(processor_.stores(), actor_.version()); !version) {
       settings_.history->failure_code = version.error().code;
@@ -207,28 +208,45 @@ private:
       spdlog::warn("actor {}: instance {}: {}", actor_.definition.name, settings_.number, text);
       settings_.history->status->update([&](instance_status& status) { status.last_error = text; });
     }
+    if (actor_.definition.store == metadata::actor_store::disk)
+      keep_local_state_current();
     start_processing();
+  }
+
+  void keep_local_state_current() {
+    supervision::run_after(self_, local_state_interval, [this] {
+      must_persist_ = true;
+      processor_.request_read();
+      keep_local_state_current();
+    });
+  }
+
+  /// Terminates the instance if its backend has failed, because a read may then have missed an entry.
+  bool check_local_state() {
+    auto problem = copy_ ? copy_->failure() : std::nullopt;
+    if (problem)
+      quit(problem->detail);
+    return !problem;
   }
 
   void on_batch(client::handed_batch& batch) {
     if (!is_changelog(batch.records.topic()))
       return processor_.on_batch(batch);
-    if (restorer_ == 0)
+    if (restore_reader_ == 0)
       return;
-    for (const auto& record : batch.records)
-      if (auto applied = processor_.stores().restore(record.key.value_or(""), record.value); !applied)
-        return quit("cannot restore " + changelog_.to_string() + " offset " + std::to_string(record.offset.value())
-                    + ": " + applied.error().detail);
-    restored_ = batch.records.next_offset();
+    if (auto applied = restorer_.on_batch(batch.records); !applied)
+      return quit(applied.error().detail);
     self_->send(batch.from, client::batch_done{batch.id});
   }
 
   void on_notice(const client::partition_notice& notice) {
     using enum client::partition_notice::kind;
-    if (!is_changelog(notice.topic) || notice.what == stopped) {
+    if (!is_changelog(notice.topic)) {
       if (auto taken = processor_.on_notice(notice, unread_.contains({notice.topic, notice.partition})); !taken)
         quit(taken.error().detail);
-    } else if (restorer_ != 0 && notice.what == end_of_partition) {
+    } else if (auto taken = restorer_.on_notice(notice); !taken) {
+      quit(taken.error().detail);
+    } else if (restore_reader_ != 0 && notice.what == end_of_partition) {
       has_seen_changelog_end_ = true;
       if (notice.next >= changelog_end_)
         on_restored();
@@ -320,6 +338,7 @@ private:
   }
 
   void on_committed() {
+    must_persist_ = true;
     serve_reads();
     processor_.committed();
   }
@@ -334,7 +353,12 @@ private:
     processor_.request_read();
   }
 
-  void serve_reads() override { reads_.serve(processor_.stores()); }
+  void serve_reads() override {
+    if (copy_ && std::exchange(must_persist_, false))
+      copy_->committed(processor_.stores(), changelog_end_, actor_.wall_ms());
+    reads_.serve(processor_.stores());
+    check_local_state();
+  }
 
   // --- ending ---
 
@@ -358,15 +382,17 @@ private:
   instance_reads reads_{self_, *actor_.cluster, settings_.identity};
   client::transactional_producer_actor transactions_;
   supervision::child_id transactions_id_ = 0;
-  supervision::child_id restorer_ = 0;
+  restorer restorer_{settings_.actor, settings_.number, settings_.changelog};
+  supervision::child_id restore_reader_ = 0;
+  std::unique_ptr<changelog_copy> copy_; ///< once the stores are restored
   std::vector<caf::actor_addr> readers_;
   client::offset_map offsets_;
   client::partition_set unread_; ///< their offsets are placeholders
-  offset restored_{0};
   offset changelog_end_{0};
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
   bool awaits_changelog_ = false;
+  bool must_persist_ = false;
 };
 
 } // namespace
@@ -379,7 +405,8 @@ handler_settings handler_settings_of(const instance_settings& instance) {
 }
 
 caf::actor spawn_instance(caf::actor_system& system, instance_settings settings) {
-  return spawn_state<actor_instance>(system, std::move(settings));
+  const auto may_block = settings.actor->blocks_on_disk();
+  return spawn_state_to_block<actor_instance>(system, may_block, std::move(settings));
 }
 
 } // namespace troupe::worker

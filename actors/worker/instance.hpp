@@ -9,6 +9,7 @@
 
 #include "actors/worker/handler_slot.hpp"
 #include "actors/worker/placed_settings.hpp"
+#include "actors/worker/restorer.hpp"
 
 #include <troupe/group_member.hpp>
 
@@ -22,7 +23,8 @@ struct instance_settings {
   client::group_control member;
   client::group_identity identity;
   std::shared_ptr<instance_history> history;
-  topic_id deleted_changelog{}; ///< one that this node saw before the current one; zero: none
+  topic_id deleted_changelog{};        ///< one that this node saw before the current one; zero: none
+  std::shared_ptr<restorer> standby{}; ///< what this node has restored as a standby
 };
 
 handler_settings handler_settings_of(const instance_settings& instance);

@@ -40,6 +40,8 @@ void instance_reads::expire() {
 void instance_reads::serve(state_store& stores) {
   std::erase_if(waiting_, [&](waiting_read& one) {
     auto response = read_stores(stores, one.read->request);
+    if (stores.backend() && stores.backend()->failure())
+      return false;
     if (one.read->request.kind != wire::actor_read::replies)
       unconfirmed_.emplace_back(one.read, std::move(response));
     else if (response.rows.empty())
@@ -48,6 +50,7 @@ void instance_reads::serve(state_store& stores) {
       one.read->answer(std::move(response));
     return true;
   });
+  stores.accept(); // drops what was read from the disk, if that is much
   confirm_ownership();
 }
 

@@ -20,6 +20,26 @@ std::vector<client::member_subscription> newest_members(std::vector<client::memb
   return members;
 }
 
+std::vector<warm_place> place_members(const metadata::actor_definition& actor,
+                                      const std::vector<client::member_subscription>& members,
+                                      std::vector<instance_place> places) {
+  const auto rotation = record::murmur2(actor.name);
+  if (!actor.moves_warm()) {
+    std::vector<warm_place> placed;
+    for (auto member : place_instances(places, members.size(), rotation))
+      placed.push_back({member});
+    return placed;
+  }
+  for (std::size_t member = 0; member < members.size(); ++member) {
+    const auto list = parse_standby_list(members[member].user_data);
+    for (auto [numbers, kind] : {std::pair{&list.warm, &instance_place::warm}, {&list.cold, &instance_place::cold}})
+      for (auto instance : *numbers)
+        if (instance < std::ssize(places))
+          (places[static_cast<std::size_t>(instance)].*kind).push_back(member);
+  }
+  return place_with_standbys(std::move(places), members.size(), rotation, static_cast<std::size_t>(actor.standbys));
+}
+
 client::group_assignment assign_instances(const metadata::actor_definition& actor,
                                           const std::vector<client::member_subscription>& all_members,
                                           client::topic_leaders topics) {
@@ -45,9 +65,12 @@ client::group_assignment assign_instances(const metadata::actor_definition& acto
       }
     }
   client::group_assignment assignment;
-  auto placed = place_instances(places, members.size(), record::murmur2(actor.name));
+  auto placed = place_members(actor, members, std::move(places));
   for (std::size_t instance = 0; instance < placed.size(); ++instance) {
-    const auto& member = members[placed[instance]];
+    for (auto standby : placed[instance].standbys)
+      assignment[members[standby].member_id].user_data +=
+          to_words(standby_list{.cold = {static_cast<std::int32_t>(instance)}});
+    const auto& member = members[placed[instance].member];
     for (const auto& input : inputs[instance])
       if (member.topics.contains(input.topic)) // members differ while a changed definition spreads
         assignment[member.member_id].partitions.insert(input);

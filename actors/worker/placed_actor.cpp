@@ -7,9 +7,11 @@
 #include "actors/worker/ownership.hpp"
 #include "actors/worker/queue_worker.hpp"
 #include "actors/worker/required_configs.hpp"
+#include "actors/worker/standbys.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/worker/state_version.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -22,6 +24,8 @@ constexpr std::chrono::milliseconds configs_retry_time{50};
 /// An obstacle that lasts this long is logged; it ends a client's job that has not started yet.
 constexpr std::chrono::seconds obstacle_patience{10};
 constexpr std::int64_t instance_backoff_max_ms = 2'000;
+/// Each announcement is a rebalance, so those of many standbys are gathered.
+constexpr std::chrono::milliseconds standby_announcement_delay{250};
 constexpr std::int64_t leave_timeout_ms = 1'000;
 
 struct placed_actor_arguments {
@@ -59,6 +63,7 @@ public:
           finish({notice.why.code,
                   "cannot join the group '" + ownership_group(actor_->definition) + "': " + notice.why.message()});
         },
+        [this](const standby_warm& notice) { standbys_.on(notice); },
         [this](state_read& asked) {
           auto found = instances_.find(asked.read->request.instance);
           if (found != instances_.end() && found->second.running && !actor_->definition.is_queue())
@@ -173,6 +178,7 @@ private:
 
   void on_assigned(const client::partitions_assigned& notice) {
     owned_ = notice.owned;
+    standby_for_ = parse_standby_list(notice.user_data).cold;
     set_identity(notice.identity);
     self_->send(member_, client::rebalance_done{notice.id});
     reconcile();
@@ -212,6 +218,7 @@ private:
     for (auto& [number, partitions] : wanted)
       if (has_topics_ && !instances_.contains(number))
         add_instance(number, std::move(partitions));
+    keep_standbys();
     if (std::ranges::any_of(instances_, [](const auto& one) { return one.second.is_leaving; }))
       return;
     if (revocation_)
@@ -220,17 +227,38 @@ private:
       children_.stop(std::chrono::milliseconds{2 * leave_timeout_ms}, [this] { self_->quit(exit_reason_); });
   }
 
+  void keep_standbys() {
+    if (!actor_->definition.moves_warm())
+      return;
+    auto wanted = has_topics_ && !is_finishing_ ? standby_for_ : std::set<std::int32_t>{};
+    std::erase_if(wanted, [this](auto number) { return instances_.contains(number); });
+    if (actor_->has_changelog())
+      standbys_.keep(wanted, changelog_id());
+    announce_standbys();
+  }
+
+  void announce_standbys() {
+    if (!member_ || std::exchange(is_announcing_, true))
+      return;
+    supervision::run_after(self_, standby_announcement_delay, [this] {
+      is_announcing_ = false;
+      auto list = actor_->has_changelog() ? standbys_.list() : standby_list{.warm = standby_for_};
+      if (!is_finishing_)
+        self_->send(member_, client::request_rebalance{announce_version(actor_->version()) + to_words(list)});
+    });
+  }
+
   void add_instance(std::int32_t number, client::partition_set partitions) {
     const auto& definition = actor_->definition;
     auto history = make_history(
         definition,
         actor_->statuses->add({.actor = definition.name, .instance = number, .version = actor_->version()}));
     auto& one = instances_[number] = {std::move(partitions), changelog_id(), history};
-    auto spawn = [this, number, &one]() -> result<caf::actor> {
+    auto spawn = [this, number, &one, standby = standbys_.take(number)]() -> result<caf::actor> {
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;
       one.running =
           spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
-                                      deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_});
+                                      deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby});
       return one.running;
     };
     one.id = children_.add(supervision::tree::actor_instance,
@@ -322,12 +350,15 @@ private:
   client::partition_set owned_;
   std::optional<std::uint64_t> revocation_; ///< the notice to answer once no instance is leaving
   std::map<std::int32_t, owned_instance> instances_;
+  std::set<std::int32_t> standby_for_;
+  standbys standbys_{self_, children_, actor_, [this] { announce_standbys(); }};
   caf::error exit_reason_;
   std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
   topic_id deleted_changelog_;
   bool has_topics_ = false;
   bool is_configuring_ = false;
   bool is_creating_ = false;
+  bool is_announcing_ = false;
   bool is_finishing_ = false;
 };
 

@@ -4,6 +4,7 @@
 #include "actors/supervision/supervision_log.hpp"
 #include "actors/worker/actor_directory.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/state_backend.hpp"
 #include "runtime/worker/status_table.hpp"
 #include "runtime/worker/trial_gate.hpp"
 
@@ -26,11 +27,15 @@ struct placed_settings {
   std::map<std::string, std::string> group_configs{};                  ///< of local workers
   std::shared_ptr<trial_gate> trials = std::make_shared<trial_gate>(); ///< one for each node or job
   std::shared_ptr<const actor_directory> actors{};                     ///< null in a job
+  std::shared_ptr<status_table> standby_statuses{};                    ///< likewise
+  std::shared_ptr<state_backends> backends{};                          ///< likewise
 
   /// An actor without inputs needs one in any case: its group owns that partition.
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }
   int version() const { return has_changelog() ? type.traits().version : 1; }
   bool is_exactly_once() const { return definition.guarantee == metadata::actor_guarantee::exactly_once; }
+  bool blocks_on_disk() const { return has_own_threads && definition.store == metadata::actor_store::disk; }
+  std::int64_t wall_ms() const { return (cluster->clock ? cluster->clock->wall() : system_clock{}.wall()).value(); }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }
 };
 

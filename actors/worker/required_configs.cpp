@@ -5,6 +5,7 @@
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
+#include "runtime/worker/changelog_copy.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -42,7 +43,7 @@ void read_configs(caf::event_based_actor* self, const placed_settings& actor, co
 
 void check_changelog(caf::event_based_actor* self, const placed_settings& actor, const config_callback& done) {
   auto topic = metadata::changelog_topic(actor.definition.name);
-  auto judge = [topic, done](const error& what, config_values found) {
+  auto judge = [topic, done, keeps_copies = actor.definition.moves_warm()](const error& what, config_values found) {
     const auto& policy = found["cleanup.policy"];
     if (what == errc::permission_denied)
       spdlog::warn("cannot check that topic '{}' is compacted: its actor lacks the ACL DescribeConfigs", topic);
@@ -51,6 +52,9 @@ void check_changelog(caf::event_based_actor* self, const placed_settings& actor,
     else if (policy.find("compact") == std::string::npos || policy.find("delete") != std::string::npos)
       return done({errc::invalid_config, "topic '" + topic + "' has cleanup.policy=" + policy
                                              + ", so retention could delete the actor's state: set it to compact"});
+    else if (keeps_copies && metadata::to_int64(found["delete.retention.ms"]) < 2 * changelog_copy_max_age_ms)
+      return done({errc::invalid_config, "topic '" + topic + "' has delete.retention.ms=" + found["delete.retention.ms"]
+                                             + ", so a local copy could miss a deletion: set it to a day or more"});
     done({});
   };
   read_configs(self, actor, client::destination::any_broker(), topic_config_resource, topic, judge);

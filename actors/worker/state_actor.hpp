@@ -1,6 +1,8 @@
 // An actor whose state takes constructor arguments, which caf::stateful_actor does not allow.
 #pragma once
 
+#include "actors/scheduler/blocking_pool.hpp"
+
 #include <optional>
 
 #include <caf/all.hpp>
@@ -25,6 +27,14 @@ private:
 template <class State, caf::spawn_options Options = caf::no_spawn_options, class Settings>
 caf::actor spawn_state(caf::actor_system& system, Settings settings) {
   return system.spawn<state_actor<State, Settings>, Options>(std::move(settings));
+}
+
+/// With `may_block`, on the blocking pool instead of the scheduler.
+template <class State, class Settings>
+caf::actor spawn_state_to_block(caf::actor_system& system, bool may_block, Settings settings) {
+  if (may_block)
+    return system.spawn<state_actor<State, Settings, pooled_actor>>(std::move(settings));
+  return spawn_state<State>(system, std::move(settings));
 }
 
 /// Asks an actor of this module to commit what it has handled and terminate. An exit message ends it at once.

@@ -19,6 +19,7 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::chrono::milliseconds report_interval{250};
+constexpr std::chrono::minutes state_sweep_interval{5};
 
 class node_worker {
 public:
@@ -38,6 +39,7 @@ public:
     settings_.board->set(report_);
     if (settings_.gate)
       self_->send(settings_.gate, peer_subscription{peer_service::worker, caf::actor_cast<peer_client>(self_)});
+    sweep_later();
     self_->send(settings_.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
     return {
         [this](const metadata_update& update) { on_metadata(update); },
@@ -163,7 +165,9 @@ private:
                                         false,
                                         {},
                                         trials_,
-                                        directory_});
+                                        directory_,
+                                        standby_statuses_,
+                                        settings_.backends});
       return one.running;
     };
     auto on_end = [this, &one](const std::string& why) {
@@ -173,6 +177,37 @@ private:
       reconcile();
     };
     one.id = children_.add(supervision::tree::placed_actor, {actor, spawn, on_end, ask_to_finish});
+  }
+
+  /// Removes the local state that was unused at two sweeps in a row, unless its instance is paused or has failed.
+  void sweep_later() {
+    supervision::run_after(self_, state_sweep_interval, [this] {
+      const auto before = std::exchange(unused_states_, {});
+      for (const auto& name : settings_.backends->list_closed())
+        if (!is_waiting_for_operator(name))
+          unused_states_.insert(name);
+      for (const auto& name : unused_states_)
+        if (before.contains(name))
+          remove_state(name);
+      sweep_later();
+    });
+  }
+
+  bool is_waiting_for_operator(const instance_name& name) const {
+    auto found = wanted_.find(name.actor);
+    if (found == wanted_.end() || found->second.store != metadata::actor_store::disk)
+      return false;
+    return found->second.paused || std::ranges::any_of(report_.instances, [&](const auto& one) {
+             return one.actor == name.actor && (one.instance == name.instance || one.instance == no_instance);
+           });
+  }
+
+  void remove_state(const instance_name& name) {
+    auto remove = [backends = settings_.backends, name] { backends->remove(name); };
+    if (settings_.has_own_threads)
+      run_blocking(self_->system(), remove);
+    else
+      remove();
   }
 
   void evict_disconnected() {
@@ -193,6 +228,7 @@ private:
     node_report now{report_.node, report_.name, report_.types, statuses_->list()};
     now.trial = trials_->update({report_.node, claims_, nodes_down()}, client::monotonic_ms(self_->system()));
     now.crashed = trials_->crashed();
+    now.standbys = standby_statuses_->list();
     if (now != report_) {
       report_ = std::move(now);
       settings_.board->set(report_);
@@ -260,6 +296,8 @@ private:
   supervision::supervisor children_;
   node_report report_;
   std::shared_ptr<status_table> statuses_ = std::make_shared<status_table>();
+  std::shared_ptr<status_table> standby_statuses_ = std::make_shared<status_table>();
+  std::set<instance_name> unused_states_; ///< at the last sweep
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::map<std::string, metadata::actor_definition> wanted_;
   std::map<std::string, hosted_actor> hosted_;

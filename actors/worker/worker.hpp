@@ -5,6 +5,7 @@
 #include "actors/interface/peer_messages.hpp"
 #include "actors/supervision/supervision_log.hpp"
 #include "runtime/worker/report.hpp"
+#include "runtime/worker/state_backend.hpp"
 
 #include <troupe/application.hpp>
 #include <troupe/cluster_access.hpp>
@@ -26,6 +27,7 @@ struct worker_settings {
   std::int64_t session_timeout_ms = 0;
   std::int64_t stop_timeout_ms = 0;
   std::vector<node_id> voters; ///< as configured
+  std::shared_ptr<state_backends> backends;
 };
 
 caf::actor spawn_worker(caf::actor_system& system, worker_settings settings);

@@ -122,7 +122,8 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   else
     to.out << status_table(json::array({status})) << '\n'
            << configs.str() << '\n'
-           << status_table(status["instances"]) << time_table(status["instances"]);
+           << status_table(status["instances"]) << time_table(status["instances"])
+           << (status["standbys"].empty() ? "" : "\n") << status_table(status["standbys"]);
   return exit_done;
 }
 

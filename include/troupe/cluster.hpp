@@ -35,6 +35,7 @@ using metadata::actor_guarantee;
 using metadata::actor_mode;
 using metadata::actor_placement;
 using metadata::actor_restart;
+using metadata::actor_store;
 using worker::instance_state;
 using worker::instance_status;
 

@@ -47,6 +47,8 @@ public:
   void define(const actor_definition& actor);
   /// As the running nodes report them, every 250 ms; by instance.
   std::vector<placed_instance> instances(std::string_view actor) const;
+  /// Likewise. One that has caught up is `running`.
+  std::vector<placed_instance> standbys(std::string_view actor) const;
 
   // --- time ---
 
@@ -70,6 +72,8 @@ public:
   void start(std::string_view node);
   /// Stops the node and starts it with another program, which it keeps from then on.
   void upgrade(std::string_view node, application actors);
+  /// Makes what the node has of actors with `store = "disk"` unreadable.
+  void damage_state(std::string_view node);
   /// Nothing passes between the two until heal(). They notice after a second.
   void cut(std::string_view node, std::string_view other);
   /// Cuts all links of a node.
@@ -80,6 +84,10 @@ public:
 
 private:
   class parts;
+
+  std::vector<placed_instance> reported(std::string_view actor,
+                                        std::vector<instance_status> worker::node_report::*kind) const;
+
   std::unique_ptr<parts> parts_;
 };
 

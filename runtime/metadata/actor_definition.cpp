@@ -50,7 +50,12 @@ constexpr std::array actor_option_rows{
     actor_number("max.attempts", "3", 1, 1'000, "Attempts to handle a record before it goes to the dead-letter topic."),
     actor_number("handler.timeout.ms", "30000", 1, INT32_MAX, "A handler that runs longer has failed."),
     actor_number("commit.interval.ms", "100", 1, 30'000, "The time between commits."),
-    actor_number("store.max.bytes", "268435456", 1, INT64_MAX, "The size limit of an instance's state."),
+    actor_number("store.max.bytes", "268435456", 1, INT64_MAX,
+                 "The size limit of an instance's state. On disk, the default means no limit."),
+    actor_choice("store", "memory,disk",
+                 "Where an instance keeps its state. On disk, a restart reads only what is new in the changelog."),
+    actor_number("standbys", "0", 0, 10,
+                 "The number of other nodes that keep a copy of each instance's state, to take over at once."),
     actor_text("principal",
                "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
     actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
@@ -66,7 +71,7 @@ void visit_actor_members(Actor& a, Visitor visit) {
     (visit(actor_option_rows[row++], members), ...);
   }(a.type, a.inputs, a.outputs, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart, a.max_restarts,
     a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.handler_timeout_ms,
-    a.commit_interval_ms, a.store_max_bytes, a.principal, a.paused, a.restart_epoch);
+    a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.principal, a.paused, a.restart_epoch);
 }
 
 template <class T>
@@ -118,6 +123,9 @@ result<void> check_actor_mode(const actor_definition& actor) {
     return {};
   if (actor.inputs.empty())
     return fail(errc::invalid_config, "mode queue requires an input topic");
+  if (actor.moves_warm())
+    return fail(errc::invalid_config, std::string{actor.standbys > 0 ? "standbys" : "store"}
+                                          + " does not apply to a queue, which has no state");
   if (actor.guarantee != actor_guarantee::at_least_once)
     return fail(errc::invalid_config, "guarantee must be at-least-once in a queue");
   if (actor.placement != actor_placement::spread)
@@ -157,6 +165,8 @@ result<void> check_actor(const actor_definition& actor) {
 }
 
 } // namespace
+
+bool is_actor_option_of_0_2(std::string_view key) { return key != "store" && key != "standbys"; }
 
 std::span<const config_option> actor_options() { return actor_option_rows; }
 

@@ -22,6 +22,7 @@ enum class actor_placement : std::uint8_t { spread, with_leader, singleton };
 enum class actor_guarantee : std::uint8_t { at_least_once, exactly_once };
 enum class actor_restart : std::uint8_t { always, never };
 enum class actor_mode : std::uint8_t { stream, queue };
+enum class actor_store : std::uint8_t { memory, disk };
 
 using actor_configs = std::map<std::string, std::string, std::less<>>;
 
@@ -53,6 +54,16 @@ struct actor_definition {
   actor_mode mode = actor_mode::stream;
   std::int64_t instances = 1; ///< of a queue, in the whole cluster
 
+  actor_store store = actor_store::memory;
+  std::int64_t standbys = 0;
+
+  /// Whether an instance moves only once its target has a copy of the state.
+  bool moves_warm() const noexcept { return store == actor_store::disk || standbys > 0; }
+  /// The default of store_max_bytes is for memory.
+  std::int64_t store_limit_bytes() const noexcept {
+    return store == actor_store::disk && store_max_bytes == actor_definition{}.store_max_bytes ? INT64_MAX
+                                                                                               : store_max_bytes;
+  }
   bool is_queue() const noexcept { return mode == actor_mode::queue; }
 
   friend bool operator==(const actor_definition&, const actor_definition&) = default;
@@ -68,6 +79,9 @@ constexpr std::string_view actor_restart_epoch_key = "restart.epoch";
 constexpr bool is_actor_state(std::string_view key) {
   return key == actor_paused_key || key == actor_restart_epoch_key;
 }
+
+/// Whether release 0.2.0 knows the key.
+bool is_actor_option_of_0_2(std::string_view key);
 
 std::span<const config_option> actor_options();
 /// Also accepts every key with actor_option_prefix. Null for an unknown key.

@@ -45,6 +45,15 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
   }
 }
 
+void actor_metrics::update_standbys(const std::vector<worker::instance_status>& standbys) {
+  std::lock_guard lock{mutex_};
+  for (auto& [name, sum] : actors_)
+    sum.warm_standbys = 0;
+  for (const auto& one : standbys)
+    if (auto known = actors_.find(one.actor); known != actors_.end())
+      known->second.warm_standbys += one.state == worker::instance_state::running;
+}
+
 void actor_metrics::collect(metrics::sink& to) const {
   using kind = metrics::family_kind;
   std::lock_guard lock{mutex_};
@@ -61,6 +70,8 @@ void actor_metrics::collect(metrics::sink& to) const {
   by_actor("troupe_placed_actor_dead_letters_total", kind::counter, "Messages sent to the dead letter topic.",
            &totals::dead_letters);
   by_actor("troupe_placed_actor_store_bytes", kind::gauge, "Size of the stores on this node.", &totals::store_bytes);
+  by_actor("troupe_placed_actor_warm_standbys", kind::gauge, "Standbys on this node that have caught up.",
+           &totals::warm_standbys);
   by_actor("troupe_placed_actor_timers", kind::gauge, "Stored timers and open windows on this node.", &totals::timers);
   by_actor("troupe_placed_actor_late_records_total", kind::counter, "Records whose windows had all closed.",
            &totals::late_records);

@@ -14,6 +14,7 @@ public:
   void define(const metadata::actor_table& actors);
   /// The instances that this node runs now. Counters keep what earlier instances added to them.
   void update(const std::vector<worker::instance_status>& instances);
+  void update_standbys(const std::vector<worker::instance_status>& standbys);
   void collect(metrics::sink& to) const;
 
 private:
@@ -24,6 +25,7 @@ private:
     std::uint64_t dead_letters = 0;
     std::uint64_t store_bytes = 0;
     std::uint64_t timers = 0;
+    std::uint64_t warm_standbys = 0;
     std::uint64_t late_records = 0;
     std::uint64_t input_gaps = 0;
     std::uint64_t state_lost = 0;

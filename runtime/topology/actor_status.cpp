@@ -26,6 +26,23 @@ std::multimap<std::int32_t, placed_instance> instances_of(const std::string& act
   return all;
 }
 
+nlohmann::ordered_json standby_rows(const std::string& actor, const std::vector<worker::node_report>& workers) {
+  std::multimap<std::int32_t, nlohmann::ordered_json> by_instance;
+  for (auto& host : workers)
+    for (auto& status : host.standbys)
+      if (status.actor == actor)
+        by_instance.emplace(
+            status.instance,
+            nlohmann::ordered_json{{"standby_of", status.instance},
+                                   {"node", host.name},
+                                   {"state", status.state == worker::instance_state::running ? "warm" : "restoring"},
+                                   {"last_error", status.last_error}});
+  auto rows = nlohmann::ordered_json::array();
+  for (auto& [instance, row] : by_instance)
+    rows.push_back(std::move(row));
+  return rows;
+}
+
 std::string missing_host(const metadata::actor_definition& actor, const std::vector<worker::node_report>& workers) {
   auto can_host = [&](auto& host) {
     return std::ranges::count(host.types, actor.type) > 0
@@ -123,7 +140,8 @@ nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
           {"restarts", restarts},
           {"last_error", last_error},
           {"configs", to_configs(actor)},
-          {"instances", rows}};
+          {"instances", rows},
+          {"standbys", standby_rows(actor.name, workers)}};
 }
 
 } // namespace troupe::topology

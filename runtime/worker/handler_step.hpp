@@ -40,7 +40,7 @@ struct handler_step {
   bool has_outputs = false;
   bool has_store_changes = false; ///< since the last commit
   bool wants_stop = false;
-  bool has_replies = false;
+  bool needs_commit = false; ///< a caller waits for a reply, or the changes take too much memory
   std::size_t store_bytes = 0;
   std::uint64_t stored_timers = 0;
   std::uint64_t late_records = 0;

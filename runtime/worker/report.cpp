@@ -76,6 +76,8 @@ void from_json(const nlohmann::json& in, instance_status& status) {
 void to_json(nlohmann::json& out, const node_report& report) {
   out = {{"node", report.node},           {"name", report.name},   {"types", report.types},
          {"instances", report.instances}, {"trial", report.trial}, {"crashed", report.crashed}};
+  if (!report.standbys.empty())
+    out["standbys"] = report.standbys;
 }
 
 void from_json(const nlohmann::json& in, node_report& report) {
@@ -84,6 +86,7 @@ void from_json(const nlohmann::json& in, node_report& report) {
   in.at("types").get_to(report.types);
   in.at("instances").get_to(report.instances);
   report.trial = in.value("trial", trial_claim::none);
+  report.standbys = in.value("standbys", std::vector<instance_status>{});
   report.crashed = in.value("crashed", std::vector<crashed_record>{});
 }
 

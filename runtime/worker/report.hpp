@@ -77,6 +77,7 @@ struct node_report {
   std::vector<instance_status> instances{};
   trial_claim trial = trial_claim::none;
   std::vector<crashed_record> crashed{};
+  std::vector<instance_status> standbys{}; ///< restoring until they have caught up, then running
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };

@@ -3,10 +3,11 @@
 //     changelog key = table name '/' key        changelog value = the value, or null for a deletion
 //
 // A table is a hash map. It gets an ordered index when it is first scanned, so other tables do not pay for one.
+// With a backend, the map holds only what has changed since the last persist(), and what was read recently.
 #pragma once
 
 #include "runtime/base/error.hpp"
-#include "runtime/worker/state_order.hpp"
+#include "runtime/worker/backed_rows.hpp"
 
 #include <functional>
 #include <map>
@@ -22,6 +23,9 @@ namespace troupe::worker {
 constexpr std::size_t state_entry_max_bytes = 1'000'000;
 /// What an entry counts against the limit besides its key and value.
 constexpr std::size_t state_entry_overhead_bytes = 112;
+/// Of the entries in memory, with a backend: above the first they are dropped, and the second asks for a commit.
+constexpr std::size_t state_cache_bytes = 4 << 20;
+constexpr std::size_t state_cache_max_bytes = 8 << 20;
 constexpr char state_name_separator = '/';
 /// Starts the names of the tables that hold timers, windows and expiry times (stored_time.hpp).
 constexpr std::string_view reserved_table_prefix = "__troupe.";
@@ -37,7 +41,7 @@ struct instance_fault {
 
 class state_store;
 
-/// Valid until the next change.
+/// Valid until the next call to its table.
 struct state_row {
   std::string_view key;
   std::string_view value;
@@ -45,9 +49,9 @@ struct state_row {
 
 class state_table {
 public:
-  state_table(state_store& store, std::string name) : store_(store), name_(std::move(name)) {}
+  state_table(state_store& store, std::string name);
 
-  /// Valid until the next change; null if there is no such key.
+  /// Valid until the key changes or the call ends; null if there is no such key.
   const std::string* find(std::string_view key) const;
   /// A null value deletes the key. Errors, which change nothing: too_large (the entry), no_space (the store).
   result<void> set(std::string_view key, std::optional<std::string_view> value);
@@ -61,9 +65,9 @@ public:
   std::optional<state_row> first_after(key_order order, std::string_view key);
   /// Of a table whose values start with a time: the row with the lowest one, and of those the lowest key.
   std::optional<state_row> earliest();
-  std::size_t size() const noexcept { return size_; }
+  std::size_t size() const noexcept { return totals_.entries; }
   const std::string& name() const noexcept { return name_; }
-  state_store& store() const noexcept { return store_; }
+  state_store& store() const noexcept { return *store_; }
 
 private:
   friend class state_store;
@@ -71,6 +75,8 @@ private:
   struct cell {
     std::optional<std::string> value{}; ///< a deleted key keeps its cell until the deletion is taken
     bool is_changed = false;
+    bool is_dirty = false;  ///< it may differ from the backend
+    bool is_backed = false; ///< the backend has the key
   };
   struct key_hash : std::hash<std::string_view> {
     using is_transparent = void;
@@ -93,19 +99,28 @@ private:
   };
   using key_index = std::set<const entry*, by_key>;
 
-  const key_index& indexed(key_order order);
-  std::optional<state_row> row_at(key_index::const_iterator position) const;
-  void update_indexes(const entry& at, const std::optional<std::string>& value);
+  /// The key's cell, which is read from the backend if needed. Null only without one.
+  entry* load(std::string_view key) const;
+  /// The cells that have a value, by key.
+  std::vector<const entry*> sorted_entries() const;
+  std::optional<state_row> seek(key_order order, std::optional<std::string_view> from, bool is_inclusive) const;
+  void load_earliest();
+  void drop_cache();
+  void update_indexes(const entry& at, const std::optional<std::string>& value) const;
   /// Returns the previous value.
   std::optional<std::string> replace(entry& at, std::optional<std::string> value);
 
-  state_store& store_;
+  state_store* store_;
   std::string name_;
-  std::unordered_map<std::string, cell, key_hash, std::equal_to<>> cells_;
-  std::size_t size_ = 0;
-  // The indexes hold only the keys that have a value.
-  std::optional<key_index> keys_;
-  std::optional<std::set<timed_entry, by_time>> times_;
+  table_totals totals_;
+  // Reads fill these. The indexes hold only the cells that have a value.
+  mutable std::unordered_map<std::string, cell, key_hash, std::equal_to<>> cells_;
+  mutable std::optional<key_index> keys_;
+  mutable std::optional<std::set<timed_entry, by_time>> times_;
+  std::unique_ptr<backed_rows> backed_;
+  /// The backend's rows with a lower time and key are in `cells_`, or all of them are.
+  backed_rows::timed_key loaded_until_{INT64_MIN, {}};
+  bool has_all_times_ = false;
   state_table* expiry_ = nullptr; ///< null until a key has had an expiry time
 };
 
@@ -117,6 +132,11 @@ public:
   state_store(const state_store&) = delete;
   state_store& operator=(const state_store&) = delete;
 
+  /// Only on an empty store, which then has the backend's contents.
+  void attach(std::shared_ptr<state_backend> backend);
+  /// Only on an empty store. It takes all that `other` has, except its limit.
+  void adopt(state_store& other);
+
   state_table& table(std::string_view name);
   std::size_t size_bytes() const noexcept { return size_bytes_; }
   /// Of the tables that have entries and are not reserved.
@@ -125,9 +145,11 @@ public:
   const std::vector<state_table*>& reserved_tables() const noexcept { return reserved_; }
 
   /// Keeps the changes since the last accept() or roll_back().
-  void accept() noexcept {
+  void accept() {
     undo_.clear();
     fault_.reset();
+    if (cached_bytes_ > state_cache_bytes && dirty_.empty())
+      drop_cache();
   }
   void roll_back();
   /// Runs `change`, which returns a result, and undoes it if that is an error.
@@ -149,6 +171,13 @@ public:
   /// Applies a changelog record, regardless of the limit: committed state must always load. Error: malformed.
   result<void> restore(std::string_view key, std::optional<std::string_view> value);
 
+  /// Null in memory.
+  state_backend* backend() const noexcept { return backend_.get(); }
+  /// Writes all changes to the backend, if there is one, together with `more`. They must be committed.
+  void persist(backed_rows::changes more);
+  /// Only a commit lets it drop entries from memory.
+  bool needs_commit() const noexcept { return cached_bytes_ > state_cache_max_bytes && !dirty_.empty(); }
+
 private:
   friend class state_table;
 
@@ -158,9 +187,13 @@ private:
   };
 
   void undo_to(std::size_t size);
+  void drop_cache();
 
   std::size_t max_bytes_;
   std::size_t size_bytes_ = 0;
+  std::shared_ptr<state_backend> backend_;
+  std::size_t cached_bytes_ = 0;
+  std::vector<location> dirty_;
   std::map<std::string, state_table, std::less<>> tables_;
   std::vector<state_table*> reserved_;
   std::vector<location> changed_;

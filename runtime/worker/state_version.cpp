@@ -36,6 +36,6 @@ result<void> set_state_version(state_store& stores, int version) {
 
 std::string announce_version(int version) { return version == 1 ? "" : std::to_string(version); }
 
-int announced_version(std::string_view text) { return parse_state_version(text).value_or(1); }
+int announced_version(std::string_view text) { return parse_state_version(text.substr(0, text.find(' '))).value_or(1); }
 
 } // namespace troupe::worker

@@ -13,7 +13,7 @@ result<void> set_state_version(state_store& stores, int version);
 
 /// As a member of the actor's group announces it. Version 1 is empty, as in release 0.2.0.
 std::string announce_version(int version);
-/// 1 for whatever is not a version.
+/// 1 for whatever is not a version. Other words may follow.
 int announced_version(std::string_view text);
 
 } // namespace troupe::worker

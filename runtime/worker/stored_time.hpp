@@ -42,7 +42,11 @@ public:
   explicit stored_time(state_store& stores) : stores_(stores) {}
 
   /// If not, none of the functions that take a time has anything to do.
-  bool is_used() const noexcept { return !stores_.reserved_tables().empty(); }
+  bool is_used() {
+    if (known_tables_ != stores_.reserved_tables().size())
+      refresh();
+    return timers_ || watermark_ || !expiring_.empty();
+  }
 
   /// Replaces the key's timer. Errors as state_table::set().
   result<void> schedule(std::string_view key, time_domain domain, std::int64_t due_ms);

@@ -243,8 +243,8 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
     crashes_.survived(step.handled);
     is_trying_alone_ = false;
   }
-  // Else the next failure could repeat a dead letter, and a caller would wait for its reply.
-  if (step.records_max != UINT64_MAX || step.dead_lettered > 0 || step.timers_dead_lettered > 0 || step.has_replies)
+  // Else the next failure could repeat a dead letter.
+  if (step.records_max != UINT64_MAX || step.dead_lettered > 0 || step.timers_dead_lettered > 0 || step.needs_commit)
     request_commit();
   if (step.timers_dead_lettered > 0)
     history().failures.dead_timers_written();

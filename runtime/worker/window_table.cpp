@@ -103,8 +103,10 @@ std::vector<window_row> window_table::open(std::string_view key) {
   const auto prefix = window_key_prefix(key);
   std::vector<window_row> found;
   for (auto row = table_.first_from(key_order::bytes, prefix); row && row->key.starts_with(prefix);
-       row = table_.first_after(key_order::bytes, row->key))
-    found.push_back(parse_window(*row));
+       row = table_.first_after(key_order::bytes, row->key)) {
+    found.push_back(parse_window({row->key, *table_.find(row->key)})); // unlike the row, that value stays in memory
+    found.back().key = key;
+  }
   return found;
 }
 

@@ -40,7 +40,7 @@ public:
   /// Updates each open window that `time_ms` belongs to. False if there is none: the record is late.
   /// Errors as state_table::set(); windows that were updated before stay so.
   result<bool> add(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms, const aggregator& aggregate);
-  /// By start. The views are valid until the next change.
+  /// By start. Each value is valid until its window changes.
   std::vector<window_row> open(std::string_view key);
 
 private:

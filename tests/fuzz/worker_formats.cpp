@@ -3,6 +3,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/placement.hpp"
 #include "runtime/worker/report.hpp"
 #include "runtime/worker/state_read.hpp"
 #include "runtime/worker/stored_time.hpp"
@@ -50,6 +51,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         request && worker::check_read(*request, 1).empty())
       CHECK(worker::read_stores(store, *request).rows.size() <= 1);
   }
+  const auto standbys = worker::parse_standby_list(text);
+  CHECK(worker::parse_standby_list(to_words(standbys)) == standbys);
   restore_and_drain(text);
   return 0;
 }

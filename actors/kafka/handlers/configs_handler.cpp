@@ -104,17 +104,23 @@ bool is_wanted(const std::optional<std::vector<std::string>>& keys, std::string_
 }
 
 /// The actor resource with an empty name has the nodes' reports. A string's size is limited, so "NODE/0" has the types
-/// and each further entry one instance.
+/// and each further entry one instance or standby.
 template <class Result>
 void describe_workers(const worker::worker_board& board, Result& into) {
-  for (auto& report : board.reports())
-    for (std::size_t part = 0; part <= report.instances.size(); ++part) {
+  for (auto& report : board.reports()) {
+    std::size_t number = 0;
+    auto add = [&](const worker::node_report& part) {
       auto& config = into.configs.emplace_back();
-      config.name = std::to_string(report.node) + '/' + std::to_string(part);
-      config.value = encode_report(part == 0 ? worker::node_report{report.node, report.name, report.types}
-                                             : worker::node_report{report.node, {}, {}, {report.instances[part - 1]}});
+      config.name = std::to_string(report.node) + '/' + std::to_string(number++);
+      config.value = encode_report(part);
       config.read_only = true;
-    }
+    };
+    add({report.node, report.name, report.types});
+    for (const auto& instance : report.instances)
+      add({.node = report.node, .instances = {instance}});
+    for (const auto& standby : report.standbys)
+      add({.node = report.node, .standbys = {standby}});
+  }
 }
 
 /// An actor that does not exist has no configs.

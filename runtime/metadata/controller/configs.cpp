@@ -268,6 +268,9 @@ error controller_core::alter_actor(const altered_resource& wanted, decision& int
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     after = to_configs(*actor);
+    for (const auto& [key, value] : *after)
+      if (tentative_->level() < metadata_level::release_0_3 && !is_actor_option_of_0_2(key))
+        return {errc::invalid_config, key + " requires metadata.version 9: " + std::string{finalize_upgrade_hint}};
   }
   if (*after != owner.current)
     draft(into, {actor_record{wanted.name, {after->begin(), after->end()}}});

@@ -34,9 +34,9 @@ CAF_TEST(an entity is asked and read on any node) {
   bank cluster{"{count = 3}"};
   const auto& client = cluster.client();
   for (const auto* key : {"ada", "bob", "cy", "dee"}) {
-    CAF_CHECK_EQUAL(client.ask<int>("a", key, 100).value(), 100);
+    CAF_CHECK(client.ask<int>("a", key, 100).value() == 100);
     CAF_CHECK_EQUAL(cluster.ask(key, "-101"), "refused");
-    CAF_CHECK_EQUAL(client.get<account>("a", key).value().value().balance, 100);
+    CAF_CHECK(client.get<account>("a", key).value().value().balance == 100);
   }
   CAF_CHECK_EQUAL(cluster.ask("bob", "-100"), "0");
   CAF_CHECK(!client.get<account>("a", "bob").value());
@@ -57,7 +57,7 @@ CAF_TEST(a reply brings the commit forward and a read does not see uncommitted s
   cluster.write("in", {{"ada", "5"}});
   cluster.advance(500ms);
   CAF_CHECK_EQUAL(cluster.committed(), 2);
-  CAF_CHECK_EQUAL(cluster.client().get<int>("a", "ada").value().value(), 7);
+  CAF_CHECK(cluster.client().get<int>("a", "ada").value().value() == 7);
   CAF_CHECK_EQUAL(cluster.committed(), 3);
 }
 
@@ -103,11 +103,11 @@ CAF_TEST(an entity has a timer and a CAF handle) {
   bank cluster;
   auto ada = cluster.client().entity("a", "ada");
   const auto& access = cluster.client().access();
-  CAF_CHECK_EQUAL(client::ask<std::string>(access, ada, std::string{"4"}).value(), "4");
-  CAF_CHECK_EQUAL(client::ask<std::string>(access, ada, std::string{"close later"}).value(), "");
-  CAF_CHECK_EQUAL(client::ask<std::string>(access, ada, caf::get_atom::value).value(), "4");
+  CAF_CHECK(client::ask<std::string>(access, ada, std::string{"4"}).value() == "4");
+  CAF_CHECK(client::ask<std::string>(access, ada, std::string{"close later"}).value() == "");
+  CAF_CHECK(client::ask<std::string>(access, ada, caf::get_atom::value).value() == "4");
   cluster.advance(6s);
-  CAF_CHECK_EQUAL(client::ask<std::string>(access, ada, caf::get_atom::value).value(), "");
+  CAF_CHECK(client::ask<std::string>(access, ada, caf::get_atom::value).value() == "");
 }
 
 CAF_TEST(replies are erased after a while) {
@@ -168,6 +168,6 @@ CAF_TEST(every ask takes effect once and in order while nodes are killed) {
       cluster.advance(2s);
     }
     for (const auto& [key, count] : asked)
-      CAF_CHECK_EQUAL(cluster.client().get<int>("a", key).value().value(), count);
+      CAF_CHECK(cluster.client().get<int>("a", key).value().value() == count);
   }
 }

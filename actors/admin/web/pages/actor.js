@@ -63,6 +63,12 @@ export function ActorPage(props) {
       numberColumn("Store", "store_bytes", bytes), numberColumn("Version", "version"), numberColumn("Restarts", "restarts"),
       { title: "Last error", cell: one => one.last_error },
     ])),
+    actor.standbys.length > 0 && card("Standbys", table("Standbys", actor.standbys, [
+      { title: "Instance", width: 6, sort: "standby_of", cell: one => plain(one.standby_of) },
+      { title: "Node", width: 8, sort: "node", cell: one => name(one.node) },
+      { title: "State", width: 8, sort: "state", cell: one => stateBadge(one.state) },
+      { title: "Last error", cell: one => one.last_error },
+    ])),
     timeCard(actor.instances),
     h(StateCard, { key: "State", name: actor.name }),
   ]));

@@ -1,0 +1,35 @@
+// The functions of RocksDB's C interface that Troupe uses, from the shared library that it was built against.
+#pragma once
+
+#include "runtime/base/error.hpp"
+
+#include <rocksdb/c.h>
+
+// clang-format off
+#define TROUPE_ROCKSDB_FUNCTIONS(X) \
+  X(cache_create_lru) X(cache_destroy) X(options_create) X(options_destroy) X(options_set_create_if_missing) \
+  X(options_set_write_buffer_size) X(options_set_compression) X(options_set_max_open_files) \
+  X(options_set_max_background_jobs) X(options_set_keep_log_file_num) X(options_set_info_log_level) \
+  X(options_set_level_compaction_dynamic_level_bytes) X(options_set_block_based_table_factory) \
+  X(block_based_options_create) X(block_based_options_destroy) X(block_based_options_set_block_cache) \
+  X(block_based_options_set_filter_policy) X(block_based_options_set_cache_index_and_filter_blocks) \
+  X(block_based_options_set_pin_l0_filter_and_index_blocks_in_cache) X(block_based_options_set_index_type) \
+  X(block_based_options_set_partition_filters) X(filterpolicy_create_bloom_full) X(open) X(close) X(free) \
+  X(readoptions_create) X(readoptions_destroy) X(readoptions_set_iterate_upper_bound) X(writeoptions_create) \
+  X(writeoptions_destroy) X(get) X(write) X(writebatch_create) X(writebatch_destroy) X(writebatch_put) \
+  X(writebatch_delete) X(create_iterator) X(iter_destroy) X(iter_seek) X(iter_next) X(iter_valid) X(iter_key) \
+  X(iter_value) X(iter_get_error)
+// clang-format on
+
+namespace troupe::worker {
+
+struct rocksdb_library {
+#define TROUPE_ROCKSDB_MEMBER(name) decltype(&rocksdb_##name) name = nullptr;
+  TROUPE_ROCKSDB_FUNCTIONS(TROUPE_ROCKSDB_MEMBER)
+#undef TROUPE_ROCKSDB_MEMBER
+};
+
+/// Error: not_found, with what to install. It stays loaded.
+result<rocksdb_library> load_rocksdb();
+
+} // namespace troupe::worker
