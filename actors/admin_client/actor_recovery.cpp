@@ -131,6 +131,17 @@ result<void> create_changelog_again(admin_client& admin, const actor_reset& plan
                    : result<void>{};
 }
 
+/// Inputs that are read again are repartitioned again. The actor creates the topic when it resumes.
+result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, client::offset_map& commits) {
+  const auto topic = metadata::repartition_topic(plan.name);
+  if (!plan.offsets || plan.offsets->contains(topic)
+      || std::erase_if(commits, [&](const auto& one) { return one.first.topic == topic; }) == 0)
+    return {};
+  auto deleted = admin.delete_topic(topic);
+  return deleted ? deleted
+                 : fail(deleted.error().code, "cannot delete topic '" + topic + "': " + deleted.error().detail);
+}
+
 } // namespace
 
 result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, const std::string& name,
@@ -231,6 +242,8 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
       return fail(deleted.error().code,
                   "cannot delete topic '" + plan.changelog->name + "': " + deleted.error().detail);
     auto is_source = commits->erase({metadata::changelog_topic(plan.name), partition_id{0}}) > 0;
+    if (auto dropped = drop_repartitioned(admin, plan, *commits); !dropped)
+      return dropped;
     for (auto& [input, position] : *commits)
       position.metadata = plan.offsets ? "" : to_words(worker::parse_crash_mark(position.metadata));
     for (const auto& [topic, offsets] : plan.offsets.value_or(admin_client::topic_offsets{}))

@@ -69,6 +69,7 @@ inline constexpr child_spec
     worker                 {"worker",              &node,              restart,     4},
       placed_actor         {"placed_actor",        &worker,            restart,     0, dynamic},
         actor_membership   {"actor_membership",    &placed_actor,      escalate,    0, dynamic},
+        actor_table        {"actor_table",         &placed_actor,      restart,     0, dynamic},
         actor_standby      {"actor_standby",       &placed_actor,      restart,     0, dynamic},
         actor_instance     {"actor_instance",      &placed_actor,      restart,     0, dynamic},
           actor_client     {"actor_client",        &actor_instance,    escalate,    0, dynamic},

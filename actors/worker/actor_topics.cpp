@@ -22,6 +22,16 @@ std::string refusal_in(const Results& results, wire::error_code raced) {
   return {};
 }
 
+std::optional<changelog_shape> missing_repartition(const placed_settings& actor, const metadata::metadata_image& image,
+                                                   changelog_shape shape) {
+  const auto* topic = actor.repartitions() ? image.find_topic(actor.definition.inputs.back()) : nullptr;
+  if (!actor.repartitions() || (topic && std::ssize(topic->partitions) >= shape.partitions))
+    return std::nullopt;
+  shape.exists = topic != nullptr;
+  shape.is_repartition = true;
+  return shape;
+}
+
 } // namespace
 
 result<std::optional<changelog_shape>> missing_changelog(const placed_settings& actor,
@@ -31,8 +41,10 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
     return fail(errc::timed_out, "no broker of the cluster has responded");
   changelog_shape shape;
   std::vector<std::string> dead_letters(!definition.dead_letter_topic.empty(), definition.dead_letter_topic);
-  for (const auto* names : {&definition.inputs, &definition.outputs, &std::as_const(dead_letters)})
+  for (const auto* names : {&definition.inputs, &definition.tables, &definition.outputs, &std::as_const(dead_letters)})
     for (const auto& name : *names) {
+      if (actor.repartitions() && &name == &definition.inputs.back())
+        continue;
       const auto* topic = image.find_topic(name);
       if (!topic || topic->partitions.empty())
         return fail(errc::unknown_topic_or_partition,
@@ -46,7 +58,7 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
   const auto* changelog = image.find_topic(metadata::changelog_topic(definition.name));
   auto partitions = changelog ? static_cast<std::int32_t>(changelog->partitions.size()) : 0;
   if (!actor.has_changelog() || partitions == shape.partitions)
-    return std::nullopt;
+    return missing_repartition(actor, image, shape);
   if (partitions > shape.partitions)
     return fail(errc::invalid_partitions,
                 "topic '" + changelog->name + "' has the state of " + std::to_string(partitions)
@@ -59,7 +71,7 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
 
 void create_changelog(caf::event_based_actor* self, const placed_settings& actor, const changelog_shape& shape,
                       std::function<void(const std::string&)> done) {
-  auto topic = metadata::changelog_topic(actor.definition.name);
+  auto topic = shape.is_repartition ? actor.definition.inputs.back() : metadata::changelog_topic(actor.definition.name);
   auto report = [topic, done = std::move(done)](const std::string& why) {
     done(why.empty() ? why : "cannot create the partitions of topic '" + topic + "': " + why);
   };
@@ -76,6 +88,12 @@ void create_changelog(caf::event_based_actor* self, const placed_settings& actor
                                       changelog_request_timeout_ms};
   request.topics.front().configs = {{"cleanup.policy", "compact"},
                                     {"segment.bytes", std::to_string(changelog_segment_bytes)}};
+  if (shape.is_repartition) { // its records keep their timestamps, and the instances delete what they have handled
+    request.topics.front().configs.front().value = "delete";
+    request.topics.front().configs.push_back({"retention.ms", "-1"});
+    request.topics.front().configs.push_back({"retention.bytes", "-1"});
+    request.topics.front().configs.push_back({"message.timestamp.type", "CreateTime"});
+  }
   request_in<wire::create_topics_response>(self, *actor.cluster, to, request, {}, [report](auto response) {
     report(response ? refusal_in(response->topics, wire::error_code::topic_already_exists)
                     : response.error().message());

@@ -10,6 +10,7 @@ struct changelog_shape {
   std::int32_t partitions = 1;
   std::int16_t replication_factor = -1;
   bool exists = false;
+  bool is_repartition = false; ///< of that topic instead, once the changelog is in place
 };
 
 /// The changelog to create or grow; nothing if all is in place. The error's detail says what an operator must fix.

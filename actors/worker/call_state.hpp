@@ -9,6 +9,7 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/batch_cursor.hpp"
 #include "runtime/worker/failure_tracker.hpp"
+#include "runtime/worker/shared_table.hpp"
 #include "runtime/worker/stored_time.hpp"
 
 #include <troupe/context.hpp>
@@ -71,6 +72,8 @@ struct call_settings {
   bool has_stores = false;
   bool commits_manually = false;
   std::shared_ptr<const actor_directory> actors{}; ///< null outside a node
+  shared_tables tables{};
+  bool repartitions = false; ///< through the last of definition.inputs
 };
 
 struct call_progress {

@@ -132,12 +132,35 @@ void context::require_stores() const {
     detail::reject_use(*this, "a consumer or a stateless actor type has no stores: use an [[actor]] or cluster::run()");
 }
 
-worker::state_table& context::table(std::string_view name) {
+worker::state_table& context::store_table(std::string_view name) {
   require_stores();
   if (name.find(worker::state_name_separator) != std::string_view::npos)
     worker::throw_instance_fault<std::invalid_argument>(state_->stores,
                                                         "the store name '" + std::string{name} + "' contains '/'");
   return state_->stores.table(name);
+}
+
+// --- tables ---
+
+detail::byte_table context::shared(std::string_view topic) {
+  for (const auto& one : state_->settings.tables)
+    if (one->topic() == topic)
+      return {*one, *state_};
+  detail::reject_use(*this, "topic '" + printable(topic) + "' is not among the actor's tables");
+}
+
+std::optional<std::string> detail::byte_table::find(std::string_view key) const {
+  auto found = table_->get(key);
+  if (!found)
+    worker::throw_instance_fault<std::length_error>(call_->stores, found.error().detail);
+  return std::move(*found);
+}
+
+std::size_t detail::byte_table::size() const { return table_->size(); }
+
+void detail::byte_table::note_unreadable(std::string_view key) const {
+  call_->stores.note_fault({caught_text(), "table '" + table_->topic() + "' has an unreadable value for key '"
+                                               + std::string{key.substr(0, quoted_data_max_bytes)} + "': "});
 }
 
 // --- records ---
@@ -151,6 +174,9 @@ void context::send(std::string_view topic, const outgoing_message& what) {
                                                                             + "' is not among the actor's outputs");
   }
   auto record = worker::to_record(what);
+  if (what.timestamp < 0 && state_->record_time_ms >= 0
+      && state_->settings.definition.timestamps == metadata::actor_timestamps::input)
+    record.timestamp = timestamp_ms{*state_->record_time_ms};
   if (state_->outputs.size_bytes() + client::credit_cost_bytes(record) > worker::call_output_max_bytes)
     worker::throw_instance_fault<std::length_error>(
         state_->stores, "one call of a handler may send at most 64 MiB: continue in a timer");

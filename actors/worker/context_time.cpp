@@ -82,7 +82,7 @@ detail::byte_windows::byte_windows(std::string name, std::chrono::milliseconds s
 bool detail::byte_windows::add(std::string_view key, const message& input, context& in,
                                const aggregator& aggregate) const {
   auto& state = *in.state_;
-  auto& table = in.table(table_name_);
+  auto& table = in.store_table(table_name_);
   if (!state.takes_windows)
     reject_use(in, "windows '" + name_ + "' need a handler with closed(const troupe::window&, troupe::context&)");
   const auto time_ms = state.record_time_ms.value_or(input.timestamp());
@@ -103,7 +103,7 @@ bool detail::byte_windows::add(std::string_view key, const message& input, conte
 
 void detail::byte_windows::visit_open(std::string_view key, context& in,
                                       const std::function<void(const window&)>& visit) const {
-  auto& table = in.table(table_name_);
+  auto& table = in.store_table(table_name_);
   auto open = worker::window_table{table, {}}.open(key);
   std::vector<std::string> values; // the visitor may update the windows
   for (const auto& one : open)

@@ -2,6 +2,7 @@
 
 #include "actors/scheduler/actor_status.hpp"
 #include "actors/scheduler/blocking_pool.hpp"
+#include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/stored_calls.hpp"
 #include "runtime/worker/state_version.hpp"
@@ -263,20 +264,37 @@ private:
       state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
       if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
         return send_dead_letter(input, dead->second);
-      const auto time_ms = stored_.observe(input);
-      if (stored_.fire_next(step_)) {
-        accept_call();
-        if (should_yield())
-          return;
-        continue;
-      }
-      stored_.begin_record(input, time_ms);
-      state_.outputs.set_origin(offset{input.offset()});
-      if (actor_)
-        return ask_actor(input);
-      handle(input);
-      record_handled();
+      if (!(state_.settings.repartitions ? take_repartitioned(input) : take(input)))
+        return;
     }
+  }
+
+  /// Handles the record, or a timer that comes before it. False if the step must end or wait.
+  bool take(const message& input) {
+    const auto time_ms = stored_.observe(input);
+    if (stored_.fire_next(step_)) {
+      accept_call();
+      return !should_yield();
+    }
+    stored_.begin_record(input, time_ms);
+    state_.outputs.set_origin(offset{input.offset()});
+    if (actor_) {
+      ask_actor(input);
+      return false;
+    }
+    handle(input);
+    record_handled();
+    return true;
+  }
+
+  bool take_repartitioned(const message& input) {
+    if (!must_repartition(state_.settings, input))
+      return take(as_input(state_.settings, input));
+    state_.outputs.set_origin(offset{input.offset()});
+    repartition(state_, input, handler_->key_of(input));
+    record_handled();
+    ++step_.repartitioned;
+    return true;
   }
 
   void handle(const message& input) {

@@ -3,6 +3,7 @@
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/instance_reads.hpp"
 #include "actors/worker/processor.hpp"
+#include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/state_version.hpp"
@@ -22,6 +23,7 @@ constexpr std::chrono::seconds restore_stall_time{30};
 constexpr std::chrono::milliseconds commit_retry_time{20};
 /// An idle instance notes this often that its local state is complete.
 constexpr std::chrono::minutes local_state_interval{1};
+constexpr std::chrono::seconds purge_interval{30};
 
 processor_settings instance_processor_settings(const instance_settings& instance) {
   processor_settings settings{.handler = handler_settings_of(instance), .stream = {.is_job = !instance.actor->node}};
@@ -338,9 +340,20 @@ private:
   }
 
   void on_committed() {
+    if (actor_.repartitions())
+      purge_later();
     must_persist_ = true;
     serve_reads();
     processor_.committed();
+  }
+
+  void purge_later() {
+    purgeable_ = offsets_;
+    if (!std::exchange(is_purge_scheduled_, true))
+      supervision::run_after(self_, purge_interval, [this] {
+        is_purge_scheduled_ = false;
+        purge_repartitioned(self_, *actor_.cluster, actor_.definition.inputs.back(), purgeable_);
+      });
   }
 
   // --- reads ---
@@ -387,12 +400,14 @@ private:
   std::unique_ptr<changelog_copy> copy_; ///< once the stores are restored
   std::vector<caf::actor_addr> readers_;
   client::offset_map offsets_;
+  client::offset_map purgeable_; ///< as last committed
   client::partition_set unread_; ///< their offsets are placeholders
   offset changelog_end_{0};
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
   bool awaits_changelog_ = false;
   bool must_persist_ = false;
+  bool is_purge_scheduled_ = false;
 };
 
 } // namespace
@@ -401,6 +416,8 @@ handler_settings handler_settings_of(const instance_settings& instance) {
   const auto& actor = *instance.actor;
   call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
   calls.actors = actor.actors;
+  calls.tables = instance.tables;
+  calls.repartitions = actor.repartitions();
   return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
 }
 

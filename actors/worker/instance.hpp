@@ -25,6 +25,7 @@ struct instance_settings {
   std::shared_ptr<instance_history> history;
   topic_id deleted_changelog{};        ///< one that this node saw before the current one; zero: none
   std::shared_ptr<restorer> standby{}; ///< what this node has restored as a standby
+  shared_tables tables{};
 };
 
 handler_settings handler_settings_of(const instance_settings& instance);

@@ -9,6 +9,7 @@
 #include "actors/worker/required_configs.hpp"
 #include "actors/worker/standbys.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "actors/worker/table_loaders.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/worker/state_version.hpp"
@@ -63,6 +64,10 @@ public:
           finish({notice.why.code,
                   "cannot join the group '" + ownership_group(actor_->definition) + "': " + notice.why.message()});
         },
+        [this](const table_loaded& notice) {
+          tables_.on(notice);
+          check_topics();
+        },
         [this](const standby_warm& notice) { standbys_.on(notice); },
         [this](state_read& asked) {
           auto found = instances_.find(asked.read->request.instance);
@@ -82,6 +87,7 @@ private:
     caf::actor running{};
     restart_backoff backoff{};
     bool is_leaving = false;
+    shared_tables tables{};
   };
 
   // --- topics ---
@@ -93,8 +99,10 @@ private:
     if (configured_for_ && !configured_for_->is_zero() && *configured_for_ != changelog_id())
       deleted_changelog_ = *configured_for_;
     has_topics_ = missing && !*missing && configured_for_ == changelog_id();
+    if (has_topics_ && !is_finishing_)
+      tables_.follow(*image_);
     if (!missing || has_topics_)
-      show_obstacle(missing ? error{} : missing.error());
+      show_obstacle(missing ? tables_.obstacle() : missing.error());
     else if (!*missing)
       check_configs();
     else if (!std::exchange(is_creating_, true))
@@ -106,10 +114,12 @@ private:
           check_topics();
         });
       });
-    if (has_topics_ && !has_joined() && !is_finishing_)
+    if (can_start() && !has_joined() && !is_finishing_)
       join();
     reconcile();
   }
+
+  bool can_start() const { return has_topics_ && tables_.obstacle() == errc::none; }
 
   void check_configs() {
     if (std::exchange(is_configuring_, true))
@@ -137,12 +147,13 @@ private:
     obstacle_ = nullptr;
     if (what.detail.empty())
       return;
-    obstacle_ = actor_->statuses->add(
-        {.actor = actor_->definition.name,
-         .last_error = what.detail,
-         .needs_operator = what == errc::unknown_topic_or_partition || what == errc::invalid_partitions});
+    obstacle_ =
+        actor_->statuses->add({.actor = actor_->definition.name,
+                               .last_error = what.detail,
+                               .needs_operator = what == errc::unknown_topic_or_partition
+                                                 || what == errc::invalid_partitions || what == errc::no_space});
     supervision::run_after(self_, obstacle_patience, [this, what, shown = std::weak_ptr{obstacle_}] {
-      if (shown.expired())
+      if (shown.expired() || (has_topics_ && what == errc::busy)) // a large table takes its time
         return;
       if (actor_->node || has_joined())
         spdlog::warn("actor {}: waiting to start: {}", actor_->definition.name, what.detail);
@@ -212,11 +223,12 @@ private:
       auto& [number, one] = *next++;
       if (has_topics_ && one.changelog != changelog_id())
         remove_instance(number); // the changelog was deleted, so the stores no longer match it
-      else if (auto found = wanted.find(number); found == wanted.end() || found->second != one.partitions)
+      else if (auto found = wanted.find(number); found == wanted.end() || found->second != one.partitions
+                                                 || one.tables != tables_.tables() || tables_.obstacle() != errc::none)
         release(number);
     }
     for (auto& [number, partitions] : wanted)
-      if (has_topics_ && !instances_.contains(number))
+      if (can_start() && !instances_.contains(number))
         add_instance(number, std::move(partitions));
     keep_standbys();
     if (std::ranges::any_of(instances_, [](const auto& one) { return one.second.is_leaving; }))
@@ -254,11 +266,13 @@ private:
         definition,
         actor_->statuses->add({.actor = definition.name, .instance = number, .version = actor_->version()}));
     auto& one = instances_[number] = {std::move(partitions), changelog_id(), history};
+    one.tables = tables_.tables();
     auto spawn = [this, number, &one, standby = standbys_.take(number)]() -> result<caf::actor> {
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;
       one.running =
-          spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
-                                      deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby});
+          spawn_one(self_->system(),
+                    {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
+                     deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby, one.tables});
       return one.running;
     };
     one.id = children_.add(supervision::tree::actor_instance,
@@ -350,6 +364,7 @@ private:
   client::partition_set owned_;
   std::optional<std::uint64_t> revocation_; ///< the notice to answer once no instance is leaving
   std::map<std::int32_t, owned_instance> instances_;
+  table_loaders tables_{self_, children_, actor_};
   std::set<std::int32_t> standby_for_;
   standbys standbys_{self_, children_, actor_, [this] { announce_standbys(); }};
   caf::error exit_reason_;
@@ -366,6 +381,10 @@ private:
 
 caf::actor spawn_placed_actor(placed_settings settings, std::function<void(const error&)> on_error) {
   auto& system = settings.cluster->system();
+  if (settings.repartitions()) {
+    settings.definition.inputs.push_back(metadata::repartition_topic(settings.definition.name));
+    settings.definition.guarantee = metadata::actor_guarantee::exactly_once; // or a store could count a record twice
+  }
   return spawn_state<placed_actor>(system, placed_actor_arguments{std::move(settings), std::move(on_error)});
 }
 

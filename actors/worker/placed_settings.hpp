@@ -34,6 +34,10 @@ struct placed_settings {
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }
   int version() const { return has_changelog() ? type.traits().version : 1; }
   bool is_exactly_once() const { return definition.guarantee == metadata::actor_guarantee::exactly_once; }
+  /// The repartition topic is then the last of definition.inputs.
+  bool repartitions() const {
+    return type.traits().repartitions && !definition.is_queue() && !definition.inputs.empty();
+  }
   bool blocks_on_disk() const { return has_own_threads && definition.store == metadata::actor_store::disk; }
   std::int64_t wall_ms() const { return (cluster->clock ? cluster->clock->wall() : system_clock{}.wall()).value(); }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }

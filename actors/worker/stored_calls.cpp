@@ -69,6 +69,10 @@ bool stored_calls::fire_next(handler_step& step) {
 
 void stored_calls::call_handler(const due_row& due) {
   const troupe::detail::byte_store from{*due.table};
+  if (due.is_window())
+    state_.record_time_ms = std::max(window_parts_of(due).start_ms, window_parts_of(due).end_ms - 1);
+  else if (due.domain == time_domain::event)
+    state_.record_time_ms = due.due_ms();
   if (due.is_window() && state_.takes_windows)
     handler_->closed({from, window_parts_of(due)}, context_);
   else if (!due.is_window() && state_.takes_timers)

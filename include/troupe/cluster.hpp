@@ -36,6 +36,7 @@ using metadata::actor_mode;
 using metadata::actor_placement;
 using metadata::actor_restart;
 using metadata::actor_store;
+using metadata::actor_timestamps;
 using worker::instance_state;
 using worker::instance_status;
 

@@ -7,6 +7,7 @@
 
 #include <troupe/message.hpp>
 #include <troupe/store.hpp>
+#include <troupe/table.hpp>
 #include <troupe/timer.hpp>
 
 #include <chrono>
@@ -68,8 +69,14 @@ public:
     using typed = key_value_store<Key, Value>;
     auto& slot = store_slot(name, typeid(typed));
     if (!slot)
-      slot = std::make_shared<typed>(table(name), state_.get());
+      slot = std::make_shared<typed>(store_table(name), state_.get());
     return *static_cast<typed*>(slot.get());
+  }
+
+  /// One of the actor's `tables`. It was read to its end before the first call, and follows its topic since.
+  template <class Key, class Value>
+  table_view<Key, Value> table(std::string_view topic) {
+    return table_view<Key, Value>{shared(topic)};
   }
 
   /// Sets the stored timer of `key`, replacing any earlier one. It commits with the stores, survives every failure, and
@@ -143,7 +150,8 @@ private:
   void require_stores() const;
   void note_unreadable_option(std::string_view key) const;
   std::shared_ptr<void>& store_slot(std::string_view name, const std::type_info& type);
-  worker::state_table& table(std::string_view name);
+  worker::state_table& store_table(std::string_view name);
+  detail::byte_table shared(std::string_view topic);
 
   std::shared_ptr<worker::call_state> state_;
 };

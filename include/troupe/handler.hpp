@@ -7,6 +7,7 @@
 //     void expired(const troupe::timer&, troupe::context&);           // each stored timer, see context::schedule()
 //     void closed(const troupe::window&, troupe::context&);           // each window, see <troupe/windows.hpp>
 //     troupe::event_time time_of(const troupe::message&);             // a record's time, instead of its timestamp
+//     troupe::new_key key_of(const troupe::message&);                 // repartitions the inputs by this key first
 //     void assigned(std::string_view topic, std::int32_t partition);  // in a consumer, may return the first offset
 //     void revoked(std::string_view topic, std::int32_t partition);
 //     static constexpr bool stateless = true;                         // uses no store, so needs no changelog topic
@@ -52,11 +53,17 @@ private:
 constexpr int handler_concurrency_max = 1'024;
 
 /// What a handler's type declares about itself.
+/// What key_of() returns: encoded as the key of a record.
+struct new_key {
+  std::string bytes;
+};
+
 struct handler_traits {
   bool is_stateless = false;
   bool needs_own_thread = false;
-  int concurrency = 0;     ///< 0: it has no prepare()
-  bool keeps_time = false; ///< it has stored timers or windows
+  int concurrency = 0;       ///< 0: it has no prepare()
+  bool keeps_time = false;   ///< it has stored timers or windows
+  bool repartitions = false; ///< it has key_of()
   int version = 1;
 };
 
@@ -80,6 +87,7 @@ public:
   virtual bool has_expired() const { return false; }
   virtual void closed(const window&, context&) {}
   virtual bool has_closed() const { return false; }
+  virtual std::string key_of(const message& input) { return std::string{input.key()}; }
   virtual std::int64_t time_of(const message& input) { return input.timestamp(); }
 };
 
@@ -106,6 +114,9 @@ concept takes_windows = requires(T& code, const window& done, context& in) { cod
 
 template <class T>
 concept has_time_of = requires(T& code, const message& input) { { code.time_of(input) } -> std::same_as<event_time>; };
+
+template <class T>
+concept has_key_of = requires(T& code, const message& input) { { code.key_of(input) } -> std::same_as<new_key>; };
 // clang-format on
 
 template <class T>
@@ -192,6 +203,12 @@ public:
       code_.closed(done);
   }
   bool has_closed() const override { return takes_windows<T>; }
+  std::string key_of(const message& input) override {
+    if constexpr (has_key_of<T>)
+      return code_.key_of(input).bytes;
+    else
+      return any_handler::key_of(input);
+  }
   std::int64_t time_of(const message& input) override {
     if constexpr (has_time_of<T>)
       return code_.time_of(input).ms;
@@ -219,6 +236,8 @@ constexpr handler_traits traits_of() {
   handler_traits traits;
   traits.is_stateless = requires { requires T::stateless; };
   traits.needs_own_thread = requires { requires T::own_thread; };
+  static_assert(!has_key_of<T> || !prepares<T>, "a handler cannot have both key_of() and prepare(): use two actors");
+  traits.repartitions = has_key_of<T>;
   traits.keeps_time = takes_timers<T> || takes_windows<T>;
   if constexpr (prepares<T>) {
     static_assert(T::concurrency >= 1 && T::concurrency <= handler_concurrency_max, "concurrency must be 1 to 1,024");

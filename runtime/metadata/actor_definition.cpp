@@ -56,6 +56,10 @@ constexpr std::array actor_option_rows{
                  "Where an instance keeps its state. On disk, a restart reads only what is new in the changelog."),
     actor_number("standbys", "0", 0, 10,
                  "The number of other nodes that keep a copy of each instance's state, to take over at once."),
+    actor_text("tables", "Topics whose latest value for each key every instance can look up.", option_type::list),
+    actor_number("table.max.bytes", "268435456", 1, INT64_MAX, "The size limit of each table, which is in memory."),
+    actor_choice("timestamps", "now,input",
+                 "The timestamp of a sent record that has none: the clock's, or that of its cause."),
     actor_text("principal",
                "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
     actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
@@ -71,7 +75,8 @@ void visit_actor_members(Actor& a, Visitor visit) {
     (visit(actor_option_rows[row++], members), ...);
   }(a.type, a.inputs, a.outputs, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart, a.max_restarts,
     a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.handler_timeout_ms,
-    a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.principal, a.paused, a.restart_epoch);
+    a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes, a.timestamps,
+    a.principal, a.paused, a.restart_epoch);
 }
 
 template <class T>
@@ -161,12 +166,17 @@ result<void> check_actor(const actor_definition& actor) {
       return valid;
   if (auto valid = check_actor_topics("inputs", actor.inputs); !valid)
     return valid;
+  if (auto valid = check_actor_topics("tables", actor.tables); !valid)
+    return valid;
   return check_actor_topics("outputs", actor.outputs);
 }
 
 } // namespace
 
-bool is_actor_option_of_0_2(std::string_view key) { return key != "store" && key != "standbys"; }
+bool is_actor_option_of_0_2(std::string_view key) {
+  constexpr std::array<std::string_view, 5> added{"store", "standbys", "tables", "table.max.bytes", "timestamps"};
+  return std::ranges::count(added, key) == 0;
+}
 
 std::span<const config_option> actor_options() { return actor_option_rows; }
 

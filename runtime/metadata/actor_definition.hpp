@@ -23,6 +23,7 @@ enum class actor_guarantee : std::uint8_t { at_least_once, exactly_once };
 enum class actor_restart : std::uint8_t { always, never };
 enum class actor_mode : std::uint8_t { stream, queue };
 enum class actor_store : std::uint8_t { memory, disk };
+enum class actor_timestamps : std::uint8_t { now, input };
 
 using actor_configs = std::map<std::string, std::string, std::less<>>;
 
@@ -56,6 +57,9 @@ struct actor_definition {
 
   actor_store store = actor_store::memory;
   std::int64_t standbys = 0;
+  std::vector<std::string> tables = {};
+  std::int64_t table_max_bytes = 256ll << 20;
+  actor_timestamps timestamps = actor_timestamps::now;
 
   /// Whether an instance moves only once its target has a copy of the state.
   bool moves_warm() const noexcept { return store == actor_store::disk || standbys > 0; }
@@ -71,6 +75,9 @@ struct actor_definition {
 
 /// The compacted topic with the stores of an actor. Its consumer group has the actor's own name.
 inline std::string changelog_topic(std::string_view actor) { return std::string{actor} + "-changelog"; }
+
+/// Takes an actor's records to the instances of their new keys, if its type has key_of().
+inline std::string repartition_topic(std::string_view actor) { return std::string{actor} + "-repartition"; }
 
 /// Precedes the keys of actor_definition::options among the configs.
 constexpr std::string_view actor_option_prefix = "options.";

@@ -85,7 +85,7 @@ void check_actor_names(const desired_state& desired, const cluster_state& actual
   for (const auto& [name, actor] : actors) {
     for (const auto& [key, topic] : topics_of(actor)) {
       auto what = "actor '" + name + "' writes to topic '" + topic + "'";
-      if (key == "inputs")
+      if (key == "inputs" || key == "tables")
         continue;
       if (auto owner = changelog_owners.find(topic); owner != changelog_owners.end())
         conflict(name, key, owner->second, what,

@@ -38,10 +38,12 @@ flow_graph graph_of(const desired_state& desired) {
     for (auto& [key, value] : to_configs(actor))
       if (key == "guarantee" || key == "nodes" || key == "placement")
         note += (key == "nodes" ? ", on " : ", ") + value;
+      else if (key == "store" || key == "standbys" || key == "tables")
+        note += ", " + key + " " + value;
     for (auto& [key, topic] : topics_of(actor)) {
       auto from = "actor " + name;
       auto to = "topic " + topic;
-      if (key == "inputs")
+      if (key == "inputs" || key == "tables")
         std::swap(from, to);
       graph[from].edges.push_back({to, key == "dead_letter_topic"});
       graph[to].is_source = false;

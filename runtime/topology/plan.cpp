@@ -244,6 +244,7 @@ std::set<std::string> undeclared_topics(const desired_state& desired, const clus
       names.insert(name);
   for (auto& [name, actor] : desired.actors) {
     names.erase(metadata::changelog_topic(name));
+    names.erase(metadata::repartition_topic(name));
     for (auto& [key, topic] : topics_of(actor))
       names.erase(topic);
   }
@@ -268,6 +269,8 @@ std::vector<std::pair<std::string, std::string>> topics_of(const metadata::actor
   std::vector<std::pair<std::string, std::string>> topics;
   for (auto& topic : actor.inputs)
     topics.emplace_back("inputs", topic);
+  for (auto& topic : actor.tables)
+    topics.emplace_back("tables", topic);
   for (auto& topic : actor.outputs)
     topics.emplace_back("outputs", topic);
   if (!actor.dead_letter_topic.empty())

@@ -45,6 +45,11 @@ public:
     message_.record_ = at_->raw;
     return message_;
   }
+  /// `topic` must live as long as the message's batch.
+  static message with_topic(message input, std::string_view topic) {
+    input.topic_ = topic;
+    return input;
+  }
   void advance() { ++at_; }
 
 private:

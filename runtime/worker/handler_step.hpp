@@ -33,7 +33,8 @@ struct handler_step {
   bool has_flush = false;
   std::uint64_t handled = 0;
   std::uint64_t dead_lettered = 0;
-  std::uint64_t timers_fired = 0; ///< stored timers and windows, also in a step of records
+  std::uint64_t repartitioned = 0; ///< of `handled`; they come again
+  std::uint64_t timers_fired = 0;  ///< stored timers and windows, also in a step of records
   std::uint64_t timers_dead_lettered = 0;
   start_offsets starts{};              ///< returned by assigned()
   client::offset_map manual_commits{}; ///< by context::commit()

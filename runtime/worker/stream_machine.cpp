@@ -268,7 +268,7 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
   for (auto& [input, position] : step.manual_commits)
     manual_commits_[input] = std::move(position);
   history().status->update([&](instance_status& status) {
-    status.handled += step.handled - step.dead_lettered;
+    status.handled += step.handled - step.dead_lettered - step.repartitioned;
     status.dead_letters += step.dead_lettered + step.timers_dead_lettered;
     status.timers = step.stored_timers;
     status.late_records += step.late_records;

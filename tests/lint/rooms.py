@@ -84,7 +84,7 @@ PUBLIC = {
     "actors/admin_client": ["admin", "security_admin"],
     "actors/remote": ["kafka_request", "remote_cluster"],
     "actors/node": ["embedded_node"],
-    "actors/worker": ["actor_handler", "application", "boost_codec", "context", "entity", "handler", "json_codec", "store", "timer",
+    "actors/worker": ["actor_handler", "application", "boost_codec", "context", "entity", "handler", "json_codec", "store", "table", "timer",
                       "windows"],
     "runtime/worker": ["codec", "message"],
     "actors/application": ["actor_calls", "cluster", "troupe"],

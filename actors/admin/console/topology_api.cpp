@@ -38,6 +38,7 @@ json actor_json(api_call& call, const metadata::actor_definition& actor,
   json out(topology::actor_status(actor, workers, actor_lags(call, actor)));
   out.update({{"inputs", actor.inputs},
               {"outputs", actor.outputs},
+              {"tables", actor.tables},
               {"dead_letter_topic", actor.dead_letter_topic},
               {"paused", actor.paused}});
   return out;
@@ -69,6 +70,7 @@ result<json> get_topology(api_call& call) {
       out["actors"].push_back(actor_json(call, actor, *workers));
       topics.insert(actor.inputs.begin(), actor.inputs.end());
       topics.insert(actor.outputs.begin(), actor.outputs.end());
+      topics.insert(actor.tables.begin(), actor.tables.end());
       topics.insert(actor.dead_letter_topic);
     }
   if (auto groups = group_summaries(call))

@@ -1,0 +1,48 @@
+// The latest value of each key of a topic. One loader writes it, and all instances of an actor on the node read it.
+#pragma once
+
+#include "runtime/base/error.hpp"
+
+#include <troupe/record_batch.hpp>
+
+#include <map>
+#include <memory>
+#include <shared_mutex>
+#include <unordered_map>
+#include <vector>
+
+namespace troupe::worker {
+
+/// Thread-safe.
+class shared_table {
+public:
+  shared_table(std::string topic, std::size_t max_bytes) : topic_(std::move(topic)), max_bytes_(max_bytes) {}
+
+  const std::string& topic() const noexcept { return topic_; }
+  /// Fails once the table has missed a record.
+  result<std::optional<std::string>> get(std::string_view key) const;
+  std::size_t size() const;
+  std::size_t size_bytes() const;
+
+  /// Ignores records without a key. Error: no_space, with a complete message; every later call has it too.
+  result<void> apply(const client::record_batch& records);
+  /// Where a partition is to be read from; nothing: its start.
+  std::optional<offset> next(partition_id partition) const;
+
+private:
+  struct key_hash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+
+  const std::string topic_;
+  const std::size_t max_bytes_;
+  mutable std::shared_mutex mutex_;
+  std::unordered_map<std::string, std::string, key_hash, std::equal_to<>> rows_;
+  std::map<partition_id, offset> positions_;
+  std::size_t size_bytes_ = 0;
+  result<void> is_complete_;
+};
+
+using shared_tables = std::vector<std::shared_ptr<const shared_table>>;
+
+} // namespace troupe::worker
