@@ -1,4 +1,4 @@
 troupe_library(actors/testing
-  DEPENDS actors/admin_client actors/application actors/builtin actors/remote runtime/wire
+  DEPENDS runtime/worker actors/admin_client actors/application actors/builtin actors/remote runtime/wire
           actors/simulated actors/interface actors/node config runtime/base runtime/record runtime/simulated
   LINK spdlog::spdlog)

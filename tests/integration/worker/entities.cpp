@@ -71,7 +71,7 @@ CAF_TEST(a failing ask gets the error and does not block its instance) {
 CAF_TEST(mistakes get clear errors) {
   bank cluster;
   const auto& client = cluster.client();
-  CAF_CHECK_EQUAL(client.ask("nobody", "k", "").error().detail, "actor 'nobody': it does not exist");
+  CAF_CHECK(client.ask("nobody", "k", "").error().detail == "actor 'nobody': it does not exist");
   CAF_CHECK(client.get("nobody", "k").error() == errc::not_found);
   CAF_CHECK(has_text(client.get("a", "k", {.instance = 3}).error().detail, "there is no instance 3"));
   CAF_CHECK(has_text(client.get("a", "k", {.store = "__troupe.reply"}).error().detail, "reserved"));

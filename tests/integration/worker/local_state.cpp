@@ -131,7 +131,7 @@ CAF_TEST(RocksDB keeps ordered rows and reports damage) {
   CAF_CHECK(backend->get("a") == "" && !backend->get("c"));
   CAF_CHECK((backend->read("a", "d", 9) == std::vector<worker::state_backend::row>{{"a", ""}, {"b", "2"}}));
   backend = nullptr;
-  std::ofstream{directory + "/a.b.2/CURRENT"} << "garbage";
+  std::ofstream{std::filesystem::path{directory} / "a.b.2" / "CURRENT"} << "garbage";
   CAF_CHECK(backends->open(name).error() == errc::corrupt);
   CAF_CHECK(backends->list_closed() == std::vector{name});
   backends->remove(name);

@@ -57,7 +57,8 @@ CAF_TEST(a stored timer survives a power cut and fires once) {
   place_exactly_once(cluster);
   cluster.write("in", {{"a", "20000"}, {"b", "5000"}, {"b", "25000"}, {"c", "5000"}, {"c", "cancel"}});
   CAF_REQUIRE(cluster.commits(5));
-  CAF_CHECK(cluster.run_until([&] { return cluster.instances("a").at(0).timers == 2; }));
+  CAF_CHECK(
+      cluster.run_until([&] { return !cluster.instances("a").empty() && cluster.instances("a")[0].timers == 2; }));
   cluster.power_cut("n1");
   cluster.start("n1");
   cluster.advance(15s);

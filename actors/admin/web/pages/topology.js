@@ -55,6 +55,7 @@ function flowGraph({ actors, groups, topics }, filter) {
   for (const actor of actors) {
     const self = actorVertex(actor);
     for (const input of actor.inputs) connect(topic(input), self, handledRate(actor));
+    for (const lookup of actor.tables) connect(topic(lookup), self, null);
     for (const output of actor.outputs) connect(self, topic(output), byName.get(output)?.rates?.records_in);
     if (actor.dead_letter_topic) connect(self, topic(actor.dead_letter_topic), 0, true);
   }
