@@ -8,9 +8,12 @@ namespace troupe::directories {
 
 namespace {
 
+/// Both are normal, so `..` can only lead.
 bool lies_inside(const std::string& inner, const std::string& outer) {
-  auto rest = std::filesystem::path{inner}.lexically_relative(outer);
-  return !rest.empty() && *rest.begin() != "..";
+  if (outer == ".")
+    return !inner.starts_with('/') && !inner.starts_with("..");
+  auto prefix = outer == "/" ? outer : outer + '/';
+  return inner.starts_with(prefix) && !inner.substr(prefix.size()).starts_with("..");
 }
 
 } // namespace

@@ -144,7 +144,9 @@ public:
     wire::alter_replica_log_dirs_request request;
     request.dirs = {{directory, {{topic, {index}}}}};
     auto response = admin().call_broker<wire::alter_replica_log_dirs_response>(broker, request);
-    return response ? kafka_error_text(response->results.at(0).partitions.at(0).error_code) : "no response";
+    if (!response)
+      return "no response";
+    return std::string{wire::name(static_cast<wire::error_code>(response->results.at(0).partitions.at(0).error_code))};
   }
 
   void throttle_moves(int broker, const std::string& rate) {
