@@ -66,6 +66,8 @@ client::group_assignment assign_instances(const metadata::actor_definition& acto
     }
   client::group_assignment assignment;
   auto placed = place_members(actor, members, std::move(places));
+  for (const auto& one : all_members)
+    assignment[one.member_id].user_data = announce_version(announced_version(one.user_data));
   for (std::size_t instance = 0; instance < placed.size(); ++instance) {
     for (auto standby : placed[instance].standbys)
       assignment[members[standby].member_id].user_data +=

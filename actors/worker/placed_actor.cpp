@@ -192,6 +192,9 @@ private:
     standby_for_ = parse_standby_list(notice.user_data).cold;
     set_identity(notice.identity);
     self_->send(member_, client::rebalance_done{notice.id});
+    // A static member that restarts gets the assignment for its former version, and only a change makes it rebalance.
+    if (announced_version(notice.user_data) != actor_->version())
+      self_->send(member_, client::request_rebalance{std::to_string(actor_->version()) + " restarted"});
     reconcile();
   }
 

@@ -45,7 +45,7 @@ CAF_TEST(a failure of prepare is an attempt and a retry is none) {
     CAF_REQUIRE(cluster.reaches(instance_state::running));
     cluster.write("in", {{"a", "x"}, {"b", "wait"}, {"c", "xx"}});
     CAF_REQUIRE(cluster.reports("in-0 offset 1: retrying later: 503"));
-    cluster.advance(2min);
+    cluster.advance(40s); // beyond handler_timeout_ms and the lock of a queue's record
     CAF_CHECK_EQUAL(cluster.contents("out"), lines{"a=1"});
     CAF_CHECK(cluster.instances("a").at(0).restarts == 0);
     is_up = true;
