@@ -89,8 +89,10 @@ void local_replica::flush_if_due() {
 }
 
 void local_replica::send_order(std::optional<storage::flush_request> order) {
-  if (order)
-    context_.self->send(context_.environment.flusher, flush_order{std::move(*order), context_.self});
+  if (!order)
+    return;
+  ordered_deletion_ = order->moves_log_start;
+  context_.self->send(context_.environment.flusher, flush_order{std::move(*order), context_.self});
 }
 
 void local_replica::flush(flush_now how) {
@@ -112,10 +114,11 @@ void local_replica::on_flushed(const flush_done& message) {
 
 void local_replica::continue_flushing(bool last_succeeded, bool leads) {
   expire_if_due(leads); // also after a failed flush: it may free the space
+  if (last_succeeded || !ordered_deletion_)
+    delete_if_due();
   // After a failure the order is given again by housekeeping or when the journal asks, not at once: the disk is full.
   if (!last_succeeded)
     return;
-  delete_if_due();
   replace_compacted();
   flush_if_due();
 }

@@ -64,6 +64,8 @@ public:
   void seal(storage::segment_name segment) { log_->seal(segment); }
   void flush(flush_now how);
   void on_flushed(const flush_done& message);
+  /// Whether the last order to the flusher was to move the log start offset.
+  bool ordered_deletion() const { return ordered_deletion_; }
   /// Gives the flusher its next order, after on_flushed().
   void continue_flushing(bool last_succeeded, bool leads);
 
@@ -110,6 +112,7 @@ private:
   cache_budget::share_ptr memory_;
   std::optional<unflushed_budget::account> unflushed_;
   bool flush_failed_ = false;
+  bool ordered_deletion_ = false;
   offset flush_until_; ///< flushing goes on, whatever is due, until here
   /// A retention check stays due until the flusher is free for it.
   enum class retention_check : std::uint8_t {

@@ -270,8 +270,9 @@ void partition_state::flushed(flush_done& message) {
     if (follower_)
       follower_->log_start_moved();
   }
-  if (!message.outcome) {
+  if (!message.outcome)
     repair_.on_flush_failure(message.outcome.error());
+  if (!message.outcome && replica_.ordered_deletion()) {
     if (leader_)
       leader_->give_up_deletions(message.outcome.error().code);
     else if (!follower_) // whose leader has deleted them

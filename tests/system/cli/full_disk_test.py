@@ -63,7 +63,8 @@ def read_describe_and_delete(broker):
     troupe(broker, "topic", "delete-records", "trimmed", "--before", 25)
     check_equal(count("trimmed"), 5, "records after delete-records")
     troupe(broker, "topic", "alter", "expired", "-o", "retention.ms=1")
-    process.wait_until(lambda: count("expired") == 0, 20, "retention", step_s=0.2)
+    # The last MiB may be in the journal only, where it stays until it can be flushed.
+    process.wait_until(lambda: count("expired") <= 10, 20, "retention", step_s=0.2)
 
 
 @cases.case

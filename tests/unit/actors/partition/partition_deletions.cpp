@@ -95,6 +95,21 @@ CAF_TEST(a deletion that the disk refuses does not happen later) {
   CAF_CHECK_EQUAL(find(list_offset::earliest).found.value(), 0);
 }
 
+CAF_TEST(a deletion goes ahead when a flush of records finds no space) {
+  start();
+  write({.times = {1, 2, 3}});
+  caf::anon_send(one, flush_now{});
+  run();
+  remove_before(2);
+  box.flushes.clear();
+  caf::anon_send(one, flush_done{fail(errc::no_space)});
+  run();
+  CAF_CHECK(box.deleted.empty());
+  CAF_REQUIRE_EQUAL(box.flushes.size(), 1u);
+  flushed();
+  CAF_CHECK_EQUAL(box.deleted.at(0).low_watermark.value(), 2);
+}
+
 CAF_TEST(a follower deletes what has expired by itself only if its disk is full) {
   options.retention_ms = 1'000;
   start();
