@@ -113,9 +113,10 @@ spec:
                   - sh
                   - -c
                   - |
-                    ask() { wget -q -T 30 -O /dev/null "$@" 2>/dev/null; }
+                    ask() { timeout 30 wget -q -O /dev/null "$@" 2>/dev/null; }
                     until ask --header 'Content-Type: application/json' --post-data '{}' http://127.0.0.1:9644/health/pre-stop; do
-                      ask http://127.0.0.1:9644/health/live || break
+                      if ask http://127.0.0.1:9644/health/live; then silent=0; else silent=$((silent + 1)); fi
+                      [ $silent -lt 6 ] || break # a node that hangs is down already
                       sleep 1
                     done
           resources:

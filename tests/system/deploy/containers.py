@@ -167,6 +167,8 @@ def the_stateful_set_survives_a_new_address_and_grows(image, network):
             pod.await_success(*probe("readinessProbe", number))
         await_advertised(host(1), ports["kafka"], {i: (name, ports["kafka"]) for i, name in enumerate(names[:3])})
         write(pods[0], 3)
+        pods[0].run(*container["lifecycle"]["preStop"]["exec"]["command"])
+        check("this node may stop now" in pods[0].log.read_text(), "the hook ended without the node's consent")
         check_equal(pods[0].stop(), 0, "exit status")
         pods[0].network = network.holders[4]
         image.set_hosts(dict(zip(names, map(host, (4, 2, 3, 1)), strict=True)))

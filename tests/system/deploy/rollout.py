@@ -52,7 +52,7 @@ class Site:
         def holds():
             check_equal(self.kubelet.errors, [], "errors of the kubelet")
             return condition()
-        process.wait_until(holds, 300, what, step_s=0.5)
+        process.wait_until(holds, 120, what, step_s=0.5)
 
     def await_settled(self):
         def is_settled():

@@ -260,7 +260,8 @@ class ScannedCluster(cluster.Cluster):
     """Three nodes with three segments of one partition, which no consumer reads."""
 
     def __init__(self, name, replicas=3, interval="1s"):
-        super().__init__(process.workdir(name), settings={"log_scan_interval_ms": f'"{interval}"', "journal_file_bytes": '"32MiB"'})
+        super().__init__(process.workdir(name), settings={
+            "log_scan_interval_ms": f'"{interval}"', "journal_file_bytes": '"32MiB"', "log_retention_check_interval_ms": 200})
         self.replicas, self.values, self.bad_sector = replicas, [], self.folder / "bad-sector"
         for member in self.members:
             member.admin = f"127.0.0.1:{self.fresh_port()}"
@@ -271,11 +272,13 @@ class ScannedCluster(cluster.Cluster):
         self.start()
         self.create_topic("cold", 1, self.replicas, {"segment.bytes": "1048576"})
         self.produce(28)
-        check_equal(self.stop(), 0, "exit code")  # which flushes everything
+        check_equal(self.stop(), 0, "exit code")  # what is left in the journal is flushed right after the start
         self.start()
         process.wait_until(lambda: self.led_by_somebody("cold", 1), 60, "a leader")
         self.leader = self.member(self.leaders("cold")[0])
         self.follower = next(member for member in self.members if member is not self.leader)
+        process.wait_until(lambda: sum(self.values[-1] in path.read_bytes() for member in self.members for path in segments_of(member))
+                           == self.replicas, 60, "the last record in segments", step_s=0.1)
         return self
 
     def produce(self, count):
@@ -295,6 +298,11 @@ def segments_of(member):
     return sorted(member.data.rglob("topics/*/0/*.log"))
 
 
+def contents(paths):
+    """Without the padding of a last segment."""
+    return {path: path.read_bytes().rstrip(b"\0") for path in paths}
+
+
 def await_metric(member, name, wanted):
     process.wait_until(lambda: values([member], name) == [wanted], 60, f"{name} of {member.name} to be {wanted}", step_s=0.1)
 
@@ -309,14 +317,14 @@ def the_scan_repairs_what_no_consumer_reads():
     with ScannedCluster("scan") as made:
         for member in (made.leader, made.follower):
             first, middle, last = segments_of(member)
-            intact = {path: path.read_bytes() for path in (first, middle, last)}
+            intact = contents((first, middle, last))
             harms = (lambda path=first: flip(path, 500_000), first.unlink, middle.unlink, last.unlink,
                      lambda path=middle: os.truncate(path, 1000), lambda path=middle: made.bad_sector.write_text(f"{4096 * 70} {path}"),
                      lambda path=first: shutil.rmtree(path.parent))
             for count, harm in zip((1, 2, 3, 4, 5, 6, 9), harms, strict=True):
                 harm()
                 await_metric(member, "troupe_corruption_repaired_total", count)
-                check({path: path.read_bytes() for path in intact} == intact, f"the files after repair {count}")
+                check(contents(intact) == intact, f"the files after repair {count}")
             await_metric(member, "troupe_corruption_found_total", 9)
             index = first.with_suffix(".index")
             process.wait_until(lambda member=member: len(list(member.data.rglob("*.index"))) == 3, 60, "three indexes")
@@ -335,12 +343,12 @@ def the_scan_restores_segments_that_are_missing_at_the_start():
         await_metric(made.follower, "troupe_scan_progress_ratio", 1)
         check_equal(made.follower.stop(), 0, "exit code")
         first, middle, last = segments_of(made.follower)
-        intact = {path: path.read_bytes() for path in (first, last)}
+        intact = contents((first, last))
         for path in intact:
             path.unlink()
         made.follower.start()
         await_metric(made.follower, "troupe_corruption_repaired_total", 2)
-        check({path: path.read_bytes() for path in intact} == intact, "the restored files")
+        check(contents(intact) == intact, "the restored files")
         check_equal(made.follower.stop(), 0, "exit code")
         (made.follower.data / "scan").write_text("damaged")
         with middle.open("rb") as file:
