@@ -22,7 +22,7 @@ def a_drain_is_throttled_and_shown_and_outlasts_a_restart(folder):
         said = refused(nodes, "cluster", "drain", 3)
         check("topic wide has replication factor 3, but only 2 broker(s) would remain" in said, said)
         check("there is no broker 9" in refused(nodes, "cluster", "drain", 9), "an unknown broker")
-        troupe(nodes, "topic", "delete", "wide", "--yes")
+        troupe(nodes, "topic", "delete", "wide")
 
         nodes.create_topic("t", replicas=1)
         source = nodes.leaders("t")[0]
