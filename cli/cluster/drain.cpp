@@ -30,7 +30,7 @@ result<void> wait_until_drained(admin_client& client, std::int32_t broker, std::
           return {};
         if (std::pair left{own->replicas, report->bytes_left}; left < least) {
           least = left;
-          progressed_ms = now_ms;
+          progressed_ms = unstuck_ms = now_ms;
         }
         is_stuck = report->state == "blocked" && report->moving == 0;
         state = name + " has " + std::to_string(own->replicas) + " replica(s) left; " + balancer_summary(*report);

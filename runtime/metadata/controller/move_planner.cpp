@@ -230,7 +230,8 @@ private:
       }
       if (is_over())
         note("the disks of " + name_of(from) + " are more than " + std::to_string(limits_.disk_percent_max)
-             + "% full, and no other broker can take its data; add a broker or free some space");
+             + (bytes_[from] == 0 ? "% full even without its replicas; free some space"
+                                  : "% full, and no other broker can take its data; add a broker or free some space"));
     }
   }
 

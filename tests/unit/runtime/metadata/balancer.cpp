@@ -179,7 +179,10 @@ CAF_TEST(data moves off a disk that is filling and does not come back) {
   cluster.disks[1].other_bytes = 90 * gib;
   cluster.disks[2].other_bytes = cluster.disks[3].other_bytes = 55 * gib;
   cluster.pass(20);
-  CAF_CHECK(says(cluster.status().reason, "the disks of broker 1 are more than 85% full"));
+  CAF_CHECK(says(cluster.status().reason, "the disks of broker 1 are more than 85% full, and no other broker"));
+  cluster.disks[2].other_bytes = 0;
+  cluster.pass(20);
+  CAF_CHECK(says(cluster.status().reason, "full even without its replicas"));
 }
 
 CAF_TEST(brokers that share a rather full file system are still evened out) {
