@@ -165,10 +165,13 @@ private:
 
   /// The lowest offset of each partition from which on the journal is needed, since the segments may be wrong.
   result<std::map<topic_partition, offset>> find_journal_starts() {
-    std::map<topic_partition, offset> starts;
+    std::map<topic_partition, offset> starts, ends;
     auto seen = journal::inspect(fs_, options_of_journal(), [&](const journal_entry& entry) {
       auto known = starts.find(entry.partition);
-      if (entry.flushed)
+      auto end = std::exchange(ends[entry.partition], entry.next_offset);
+      if (entry.is_truncation() && entry.base_offset > end) // the log has come back from another directory
+        starts.erase(entry.partition);
+      else if (entry.flushed)
         starts[entry.partition] = entry.next_offset;
       else if (known != starts.end())
         known->second = std::min(known->second, entry.base_offset);

@@ -275,6 +275,8 @@ public:
   /// When all entries were seen: what was truncated since is no gap.
   void finish() const {
     for (auto& [name, tail] : tails_) {
+      if (known_.described && known_.described->removed.contains(name)) // it may have moved here and away again
+        continue;
       auto* state = known_.find(name);
       auto end = state ? state->flushed_end : offset{0};
       for (auto& [base, next] : tail) {

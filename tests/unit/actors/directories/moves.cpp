@@ -1,6 +1,7 @@
 #define CAF_SUITE directory_moves
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/storage/directory_check.hpp"
 #include "tests/unit/actors/directories/directory_cluster.hpp"
 
 using namespace troupe;
@@ -87,6 +88,22 @@ CAF_TEST(a throttled move shows its future replica and goes on after a restart) 
   CAF_CHECK(reaches(1, "data:; disk2:; disk3: t-0"));
   CAF_CHECK(has_all_records("t"));
   CAF_CHECK(eventually([&] { return entries(1, "disk2/topics") + entries(1, "disk3/future") == 0; }));
+}
+
+CAF_TEST(batches of earlier stays in a journal are no gap) {
+  for (const auto* target : {"disk3", "disk2", "data", "disk3"}) {
+    CAF_CHECK_EQUAL(move(1, "t", 0, target), "NONE");
+    CAF_CHECK(eventually([&] { return layout(1).find("future") == std::string::npos; }));
+    write("t", 5);
+  }
+  runtime.advance(std::chrono::seconds{1});
+  node(1).process.crash();
+  for (const auto* directory : {"data", "disk2", "disk3"})
+    CAF_CHECK_EQUAL(storage::verify_directory(node(1).disk, directory, [](const auto&) {}).value().findings, 0u);
+  node(1).disk.flip_bit("disk3/checkpoint", 40, 1);
+  node(1).disk.lose_file("disk3/checkpoint.old");
+  restart(1);
+  CAF_CHECK(has_all_records("t"));
 }
 
 CAF_TEST(a move ends when it is cancelled or its topic is deleted) {
