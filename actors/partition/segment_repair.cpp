@@ -154,10 +154,10 @@ void segment_repair::ask_for_lost(const replication::repair_core::question& ques
                               repair_late{question->round});
 }
 
-/// The check goes one offset further, because a missing file may have lost more than was known.
+/// The check is wider than the repair: a bad block or a missing file may have lost more than was known.
 void segment_repair::finish() {
   if (has_patched_)
-    verifier().recheck(rot_.from, rot_.end + 1);
+    verifier().recheck(rot_.from - 1, rot_.end + 1);
   else if (std::exchange(last_unrepaired_, rot_.end) != rot_.end && verifier().holds(rot_))
     spdlog::error("partition {}: cannot repair offsets {} to {}: {}; the other records stay available",
                   context_.label(), rot_.from.value(), rot_.end.value() - 1,

@@ -361,6 +361,25 @@ def the_scan_restores_segments_that_are_missing_at_the_start():
 
 
 @cases.case
+def the_scan_covers_every_data_directory():
+    nodes = cluster.Cluster(process.workdir("directories"), nodes=2, settings={"log_scan_interval_ms": '"1s"', "log_segment_bytes": '"1MiB"'})
+    member, second = nodes.members[0], nodes.folder / "second"
+    member.lines, member.admin = [f'extra_data_directories = "{second}"'], f"127.0.0.1:{nodes.fresh_port()}"
+    nodes.write()
+    with nodes:
+        nodes.create_topic("cold", 2, replicas=2)
+        for partition in (0, 1):
+            member.command("produce", "cold", "--partition", partition, "--batch-size", "100000", input=(b"x" * 96_000 + b"\n") * 24)
+        for count, directory in enumerate((member.data, second), 1):
+            process.wait_until(lambda directory=directory: len(list(directory.glob("topics/*/*/*.log"))) > 1, 60, f"segments in {directory}")
+            path = min(directory.glob("topics/*/*/*.log"))
+            intact = contents([path])
+            flip(path, 500_000)
+            await_metric(member, "troupe_corruption_repaired_total", count)
+            check(contents([path]) == intact, f"{path} after the repair")
+
+
+@cases.case
 def the_scan_names_what_it_cannot_repair():
     with ScannedCluster("single", replicas=1) as made:
         path = segments_of(made.leader)[1]
