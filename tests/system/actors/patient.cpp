@@ -42,6 +42,8 @@ struct caller {
   }
 
   void operator()(const troupe::message& input, const std::string& prepared, troupe::context& context) {
+    if (!context.has_stores())
+      return context.send("out", prepared, input.delivery_count());
     auto& counts = context.store<std::string, int>("counts");
     auto count = counts.get(input.key()).value_or(0) + 1;
     counts.put(input.key(), count);

@@ -45,6 +45,21 @@ def overlapping_calls():
 
 
 @cases.case
+def merged_inputs_and_queues():
+    """Calls also overlap across inputs, and in a queue, where a retry uses no delivery."""
+    with Application(process.workdir("merged"), PATIENT, 1) as app:
+        app.apply('[[topic]]\nname = "other"\n' + CALLER.replace('["in"]', '["in", "other"]'))
+        app.await_actor("a", "the start")
+        for topic in "in", "other":
+            app.produce(topic, [("x", "meet")] * 4)
+        process.wait_until(lambda: app.records("out") == [(str(n % 4), str(n + 1)) for n in range(8)], 30, "both inputs", 0.2)
+        app.command("actor", "pause", "a")
+        app.produce("in", [("x", value) for value in [""] * 20 + ["busy"] + [""] * 5])
+        app.apply(topology("caller").replace('"a"', '"q"') + 'mode = "queue"\n')
+        process.wait_until(lambda: app.records("out")[8:] == [(str(n), "1") for n in range(30)], 30, "the queue", 0.2)
+
+
+@cases.case
 def crashing_call():
     """A call crashes the process while the handler still waits for an earlier record."""
     values = ["slow", "", "boom", ""]
