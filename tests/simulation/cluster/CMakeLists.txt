@@ -2,7 +2,8 @@ find_package(CLI11 REQUIRED)
 add_executable(simulation-cluster
   admin.cpp auditor.cpp blocking_jobs.cpp client.cpp consumer.cpp faults.cpp janitor.cpp main.cpp member.cpp observer.cpp peer_words.cpp plan.cpp
   producer.cpp stored.cpp synced_logs.cpp tail_reader.cpp world.cpp
-  healing/healing_run.cpp healing/lasting_fault.cpp healing/sick_nodes.cpp)
+  healing/changing_nodes.cpp healing/damaged_data.cpp healing/healing_run.cpp healing/lasting_fault.cpp healing/operator_client.cpp
+  healing/sick_nodes.cpp)
 # Apart, so that tests can show each of them a bad history.
 add_library(simulation-cluster-checkers STATIC
   checkers/agreement.cpp checkers/availability.cpp checkers/divergence.cpp checkers/durable.cpp checkers/epoch_ends.cpp checkers/followers.cpp
@@ -18,8 +19,9 @@ endforeach()
 add_test(NAME simulation_cluster/seeds COMMAND simulation-cluster --seeds 1-100 --seconds 60)
 add_test(NAME simulation_cluster/thirty-brokers COMMAND simulation-cluster --brokers 30 --seeds 1-2 --seconds 15 --timeout 500)
 add_test(NAME simulation_cluster/little-memory COMMAND simulation-cluster --memory 30000 --seeds 1-10 --seconds 20)
+add_test(NAME simulation_healing/seeds COMMAND simulation-cluster --healing --seeds 1-15 --seconds 20)
 add_test(NAME simulation_cluster/same-seed-same-run COMMAND simulation-cluster --seeds 1-5 --twice)
 add_test(NAME simulation_cluster/mutants-apply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mutants.sh --check)
 set_tests_properties(simulation_cluster/seeds simulation_cluster/same-seed-same-run simulation_cluster/mutants-apply
-  simulation_cluster/thirty-brokers simulation_cluster/little-memory
+  simulation_cluster/thirty-brokers simulation_cluster/little-memory simulation_healing/seeds
   PROPERTIES LABELS actors TIMEOUT 600)

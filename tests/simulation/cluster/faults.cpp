@@ -49,7 +49,7 @@ void faults::tick() {
   roll();
   if (!healed_ && now >= strike_at_ms_) {
     strike_at_ms_ = in(2 * calm_ms_);
-    if (!plan_.standalone) // which is struck between any two events
+    if (!plan_.standalone && plan_.lasting_fault.empty()) // a standalone node is struck between any two events
       strike();
   }
   next_ms_ = std::min(now + look_again_ms, healed_ ? now + look_again_ms : strike_at_ms_);

@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/synced_logs.hpp"
 
+#include "config/node/data_directories.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/directory_check.hpp"
@@ -12,8 +13,6 @@
 namespace troupe::simulation::cluster {
 
 namespace {
-
-constexpr const char* directory = "data";
 
 synced_batch mark_of(const record::batch_view& batch) {
   return {batch.base_offset().value(), batch.next_offset().value(), batch.partition_leader_epoch().value(),
@@ -79,8 +78,11 @@ void synced_logs::wrote(node_id node, std::string_view group) {
 /// What went straight to a segment. Whatever lies before it there may have rotted, and say anything.
 void synced_logs::take_flushed(node_id node, const storage::journal_entry_header& entry,
                                const storage::segments_end& where) {
-  auto path = storage::segment_path(directory, entry.partition, {where.base});
-  auto segment = disk_of(node).content(path).value_or("");
+  std::string segment;
+  for (const auto& directory : config::data_directories_of(member_of(node).options()))
+    if (segment.empty())
+      segment =
+          member_of(node).disk().content(storage::segment_path(directory, entry.partition, {where.base})).value_or("");
   auto rest = std::string_view{segment}.substr(0, where.size_bytes);
   while (auto batch = record::batch_view::parse(rest)) {
     if (batch->next_offset() > entry.base_offset && batch->next_offset() <= entry.next_offset && batch->crc_ok())
@@ -89,9 +91,7 @@ void synced_logs::take_flushed(node_id node, const storage::journal_entry_header
   }
 }
 
-test::simulated_file_system& synced_logs::disk_of(node_id node) {
-  return (*std::find_if(nodes_.begin(), nodes_.end(), [&](auto& one) { return one->id() == node; }))->disk();
-}
+member& synced_logs::member_of(node_id node) const { return **std::ranges::find(nodes_, node, &member::id); }
 
 void synced_logs::learn(const metadata::metadata_image& image) {
   image.for_each_topic([this](const metadata::topic& topic) {
@@ -99,9 +99,13 @@ void synced_logs::learn(const metadata::metadata_image& image) {
     names_[topic.id] = topic.name;
     for (auto& [node, known] : nodes_logs_)
       for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
-        auto& replicas = topic.partitions[i].replicas;
-        if (std::find(replicas.begin(), replicas.end(), node) == replicas.end())
-          known.by_partition.erase({topic.id, partition_id{static_cast<std::int32_t>(i)}});
+        const auto& state = topic.partitions[i];
+        topic_partition name{topic.id, partition_id{static_cast<std::int32_t>(i)}};
+        auto is_among = [id = node](const std::vector<node_id>& nodes) { return std::ranges::count(nodes, id) > 0; };
+        if (is_among(state.removing) || is_among(state.adding))
+          were_moved_.emplace(node, name);
+        if (!is_among(state.replicas) || (is_among(state.offline) && were_offline_.emplace(node, name).second))
+          known.by_partition.erase(name);
       }
   });
 }
@@ -175,11 +179,27 @@ void synced_logs::for_each(node_id node, const place& where, std::int64_t from,
 }
 
 synced_logs::node_logs synced_logs::read_disk(node_id node) {
+  node_logs all;
+  auto disk = member_of(node).disk().durable_copy();
+  for (const auto& directory : config::data_directories_of(member_of(node).options())) {
+    auto found = read_directory(node, *disk, directory);
+    auto is_lost = [&](const auto& entry) { return were_offline_.contains({node, entry.first}); };
+    if (failed_directories_.contains({node, directory})) {
+      std::erase_if(found.by_partition, is_lost);
+      std::erase_if(found.log_starts, is_lost);
+    }
+    all.by_partition.merge(found.by_partition);
+    all.log_starts.merge(found.log_starts);
+  }
+  return all;
+}
+
+synced_logs::node_logs synced_logs::read_directory(node_id node, test::simulated_file_system& disk,
+                                                   const std::string& directory) {
   node_logs found;
-  auto disk = disk_of(node).durable_copy();
   std::map<topic_partition, log> in_segments;
   static_cast<void>(storage::dump_segments(
-      *disk, directory, std::nullopt,
+      disk, directory, std::nullopt,
       [&](const storage::stored_batch& one) {
         auto mark = mark_of(one.batch);
         if (one.checksum_ok)
@@ -192,8 +212,8 @@ synced_logs::node_logs synced_logs::read_disk(node_id node) {
     take(node, in_journal[entry.partition], entry.partition, entry.base_offset.value(), batch);
   };
   storage::journal_options options;
-  options.directory = std::string{directory} + "/journal";
-  static_cast<void>(storage::journal::inspect(*disk, options, replay));
+  options.directory = directory + "/journal";
+  static_cast<void>(storage::journal::inspect(disk, options, replay));
   // As a node does when it starts: what is in segments comes first.
   found.by_partition = std::move(in_segments);
   for (auto& [name, all] : in_journal) {
@@ -206,9 +226,9 @@ synced_logs::node_logs synced_logs::read_disk(node_id node) {
   for (auto& [name, all] : found.by_partition)
     for (auto& [base, mark] : all)
       note_copy(node, name, mark);
-  auto checkpoint = storage::read_checkpoint_file(*disk, storage::checkpoint_path(directory));
+  auto checkpoint = storage::read_checkpoint_file(disk, storage::checkpoint_path(directory));
   if (!checkpoint) // the next one takes its place just now
-    checkpoint = storage::read_checkpoint_file(*disk, storage::old_checkpoint_path(directory));
+    checkpoint = storage::read_checkpoint_file(disk, storage::old_checkpoint_path(directory));
   if (checkpoint)
     for (auto& [name, state] : checkpoint->partitions)
       found.log_starts[name] = state.log_start.value();
@@ -231,6 +251,8 @@ std::string synced_logs::look_again(node_id node) {
   auto before = refresh(node);
   auto& now = nodes_logs_[node];
   for (auto& [name, all] : before.by_partition) {
+    if (were_moved_.contains({node, name}))
+      continue;
     auto where = place_of(name);
     for (auto& [base, mark] : all) {
       auto& there = now.by_partition[name];

@@ -9,6 +9,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -31,6 +32,8 @@ public:
   /// The node has made this durable in its journal.
   void wrote(node_id node, std::string_view group);
   void wiped(node_id node) { nodes_logs_.erase(node); }
+  /// A replica in this directory stops counting once the metadata say that it is offline.
+  void directory_failed(node_id node, std::string path) { failed_directories_.emplace(node, std::move(path)); }
   void learn(const metadata::metadata_image& image);
   std::optional<place> place_of(const topic_partition& which) const;
 
@@ -60,9 +63,10 @@ private:
 
   void take(node_id node, log& into, const topic_partition& partition, std::int64_t base, std::string_view batch);
   void take_flushed(node_id node, const storage::journal_entry_header& entry, const storage::segments_end& where);
-  test::simulated_file_system& disk_of(node_id node);
+  member& member_of(node_id node) const;
   void note_copy(node_id node, const topic_partition& partition, const synced_batch& what);
   std::size_t copies_known(const topic_partition& partition, std::int64_t base) const;
+  node_logs read_directory(node_id node, test::simulated_file_system& disk, const std::string& directory);
   node_logs read_disk(node_id node);
   /// What was known is returned.
   node_logs refresh(node_id node);
@@ -76,6 +80,9 @@ private:
   std::map<std::pair<node_id, topic_partition>, std::int64_t> restart_offsets_; ///< of the latest full truncation
   std::map<std::string, topic_id> ids_;
   std::map<topic_id, std::string> names_;
+  std::set<std::pair<node_id, std::string>> failed_directories_;
+  std::set<std::pair<node_id, topic_partition>> were_offline_;
+  std::set<std::pair<node_id, topic_partition>> were_moved_; ///< such a replica may be deleted
   bool rots_ = false;
   bool compacts_ = false;
   std::function<void(node_id, const place&, std::int64_t)> told_of_cut_ = [](node_id, const place&, std::int64_t) {};

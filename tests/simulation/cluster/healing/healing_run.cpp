@@ -10,7 +10,7 @@ namespace troupe::simulation::cluster {
 namespace {
 
 constexpr std::int64_t forming_max_ms = 60'000;
-constexpr std::int64_t warm_up_ms = 3'000;
+constexpr std::int64_t warm_up_ms = 5'000;
 constexpr std::int64_t probe_interval_ms = 1'000;
 /// A client may first wait out its request timeout at a former leader.
 constexpr std::int64_t probe_max_ms = 30'000;

@@ -8,7 +8,7 @@ namespace {
 
 std::vector<lasting_fault_kind> all_fault_kinds() {
   std::vector<lasting_fault_kind> all;
-  for (auto family : {sick_node_faults})
+  for (auto family : {sick_node_faults, changing_node_faults, damaged_data_faults})
     std::ranges::copy(family(), std::back_inserter(all));
   return all;
 }
@@ -82,6 +82,13 @@ int lasting_fault::draw_victim(bool only_brokers) const {
   if (parts_.random.one_in(3) && std::ranges::count(places, active_controller()) > 0)
     return active_controller();
   return places[parts_.random.below(places.size())];
+}
+
+int lasting_fault::draw_voter() const {
+  auto place = draw_victim(false);
+  while (!node(place).options().is_controller())
+    place = draw_victim(false);
+  return place;
 }
 
 void lasting_fault::note(int place, const std::string& what) const {

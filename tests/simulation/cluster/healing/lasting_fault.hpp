@@ -54,6 +54,7 @@ protected:
   int active_controller() const;
   /// A running node; the active controller in about half of the runs.
   int draw_victim(bool only_brokers) const;
+  int draw_voter() const;
   void note(int place, const std::string& what) const;
   /// Empty if the node leads no partition.
   std::string still_leads(int place) const;
@@ -77,6 +78,8 @@ lasting_fault_ptr make_fault(const healing_parts& parts) {
 }
 
 std::vector<lasting_fault_kind> sick_node_faults();
+std::vector<lasting_fault_kind> changing_node_faults();
+std::vector<lasting_fault_kind> damaged_data_faults();
 
 std::vector<std::string> lasting_fault_names();
 /// Without a `fault`, consecutive seeds take the faults in turn.

@@ -30,7 +30,7 @@ public:
     disk.set_capacity(capacity_);
   }
 
-  std::string missing() override { return copy_on_write_ ? still_leads(victim_) : ""; }
+  std::string missing() override { return still_leads(victim_); }
 
   void end() override {
     node(victim_).disk().clear_failures();
