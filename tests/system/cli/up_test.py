@@ -16,6 +16,7 @@ import termios
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+import cluster  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
 import wire  # noqa: E402
@@ -108,6 +109,19 @@ def a_cluster_comes_up_with_its_topics_and_stops_in_order(folder):
         check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", "--server", server)[0], "hello\n", "read")
         up.signal(signal.SIGINT)
         check_equal(up.code(), 0, "exit code after SIGINT")
+
+
+@cases.case
+def ready_means_that_every_broker_is_unfenced(folder):
+    nodes = cluster.Cluster(pathlib.Path(folder) / "unfenced")
+    text = re.sub("data_directory.*\n", "", nodes.file.read_text())
+    for name in ("first-start", "restart"):
+        with Up(folder, name, text, "--plain", data=nodes.folder / "data") as up:
+            up.wait_for("all nodes are ready", 60)
+            listed = [nodes.ask(lambda connection: sorted(connection.metadata([])[0]), of=[member]) for member in nodes.members]
+            check([1, 2, 3] in listed, f"the brokers after the {name}: {listed}")
+            up.signal()
+            check_equal(up.code(60), 0, "exit code")
 
 
 @cases.case
