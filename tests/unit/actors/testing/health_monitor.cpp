@@ -1,0 +1,137 @@
+#define CAF_SUITE health_monitor
+#include "actors/node/health_monitor.hpp"
+#include "actors/testing/virtual_clock.hpp"
+#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/simulated/simulated_file_system.hpp"
+
+#include "caf/test/dsl.hpp" // last: its macros have everyday names
+
+using namespace troupe;
+
+namespace {
+
+using metadata::sickness_cause;
+
+/// The monitor of broker 1 of three. One actor plays its cache, its Raft driver and the controller.
+struct monitored_node : test_coordinator_fixture<> {
+  ~monitored_node() {
+    for (const auto& actor : {monitor, others})
+      caf::anon_send_exit(actor, caf::exit_reason::kill);
+    sched.run();
+  }
+
+  void start(std::int16_t level) {
+    commit({metadata::cluster_record{"c"}, metadata::feature_level_record{"metadata.version", level}});
+    for (int id : {1, 2, 3})
+      commit({metadata::register_broker_record{node_id{id}, incarnation, metadata::broker_epoch{id}, {}, {}, false}});
+    others = sys.spawn([this] { return play(); });
+    auto disks = std::make_shared<monitored_disks>();
+    disks->emplace_back().disk = disk;
+    disks->back().wait = wait;
+    health_monitor_settings settings{node_id{1}, incarnation, &clock, health, disks, {}, {}};
+    settings.cache = caf::actor_cast<metadata_cache_actor>(others);
+    settings.controller = caf::actor_cast<controller_actor>(others);
+    settings.driver = caf::actor_cast<decltype(settings.driver)>(others);
+    settings.search = caf::actor_cast<decltype(settings.search)>(others);
+    monitor = spawn_health_monitor(sys, std::move(settings));
+    pass(1'000);
+  }
+
+  caf::behavior play() {
+    return {
+        [this](const metadata_subscription&) { publish(); },
+        [this](const quorum_subscription&) {
+          caf::anon_send(monitor, quorum_leader{node_id{1}, raft::term{1}});
+        },
+        [this](const quorum_question&) {
+          quorum_view view;
+          for (int id : {1, 2, 3})
+            view.nodes.push_back({node_id{id}, true, raft::log_index{5}});
+          caf::anon_send(monitor, view);
+        },
+        [this](hand_over_quorum m) { successors.push_back(m.to.value()); },
+        [this](leader_search m) { searches = m.is_active; },
+        [this](const controller_request& m) {
+          ++reports;
+          commit(core.decide(m.what).records);
+          publish();
+          caf::anon_send(monitor, controller_reply{m.tag, errc::none, {}, core.image()->version()});
+        },
+    };
+  }
+
+  void commit(const std::vector<metadata::record>& records) {
+    if (!records.empty())
+      CAF_REQUIRE(core.replay(records, core.image()->version() + 1));
+  }
+
+  void publish() {
+    if (!hanging)
+      caf::anon_send(monitor, metadata_update{core.image(), nullptr});
+  }
+
+  void pass(int duration_ms) {
+    for (sched.run(); duration_ms > 0; duration_ms -= 50) {
+      sched.advance_time(std::chrono::milliseconds{50});
+      sched.run();
+    }
+  }
+
+  sickness_cause recorded() const { return core.image()->find_broker(node_id{1})->sickness.cause; }
+
+  const metadata::broker_incarnation incarnation{7};
+  testing::virtual_clock clock{sched.clock()};
+  test::simulated_file_system files;
+  std::shared_ptr<storage::watched_disk> disk =
+      std::make_shared<storage::watched_disk>(files, clock, storage::watched_disk_options{"data", 200});
+  disk_wait_ptr wait = std::make_shared<disk_wait>();
+  node_health_ptr health = std::make_shared<node_health>();
+  metadata::controller_core core{{}};
+  std::optional<storage::watched_disk::operation> hanging; ///< no metadata arrives meanwhile
+  caf::actor others;
+  caf::actor monitor;
+  std::vector<int> successors;
+  int reports = 0;
+  bool searches = false;
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(health_monitor_tests, monitored_node)
+
+CAF_TEST(a node whose disk hangs steps aside and returns) {
+  start(9);
+  commit({metadata::broker_sickness_record{node_id{2}, metadata::broker_epoch{2}, {sickness_cause::full_disk}}});
+  publish();
+  hanging.emplace(*disk, true, 0);
+  pass(2'500);
+  CAF_CHECK(!health->sickness() && reports == 0);
+  pass(2'500);
+  CAF_CHECK(recorded() == sickness_cause::hung_disk && health->sickness().detail == "data");
+  CAF_CHECK(health->is_stale && health->wants_fence && searches);
+  CAF_CHECK(successors == std::vector{3});
+  hanging.reset();
+  publish();
+  pass(500);
+  CAF_CHECK(!health->is_stale && !health->wants_fence && recorded() == sickness_cause::hung_disk);
+  pass(5'500);
+  CAF_CHECK(!health->sickness() && recorded() == sickness_cause::none && !searches);
+  reports = 0;
+  pass(5'000);
+  CAF_CHECK_EQUAL(reports, 0);
+}
+
+CAF_TEST(before the upgrade is finalized the older messages are used) {
+  start(8);
+  wait->full_since_ns = clock.monotonic_ns();
+  pass(5'500);
+  CAF_CHECK(recorded() == sickness_cause::full_disk && !health->wants_fence);
+  wait->full_since_ns = 0;
+  pass(6'000);
+  CAF_CHECK(recorded() == sickness_cause::none);
+  hanging.emplace(*disk, true, 0);
+  pass(3'500);
+  CAF_CHECK(health->wants_fence && !health->is_stale);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
