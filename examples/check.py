@@ -54,13 +54,10 @@ def client_actors(folder):
 
 
 def microservices(folder):
-    with node.Node(folder) as broker:
-        service = process.launch([PROGRAMS / "microservices", broker.address, "serve"], folder / "service.log")
-        replies = run("microservices", broker.address, "ask", "apple", "gold").splitlines()
-        must(sorted(replies) == ["apple: 0.40", "gold: not for sale"], "each request has its reply")
-        must(run("microservices", broker.address, "ask", "pear") == "pear: 0.55\n", "a client gets only its own replies")
-        service.terminate()
-        must(service.wait(60) == 0, "the service stops at SIGTERM")
+    with Application(folder, PROGRAMS / "microservices") as app:
+        app.apply(topology())
+        app.await_actor("prices", "the service")
+        must(run("microservices", "ask", app.address, "apple", "gold") == "apple: 0.40\ngold: not for sale\n", "each has its reply")
 
 
 def message_queue(folder):
@@ -79,12 +76,30 @@ def message_queue(folder):
 
 
 def event_sourcing(folder):
-    for command in (("receive", "apples", 10), ("ship", "apples", 3), ("receive", "pears", 4)):
-        run("event_sourcing", folder, *command)
-    refused = process.run([PROGRAMS / "event_sourcing", folder, "ship", "apples", 8])
-    must((refused.returncode, refused.stderr) == (1, b"only 7 in stock\n"), "a command is checked against the events")
-    must(run("event_sourcing", folder, "show") == "apples: 7\npears: 4\n", "the stock is the sum of the events")
-    must(run("event_sourcing", folder, "show", 1) == "apples: 10\n", "an earlier state can be rebuilt")
+    with Application(folder, PROGRAMS / "event_sourcing") as app:
+        app.apply(topology())
+        must(app.ask("stock", "apples", 10) == "10 in stock" and app.ask("stock", "apples", -3) == "7 in stock", "commands count")
+        app.member(1).kill()
+        must(app.ask("stock", "apples", -8) == "only 7 in stock", "a command is checked against the state")
+        events = app.records("stock-events")
+        must(events == [("apples", "#1 received 10"), ("apples", "#2 shipped 3")], "each accepted command has its event")
+
+
+def shop(folder):
+    with Application(folder, PROGRAMS / "shop") as app:
+        text = topology().replace("timeout_s = 30", "timeout_s = 8")
+        app.apply(text[:text.index("[[actor]]")])
+        app.produce("customers", [("ada", "UK"), ("bob", "FR")])
+        app.apply(text)
+        must(app.ask("carts", "bob", 300) == '{"cents":300,"items":1}', "a cart takes an item")
+        must(app.command("actor", "get", "carts", "bob") == ['{"cents":300,"items":1}'], "its state can be read")
+        app.ask("carts", "ada", 450)
+        must(app.ask("carts", "ada", "pay") == "paid 450" and app.ask("carts", "eve", "pay") == "unknown customer", "the table is joined")
+        process.wait_until(lambda: app.records("abandoned-carts") == [("bob", '{"cents":300,"items":1}')], 60, "the timeout", 0.3)
+        later = {"key": "FR", "value": "1", "timestamp": int(time.time() * 1000) + 120_000}  # closes the minute without a wait
+        app.command("produce", "orders", "--input-format", "json", lines=[json.dumps(later)])
+        process.wait_until(lambda: app.records("revenue-per-minute") == [("UK", "450")], 60, "the revenue", 0.3)
+        must(app.command("actor", "get", "carts") == [], "no cart is left")
 
 
 def topology():
@@ -180,10 +195,11 @@ def realtime_analytics(folder):
     for _ in range(2):  # the second run does not count what the first one left
         lines = run("realtime_analytics", folder / "data", 2).splitlines()
         must(lines[-1] == "counted 5000 views", "all views are counted")
-        windows = [dict(re.findall(r"(/\w+) +(\d+)", line)) for line in lines[:-1]]
-        must(2 <= len(windows) <= 20, "there is a line for each second")
-        must(sum(int(n) for window in windows for n in window.values()) == 5000, "each view is in one window")
-        must(sum(int(w.get("/home", 0)) for w in windows) > sum(int(w.get("/pay", 0)) for w in windows), "few pay")
+        counts = {(second, page): int(n) for second, page, n in re.findall(r"second (\d+) +(/\w+) (\d+)", "\n".join(lines))}
+        must(len(counts) == len(lines) - 1 and 2 <= len({second for second, _ in counts}) <= 20, "each window closes once")
+        must(sum(counts.values()) == 5000, "each view is in one window")
+        home, pay = (sum(n for (_, page), n in counts.items() if page == name) for name in ("/home", "/pay"))
+        must(home > pay, "few pay")
 
 
 def test_your_actor(_):

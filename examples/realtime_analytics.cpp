@@ -1,5 +1,5 @@
 // Counts page views in windows of one second of event time:  realtime_analytics DIRECTORY [SECONDS]
-// One actor generates views from a timer. Another keeps the open window in a store, so it survives a restart.
+// One actor generates views from a timer. Another counts them; a view that arrives late counts in its own window.
 #include <troupe/embedded_node.hpp>
 #include <troupe/troupe.hpp>
 
@@ -19,7 +19,7 @@ struct visitors {
     context.every(tick, [this](troupe::context& now) {
       constexpr const char* pages[] = {"/home", "/search", "/basket", "/pay"};
       for (int i = 0; i < views_per_tick; ++i)
-        now.send("views", "visitor", pages[std::min(random() % 4, random() % 4)]);
+        now.send("views", pages[std::min(random() % 4, random() % 4)], "visitor");
       if (--ticks_left == 0)
         now.stop();
     });
@@ -28,28 +28,19 @@ struct visitors {
 
 struct window_counter {
   long expected;
-  long seen = 0;
+  long counted = 0;
+  troupe::windows<std::size_t> views{"views", troupe::tumbling{1s}, {.grace = 500ms, .idle = 1s}};
 
   void operator()(const troupe::message& view, troupe::context& context) {
-    auto& window = context.store<std::string, std::int64_t>("window");
-    auto& counts = context.store<std::string, std::size_t>("counts");
-    auto close_window = [&] {
-      std::cout << "second " << *window.get("second") % 3'600;
-      counts.for_each([&](const std::string& page, std::size_t count) {
-        std::cout << "  " << page << ' ' << count << ' ' << std::string(count / 100, '#');
-        counts.erase(page);
-      });
-      std::cout << std::endl;
-    };
-    if (auto second = view.timestamp() / 1'000; second > window.get("second")) {
-      if (counts.size() > 0)
-        close_window();
-      window.put("second", second);
-    }
-    counts.put(view.value(), counts.get(view.value()).value_or(0) + 1);
-    if (++seen == expected) {
-      close_window();
-      std::cout << "counted " << seen << " views\n";
+    views.update(view, context, [](auto& count) { ++count; });
+  }
+
+  void closed(const troupe::window& page, troupe::context& context) {
+    const auto count = page.value<std::size_t>();
+    std::cout << "second " << page.start() / 1'000 % 3'600 << "  " << page.key() << ' ' << count << ' '
+              << std::string(count / 100, '#') << std::endl;
+    if ((counted += static_cast<long>(count)) == expected) {
+      std::cout << "counted " << counted << " views\n";
       context.stop();
     }
   }

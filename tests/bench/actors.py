@@ -1,8 +1,10 @@
-"""Placed actors on three local nodes: how fast 1,000 instances start, and the rate of a 20 ms call on one partition.
+"""Placed actors on three local nodes: the start of 1,000 instances, a 20 ms call on one partition, asks and gets,
+and a failover of large state on disk, with a memory budget of 512 MiB for each node.
 
 The start is timed from `apply` until every instance runs; the input and the changelog exist before. Every count is checked.
 """
 import argparse
+import json
 import os
 import pathlib
 import sys
@@ -56,16 +58,53 @@ def slow_calls(app, options):
     return [("A 20 ms call on one partition", f"{rate:,.0f} records/s")]
 
 
+def calls(app, options):
+    app.apply(topics(3) + actor("answer_count"))
+    app.await_spread("a")
+    done = process.run([PROGRAM, "calls", app.address, options.seconds], 60 + 3 * options.seconds)
+    check_equal(done.returncode, 0, f"the exit status of the client: {done.stderr.decode()}")
+    ask_ms, get_ms, rate = map(float, done.stdout.split())
+    return [("ask, p50", f"{ask_ms:.1f} ms"), ("get, p50", f"{get_ms:.2f} ms"), ("Asks, 2,000 in flight", f"{rate:,.0f} a second")]
+
+
+def large_state(app, options):
+    """The failover is timed from kill -9 until a new client has the reply to an ask. The changelog has one replica on each node."""
+    entries = options.state_mb * 100
+    app.apply(topics(1) + actor("hoarder") + 'store = "disk"\nstandbys = 1\n')
+    began = time.monotonic()
+    app.produce("in", [(key, 100) for key in range(options.state_mb)])
+    process.wait_until(lambda: json.loads(app.command("actor", "describe", "a", "--json")[0])["lag"] == 0, 3_600, "the state", 1)
+    rate = options.state_mb / (time.monotonic() - began)
+    status = app.await_actor("a", "a standby", lambda now: [one["state"] for one in now["standbys"]] == ["warm"])
+    time.sleep(options.seconds)  # for the standby's last fetches and RocksDB's compactions
+    peak = max(process.rss_bytes(member.pid, "VmHWM") for member in app.members)
+    owner = next(member for member in app.members if member.name == status["nodes"][0])
+    began = time.monotonic()
+    owner.kill()
+    check_equal(app.ask("a", "key", 0), str(entries), "the number of entries")
+    return [(f"Writing {options.state_mb:,} MB of state", f"{rate:.0f} MB/s"), ("Peak memory of a node", f"{peak >> 20} MiB"),
+            ("Failover to the standby", f"{time.monotonic() - began:.2f} s")]
+
+
+LOADS = {load.__name__: load for load in (many_instances, slow_calls, calls, large_state)}
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--loads", default="many_instances,slow_calls")
+    parser.add_argument("--loads", default=",".join(LOADS))
+    parser.add_argument("--seconds", type=int, default=5)
+    parser.add_argument("--state-mb", type=int, default=5_000)
     parser.add_argument("--instances", type=int, default=1_000)
     parser.add_argument("--records", type=int, default=20_000)
     options = parser.parse_args()
     print("| Placed actors | Result |\n|---|---|")
     for load in options.loads.split(","):
-        with Application(process.workdir(load), PROGRAM) as app:
-            for name, figure in {"many_instances": many_instances, "slow_calls": slow_calls}[load](app, options):
+        app = Application(process.workdir(load), PROGRAM)
+        if load == "large_state":
+            app.settings["memory_bytes"] = 512 << 20
+            app.write()
+        with app:
+            for name, figure in LOADS[load](app, options):
                 print(f"| {name} | {figure} |", flush=True)
 
 

@@ -16,7 +16,9 @@ class Application(cluster.Cluster):
     def command(self, *arguments, lines=None):
         """The lines of its output."""
         servers = ",".join(member.address for member in self.alive())
-        done = process.run([self.program, *arguments, "--server", servers], 60, None if lines is None else "\n".join(lines).encode())
+        end = arguments.index("--") if "--" in arguments else len(arguments)
+        done = process.run([self.program, *arguments[:end], "--server", servers, *arguments[end:]], 60,
+                           None if lines is None else "\n".join(lines).encode())
         check(done.returncode == 0, f"{arguments}: {done.stderr.decode()}")
         return done.stdout.decode().splitlines()
 
@@ -28,6 +30,10 @@ class Application(cluster.Cluster):
 
     def produce(self, topic, pairs):
         self.command("produce", topic, "-k", ":", lines=[f"{key}:{value}" for key, value in pairs])
+
+    def ask(self, actor, key, value):
+        """The reply."""
+        return self.command("actor", "ask", "--timeout", "50s", actor, key, "--", str(value))[0]
 
     def records(self, topic, fields="%k %s"):
         found = self.command("consume", topic, "-o", "beginning", "-e", "--isolation", "read_committed", "-f", fields + r"\n")

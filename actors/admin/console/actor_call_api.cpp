@@ -72,7 +72,7 @@ route_list actor_call_api() {
                             parameter::text("value", limits::mib)};
   return {{"actors/ask", route_kind::write, post_actor_ask, message, metadata::quota_type::producer_byte_rate},
           {"actors/tell", route_kind::write, post_actor_tell, message, metadata::quota_type::producer_byte_rate},
-          {"actor/entries",
+          {"entries",
            route_kind::read,
            get_actor_entries,
            {name, parameter::text("store"), parameter::text("key"), parameter::text("from"), parameter::text("to"),

@@ -96,7 +96,7 @@ interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; node_nam
 /** What each GET route returns. */
 interface Routes {
   session: Session;
-  "actor/entries": { entries: { key: Bytes; value: Bytes }[]; has_more: boolean };
+  entries: { entries: { key: Bytes; value: Bytes }[]; has_more: boolean };
   cluster: Cluster;
   node: NodeDetails;
   configs: { configs: Config[] };

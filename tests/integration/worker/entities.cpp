@@ -1,7 +1,6 @@
 #define CAF_SUITE entities
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/base/random.hpp"
 #include "tests/integration/worker/account.hpp"
 #include "tests/integration/worker/shop.hpp"
 
@@ -14,8 +13,8 @@ using namespace std::chrono_literals;
 namespace {
 
 struct bank : shop {
-  explicit bank(const std::string& nodes = "{count = 1}", std::uint64_t seed = 1, const std::string& settings = {})
-      : shop({application{}.add_entity<account>("account").types().at("account"), nodes, 3, seed, settings}) {
+  explicit bank(const std::string& nodes = "{count = 1}")
+      : shop({application{}.add_entity<account>("account").types().at("account"), nodes, 3}) {
     place();
   }
 
@@ -141,33 +140,4 @@ CAF_TEST(an isolated owner answers no read) {
   for (int i = 0; i < 6; ++i) // a new client each time, so that each broker is asked
     if (auto found = actor_calls{cluster.client().access()}.get<int>("b", "ada", {.timeout = 3s}))
       CAF_CHECK(*found == 2);
-}
-
-CAF_TEST(every ask takes effect once and in order while nodes are killed) {
-  for (std::uint64_t seed = 1; seed <= 2; ++seed) {
-    bank cluster{"{count = 3}", seed};
-    random_source random{seed};
-    std::map<std::string, int> asked;
-    auto answered = std::make_shared<int>(0);
-    constexpr int rounds = 5, asks = 30;
-    for (int round = 0; round < rounds; ++round) {
-      CAF_REQUIRE(cluster.reaches(instance_state::running, 3));
-      for (int i = 0; i < asks; ++i) {
-        const auto key = std::to_string(random.below(6));
-        auto check = [answered, expected = ++asked[key]](const result<int>& reply) {
-          CAF_CHECK_EQUAL(reply ? std::to_string(*reply) : reply.error().detail, std::to_string(expected));
-          ++*answered;
-        };
-        cluster.client().ask<int>("a", key, 1, check, {60s});
-        cluster.advance(std::chrono::milliseconds{random.below(2)});
-      }
-      const auto victim = cluster.nodes().at(random.below(3));
-      cluster.kill(victim);
-      CAF_REQUIRE(cluster.run_until([&] { return *answered == (round + 1) * asks; }));
-      cluster.start(victim);
-      cluster.advance(2s);
-    }
-    for (const auto& [key, count] : asked)
-      CAF_CHECK(cluster.client().get<int>("a", key).value().value() == count);
-  }
 }

@@ -1,7 +1,6 @@
 #define CAF_SUITE time
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/base/random.hpp"
 #include "tests/integration/worker/shop.hpp"
 
 using namespace troupe;
@@ -43,11 +42,6 @@ void place_exactly_once(shop& cluster) {
     actor.guarantee = actor_guarantee::exactly_once;
     actor.outputs = {"out", "dead"};
   });
-}
-
-lines sorted_lines(lines all) {
-  std::ranges::sort(all);
-  return all;
 }
 
 } // namespace
@@ -129,43 +123,4 @@ CAF_TEST(a time far in the future fails its record and closes no window) {
   CAF_REQUIRE(cluster.commits(4));
   CAF_CHECK_EQUAL(cluster.contents("out"), lines{"x@0=2"});
   CAF_CHECK(cluster.records("dead").at(0).header("troupe.error")->find("more than an hour ahead") != std::string::npos);
-}
-
-CAF_TEST(every window closes once with the count of a model while nodes are killed) {
-  for (std::uint64_t seed = 1; seed <= 2; ++seed) {
-    shop cluster{{.handler = views{}, .nodes = "{count = 3}", .seed = seed}};
-    place_exactly_once(cluster);
-    random_source random{seed};
-    std::map<std::string, int> model;
-    lines late;
-    std::int64_t latest = 0;
-    for (std::int64_t round = 0; round < 6; ++round) {
-      std::vector<std::pair<std::string, std::string>> records;
-      for (std::int64_t i = 0; i < 40; ++i) {
-        const auto time = round * 400 + i * 10 + static_cast<std::int64_t>(random.below(70));
-        const auto& [key, value] = records.emplace_back(std::to_string(random.below(3)), std::to_string(time));
-        latest = std::max(latest, time);
-        if (latest >= time / 100 * 100 + 120)
-          late.push_back(key + "=" + value);
-        else
-          ++model[key + "@" + std::to_string(time / 100 * 100)];
-      }
-      CAF_REQUIRE(cluster.reaches(instance_state::running));
-      const auto owner = cluster.places().at(0);
-      cluster.write("in", records);
-      cluster.advance(std::chrono::milliseconds{random.below(150)});
-      cluster.kill(owner);
-      cluster.advance(1s);
-      cluster.start(owner);
-      cluster.advance(1s);
-    }
-    lines expected;
-    for (const auto& [name, count] : model)
-      expected.push_back(name + "=" + std::to_string(count));
-    cluster.write("in", {{"end", "100000"}});
-    CAF_REQUIRE(cluster.commits(241));
-    CAF_CHECK_EQUAL(sorted_lines(cluster.contents("out")), sorted_lines(expected));
-    CAF_CHECK_EQUAL(cluster.contents("dead"), late);
-    CAF_CHECK(!late.empty());
-  }
 }

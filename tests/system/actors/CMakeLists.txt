@@ -1,4 +1,4 @@
-foreach(program unruly patient)
+foreach(program unruly patient stateful)
   add_executable(${program} ${program}.cpp)
   target_link_libraries(${program} PRIVATE troupe_flags troupe_rooms)
 endforeach()

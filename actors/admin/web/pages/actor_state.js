@@ -21,7 +21,7 @@ export function AskAction({ name }) {
 
 /** @param {{name: string, fields: Fields}} props */
 function Entries({ name, fields }) {
-  return loaded(usePoll("actor/entries", { ...fields, name }), found => [
+  return loaded(usePoll("entries", { ...fields, name }), found => [
     table("Entries", found.entries, [
       { title: "Key", width: 16, cell: entry => preview(entry.key) },
       { title: "Value", cell: entry => preview(entry.value) },

@@ -1,0 +1,139 @@
+"""Asks, reads, windows, timers, a table and state on disk, in real processes."""
+import collections
+import concurrent.futures
+import json
+import pathlib
+import random
+import sys
+
+import node
+import process
+import report
+from application import Application
+from console_api import Console
+from report import check, check_equal
+from secure_cluster import SecureCluster
+
+PROGRAM = pathlib.Path(node.BINARY).parent / "tests/system/actors/stateful"
+TOPICS = '[[topic]]\nname = "in"\n[[topic]]\nname = "names"\npartitions = 2\n[[topic]]\nname = "out"\n[[topic]]\nname = "dead"\n'
+ACTOR = """[[actor]]
+name = "a"
+type = "ledger"
+inputs = ["in"]
+tables = ["names"]
+outputs = ["out", "dead"]
+guarantee = "exactly-once"
+store = "disk"
+standbys = 1
+"""
+NAMES = {"0": "ada", "1": "bob", "2": "cy"}
+cases = report.Cases("stateful actors")
+
+
+def start(app):
+    app.apply(TOPICS)
+    app.produce("names", NAMES.items())
+    app.apply(TOPICS + ACTOR)
+
+
+def owner_with_standby(app):
+    status = app.await_actor("a", "a warm standby", lambda s: s["state"] == "running" and [one["state"] for one in s["standbys"]] == ["warm"])
+    return next(member for member in app.members if member.name == status["nodes"][0])
+
+
+class Model:
+    def __init__(self):
+        self.random, self.clock_ms, self.latest_ms = random.Random(1), 0, 0
+        self.windows, self.outputs, self.late = collections.Counter(), [], []
+
+    def events(self, count):
+        for _ in range(count):
+            self.clock_ms += 10
+            key, time_ms = self.random.choice("012"), self.clock_ms + self.random.randrange(90)
+            self.latest_ms = max(self.latest_ms, time_ms)
+            start_ms = time_ms // 100 * 100
+            if self.latest_ms >= start_ms + 120:
+                self.late.append((key, str(time_ms)))
+            else:
+                self.windows[f"{key}@{start_ms}"] += 1
+                self.outputs.append(f"join {time_ms}={NAMES[key]}")
+            yield key, time_ms
+
+
+@cases.case
+def everything_takes_effect_once_under_kill_9():
+    with Application(process.workdir("ledger"), PROGRAM) as app, concurrent.futures.ThreadPoolExecutor(4) as pool:
+        start(app)
+        model, replies = Model(), []
+        for round_ in range(3):
+            owner = owner_with_standby(app)
+            app.produce("in", model.events(500))
+            ids = [f"add{round_}-{i}" for i in range(8)]
+            model.outputs += [f"timer={one}" for one in ids]
+            asks = [pool.submit(app.ask, "a", "0", one) for one in ids]
+            asks[0].result()
+            owner.kill()
+            replies += [int(ask.result()) for ask in asks]
+            check_equal(app.command("actor", "get", "a", "0", "--store", "sums"), [str(len(replies))], "the sum")
+            owner.start()
+        check_equal(sorted(replies), list(range(1, 25)), "the replies")
+        app.produce("in", [("0", 1_000_000)])
+        expected = sorted([*model.outputs, "join 1000000=ada", *(f"window {name}={n}" for name, n in model.windows.items())])
+        process.wait_until(lambda: len(app.records("out", "%k=%s")) >= len(expected), 60, "all outputs", 0.3)
+        check_equal(sorted(line for line, in app.records("out", "%k=%s")), expected, "the outputs")
+        check_equal(app.records("dead"), model.late, "the late records")
+
+
+@cases.case
+def damaged_files_are_restored_and_http_reaches_the_actor():
+    app = Application(process.workdir("damage"), PROGRAM, 1)
+    only, port = app.members[0], app.fresh_port()
+    only.admin = f"127.0.0.1:{port}"
+    app.write()
+    with app:
+        start(app)
+        console = Console(port)
+        app.await_actor("a", "the instance")
+        check_equal(console("actors/ask", name="a", key="k", value="add1")["reply"]["text"], "1", "the reply")
+        console.refuses(400, "cannot decode 'ten' as an integer", "actors/ask", name="a", key="k", value="ten")
+        console.refuses(404, "does not exist", "entries", name="nobody")
+        only.stop()
+        for manifest in (only.data / "actors/a.0").glob("MANIFEST-*"):
+            manifest.write_bytes(b"x" * 100)
+        only.start()
+        app.await_actor("a", "the restore")
+        check_equal([(one["key"]["text"], one["value"]["text"]) for one in console("entries", name="a")["entries"]], [("k", "1")], "entries")
+        check("instead of the local state, because it is damaged" in only.log_text(), "the log does not name the damage")
+
+
+@cases.case
+def asking_needs_write_and_reading_needs_read():
+    node.BINARY, stock = str(PROGRAM), node.BINARY
+    try:
+        with SecureCluster() as site:
+            file = site.folder / "actor.toml"
+            file.write_text(TOPICS + ACTOR)
+            for resource in (("--topic", "*"), ("--group", "a"), ("--transactional-id", "*")):
+                site.admin("acl", "add", "--user", "native", "--operation", "all", *resource)
+            site.admin("apply", file)
+            site.admin("user", "create", "bob", "--password-env", "SECRET", env={"SECRET": "a long secret"})
+
+            def as_bob(*arguments):
+                done = process.run([PROGRAM, "actor", *arguments, "--command-config", site.properties_of("bob", "a long secret")], 60)
+                return (done.stdout + done.stderr).decode().strip()
+
+            def becomes(text, *arguments):
+                process.wait_until(lambda: text in as_bob(*arguments), 60, f"{arguments} to say {text!r}", 0.2)
+            becomes("needs Write on its first input", "ask", "a", "k", "add1")
+            site.admin("acl", "add", "--user", "bob", "--operation", "write", "--topic", "in")
+            becomes('"reply":"', "ask", "a", "k", "add2", "--json")
+            check("needs Read on topic 'a-changelog'" in as_bob("get", "a", "k"), "Write allows a read")
+            site.admin("acl", "add", "--user", "bob", "--operation", "read", "--topic", "a-changelog")
+            becomes('"value":', "get", "a", "k", "--json")
+            check(int(json.loads(as_bob("get", "a", "k", "--json"))["value"]) >= 1, "the sum")
+    finally:
+        node.BINARY = stock
+
+
+if __name__ == "__main__":
+    sys.exit(cases.run())
