@@ -79,6 +79,28 @@ class Cluster:
         process.wait_until(lambda: self.brokers() == len(self.members), 20, "all nodes to be known as brokers", step_s=0.01)
         return self
 
+    def join(self):
+        """Launches one more member with a file of its own, which names only the peer listeners of the others."""
+        node_id = max(m.node_id for m in self.members) + 1
+        member = Member(self, f"n{node_id}", node_id)
+        member.lines = ['join = "' + ",".join(f"127.0.0.1:{m.peer_port}" for m in self.members) + '"']
+        member.cluster = Cluster(member.folder, settings=self.settings, members=[member])
+        self.members.append(member)
+        return member.launch()
+
+    def partitions(self, *topics):
+        """[(leader, replicas, ISR)] of all their partitions; empty if a topic is not known."""
+        states = [self.ask(lambda c, topic=topic: c.replicas(topic)) for topic in topics]
+        return [partition for state in states for partition in state.values()] if all(states) else []
+
+    def is_balanced(self, *topics):
+        """The living members hold three in-sync replicas of everything, and about as many replicas and leaders each."""
+        partitions, living = self.partitions(*topics), [m.node_id for m in self.alive()]
+        held = [sum(n in replicas for _, replicas, _ in partitions) for n in living]
+        led = [sum(n == leader for leader, _, _ in partitions) for n in living]
+        return (bool(partitions) and all(len(replicas) == len(isr) == 3 for _, replicas, isr in partitions)
+                and sum(held) == 3 * len(partitions) and all(min(counts) >= 0.5 * max(counts) for counts in (held, led)))
+
     def stop(self):
         """Asks all of them to end; the first exit code that is not 0, or 0."""
         for member in self.members:

@@ -16,6 +16,7 @@ import failing_disk
 import failover
 import memory
 import quorum
+import self_healing
 import startup
 import whole_cluster
 
@@ -28,7 +29,7 @@ def main():
     parser.add_argument("only", nargs="*")
     options = parser.parse_args()
     rows = []
-    clusters = (failover, whole_cluster, certificates, quorum)
+    clusters = (failover, whole_cluster, certificates, quorum, self_healing)
     for module in (startup, bad_input, damage, failing_disk, directories, memory, crash, *clusters):
         cases = module.cases
         given = [vars(options)] if module in (crash, *clusters) else []
