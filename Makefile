@@ -38,7 +38,7 @@ test: ## build everything and run the unit, code rule, package and kcat tests
 	@cmake --build --preset release -j $(JOBS)
 	@ctest --preset release -j $(JOBS)
 
-demo: ## stream local text files through a three-node cluster and a pipeline of actors while killing nodes, then verify them
+demo: ## stream local text files through a three-node cluster and a pipeline of actors while killing, adding and losing nodes, then verify them
 	@$(install) demo
 	@$(MAKE) build
 	@scripts/demo.sh
@@ -109,6 +109,7 @@ simulate: ## simulate one cluster per seed in SEEDS, injecting faults for VIRTUA
 	@build/release/tests/simulation/cluster/simulation-cluster --queues --seeds $(SEEDS) -j $(JOBS)
 	@build/release/tests/simulation/cluster/simulation-cluster --memory 30000 --seeds $(SEEDS) --seconds 30 -j $(JOBS)
 	@build/release/tests/simulation/cluster/simulation-cluster --brokers 30 --seeds $(SEEDS) --seconds 20 --timeout 500 -j $(JOBS)
+	@build/release/tests/simulation/cluster/simulation-cluster --healing --seeds $(SEEDS) --seconds 30 -j $(JOBS)
 
 FUZZ_SECONDS ?= 30
 fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each

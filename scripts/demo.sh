@@ -1,8 +1,8 @@
 #!/bin/bash
 # The main job, end to end, on this machine's own texts: the package log, the licences, the list of packages.
 # They go through kcat and through Troupe's own commands into a cluster of three nodes, in which leaders of partitions are killed
-# with -9 while records arrive. At the end a table says what was sent, what came back, and what is missing, doubled or
-# out of order, and how long nobody could write.
+# with -9 while records arrive. Then a node is added and another is lost for good, and the cluster heals by itself. At the end a
+# table says what was sent, what came back, and what is missing, doubled or out of order, and how long nobody could write.
 #
 #   scripts/demo.sh      TROUPE_BIN=program to use another than build/release/troupe; TROUPE_KEEP=1 keeps the folder
 # Exit code 0 only if every row of the table is right.
@@ -56,20 +56,24 @@ free_port() {
   die "no free port"
 }
 
-# One file for all nodes, as in config/topologies/three-nodes.toml, with ports of its own.
-write_cluster_file() {
+# Prints a file for these nodes, as in config/topologies/three-nodes.toml, with ports of its own. A lost node is replaced after
+# 3 s instead of 15 minutes.
+cluster_file() {
   local n port
-  for n in "${nodes[@]}"; do
+  printf 'auto_balance = true\nbroker_replace_after_ms = 3000\n'
+  for n in "$@"; do
     free_port
     address[n]=127.0.0.1:$port
     free_port
-    printf '[[node]]\nname = "n%s"\nid = %s\nlisten = "%s"\npeer_listener = "127.0.0.1:%s"\nadmin_listener = "off"\ndata_directory = "%s"\n\n' \
-      "$n" "$n" "${address[n]}" "$port" "$work/n$n"
-  done > "$work/cluster.toml"
+    peer[n]=127.0.0.1:$port
+    printf '\n[[node]]\nname = "n%s"\nid = %s\nlisten = "%s"\npeer_listener = "%s"\nadmin_listener = "off"\ndata_directory = "%s"\n' \
+      "$n" "$n" "${address[n]}" "${peer[n]}" "$work/n$n"
+  done
 }
 
+# start_node N [FILE]
 start_node() {
-  "$troupe" node "$work/cluster.toml" --name "n$1" >> "$work/n$1.log" 2>&1 < /dev/null &
+  "$troupe" node "${2:-$work/cluster.toml}" --name "n$1" >> "$work/n$1.log" 2>&1 < /dev/null &
   pids[$1]=$!
 }
 
@@ -117,7 +121,8 @@ wc -lc "$work/packages" "$work/licences" "$work/stream" | sed "s#$work/##"
 
 step "A cluster of three nodes"
 address=()
-write_cluster_file
+peer=()
+cluster_file "${nodes[@]}" > "$work/cluster.toml"
 all=$(IFS=,; echo "${address[*]}")
 begin=$(milliseconds)
 for n in "${nodes[@]}"; do start_node "$n"; done
@@ -223,6 +228,56 @@ for who in kcat troupe; do
     "$(awk 'NR == FNR { sent[$0]; next } !($0 in sent)' "$work/stream" "$work/text" | wc -l)"
 done
 
+step "A fourth node joins while a producer writes; the controller moves replicas to it, with no command typed"
+"$troupe" topic create healing --partitions 4 --replication-factor 3 -b "$all"
+count_until_healed() {
+  local line=0
+  until [ -e "$work/healed" ]; do
+    echo $((++line))
+    sleep 0.01
+  done
+}
+count_until_healed | tee "$work/healing.sent" | "$troupe" produce healing -b "$all" 2> "$work/troupe.errors" &
+troupe_pid=$!
+# A line for each partition with its replicas and ISR.
+partitions() { kcat -L -b "$all" 2> /dev/null | sed -n -E 's/^ +partition .* replicas: ([0-9,]+), isrs: ([0-9,]+).*/\1 \2/p'; }
+replicas_on() { partitions | cut -d ' ' -f 1 | tr , '\n' | grep -cx "$1" || true; }
+all_in_sync() { partitions | awk '{ if (split($1, r, ",") != 3 || split($2, i, ",") != 3) bad = 1 } END { exit bad || !NR }'; }
+voters() { status '*sorted(v["node"] for v in s["quorum"]["voters"])'; }
+show_replicas() { for n in 1 2 3 4; do printf 'node %s: %s replicas   ' "$n" "$(replicas_on "$n")"; done; echo; }
+# await WHAT COMMAND...
+await() {
+  begin=$(milliseconds)
+  until "${@:2}"; do
+    [ $(($(milliseconds) - begin)) -lt 90000 ] || die "not within 90 s: $1"
+    sleep 0.1
+  done
+  echo "$1 after $(($(milliseconds) - begin)) ms"
+  show_replicas
+}
+show_replicas
+replicas=$((3 * $(partitions | wc -l)))
+cluster_file 4 > "$work/n4.toml"
+echo "join = \"${peer[1]},${peer[2]}\"" >> "$work/n4.toml"
+start_node 4 "$work/n4.toml"
+is_filled() { [ "$(replicas_on 4)" -ge $((replicas / 4 - 2)) ] && all_in_sync; }
+await "node 4 has its share" is_filled
+
+step "Node 1 is lost for good with its disk; the others recreate its replicas and replace it in the quorum"
+kill_node 1
+rm -rf "$work/n1"
+nodes=(2 3 4)
+all=${address[2]},${address[3]},${address[4]}
+is_replaced() { [ "$(replicas_on 1)" = 0 ] && all_in_sync && [ "$(voters)" = "2 3 4" ]; }
+await "every partition has three in-sync replicas again, and the voters are 2, 3 and 4," is_replaced
+touch "$work/healed"
+wait $troupe_pid || die "troupe produce failed: $(cat "$work/troupe.errors")"
+troupe_pid=
+expect "after healing: replicas on node 4" $((replicas / 3)) "$(replicas_on 4)"
+expect "written while healing: same text (sha256)" "$(digest < "$work/healing.sent")" "$(read_all healing | cut -f 4 | sort -n | digest)"
+expect "after healing: stream by troupe, same text (sha256)" "$(digest < "$work/stream")" \
+  "$(read_all stream-troupe | cut -f 3- | sort -n | digest)"
+
 step "Stop all nodes with SIGTERM, then verify every checksum on disk"
 for n in "${nodes[@]}"; do kill -TERM "${pids[n]}"; done
 for n in "${nodes[@]}"; do
@@ -241,6 +296,6 @@ step "Summary"
 printf '%-58s %12s %12s\n' "" "expected" "actual"
 printf '%s\n' "${rows[@]}"
 echo
-echo "disk usage of all three replicas: $(du -shc "$work"/n[123]/ | tail -n 1 | cut -f 1)"
+echo "disk usage of all three replicas: $(du -shc "$work"/n[234]/ | tail -n 1 | cut -f 1)"
 echo "${#rows[@]} checks, $failures wrong"
 [ $failures -eq 0 ]
