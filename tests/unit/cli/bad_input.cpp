@@ -112,6 +112,16 @@ std::vector<refusals> with_security_refusals(std::vector<refusals> all) {
   return all;
 }
 
+std::vector<refusals> with_recovery_refusals(std::vector<refusals> all, const std::string& file) {
+  for (const auto* command : {"recover", "bootstrap"}) {
+    all.push_back({{command}, "--listen", {"9092"}});
+    all.push_back({{command}, "--set", {"nonsense=1"}});
+    all.push_back({{command}, "--name", {"nobody"}});
+    all.push_back({{command, file}, "--overlay", {"/nonexistent.toml"}});
+  }
+  return all;
+}
+
 std::vector<refusals> all_refusals() {
   std::vector<refusals> all{
       {{"topic", "list"}, "--timeout", no_duration},
@@ -156,12 +166,6 @@ std::vector<refusals> all_refusals() {
       {{"up", troupe::test::source_path("config/topologies/three-nodes.toml")}, "--nodes", {"nobody", "n1,nobody"}},
   };
   auto file = troupe::test::source_path("config/topologies/single.toml");
-  for (const auto* command : {"recover", "bootstrap"}) {
-    all.push_back({{command}, "--listen", {"9092"}});
-    all.push_back({{command}, "--set", {"nonsense=1"}});
-    all.push_back({{command}, "--name", {"nobody"}});
-    all.push_back({{command, file}, "--overlay", {"/nonexistent.toml"}});
-  }
   for (const auto& command : {words{"node", "--check"}, words{"up", file}, words{"plan", file}, words{"apply", file},
                               words{"topology", "draw", file}})
     all.push_back({command, "--overlay", {"/nonexistent.toml"}});
@@ -185,7 +189,7 @@ std::vector<refusals> all_refusals() {
     all.push_back({command, "--linger", no_duration});
     all.push_back({command, "--warmup", no_duration});
   }
-  return with_security_refusals(std::move(all));
+  return with_recovery_refusals(with_security_refusals(std::move(all)), file);
 }
 
 /// Options for which every text is a value, as far as a command can know without a node.
