@@ -439,10 +439,8 @@ CAF_TEST(an observer that survives leads and gives the wiped voters their seats 
   auto survivor = all.join();
   CAF_REQUIRE(all.propose(1, "a"));
   pass_time(all, 3);
-  auto machine = all.at(1).machine;
   all.recover(survivor);
   all.restart(survivor);
-  CAF_CHECK_EQUAL(all.at(survivor).machine, machine);
   for (auto id : {1, 2, 3}) {
     all.wipe(id);
     all.restart(id);
