@@ -85,8 +85,10 @@ move_progress load_reports::measure(const topic& of, partition_id id, std::int64
   if (now_ms - newer.at_ms >= rate_window_ms)
     older = std::exchange(newer, now);
   auto rate = static_cast<double>(expected_rate) / 1000;
-  if (now_ms - older.at_ms >= rate_known_after_ms && older.left_bytes > now.left_bytes)
-    rate = static_cast<double>(older.left_bytes - now.left_bytes) / static_cast<double>(now_ms - older.at_ms);
+  if (now_ms - older.at_ms >= rate_known_after_ms && older.left_bytes > now.left_bytes) {
+    auto measured = static_cast<double>(older.left_bytes - now.left_bytes) / static_cast<double>(now_ms - older.at_ms);
+    rate = rate > 0 ? std::min(rate, measured) : measured; // a throttle lets the first response pass at once
+  }
   if (rate > 0)
     progress.time_left_ms = static_cast<std::int64_t>(std::min(static_cast<double>(now.left_bytes) / rate, 1e15));
   return progress;

@@ -26,8 +26,8 @@ public:
   /// The largest of the in-sync replicas; -1: unknown.
   std::int64_t size_of(const topic_partition& name, const partition& state) const;
 
-  /// Of a partition that is being reassigned. `expected_rate`, in bytes per second, applies until one is measured; 0:
-  /// none is expected.
+  /// Of a partition that is being reassigned. `expected_rate`, in bytes per second, applies until a lower one is
+  /// measured; 0: none is expected.
   move_progress measure(const topic& of, partition_id id, std::int64_t expected_rate, std::int64_t now_ms);
 
 private:

@@ -268,6 +268,8 @@ CAF_TEST(progress and time left follow the reports) {
   auto move = cluster.status().moves.at(0);
   CAF_CHECK_EQUAL(move.copied_bytes, gib / 5);
   CAF_CHECK_EQUAL((move.time_left_ms + 500) / 1000, 80); // at the measured rate
+  cluster.set("balance.bytes.per.second", std::to_string(gib / 1'000));
+  CAF_CHECK_EQUAL((cluster.status().time_left_ms + 500) / 1000, 800); // never faster than the throttle
 }
 
 CAF_TEST(its options are for the whole cluster) {

@@ -197,7 +197,7 @@ CAF_TEST(every option of a broker can be set or says that it cannot) {
     auto value = has_no_default ? std::to_string(option.is.least + 5) : std::string{option.is.default_value};
     if (has_no_default && !option.is.choices.empty())
       value = split_list(option.is.choices).front();
-    if (name == "min.insync.replicas") { // the controller goes by it, too
+    if (name == "min.insync.replicas" || balancer_options::has(name)) { // the controller goes by it, too
       CAF_CHECK(broker("1", {set(name, value)}).detail.find("cannot be set for one broker") != std::string::npos);
       CAF_CHECK(broker("", {set(name, value)}).code == errc::none);
       continue;
