@@ -1,1 +1,3 @@
 troupe_test(worker ROOMS actors/testing runtime/topology)
+
+add_test(NAME worker/mutants-apply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ledger/mutants.sh --check)
