@@ -78,9 +78,9 @@ def message_queue(folder):
 def event_sourcing(folder):
     with Application(folder, PROGRAMS / "event_sourcing") as app:
         app.apply(topology())
-        must(app.ask("stock", "apples", 10) == "10 in stock" and app.ask("stock", "apples", -3) == "7 in stock", "commands count")
+        must(app.ask_actor("stock", "apples", 10) == "10 in stock" and app.ask_actor("stock", "apples", -3) == "7 in stock", "commands count")
         app.member(1).kill()
-        must(app.ask("stock", "apples", -8) == "only 7 in stock", "a command is checked against the state")
+        must(app.ask_actor("stock", "apples", -8) == "only 7 in stock", "a command is checked against the state")
         events = app.records("stock-events")
         must(events == [("apples", "#1 received 10"), ("apples", "#2 shipped 3")], "each accepted command has its event")
 
@@ -91,10 +91,10 @@ def shop(folder):
         app.apply(text[:text.index("[[actor]]")])
         app.produce("customers", [("ada", "UK"), ("bob", "FR")])
         app.apply(text)
-        must(app.ask("carts", "bob", 300) == '{"cents":300,"items":1}', "a cart takes an item")
+        must(app.ask_actor("carts", "bob", 300) == '{"cents":300,"items":1}', "a cart takes an item")
         must(app.command("actor", "get", "carts", "bob") == ['{"cents":300,"items":1}'], "its state can be read")
-        app.ask("carts", "ada", 450)
-        must(app.ask("carts", "ada", "pay") == "paid 450" and app.ask("carts", "eve", "pay") == "unknown customer", "the table is joined")
+        app.ask_actor("carts", "ada", 450)
+        must(app.ask_actor("carts", "ada", "pay") == "paid 450" and app.ask_actor("carts", "eve", "pay") == "unknown customer", "the table is joined")
         process.wait_until(lambda: app.records("abandoned-carts") == [("bob", '{"cents":300,"items":1}')], 60, "the timeout", 0.3)
         later = {"key": "FR", "value": "1", "timestamp": int(time.time() * 1000) + 120_000}  # closes the minute without a wait
         app.command("produce", "orders", "--input-format", "json", lines=[json.dumps(later)])

@@ -81,7 +81,7 @@ def large_state(app, options):
     owner = next(member for member in app.members if member.name == status["nodes"][0])
     began = time.monotonic()
     owner.kill()
-    check_equal(app.ask("a", "key", 0), str(entries), "the number of entries")
+    check_equal(app.ask_actor("a", "key", 0), str(entries), "the number of entries")
     return [(f"Writing {options.state_mb:,} MB of state", f"{rate:.0f} MB/s"), ("Peak memory of a node", f"{peak >> 20} MiB"),
             ("Failover to the standby", f"{time.monotonic() - began:.2f} s")]
 

@@ -31,7 +31,7 @@ class Application(cluster.Cluster):
     def produce(self, topic, pairs):
         self.command("produce", topic, "-k", ":", lines=[f"{key}:{value}" for key, value in pairs])
 
-    def ask(self, actor, key, value):
+    def ask_actor(self, actor, key, value):
         """The reply."""
         return self.command("actor", "ask", "--timeout", "50s", actor, key, "--", str(value))[0]
 

@@ -1,6 +1,8 @@
 // Asking actors and reading their stores.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/relay.hpp"
 #include "actors/admin/recent_records.hpp"
+#include "actors/remote/cluster_connection.hpp"
 
 #include <troupe/actor_calls.hpp>
 
@@ -24,9 +26,17 @@ std::chrono::milliseconds actor_call_timeout(const api_call& call) {
   return std::chrono::milliseconds{call.admin.options().timeout_ms};
 }
 
+/// A producer needs metadata, which the request's own connection does not have.
+remote::cluster_connection producing_connection(const api_call& call) {
+  auto user = call.request.user;
+  user.is_console = true;
+  return remote::connect_in_node(call.admin.access().system(), call.request.environment.console->native_listener, user);
+}
+
 result<json> post_actor_ask(api_call& call) {
   const auto& arguments = call.arguments;
-  return actor_calls{call.admin.access()}
+  const auto connection = producing_connection(call);
+  return actor_calls{connection.access()}
       .ask(arguments.text("name"), arguments.text("key"), arguments.text("value"), {actor_call_timeout(call)})
       .map([](const std::string& reply) {
         return json{{"reply", actor_entry_json({}, reply, whole_entry_max_bytes)["value"]}};
@@ -35,7 +45,8 @@ result<json> post_actor_ask(api_call& call) {
 
 result<json> post_actor_tell(api_call& call) {
   const auto& arguments = call.arguments;
-  return actor_calls{call.admin.access()}
+  const auto connection = producing_connection(call);
+  return actor_calls{connection.access()}
       .tell(arguments.text("name"), arguments.text("key"), arguments.text("value"), {actor_call_timeout(call)})
       .map(acknowledged);
 }

@@ -115,6 +115,7 @@ private:
     cluster_.advance(50ms);
     const auto found = cluster_.client().get<int>("a", "0", {.store = "sums"});
     require(found.has_value(), found ? "" : found.error().detail);
+    cluster_.advance(30ms); // for the transaction's markers
     require(found->value_or(0) == sum - 1 || (*found == sum && cluster_.committed() == sent_),
             "a read shows " + std::to_string(found->value_or(0)) + ", which is not the committed sum");
   }

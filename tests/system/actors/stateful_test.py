@@ -70,7 +70,7 @@ def everything_takes_effect_once_under_kill_9():
             app.produce("in", model.events(500))
             ids = [f"add{round_}-{i}" for i in range(8)]
             model.outputs += [f"timer={one}" for one in ids]
-            asks = [pool.submit(app.ask, "a", "0", one) for one in ids]
+            asks = [pool.submit(app.ask_actor, "a", "0", one) for one in ids]
             asks[0].result()
             owner.kill()
             replies += [int(ask.result()) for ask in asks]
