@@ -158,6 +158,8 @@ struct fixture {
     if (!is_ready || log->count().waiting > 0)
       return false;
     visit_admin_listener();
+    if (auto gate = find(tree::peer_gate)) // it has its own thread
+      actor_census::add(caf::actor_cast<caf::scheduled_actor*>(gate));
     auto running = actor_census::running();
     auto lacks = [&](const child_spec* spec) { return running[std::string{spec->name}].empty(); };
     if (lacks(&tree::group_coordinator))

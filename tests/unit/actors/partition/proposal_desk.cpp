@@ -10,6 +10,7 @@ namespace {
 struct desk_fixture {
   void propose(std::size_t partition, std::uint64_t attempt) {
     isr_proposed one{{{}, partition_id{static_cast<std::int32_t>(partition)}}, {}, {}};
+    one.partition.topic.bytes[0] = 1;
     one.proposal.attempt = attempt;
     desk.add(one);
   }
