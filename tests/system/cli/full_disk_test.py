@@ -54,7 +54,8 @@ def fill_journal(broker, directory):
 
 
 def read_describe_and_delete(broker):
-    count = lambda topic: troupe(broker, "consume", topic, "--from", "beginning", "--until-end").count("\n")
+    def count(topic):
+        return troupe(broker, "consume", topic, "--from", "beginning", "--until-end").count("\n")
     check_equal(count("kept"), 30, "records")
     for group in ("readers", "workers"):
         described = rows(troupe(broker, "group", "describe", group, "--json"))[0]

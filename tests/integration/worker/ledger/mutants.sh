@@ -5,4 +5,5 @@ judge="random runs of a placed actor"
 target=test-worker
 arguments=(-n -v 4 -r 3600 -s '^actor_runs$')
 export TROUPE_SEEDS=40
+# shellcheck source=scripts/mutants/room.sh
 source ../../../../scripts/mutants/room.sh

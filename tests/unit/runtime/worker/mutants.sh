@@ -5,4 +5,5 @@ judge="random runs of the step machine"
 target=test-worker_cores
 arguments=(-n -v 4 -r 3600 -s '^step_runs$')
 export TROUPE_SEEDS=600
+# shellcheck source=scripts/mutants/room.sh
 source ../../../../scripts/mutants/room.sh
