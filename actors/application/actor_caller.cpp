@@ -310,6 +310,8 @@ private:
         return supervision::run_after(self_, actor_read_retry_time, [this, key] { await_replies(key); });
       }
       take_replies(ids, response->rows);
+      if (response->error_message)
+        on_error(ids, {errc::busy, printable(*response->error_message)}, true);
       await_replies(key);
     });
   }

@@ -25,6 +25,11 @@ void read_router::route(std::shared_ptr<pending_read> read) {
   if (!found)
     return read->retry("no node runs instance " + std::to_string(read->request.instance));
   const auto& [node, status] = *found;
+  if (status.state == instance_state::restarting && read->request.kind == wire::actor_read::replies)
+    read = std::make_shared<pending_read>(read->request, [read, why = status.last_error](auto response) {
+      response.error_message = "the instance is restarting: " + why; // for a caller that times out
+      read->answer(std::move(response));
+    });
   // An instance whose handler waits for its restart still has its stores.
   if (status.state == instance_state::running
       || (status.state == instance_state::restarting && status.instance != no_instance))

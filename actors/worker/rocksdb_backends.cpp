@@ -15,7 +15,6 @@ namespace troupe::worker {
 namespace {
 
 constexpr int rocksdb_open_files_max = 256;
-constexpr int rocksdb_warning_level = 2;
 constexpr double rocksdb_bloom_bits = 10;
 
 template <class T>
@@ -141,8 +140,10 @@ public:
       return fail(errc::in_use, "its previous user has not closed it yet");
     std::error_code code;
     std::filesystem::create_directories(path_of(name), code);
+    const rocksdb_ptr<rocksdb_options_t> options{rocks_.options_create_copy(options_.get()), rocks_.options_destroy};
+    silence_rocksdb(rocks_, memory_.get(), options.get());
     char* message = nullptr;
-    auto* database = code ? nullptr : rocks_.open(options_.get(), path_of(name).c_str(), &message);
+    auto* database = code ? nullptr : rocks_.open(options.get(), path_of(name).c_str(), &message);
     if (database)
       return std::make_shared<rocksdb_backend>(rocks_, database,
                                                [self = shared_from_this(), name] { self->release(name); });
@@ -195,6 +196,7 @@ private:
     return load_rocksdb().map([this](const rocksdb_library& loaded) {
       rocks_ = loaded;
       configure();
+      memory_ = {rocks_.create_mem_env(), rocks_.env_destroy};
     });
   }
 
@@ -221,8 +223,6 @@ private:
     rocks_.options_set_level_compaction_dynamic_level_bytes(options, 1);
     rocks_.options_set_max_open_files(options, rocksdb_open_files_max);
     rocks_.options_set_max_background_jobs(options, 2);
-    rocks_.options_set_keep_log_file_num(options, 2);
-    rocks_.options_set_info_log_level(options, rocksdb_warning_level);
   }
 
   const std::filesystem::path directory_;
@@ -231,6 +231,7 @@ private:
   std::set<instance_name> claimed_;
   rocksdb_library rocks_;
   rocksdb_ptr<rocksdb_options_t> options_{nullptr, nullptr};
+  rocksdb_ptr<rocksdb_env_t> memory_{nullptr, nullptr};
 };
 
 } // namespace

@@ -1,7 +1,19 @@
 #include "actors/worker/rocksdb_library.hpp"
 
+#include "runtime/base/check.hpp"
+
 #include <dlfcn.h>
+#include <rocksdb/env.h>
 #include <rocksdb/version.h>
+
+// The C interface cannot create a logger. These are its wrappers of the C++ objects, whose virtual functions need no
+// linking.
+struct rocksdb_env_t {
+  rocksdb::Env* rep;
+};
+struct rocksdb_logger_t {
+  std::shared_ptr<rocksdb::Logger> rep;
+};
 
 namespace troupe::worker {
 
@@ -22,6 +34,14 @@ result<rocksdb_library> load_rocksdb() {
   TROUPE_ROCKSDB_FUNCTIONS(TROUPE_ROCKSDB_LOAD)
 #undef TROUPE_ROCKSDB_LOAD
   return library;
+}
+
+void silence_rocksdb(const rocksdb_library& rocks, rocksdb_env_t* memory, rocksdb_options_t* options) {
+  rocksdb_logger_t logger;
+  CHECK(memory->rep->NewLogger("/LOG", &logger.rep).ok(), "a file in memory can be created");
+  memory->rep->DeleteFile("/LOG").PermitUncheckedError(); // it ends with the logger
+  logger.rep->SetInfoLogLevel(rocksdb::NUM_INFO_LOG_LEVELS);
+  rocks.options_set_info_log(options, &logger);
 }
 
 } // namespace troupe::worker

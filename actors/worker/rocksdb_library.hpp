@@ -9,7 +9,7 @@
 #define TROUPE_ROCKSDB_FUNCTIONS(X) \
   X(cache_create_lru) X(cache_destroy) X(options_create) X(options_destroy) X(options_set_create_if_missing) \
   X(options_set_write_buffer_size) X(options_set_compression) X(options_set_max_open_files) \
-  X(options_set_max_background_jobs) X(options_set_keep_log_file_num) X(options_set_info_log_level) \
+  X(options_set_max_background_jobs) X(options_set_info_log) X(options_create_copy) X(create_mem_env) X(env_destroy) \
   X(options_set_level_compaction_dynamic_level_bytes) X(options_set_block_based_table_factory) \
   X(block_based_options_create) X(block_based_options_destroy) X(block_based_options_set_block_cache) \
   X(block_based_options_set_filter_policy) X(block_based_options_set_cache_index_and_filter_blocks) \
@@ -31,5 +31,9 @@ struct rocksdb_library {
 
 /// Error: not_found, with what to install. It stays loaded.
 result<rocksdb_library> load_rocksdb();
+
+/// Gives one database a log of its own in `memory`, which must outlive it. A log on disk would abort the process once
+/// that is full: RocksDB 7.8 asserts that no write follows a failed one, and Debian builds it with assertions.
+void silence_rocksdb(const rocksdb_library& rocks, rocksdb_env_t* memory, rocksdb_options_t* options);
 
 } // namespace troupe::worker

@@ -72,6 +72,8 @@ int list_actor_entries(const actor_call_arguments& arguments, const streams& to,
     return report(to, entries.error().detail);
   for (std::size_t i = 0; i < std::min(limit, entries->size()); ++i)
     print_actor_value(arguments, to, encoded((*entries)[i].first), "value", (*entries)[i].second);
+  if (entries->empty() && !options.store.empty())
+    to.err << "no entries: the store '" << printable(options.store) << "' is empty in this range, or does not exist\n";
   if (entries->size() > limit)
     to.err << "there are more entries: raise --limit, or continue with --from '"
            << printable(encoded(entries->back().first)) << "'\n";

@@ -9,6 +9,9 @@ namespace troupe::topology {
 
 namespace {
 
+/// Fewer may be a record on its way to the dead-letter topic, or a node that has just died.
+constexpr std::uint64_t restarts_of_a_problem = 5;
+
 struct placed_instance {
   std::string node = {}; ///< empty: no node runs it
   worker::instance_status status = {};
@@ -64,6 +67,8 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
         by_actor.emplace(status.actor, subject + "has failed: " + status.last_error);
       else if (status.is_state_lost || status.needs_operator)
         by_actor.emplace(status.actor, subject + "cannot continue: " + status.last_error);
+      else if (status.state == worker::instance_state::restarting && status.restarts >= restarts_of_a_problem)
+        by_actor.emplace(status.actor, subject + "keeps failing: " + status.last_error);
       else if (status.input_gaps > 0)
         gaps.emplace(status.actor,
                      subject + "has missed input that was deleted before it was read; `troupe actor describe "

@@ -1,6 +1,7 @@
 #define CAF_SUITE entities
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/topology/actor_status.hpp"
 #include "tests/integration/worker/account.hpp"
 #include "tests/integration/worker/shop.hpp"
 
@@ -65,6 +66,16 @@ CAF_TEST(a failing ask gets the error and does not block its instance) {
   CAF_CHECK(has_text(cluster.ask("ada", "ten"), "the handler failed: cannot decode 'ten' as an integer"));
   CAF_CHECK(has_text(cluster.ask("ada", "huge"), "exceeds the limit of 900000"));
   CAF_CHECK_EQUAL(cluster.ask("ada", "1"), "1");
+}
+
+CAF_TEST(an ask that a mistake in the definition blocks names it and so does the status) {
+  bank cluster;
+  CAF_CHECK(has_text(cluster.ask("ada", "gift"), "topic 'in' is not among the actor's outputs"));
+  worker::node_report report{.types = {"tested"}};
+  for (const auto& one : cluster.instances("a"))
+    report.instances.push_back(one);
+  const auto problems = topology::actor_problems({report}, {{"a", cluster.actor}});
+  CAF_CHECK(problems.size() == 1 && has_text(problems[0], "keeps failing"));
 }
 
 CAF_TEST(mistakes get clear errors) {

@@ -125,6 +125,7 @@ CAF_TEST(RocksDB keeps ordered rows and reports damage) {
   auto backend = backends->open(name).value();
   CAF_CHECK(backends->open(name).error() == errc::in_use && backends->list_closed().empty());
   backend->write({{"b", "2"}, {"a", ""}, {"c", "3"}, {"d", "4"}, {"c", std::nullopt}});
+  CAF_CHECK(!std::filesystem::exists(std::filesystem::path{directory} / "a.b.2" / "LOG")); // see silence_rocksdb()
   backend->close();
   CAF_CHECK(!backend->get("a") && backend->failure());
   backend = backends->open(name).value();
