@@ -2,6 +2,7 @@
 import collections
 import concurrent.futures
 import json
+import os
 import pathlib
 import random
 import sys
@@ -104,6 +105,26 @@ def damaged_files_are_restored_and_http_reaches_the_actor():
         app.await_actor("a", "the restore")
         check_equal([(one["key"]["text"], one["value"]["text"]) for one in console("entries", name="a")["entries"]], [("k", "1")], "entries")
         check("instead of the local state, because it is damaged" in only.log_text(), "the log does not name the damage")
+
+
+@cases.case
+def a_full_disk_under_the_state_stops_only_the_instance():
+    unshare = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--mount"]
+    if process.run([*unshare, "true"]).returncode != 0:
+        raise report.Skip("a mount namespace cannot be created")
+    with Application(process.workdir("full"), PROGRAM, 1) as app:
+        only, argv = app.members[0], app.members[0].argv()
+        only.stop()
+        only.argv = lambda: [*unshare, "sh", "-c", 'mkdir "$0" && mount -t tmpfs -o size=4m test "$0" && exec "$@"', only.data / "actors", *argv]
+        only.start()
+        start(app)
+        check_equal(app.ask_actor("a", "k", "add1"), "1", "the reply")
+        foreign = pathlib.Path(f"/proc/{only.pid}/root{only.data}/actors/foreign")
+        process.run(["dd", "if=/dev/zero", f"of={foreign}", "bs=4k"])
+        app.produce("in", [("k", f"add{i:0>1000}") for i in range(50)])
+        app.await_actor("a", "the cause", lambda status: "No space left" in status["last_error"] and status["restarts"] >= 4)
+        foreign.unlink()
+        check_equal(app.ask_actor("a", "k", "add2"), "52", "the reply afterwards")
 
 
 @cases.case

@@ -18,7 +18,8 @@ GENERATED = re.compile(r"(?<=<!-- generated: written by `make reference` -->\n).
 # A metric belongs to the first section with a matching prefix, which follows "troupe_".
 SECTIONS = {
     "Node": "node_ ready actor_ actors_ process_",
-    "Cluster and quorum": "cluster_ quorum_ controller_",
+    "Cluster and quorum": "cluster_ quorum_ controller_ metadata_",
+    "Balancing": "balancer_",
     "Clients": "kafka_ listener_",
     "Topics": "topic_",
     "Partitions": "partition_",
@@ -27,7 +28,8 @@ SECTIONS = {
     "Queues": "share_",
     "Transactions": "transaction open_transactions oldest_open_",
     "Placed actors": "placed_actor_",
-    "Storage": "disk_ journal_ flush segment_ removed_ checkpoints_ compact recovery_",
+    "Storage": "disk_ journal_ flush segment_ removed_ checkpoints_ compact recovery_ data_directory_",
+    "Corruption": "corrupt scan_",
     "Memory": "memory_ cache_",
     "Peers": "peer_",
     "Other": "",
