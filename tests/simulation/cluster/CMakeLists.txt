@@ -20,8 +20,9 @@ add_test(NAME simulation_cluster/seeds COMMAND simulation-cluster --seeds 1-100 
 add_test(NAME simulation_cluster/thirty-brokers COMMAND simulation-cluster --brokers 30 --seeds 1-2 --seconds 15 --timeout 500)
 add_test(NAME simulation_cluster/little-memory COMMAND simulation-cluster --memory 30000 --seeds 1-10 --seconds 20)
 add_test(NAME simulation_healing/seeds COMMAND simulation-cluster --healing --seeds 1-15 --seconds 20)
+add_test(NAME simulation_healing/mutants-apply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/healing/mutants.sh --check)
 add_test(NAME simulation_cluster/same-seed-same-run COMMAND simulation-cluster --seeds 1-5 --twice)
 add_test(NAME simulation_cluster/mutants-apply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/mutants.sh --check)
 set_tests_properties(simulation_cluster/seeds simulation_cluster/same-seed-same-run simulation_cluster/mutants-apply
-  simulation_cluster/thirty-brokers simulation_cluster/little-memory simulation_healing/seeds
+  simulation_cluster/thirty-brokers simulation_cluster/little-memory simulation_healing/seeds simulation_healing/mutants-apply
   PROPERTIES LABELS actors TIMEOUT 600)

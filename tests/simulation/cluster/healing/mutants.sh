@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# Checks that the simulation of lasting faults finds planted bugs: see scripts/mutants/room.sh.
+cd "$(dirname "$0")" || exit 1
+judge="simulation of lasting faults"
+target=simulation-cluster
+arguments=(--healing --seeds 1-150 --seconds 30 --failures 1 --timeout 300 -j "${JOBS:-$(nproc)}")
+source ../../../../scripts/mutants/room.sh
