@@ -147,8 +147,9 @@ void replica_workshop::publish(node& to, metadata::image_ptr image) {
 }
 
 void replica_workshop::ask(int from, const controller_request& request) {
-  if (nodes_.at(from)->is_cut_off)
-    return;
+  if (nodes_.at(from)->is_cut_off) // as controller_access, which answers by a deadline
+    return caf::delayed_anon_send(request.reply_to, std::chrono::seconds{5},
+                                  controller_reply{request.tag, errc::timed_out, {}, {}});
   auto made = core_.decide(request.what, clock_->monotonic_ns() / ns_per_ms);
   if (!made.records.empty()) {
     ++version_;
