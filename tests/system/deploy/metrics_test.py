@@ -21,6 +21,7 @@ def one_node_reports_the_lag_over_all_leaders(brokers):
 
 @cases.case
 def every_metric_in_the_alerts_dashboard_and_manual_exists(brokers):
+    await_sum(brokers.members, 1, "troupe_balancer_state")  # from the controller's first round on
     text = "".join(map(scrape, brokers.members))
     served = {*re.findall(r"^\w+", text, re.M), *re.findall(r"^# TYPE (\w+)", text, re.M)}
     for file in (DEPLOY / "monitoring/alerts.yaml", DEPLOY / "monitoring/grafana.json", node.ROOT / "docs/monitoring.md"):
