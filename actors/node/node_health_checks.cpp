@@ -1,5 +1,6 @@
 #include "actors/node/node_health_checks.hpp"
 
+#include "actors/broker/data_directory.hpp"
 #include "actors/node/health_monitor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "config/node/data_directories.hpp"
@@ -36,6 +37,22 @@ caf::behavior disk_prober(disk_prober_actor* self, std::shared_ptr<storage::watc
   return {[](caf::unit_t) {}}; // an actor without a behavior would end
 }
 
+/// Whether the directory is online, after failing an extra one that was removed or unmounted. Writes to its open files
+/// would still succeed. The check may block, so it is for the prober only.
+std::function<bool()> presence_check(const node_parts& parts, std::size_t index) {
+  return [board = parts.directories, files = parts.ports.files, index, disk = parts.ports.disks[index]] {
+    if (!board->lock()->is_online(index))
+      return false;
+    if (index == 0)
+      return true;
+    if (const storage::watched_disk::operation timed{*disk, false, 0};
+        files->exists(disk->options().directory + "/meta").value_or(true))
+      return true;
+    fail_directory(*board, index, "its data is gone: it was removed or unmounted while the node was running");
+    return false;
+  };
+}
+
 } // namespace
 
 node_ports with_watched_disks(node_ports ports, const config::node_options& options) {
@@ -65,9 +82,9 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
     monitored.wait = (i == 0 ? parts.storage_metrics : parts.extra_directories[i - 1].metrics)->wait;
     monitored.is_online = is_online;
     auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk,
-                  is_online]() -> result<caf::actor> {
+                  check = presence_check(parts, i)]() -> result<caf::actor> {
       return spawn_for_disk(system, own_thread, lock,
-                            [disk, is_online](disk_prober_actor* self) { return disk_prober(self, disk, is_online); });
+                            [disk, check](disk_prober_actor* self) { return disk_prober(self, disk, check); });
     };
     root.add(supervision::tree::disk_prober, {.instance = i == 0 ? "" : disk->options().directory, .start = start});
   }

@@ -55,6 +55,17 @@ CAF_TEST(replicas of a failed disk are recreated from the other brokers) {
   CAF_CHECK(three.has_all_records("t"));
 }
 
+CAF_TEST(a directory that is removed under a running node fails) {
+  directory_cluster three{3};
+  three.start();
+  three.create("t", {{1, 2, 3}, {1, 2, 3}, {1, 2, 3}});
+  three.write("t", 30);
+  CAF_REQUIRE(three.node(1).disk.remove_all("disk2"));
+  CAF_CHECK(three.reaches(1, "data: t-0 t-1; disk2: failed; disk3: t-2"));
+  CAF_CHECK(three.eventually([&] { return three.partition(2, "t", 1).isr_nodes.size() == 3; }));
+  CAF_CHECK(three.has_all_records("t"));
+}
+
 CAF_TEST(the last leader does not lead again with a replaced disk) {
   directory_cluster three{3};
   three.start();
