@@ -2,6 +2,8 @@
 
 #include "actors/scheduler/deadline_timer.hpp"
 
+#include <algorithm>
+
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 
@@ -30,6 +32,8 @@ private:
   void on_metadata(const metadata_update& update) {
     image_ = update.image;
     auto interval_ms = image_->move_settings().report_interval_ms;
+    if (const auto* self = image_->find_broker(settings_.self); self && self->full)
+      interval_ms = std::min(interval_ms, full_disk_interval_ms);
     if (std::exchange(interval_ms_, interval_ms) != interval_ms && interval_ms > 0)
       timer_.set(timer_.now_ms() + first_delay_ms);
   }
@@ -54,6 +58,8 @@ private:
   }
 
   static constexpr std::int64_t first_delay_ms = 500;
+  /// Shorter than the wait before a broker is healthy again, so that the controller knows of freed space by then.
+  static constexpr std::int32_t full_disk_interval_ms = 1'000;
 
   load_reporter_settings settings_;
   metadata::image_ptr image_;

@@ -4,6 +4,8 @@
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 
+#include <algorithm>
+
 namespace troupe::command {
 
 namespace {
@@ -43,6 +45,8 @@ std::string balancer_summary(const wire::move_report& report) {
     text += ", about " + with_commas(static_cast<std::uint64_t>(report.queued)) + " more to follow";
   if (report.bytes_left > 0)
     text += ", " + bytes_for_people(static_cast<double>(report.bytes_left)) + " to copy";
+  if (auto stalled = std::ranges::count_if(report.moves, [](const auto& move) { return !move.obstacle.empty(); }))
+    text += ", " + with_commas(static_cast<std::uint64_t>(stalled)) + " stalled";
   return report.time_left_ms > 0 ? text + ", about " + time_left_text(report.time_left_ms) + " left" : text;
 }
 

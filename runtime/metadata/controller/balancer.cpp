@@ -53,6 +53,29 @@ std::string obstacle_of(const metadata_image& image, const partition& p) {
   return {};
 }
 
+/// A drain is refused if fewer brokers would remain than a partition has replicas.
+std::string advice_while_paused(const metadata_image& image) {
+  std::size_t remaining = 0, needed = 0;
+  image.for_each_broker([&](const broker& b) { remaining += b.drained || is_away(image, b) ? 0U : 1U; });
+  for_each_partition(image, [&](const topic&, partition_id, const partition& p) {
+    needed = std::max(needed, p.replicas.size() - p.removing.size());
+  });
+  return remaining < needed ? "start them, or add brokers and then drain those that will not return"
+                            : "start them, or drain those that will not return";
+}
+
+/// Where the planner advises adding a broker, one that is drained and empty would do as well.
+std::string with_undrain_advice(std::string obstacle, const metadata_image& image, const std::set<node_id>& holders) {
+  std::string spare;
+  image.for_each_broker([&](const broker& b) {
+    if (spare.empty() && b.drained && !b.fenced && !b.is_sick() && !holders.contains(b.node))
+      spare = std::to_string(b.node.value());
+  });
+  if (auto at = obstacle.find("add a broker"); at != std::string::npos && !spare.empty())
+    obstacle.insert(at, "run `troupe cluster undrain " + spare + "` to use that empty broker, or ");
+  return obstacle;
+}
+
 } // namespace
 
 balancer_options balancer_options::of(const broker_settings& node, const metadata_image& image) {
@@ -321,10 +344,10 @@ void balancer::plan(round& now) {
   using enum balancer_state;
   if (now.is_paused) {
     state_ = paused;
-    reason_ = brokers_text(now.away) + " are away at the same time; start them, or drain those that will not return";
+    reason_ = brokers_text(now.away) + " are away at the same time; " + advice_while_paused(now.image);
   } else if (!planned.obstacle.empty()) {
     state_ = blocked;
-    reason_ = std::move(planned.obstacle);
+    reason_ = with_undrain_advice(std::move(planned.obstacle), now.image, now.holders);
   } else {
     state_ = !planned.moves.empty() || queued_ > 0 ? moving : now.waits_for.empty() ? balanced : waiting;
     reason_ = state_ == waiting ? now.waits_for : "";
@@ -361,7 +384,8 @@ move_status balancer::describe(const metadata_image& image, const balancer_optio
       return;
     auto sharers = is_automatic(p.cause) && !p.adding.empty() ? throttled[p.adding.front()] : 0;
     auto move = reports_.measure(t, id, sharers > 0 ? options.bytes_per_second / sharers : 0, now_ms);
-    move.obstacle = obstacle_of(image, p);
+    if (auto obstacle = obstacle_of(image, p); !obstacle.empty())
+      move.obstacle = std::move(obstacle);
     if (!move.obstacle.empty())
       move.time_left_ms = -1;
     is_known &= move.time_left_ms >= 0;

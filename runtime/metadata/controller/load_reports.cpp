@@ -40,7 +40,11 @@ void load_reports::take(const report_load& report, std::int64_t now_ms) {
 }
 
 void load_reports::expire(const metadata_image& image, std::int64_t oldest_ms) {
-  std::erase_if(brokers_, [&](const auto& entry) { return entry.second.at_ms < oldest_ms; });
+  // A fenced broker's disks may be freed or replaced before it returns.
+  std::erase_if(brokers_, [&](const auto& entry) {
+    const auto* b = image.find_broker(entry.first);
+    return !b || b->fenced || entry.second.at_ms < oldest_ms;
+  });
   std::erase_if(moves_, [&](const auto& entry) {
     const auto* state = image.find_partition(entry.first);
     return !state || !state->is_reassigned();
@@ -84,6 +88,11 @@ move_progress load_reports::measure(const topic& of, partition_id id, std::int64
   auto& [older, newer] = moves_.try_emplace(name, history{now, now}).first->second;
   if (now_ms - newer.at_ms >= rate_window_ms)
     older = std::exchange(newer, now);
+  if (now_ms - older.at_ms >= rate_window_ms && now.left_bytes > 0
+      && now.left_bytes >= std::max(older.left_bytes, newer.left_bytes)) {
+    progress.obstacle = "no progress; look for a corrupt source in `troupe status`, a low throttle or heavy writes";
+    return progress;
+  }
   auto rate = static_cast<double>(expected_rate) / 1000;
   if (now_ms - older.at_ms >= rate_known_after_ms && older.left_bytes > now.left_bytes) {
     auto measured = static_cast<double>(older.left_bytes - now.left_bytes) / static_cast<double>(now_ms - older.at_ms);

@@ -72,4 +72,14 @@ CAF_TEST(it reports only while the metadata asks for it) {
   CAF_CHECK_EQUAL(reports.size(), 3U);
 }
 
+CAF_TEST(a broker with a full disk reports every second) {
+  publish(metadata::move_settings_record{{10'000, 1}});
+  pass(2);
+  CAF_REQUIRE_EQUAL(reports.size(), 1U);
+  publish(
+      metadata::broker_sickness_record{node_id{1}, metadata::broker_epoch{5}, {metadata::sickness_cause::full_disk}});
+  pass(4);
+  CAF_CHECK_EQUAL(reports.size(), 5U);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

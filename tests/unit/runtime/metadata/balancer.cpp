@@ -272,6 +272,52 @@ CAF_TEST(progress and time left follow the reports) {
   CAF_CHECK_EQUAL((cluster.status().time_left_ms + 500) / 1000, 800); // never faster than the throttle
 }
 
+CAF_TEST(a move without progress is stalled until it advances again) {
+  balanced_cluster cluster{2, false};
+  cluster.spread("t", {1});
+  set_sizes(cluster, gib);
+  cluster.copies = false;
+  cluster.drain(1);
+  cluster.pass(10);
+  cluster.copied_percent = 40;
+  cluster.pass(25);
+  CAF_CHECK_EQUAL(cluster.status().moves.at(0).obstacle, "");
+  cluster.pass(40);
+  CAF_CHECK(says(cluster.status().moves.at(0).obstacle, "no progress"));
+  CAF_CHECK_EQUAL(cluster.status().time_left_ms, -1);
+  cluster.copied_percent = 50;
+  cluster.pass(1);
+  CAF_CHECK_EQUAL(cluster.status().moves.at(0).obstacle, "");
+}
+
+CAF_TEST(disk figures from before a restart move nothing) {
+  balanced_cluster cluster{2};
+  cluster.create("t", 4, 1);
+  set_sizes(cluster, gib);
+  cluster.disks = {{1, {100 * gib, 90 * gib}}, {2, {100 * gib, 90 * gib}}};
+  cluster.pass(20);
+  cluster.fence(1);
+  cluster.disks[2].other_bytes = 0;
+  cluster.pass(2);
+  cluster.unfence(1);
+  CAF_CHECK(cluster.core.balance(cluster.now_ms + 1).news.empty()); // before its first report
+}
+
+CAF_TEST(its advice fits the brokers that there are) {
+  balanced_cluster cluster{4};
+  cluster.set("broker.replace.after.ms", "5000");
+  cluster.create("t", 4, 3);
+  cluster.drain(4);
+  CAF_REQUIRE(cluster.settle());
+  cluster.fence(2);
+  cluster.fence(3);
+  cluster.pass(1);
+  CAF_CHECK(says(cluster.status().reason, "add brokers and then drain"));
+  cluster.unfence(2);
+  cluster.pass(10);
+  CAF_CHECK(says(cluster.status().reason, "`troupe cluster undrain 4`"));
+}
+
 CAF_TEST(its options are for the whole cluster) {
   balanced_cluster cluster{1};
   CAF_CHECK(cluster.set("auto.balance", "false", "1") == errc::invalid_config);
