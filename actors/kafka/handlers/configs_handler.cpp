@@ -44,7 +44,7 @@ described describe_topic(const operation_context& context, const std::string& na
   if (!topic)
     return fail(errc::unknown_topic_or_partition, name);
   auto& options = *context.environment.options;
-  return options.defaults.describe(topic->configs, static_cast<std::int32_t>(topic->partitions.front().replicas.size()),
+  return options.defaults.describe(topic->configs, topic->partitions.front().replication_factor(),
                                    image.overrides_of(options.self));
 }
 

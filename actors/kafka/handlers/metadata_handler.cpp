@@ -25,6 +25,8 @@ constexpr wire::api_version empty_means_all_until = 0;
 constexpr auto creation_timeout = std::chrono::milliseconds{5'000};
 /// How long who leads may be about to change.
 constexpr auto settling_timeout = std::chrono::milliseconds{500};
+/// How many more times settling_timeout passes while this node starts and no broker is live.
+constexpr int startup_waits_max = 5;
 /// A client whose connection with a dead broker closes may ask here before this node knows of the death. Told what was
 /// true before, librdkafka asks again only a second later.
 constexpr auto hearing_time = std::chrono::milliseconds{10};
@@ -97,7 +99,9 @@ public:
   void on(const operation_context& context, request_deadline&) {
     if (--deadlines_ > 0)
       return; // it waits for something else by now
-    if (settles_ && !std::exchange(has_heard_, true) && is_unsettled(context))
+    if (settles_
+        && (!std::exchange(has_heard_, true) || (is_first_to_start(context) && ++startup_waits_ <= startup_waits_max))
+        && is_unsettled(context))
       settle(context, settling_timeout);
     else if (settles_)
       begin(context);
@@ -136,7 +140,19 @@ private:
   }
 
   bool is_unsettled(const operation_context& context) const {
-    return knows_too_little(context) || loses_leaders(context);
+    return knows_too_little(context) || loses_leaders(context) || is_first_to_start(context);
+  }
+
+  /// This node is about to be unfenced. Clients that wait for a broker to be listed must not go on before that.
+  static bool is_first_to_start(const operation_context& context) {
+    auto& environment = context.environment;
+    auto* self = context.view.image->find_broker(environment.options->self);
+    auto has_lease = environment.lease && environment.lease->holds(environment.clock->monotonic_ns());
+    if (!self || !self->fenced || self->served_epoch == self->epoch || has_lease)
+      return false;
+    bool any = false;
+    for_each_live_broker(context, [&](const auto&, const auto&) { any = true; });
+    return !any;
   }
 
   /// This node was paused or cut off, perhaps, and has not heard yet that others lead what it led.
@@ -173,6 +189,17 @@ private:
     return any;
   }
 
+  /// After an empty list, librdkafka drops every broker and never reconnects. So this node lists itself even if it is
+  /// fenced or stale, or another broker if it is not registered.
+  void add_fallback_broker(const operation_context& context) {
+    auto& options = *context.environment.options;
+    context.view.image->for_each_broker([&](const metadata::broker& broker) {
+      auto* endpoint = broker.find_endpoint(options.listener_name);
+      if (endpoint && (response_.brokers.empty() || broker.node == options.self))
+        response_.brokers.assign(1, {broker.node.value(), endpoint->host, endpoint->port, broker.rack});
+    });
+  }
+
   void complete(const operation_context& context) {
     done_ = true;
     auto& image = *context.view.image;
@@ -183,6 +210,8 @@ private:
     for_each_live_broker(context, [this](const metadata::broker& b, const metadata::endpoint& e) {
       response_.brokers.push_back({b.node.value(), e.host, e.port, b.rack});
     });
+    if (response_.brokers.empty())
+      add_fallback_broker(context);
     permissions client{context, metadata_request::api};
     if (request_.include_cluster_authorized_operations)
       response_.cluster_authorized_operations = client.operations(acl_resource::cluster);
@@ -250,6 +279,7 @@ private:
   metadata::metadata_version version_;
   int deadlines_ = 0;    ///< that have yet to come
   bool settles_ = false; ///< it has not begun
+  int startup_waits_ = 0;
   bool has_heard_ = false;
   bool replied_ = false;
   bool done_ = false;

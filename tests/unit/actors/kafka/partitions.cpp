@@ -6,6 +6,7 @@
 #include "runtime/wire/create_topics.hpp"
 #include "runtime/wire/delete_topics.hpp"
 #include "runtime/wire/describe_cluster.hpp"
+#include "runtime/wire/describe_configs.hpp"
 #include "runtime/wire/describe_quorum.hpp"
 #include "runtime/wire/describe_topic_partitions.hpp"
 #include "runtime/wire/elect_leaders.hpp"
@@ -105,6 +106,39 @@ CAF_TEST(metadata tells of several brokers and who is offline) {
   p = metadata().topics.at(0).partitions.at(0);
   CAF_CHECK(p.leader_id == -1 && p.error_code == number(error_code::leader_not_available));
   CAF_CHECK(p.isr_nodes == numbers({2}) && p.offline_replicas == numbers({1, 2, 3}));
+}
+
+CAF_TEST(a node lists itself when every broker is fenced) {
+  for (int node : {1, 2, 3})
+    fence(node);
+  auto told = metadata();
+  CAF_REQUIRE_EQUAL(told.brokers.size(), 1u);
+  CAF_CHECK_EQUAL(told.brokers[0].node_id, 1);
+  CAF_CHECK_EQUAL(told.topics.at(0).partitions.at(0).leader_id, -1);
+}
+
+CAF_TEST(the first broker to start answers once it is unfenced) {
+  for (int node : {1, 2, 3})
+    fence(node);
+  decide(metadata::register_broker{
+      node_id{1}, metadata::broker_incarnation{7}, {{"PLAINTEXT", "127.0.0.1", 9092}}, {}, true});
+  lease->end();
+  show();
+  send(metadata_request{}, 12);
+  CAF_CHECK(!has_answer());
+  lease->extend(clock.now_ns + 1);
+  unfence(1);
+  CAF_CHECK_EQUAL(take<metadata_response>().brokers.size(), 1u);
+}
+
+CAF_TEST(the default minimum ISR ignores a replica that is being added) {
+  decide(metadata::register_broker{node_id{4}, {}, {{"PLAINTEXT", "127.0.0.1", 9095}}, "r", false});
+  reassign(numbers{2, 3, 4});
+  show();
+  CAF_REQUIRE_EQUAL(first().replicas.size(), 4u);
+  describe_configs_request request;
+  request.resources.push_back({2, "t", std::vector<std::string>{"min.insync.replicas"}});
+  CAF_CHECK(call<describe_configs_response>(request, 4).results.at(0).configs.at(0).value == "2");
 }
 
 CAF_TEST(a leader without an endpoint of this listener is none) {
