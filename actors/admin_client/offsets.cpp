@@ -25,7 +25,12 @@ result<admin_client::partition_offsets> admin_client::list_offsets(const topic_i
         return fail(errc::malformed, "the ListOffsets response lacks partition " + std::to_string(partition));
       found[entry->first] = entry->second;
     }
-    return first_partition_error(response->topics);
+    return first_partition_error(response->topics).map_error([&](error what) {
+      if (what.detail == wire::name(wire::error_code::offset_not_available))
+        what.detail += ": a new leader of topic '" + topic.name
+                       + "' does not know the high watermark until min.insync.replicas are in sync";
+      return what;
+    });
   };
   return admin_routing{*this}.to_leaders(topic, send).map([&] { return std::move(found); });
 }

@@ -178,6 +178,8 @@ std::string status_as_text(const cluster_status& status) {
   text_table table;
   table.row({"cluster", status.cluster_id + ", controller "
                             + (status.controller < 0 ? "none" : std::to_string(status.controller))});
+  if (status.controller < 0)
+    table.row({"note", "without a controller, the nodes and topics below are the last known state"});
   for (auto& node : status.nodes) {
     table.row({"node " + std::to_string(node.id),
                address_of(node) + (node.is_fenced ? "  fenced" : "") + (node.sickness.empty() ? "" : "  sick")});
@@ -189,7 +191,7 @@ std::string status_as_text(const cluster_status& status) {
   table.row({"topics", plural(status.topics, "topic") + ", " + plural(status.partitions, "partition") + ", "
                            + std::to_string(status.leaderless.count) + " without a leader, "
                            + std::to_string(status.under_replicated.count) + " under-replicated"});
-  table.row({"admin", status.admin ? admin_text(*status.admin) : "unreachable"});
+  table.row({"admin", status.admin ? admin_text(*status.admin) : "unreachable, so corruption was not checked"});
   table.row({"health", problems.empty() ? "good" : plural(static_cast<std::int64_t>(problems.size()), "problem")});
   return table.str();
 }

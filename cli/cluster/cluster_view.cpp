@@ -105,6 +105,8 @@ std::string view_as_text(const cluster_view& view) {
   table.row({"cluster", view.cluster_id});
   table.row({"controller", view.controller < 0 ? "none" : std::to_string(view.controller)});
   table.row({"quorum", quorum_text(view)});
+  if (view.controller < 0)
+    table.row({"note", "without a controller, the brokers and partitions below are the last known state"});
   for (auto& broker : view.brokers) {
     table.row({"broker " + std::to_string(broker.id), broker_text(broker) + drain_text(view, broker)});
     if (!broker.sickness.empty())

@@ -16,12 +16,13 @@ namespace {
 using offset_map = std::map<partition_id, offset>;
 
 constexpr std::int64_t leaders_come_within_ms = 1'000;
+constexpr std::int64_t replicas_return_within_ms = 3'000;
 
 /// Everything that is shown of one topic.
 struct topic_description {
   topic_info topic;
   offset_map first; ///< of partitions that have a leader
-  offset_map end;
+  offset_map end;   ///< of those whose leader knows the high watermark
   /// Nothing: the node does not tell.
   std::optional<std::vector<admin_client::config_entry>> options;
 };
@@ -33,7 +34,7 @@ json partition_as_json(const partition_info& partition, const topic_description&
             {"leader_epoch", partition.leader_epoch},
             {"replicas", partition.replicas},
             {"in_sync", partition.in_sync}};
-  if (about.first.contains(number))
+  if (about.end.contains(number))
     line.update({{"first_offset", about.first.at(number).value()}, {"end_offset", about.end.at(number).value()}});
   return line;
 }
@@ -65,6 +66,8 @@ std::string options_text(const std::vector<admin_client::config_entry>& options,
 std::string offsets_text(partition_id of, const topic_description& about) {
   if (!about.first.contains(of))
     return "unknown (no leader)";
+  if (!about.end.contains(of))
+    return std::to_string(about.first.at(of).value()) + " to unknown (below min.insync.replicas)";
   return std::to_string(about.first.at(of).value()) + " to " + std::to_string(about.end.at(of).value());
 }
 
@@ -90,6 +93,24 @@ result<topic_info> look_at_leaders(admin_client& client, const std::string& name
   return admin_client{client.access(), {.timeout_ms = leaders_come_within_ms}}.await_topic(name).value_or(*topic);
 }
 
+/// Leaves out the partitions below min.insync.replicas if one has a new leader, which cannot tell until replicas
+/// return.
+result<offset_map> look_at_ends(admin_client& client, const topic_info& topic,
+                                const std::vector<admin_client::config_entry>& options) {
+  auto enough = topic;
+  auto lacking = std::erase_if(enough.partitions, [&](const partition_info& partition) {
+    return partition.in_sync.size() < required_in_sync(options, partition.replicas.size());
+  });
+  if (lacking == 0)
+    return client.list_offsets(topic, admin_client::latest);
+  auto all = admin_client{client.access(), {.timeout_ms = replicas_return_within_ms}}.list_offsets(
+      topic, admin_client::latest);
+  if (all)
+    return all;
+  auto is_unknown = all.error().detail.find(wire::name(wire::error_code::offset_not_available)) != std::string::npos;
+  return client.list_offsets(is_unknown ? enough : topic, admin_client::latest);
+}
+
 result<topic_description> look_at(admin_client& client, const std::string& name, bool needs_options) {
   topic_description about;
   auto topic = look_at_leaders(client, name);
@@ -101,16 +122,16 @@ result<topic_description> look_at(admin_client& client, const std::string& name,
   if (!first)
     return fail(std::move(first));
   about.first = std::move(*first);
-  auto end = client.list_offsets(*topic, admin_client::latest);
-  if (!end)
-    return fail(std::move(end));
-  about.end = std::move(*end);
   auto options = client.describe_configs({.name = name}, needs_options);
   if (options)
     about.options = std::move(*options);
   else if (needs_options
            || (options.error() != errc::unsupported_version && options.error() != errc::permission_denied))
     return fail(std::move(options));
+  auto end = look_at_ends(client, *topic, about.options.value_or(std::vector<admin_client::config_entry>{}));
+  if (!end)
+    return fail(std::move(end));
+  about.end = std::move(*end);
   return about;
 }
 

@@ -51,6 +51,8 @@ private:
   void refuse_all(errc why) override {
     response_.error_code = controller_error_number(why);
     response_.error_message = message_of({why, {}});
+    if (auto& message = response_.error_message) // this request changes nothing
+      message = message->substr(0, message->find("; the change may"));
   }
 
   static describe_quorum_response::partition_data shown(const metadata::describe_quorum_reply& told) {

@@ -35,10 +35,13 @@ CAF_TEST(all is well) {
   CAF_CHECK_EQUAL(problems_of(status), std::vector<std::string>{});
   auto text = status_as_text(status);
   CAF_MESSAGE(text);
-  for (auto part :
-       {"abc, controller 1", "127.0.0.1:9092", "1.5 MB of records in /var/lib/troupe", "1 topic, 2 partitions",
-        "0 without a leader, 0 under-replicated", "health   good", "admin    unreachable"})
+  for (auto part : {"abc, controller 1", "127.0.0.1:9092", "1.5 MB of records in /var/lib/troupe",
+                    "1 topic, 2 partitions", "0 without a leader, 0 under-replicated", "health   good",
+                    "admin    unreachable, so corruption was not checked"})
     CAF_CHECK(contains(text, part));
+  CAF_CHECK(!contains(text, "last known state"));
+  status.controller = -1;
+  CAF_CHECK(contains(status_as_text(status), "last known state"));
 }
 
 CAF_TEST(each problem has a sentence) {

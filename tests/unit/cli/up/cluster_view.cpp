@@ -40,6 +40,9 @@ CAF_TEST(what people see of it) {
   text = view_as_text(view);
   CAF_CHECK(contains(text, "unknown: an older node"));
   CAF_CHECK(contains(text, "9: t/0, t/1, t/2, t/3, t/4, ..."));
+  CAF_CHECK(!contains(text, "last known state"));
+  view.controller = -1;
+  CAF_CHECK(contains(view_as_text(view), "last known state"));
 }
 
 CAF_TEST(who leads what and who lags) {
