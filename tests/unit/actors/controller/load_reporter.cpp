@@ -27,7 +27,7 @@ struct fixture : test_coordinator_fixture<> {
     publish(metadata::register_broker_record{node_id{1}, {}, metadata::broker_epoch{5}, {}, {}, false});
   }
 
-  ~fixture() {
+  ~fixture() override {
     caf::anon_send_exit(reporter, caf::exit_reason::kill);
     caf::anon_send_exit(cache, caf::exit_reason::kill);
     sched.run();

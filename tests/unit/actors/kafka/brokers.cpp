@@ -21,8 +21,12 @@ struct fixture : kafka_node {
     show();
   }
 
-  /// The session sees the topic's partitions on this broker.
-  void show_here(const std::string& topic) {
+  /// A topic with two partitions, both on this broker.
+  void create_here(const std::string& topic) {
+    metadata::new_topic near;
+    near.name = topic;
+    near.assignments = {{partition_id{0}, {node_id{1}}}, {partition_id{1}, {node_id{1}}}};
+    decide(metadata::create_topics{{std::move(near)}});
     auto view = std::make_shared<broker_view>();
     view->image = core.image();
     auto& found = *view->image->find_topic(topic);
@@ -64,8 +68,7 @@ std::vector<std::int16_t> codes(std::initializer_list<error_code> all) {
 CAF_TEST_FIXTURE_SCOPE(kafka_broker_tests, fixture)
 
 CAF_TEST(replicas are where they are to be or there is no such directory) {
-  create("t", 2);
-  show_here("t");
+  create_here("t");
   for (api_version at = 1; at <= 2; ++at) {
     CAF_CHECK_EQUAL(move_to("/data", "t", {0, 1, 2}, at),
                     codes({error_code::none, error_code::none, error_code::unknown_topic_or_partition}));

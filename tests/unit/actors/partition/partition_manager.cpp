@@ -13,6 +13,10 @@ view_subscriber::behavior_type viewer(view_subscriber::pointer, int* views) {
   return {[views](const view_update&) { ++*views; }};
 }
 
+view_subscriber::behavior_type view_keeper(view_subscriber::pointer, view_ptr* latest) {
+  return {[latest](const view_update& update) { *latest = update.view; }};
+}
+
 /// Dies of every order.
 log_cleaner_actor::behavior_type weak_cleaner(log_cleaner_actor::pointer self) {
   return {[self](compaction_wanted&) { self->quit(caf::exit_reason::unhandled_exception); }, [](compact_on) {}};
@@ -68,8 +72,22 @@ struct fixture : partition_workshop {
     return {topic, partition_id{0}};
   }
 
-  /// The partition comes back without what there was no room for.
+  void crash(const topic_partition& partition) {
+    view_ptr view;
+    auto keeper = sys.spawn(view_keeper, &view);
+    caf::anon_send(manager, view_subscription{keeper});
+    run();
+    CAF_REQUIRE(view);
+    const auto* actor = view->find(partition.topic, partition.partition.value());
+    CAF_REQUIRE(actor);
+    caf::anon_send_exit(*actor, caf::exit_reason::kill);
+    caf::anon_send_exit(keeper, caf::exit_reason::user_shutdown);
+    run();
+  }
+
+  /// The partition crashes and comes back without what there was no room for.
   bool survives_loss_of(const topic_partition& partition) {
+    crash(partition);
     self->monitor(manager);
     caf::anon_send(manager, partition_recalled{partition, storage::recovered_partition{}, true});
     run();

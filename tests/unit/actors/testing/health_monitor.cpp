@@ -14,7 +14,7 @@ using metadata::sickness_cause;
 
 /// The monitor of broker 1 of three. One actor plays its cache, its Raft driver and the controller.
 struct monitored_node : test_coordinator_fixture<> {
-  ~monitored_node() {
+  ~monitored_node() override {
     for (const auto& actor : {monitor, others})
       caf::anon_send_exit(actor, caf::exit_reason::kill);
     sched.run();

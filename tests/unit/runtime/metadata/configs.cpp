@@ -40,8 +40,8 @@ struct configured_cluster : controller_fixture {
     return alter(resource_kind::broker, std::move(name), std::move(changes));
   }
 
-  std::string finalize_upgrade() {
-    return run<update_features_reply>(update_features{{{"metadata.version", 8, upgrade_kind::upgrade}}}).what.detail;
+  std::string finalize_upgrade(std::int16_t to = 8) {
+    return run<update_features_reply>(update_features{{{"metadata.version", to, upgrade_kind::upgrade}}}).what.detail;
   }
 
   const config_overrides& of_topic(std::string_view name = "t") const { return image().find_topic(name)->configs; }
@@ -185,7 +185,7 @@ CAF_TEST(brokers refuse what they cannot change while they run) {
 CAF_TEST(every option of a broker can be set or says that it cannot) {
   for (auto node : {1, 2})
     core.features().connected(node_id{node}, supported_features());
-  CAF_REQUIRE_EQUAL(finalize_upgrade(), "");
+  CAF_REQUIRE_EQUAL(finalize_upgrade(9), "");
   for (auto& option : broker_options_table()) {
     std::string name{option.is.name};
     if (!option.dynamic) {

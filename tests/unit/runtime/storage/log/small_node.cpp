@@ -10,6 +10,13 @@ namespace {
 
 constexpr std::size_t read_size = 9'000;
 
+/// A flush reports a last block that it cannot read as damage of that segment. Other damage is never expected.
+error as_disk_fault(error why) {
+  if (why.code == errc::corrupt && why.detail.starts_with("I/O error: read"))
+    why.code = errc::io_error;
+  return why;
+}
+
 } // namespace
 
 std::size_t model_partition::find(offset o) const {
@@ -344,7 +351,7 @@ bool small_node::flush(bool force) {
     hand_over(p);
     if (results[i])
       flushed_[p] = results[i]->flushed_end;
-    else if (!survives(results[i].error(), "flush"))
+    else if (!survives(as_disk_fault(results[i].error()), "flush"))
       return false;
   }
   if (!directory_->segments->checkpoint_due() || (!force && random_.one_in(3)))
