@@ -115,7 +115,8 @@ bool handler_slot::step_returned(handler_step& step) {
   step.has_store_changes = state_->stores.has_changes();
   step.wants_stop = state_->wants_stop;
   step.store_bytes = state_->stores.size_bytes();
-  step.needs_commit = std::exchange(state_->has_new_replies, false) || state_->stores.needs_commit();
+  step.needs_commit = state_->stores.needs_commit();
+  step.has_replies = std::exchange(state_->has_new_replies, false);
   step.stored_timers = state_->times.pending_count();
   step.late_records = std::exchange(state_->late_records, 0);
   step.watermark_ms = state_->times.watermark();

@@ -41,7 +41,8 @@ struct handler_step {
   bool has_outputs = false;
   bool has_store_changes = false; ///< since the last commit
   bool wants_stop = false;
-  bool needs_commit = false; ///< a caller waits for a reply, or the changes take too much memory
+  bool needs_commit = false; ///< the changes take too much memory
+  bool has_replies = false;
   std::size_t store_bytes = 0;
   std::uint64_t stored_timers = 0;
   std::uint64_t late_records = 0;

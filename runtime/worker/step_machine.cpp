@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::int64_t trial_poll_ms = 100;
 constexpr std::int64_t retry_delay_max_ms = 3'600'000;
-/// A step runs on for this long, or a stream of reads would leave it no time.
+/// Steps run on for this long while a caller waits, or a stream of reads and asks would leave them no time.
 constexpr std::int64_t read_patience_ms = 10;
 
 } // namespace
@@ -44,9 +44,14 @@ void step_machine::decide() {
   review();
   if (is_busy_ || rejection_ || before_step())
     return;
-  if ((is_commit_due_ || needs_commit() || has_readers_ || phase_ == phase::finishing) && checkpoint())
+  // Callers share a commit, so the records that have already arrived go first.
+  const auto has_callers = has_readers_ || has_replies_;
+  const auto goes_on = has_callers && phase_ == phase::running && !is_commit_due_ && has_uncommitted() && has_records();
+  if (goes_on)
+    commit_by(seen_.now_ms + read_patience_ms);
+  if ((is_commit_due_ || needs_commit() || (has_callers && !goes_on) || phase_ == phase::finishing) && checkpoint())
     return;
-  if (std::exchange(has_readers_, false))
+  if (!goes_on && std::exchange(has_readers_, false))
     return emit(effect::serve_reads{});
   if (phase_ == phase::finishing)
     return has_started_ ? run({handler_step::kind::stop}) : stop();
@@ -113,6 +118,7 @@ void step_machine::returned(handler_step step, std::int64_t now_ms) {
     has_flush_ = step.has_flush;
     history_.status->set_state(instance_state::running);
   }
+  has_replies_ |= step.has_replies;
   needs_flush_ = has_flush_ && step.what != flush;
   if (step.has_outputs)
     emit(effect::write_outputs{std::move(*source)});
@@ -144,7 +150,7 @@ void step_machine::schedule_commit() {
 
 bool step_machine::checkpoint() {
   if (!has_uncommitted()) {
-    is_commit_due_ = false;
+    is_commit_due_ = has_replies_ = false;
     return false;
   }
   if (needs_flush_) {
@@ -159,11 +165,13 @@ bool step_machine::checkpoint() {
 void step_machine::request_read(std::int64_t now_ms) {
   has_readers_ = true;
   if (is_busy_)
-    commit_at_ms_ = std::min(commit_at_ms_.value_or(INT64_MAX), now_ms + read_patience_ms);
+    commit_by(now_ms + read_patience_ms);
 }
 
+void step_machine::commit_by(std::int64_t at_ms) { commit_at_ms_ = std::min(commit_at_ms_.value_or(INT64_MAX), at_ms); }
+
 void step_machine::committed() {
-  is_committing_ = is_commit_due_ = false;
+  is_committing_ = is_commit_due_ = has_replies_ = false;
   must_decide_again_ = true;
   on_committed();
 }

@@ -109,6 +109,8 @@ protected:
 
   virtual bool has_uncommitted() const = 0;
   virtual bool needs_commit() const = 0;
+  /// Whether records wait that can join the next commit.
+  virtual bool has_records() { return false; }
   /// The handler has flushed and its outputs are written. committed() must follow.
   virtual void commit() = 0;
   virtual void on_committed() {}
@@ -134,6 +136,7 @@ protected:
   void request_commit() { is_commit_due_ = true; }
   /// Commits within the interval, even if that interrupts a step.
   void schedule_commit();
+  void commit_by(std::int64_t at_ms);
   void reject_output(handler_failure failure);
   void forget_rejection() { rejection_.reset(); }
   /// Timers wait until a step of records has run.
@@ -186,6 +189,7 @@ private:
   bool is_commit_due_ = false;
   bool is_committing_ = false;
   bool has_readers_ = false;
+  bool has_replies_ = false; ///< that are not committed
 
   std::shared_ptr<trial_gate::ticket> ticket_;
   std::string trial_status_;

@@ -42,6 +42,7 @@ private:
   void on_stop_request() override { finish(false); }
   bool has_uncommitted() const override { return has_uncommitted_; }
   bool needs_commit() const override { return must_confirm_; }
+  bool has_records() override { return find_records() != nullptr; }
   void commit() override;
   void on_committed() override;
   bool can_repeat() const override { return stream_.keeps_batches; }

@@ -143,6 +143,24 @@ CAF_TEST(a commit interrupts the step and waits for the flush and the writes) {
   CAF_CHECK_EQUAL(run.committed(), "records 3");
 }
 
+CAF_TEST(replies share a commit with the records that have arrived) {
+  running_instance run;
+  run.receives(0, 1);
+  run.receives(1, 1);
+  run.step.has_replies = true;
+  CAF_CHECK_EQUAL(run.returns(1), "records 1");
+  CAF_CHECK_EQUAL(run.returns(1), "commit 2");
+}
+
+CAF_TEST(a reply does not wait for the end of a backlog) {
+  running_instance run;
+  run.receives(0, 5);
+  run.step.has_replies = true;
+  CAF_CHECK_EQUAL(run.returns(1), "records 1");
+  CAF_CHECK_EQUAL(run.after(10), "interrupt");
+  CAF_CHECK_EQUAL(run.returns(1), "commit 2");
+}
+
 CAF_TEST(timers and records take turns and both wait for a writer that is backed up) {
   running_instance run;
   run.seen.has_due_timer = run.seen.is_writer_backed_up = true;
