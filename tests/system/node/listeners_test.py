@@ -45,6 +45,19 @@ def check_live_but_not_ready(port):
     check_equal(health(port), ("starting", 0), "health")
 
 
+def check_restarted_controller(port):
+    """Once it has read a broker from its stored metadata, it withholds its pages until a broker reports the rules."""
+    process.wait_until(lambda: status(port, "/health/live") == 200, 20, "the admin listener")
+    paths = ["/health/ready", "/health"]
+    check_equal([status(port, path) for path in paths], [503, 503], paths)
+    check_equal(json.loads(admin_http.get(port, "/health")[2])["status"], "starting", "health")
+    for path in ("/metrics", "/v1/overview", "/"):
+        code, _, body = admin_http.get(port, path)
+        check_equal(code, 503 if b"the brokers have not reported yet" in body else 200, path)
+        if path == "/metrics" and code == 200:
+            check_equal(b"\ntroupe_quorum_has_leader 0\n" in body, True, "the quorum's metric")
+
+
 def logged(one, pattern):
     return process.wait_until(lambda: re.search(pattern, one.log_text()), 20, f"the log line {pattern}")
 
@@ -81,7 +94,7 @@ def health_follows_the_quorum():
             member.kill()
         for member, port in zip(watched, ports, strict=True):  # now with data, and a vote that counts
             member.launch()
-            check_live_but_not_ready(port)
+            (check_restarted_controller if member in nodes.controllers else check_live_but_not_ready)(port)
 
 
 @cases.case
