@@ -18,3 +18,6 @@ target_compile_options(compare-slow-disk PRIVATE -U_FORTIFY_SOURCE) # which defi
 set_target_properties(compare-slow-disk PROPERTIES PREFIX "")
 add_executable(compare-actor-load actor_load.cpp)
 target_link_libraries(compare-actor-load PRIVATE troupe_flags troupe_rooms)
+add_executable(compare-lean-load lean_load.cpp)
+target_link_libraries(compare-lean-load
+  PRIVATE troupe_flags troupe_runtime_net troupe_runtime_record troupe_runtime_wire PkgConfig::RDKAFKA)
