@@ -50,7 +50,10 @@ void broker_registration_state::speak() {
                                                                    : settings_.broker.cluster_id});
     break;
   case phase::registering:
-    ask(settings_.broker);
+    if (settings_.unsynced_topics)
+      ask(metadata::register_unsynced_broker{settings_.broker, *settings_.unsynced_topics});
+    else
+      ask(settings_.broker);
     break;
   case phase::serving:
   case phase::leaving:
@@ -140,6 +143,7 @@ void broker_registration_state::on_registered(const metadata::register_broker_re
     spdlog::warn("broker_registration: the data directory is an older copy than the one this broker last used: its "
                  "replicas will catch up from other brokers; partitions with no complete replica elsewhere need an "
                  "unclean leader election");
+  settings_.unsynced_topics.reset();
   epoch_ = reply.epoch;
   registered_round_ = round_;
   can_serve_ = false;

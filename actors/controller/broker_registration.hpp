@@ -11,7 +11,9 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <string>
+#include <vector>
 
 namespace troupe {
 
@@ -74,6 +76,8 @@ struct broker_registration_settings {
   /// From a sign of life that was heard: less than after what silence the controller gives leaderships to others.
   std::chrono::milliseconds lease_time{0};
   bool own_thread = false; ///< for the owner: heartbeats do not wait for the scheduler
+  /// Set after an unclean stop with write caching: see metadata::register_unsynced_broker.
+  std::optional<std::vector<topic_id>> unsynced_topics;
 };
 
 class broker_registration_state {

@@ -45,6 +45,11 @@ struct register_broker {
   /// a later one, the directory is an older copy, and `storage_kept` means nothing. 0: not known.
   broker_epoch last_epoch = {};
 };
+/// The registration of a broker that stopped uncleanly while it used write caching. Since metadata.version 9.
+struct register_unsynced_broker {
+  register_broker broker;
+  std::vector<topic_id> topics; ///< its replicas of these may lack acknowledged records; empty: of any topic
+};
 /// invalid_request: bad endpoints. wrong_cluster. duplicate_broker: a live process has the node id.
 struct register_broker_reply {
   error what; // errc::none: registered
@@ -435,7 +440,7 @@ using command =
                  create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
                  alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
                  update_features, alter_security, report_sickness, report_replicas, report_links, move_replicas,
-                 alter_placement, report_load, describe_moves>;
+                 alter_placement, report_load, describe_moves, register_unsynced_broker>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,

@@ -245,6 +245,8 @@ public:
     auto before = std::exchange(state, state_in(r));
     state.offline = std::move(before.offline);
     std::erase_if(state.offline, [&r](node_id node) { return !contains(r.replicas, node); });
+    state.unsynced = std::move(before.unsynced);
+    std::erase_if(state.unsynced, [&r](node_id node) { return !contains(r.last_known_elr, node); });
     state.pinned = before.pinned;
     state.cause = state.is_reassigned() ? before.cause : move_cause::manual;
     if (shrinks && is_internal_topic(t->name)) {
@@ -259,6 +261,14 @@ public:
     if (!image_->find_partition({r.topic, r.partition}))
       return contradiction("offline replicas of unknown partition", topic_partition{r.topic, r.partition}.to_string());
     edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())].offline = r.offline;
+    changes_[r.topic].partitions.insert(r.partition);
+    return {};
+  }
+
+  result<void> on(const unsynced_replicas_record& r) {
+    if (!image_->find_partition({r.topic, r.partition}))
+      return contradiction("unsynced replicas of unknown partition", topic_partition{r.topic, r.partition}.to_string());
+    edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())].unsynced = r.unsynced;
     changes_[r.topic].partitions.insert(r.partition);
     return {};
   }

@@ -49,6 +49,8 @@ struct partition {
   std::vector<node_id> offline = {}; ///< of `replicas`: in a failed data directory
   bool pinned = false;               ///< assigned by hand: the balancer moves only replicas on drained and lost brokers
   move_cause cause = move_cause::manual; ///< of the reassignment in progress
+  /// Of `last_known_elr`: they have lost only their write cache. The last one to have been in the ISR comes first.
+  std::vector<node_id> unsynced = {};
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
   /// How many replicas the partition is to have: those that a reassignment adds count once it is done.

@@ -253,6 +253,14 @@ struct move_settings_record {
   friend bool operator==(const move_settings_record&, const move_settings_record&) = default;
 };
 
+/// Replaces partition::unsynced. Since metadata.version 9.
+struct unsynced_replicas_record {
+  topic_id topic;
+  partition_id partition;
+  std::vector<node_id> unsynced;
+  friend bool operator==(const unsynced_replicas_record&, const unsynced_replicas_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 using record =
     std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
@@ -261,7 +269,7 @@ using record =
                  unregister_broker_record, broker_epoch_record, broker_room_record, actor_record, group_config_record,
                  acl_record, credential_record, quota_record, client_metrics_record, excluded_brokers_record,
                  broker_sickness_record, offline_replicas_record, broker_drain_record, broker_absence_record,
-                 partition_placement_record, move_settings_record>;
+                 partition_placement_record, move_settings_record, unsynced_replicas_record>;
 
 /// Never fails for records that controller_core made.
 bytes encode(std::span<const record> records);

@@ -50,6 +50,8 @@ bytes encode_snapshot(const metadata_image& image) {
                                          p.elr, p.last_known_elr, p.adding, p.removing});
       if (!p.offline.empty())
         records.push_back(offline_replicas_record{t.id, next, p.offline});
+      if (!p.unsynced.empty())
+        records.push_back(unsynced_replicas_record{t.id, next, p.unsynced});
       if (p.pinned || p.cause != move_cause::manual)
         records.push_back(partition_placement_record{t.id, next, p.pinned, p.cause});
       ++next;

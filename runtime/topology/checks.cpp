@@ -33,7 +33,11 @@ void check_new_topics(const desired_state& desired, const cluster_state& actual,
   for (const auto& [name, topic] : actual.topics)
     lookalikes.emplace(metadata::lookalike_key(name), name);
   for (const auto& [name, topic] : desired.topics) {
-    if (auto valid = metadata::validate_topic_options({topic.configs.begin(), topic.configs.end()}, false); !valid) {
+    const metadata::config_overrides configs{topic.configs.begin(), topic.configs.end()};
+    auto valid = metadata::validate_topic_options(configs, false);
+    if (valid)
+      valid = metadata::check_write_caching(name, configs);
+    if (!valid) {
       const auto& detail = valid.error().detail;
       found.push_back({"topic", name, detail.substr(0, detail.find(' ')), "topic '" + name + "' is invalid", detail});
     }

@@ -45,7 +45,7 @@ described describe_topic(const operation_context& context, const std::string& na
     return fail(errc::unknown_topic_or_partition, name);
   auto& options = *context.environment.options;
   return options.defaults.describe(topic->configs, topic->partitions.front().replication_factor(),
-                                   image.overrides_of(options.self));
+                                   image.overrides_of(options.self), name);
 }
 
 // Only a broker itself knows what its own configuration says.

@@ -67,6 +67,11 @@ void serialize(Archive& archive, register_broker& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, register_unsynced_broker& r, unsigned version) {
+  fields<register_unsynced_broker>(archive, version, r.broker, r.topics);
+}
+
+template <class Archive>
 void serialize(Archive& archive, register_broker_reply& r, unsigned version) {
   fields<register_broker_reply>(archive, version, r.what, r.epoch);
   if (version >= 2)
@@ -410,6 +415,7 @@ TROUPE_ARCHIVED_CLASS(effective_config, 1)
 TROUPE_ARCHIVED_CLASS(form_cluster, 1)
 TROUPE_ARCHIVED_CLASS(form_cluster_reply, 1)
 TROUPE_ARCHIVED_CLASS(register_broker, 2)
+TROUPE_ARCHIVED_CLASS(register_unsynced_broker, 1)
 TROUPE_ARCHIVED_CLASS(register_broker_reply, 2)
 TROUPE_ARCHIVED_CLASS(broker_heartbeat, 1)
 TROUPE_ARCHIVED_CLASS(broker_heartbeat_reply, 1)

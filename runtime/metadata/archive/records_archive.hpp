@@ -171,6 +171,11 @@ void serialize(Archive& archive, offline_replicas_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, unsynced_replicas_record& r, unsigned version) {
+  fields<unsynced_replicas_record>(archive, version, r.topic, r.partition, r.unsynced);
+}
+
+template <class Archive>
 void serialize(Archive& archive, broker_drain_record& r, unsigned version) {
   fields<broker_drain_record>(archive, version, r.node, r.drained);
 }
@@ -208,6 +213,7 @@ TROUPE_ARCHIVED_CLASS(broker_config_record, 1)
 TROUPE_ARCHIVED_CLASS(client_metrics_record, 1)
 TROUPE_ARCHIVED_CLASS(excluded_brokers_record, 1)
 TROUPE_ARCHIVED_CLASS(offline_replicas_record, 1)
+TROUPE_ARCHIVED_CLASS(unsynced_replicas_record, 1)
 TROUPE_ARCHIVED_CLASS(group_config_record, 1)
 TROUPE_ARCHIVED_CLASS(shut_down_broker_record, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_record, 1)

@@ -2,7 +2,9 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -11,19 +13,24 @@ namespace troupe::metadata {
 
 namespace {
 
+constexpr std::string_view write_caching_key = "write.caching";
+/// Kafka's default of flush.ms is no limit, because its operating system writes the page cache back.
+constexpr std::string_view cached_flush_ms = "1000";
+
 /// Looks an option up among the topic's own settings, then the broker's, then the table.
 class resolver {
 public:
-  resolver(const config_overrides& topic, broker_overrides dynamic, const broker_settings& node)
-      : topic_(topic), dynamic_(dynamic), node_(node) {}
+  resolver(const config_overrides& topic, broker_overrides dynamic, const broker_settings& node,
+           std::string_view topic_name = {})
+      : topic_(topic), dynamic_(dynamic), node_(node), always_syncs_(always_syncs(topic_name)) {}
 
   /// f(name, value, source) for each place that says something, the strongest first, until f returns true.
   template <class F>
   void for_each_place(const config_option& option, F&& f) const {
     auto found_in = [&](const config_overrides& overrides, std::string_view name, config_source source) {
       auto found = overrides.find(name);
-      return found != overrides.end() && validate_value(option, found->second)
-             && f(name, std::string_view{found->second}, source);
+      return found != overrides.end() && !(always_syncs_ && option.name == write_caching_key)
+             && validate_value(option, found->second) && f(name, std::string_view{found->second}, source);
     };
     if (found_in(topic_, option.name, config_source::topic))
       return;
@@ -34,8 +41,11 @@ public:
           || found_in(dynamic_.all, name, config_source::all_brokers) || found_in(node_.set, name, config_source::node))
         return;
     }
-    f(name, option.default_value, config_source::built_in);
+    f(name, option.name == "flush.ms" && caches_writes() ? cached_flush_ms : option.default_value,
+      config_source::built_in);
   }
+
+  bool caches_writes() const { return to_flag(text(write_caching_key)); }
 
   std::string text(std::string_view name) const {
     auto* option = find_topic_option(name);
@@ -54,6 +64,7 @@ private:
   const config_overrides& topic_;
   broker_overrides dynamic_;
   const broker_settings& node_;
+  bool always_syncs_;
 };
 
 bool is_replica_list(const config_option& option) {
@@ -155,6 +166,20 @@ result<void> check_config_level(const config_overrides& overrides, metadata_leve
   return {};
 }
 
+bool always_syncs(std::string_view topic_name) {
+  return is_internal_topic(topic_name) || topic_name.ends_with(changelog_topic({}))
+         || topic_name.ends_with(repartition_topic({}));
+}
+
+result<void> check_write_caching(std::string_view topic_name, const config_overrides& overrides) {
+  auto found = overrides.find(write_caching_key);
+  if (found == overrides.end() || !to_flag(found->second) || !always_syncs(topic_name))
+    return {};
+  return fail(errc::invalid_config, "write.caching = true: " + std::string{topic_name}
+                                        + " is always synced, like every internal topic and every topic whose name "
+                                          "ends in -changelog or -repartition");
+}
+
 std::int32_t effective_min_insync(const topic_options& options, std::int32_t replication_factor) {
   return options.min_insync_replicas == 0 ? replication_factor / 2 + 1
                                           : std::min(options.min_insync_replicas, replication_factor);
@@ -178,8 +203,13 @@ bool topic_defaults::allows_topic_deletion() const {
   return found == node_.set.end() || to_flag(found->second);
 }
 
-topic_options topic_defaults::resolve(const config_overrides& topic, broker_overrides dynamic) const {
-  resolver from{topic, dynamic, node_};
+bool topic_defaults::caches_writes(const topic& t, broker_overrides dynamic) const {
+  return resolver{t.configs, dynamic, node_, t.name}.caches_writes();
+}
+
+topic_options topic_defaults::resolve(const config_overrides& topic, broker_overrides dynamic,
+                                      std::string_view topic_name) const {
+  resolver from{topic, dynamic, node_, topic_name};
   topic_options o;
   for (const auto& row : topic_rows())
     if (!std::holds_alternative<std::monostate>(row.member))
@@ -194,8 +224,8 @@ replica_rules topic_defaults::rules_of(const topic& t, const metadata_image& ima
 }
 
 std::vector<effective_config> topic_defaults::describe(const config_overrides& topic, std::int32_t replication_factor,
-                                                       broker_overrides dynamic) const {
-  resolver from{topic, dynamic, node_};
+                                                       broker_overrides dynamic, std::string_view topic_name) const {
+  resolver from{topic, dynamic, node_, topic_name};
   std::vector<effective_config> all;
   for (auto& option : topic_options_table()) {
     auto& shown = all.emplace_back(effective_config{&option, {}, config_source::built_in, false, {}});

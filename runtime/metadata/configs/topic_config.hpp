@@ -33,6 +33,11 @@ result<void> validate_topic_options(const config_overrides& overrides, bool with
 /// configs. Such a node would fall back to the default, and delete or reject records that the others keep.
 result<void> check_config_level(const config_overrides& overrides, metadata_level level);
 
+/// Internal topics, changelogs and repartition topics never use write caching.
+bool always_syncs(std::string_view topic_name);
+/// Error invalid_config if the overrides turn write caching on for such a topic.
+result<void> check_write_caching(std::string_view topic_name, const config_overrides& overrides);
+
 enum class timestamp_type : std::uint8_t { create_time, log_append_time };
 /// `producer`: keep what the producer chose.
 enum class compression_option : std::uint8_t { producer, uncompressed, gzip, snappy, lz4, zstd };
@@ -64,6 +69,11 @@ struct topic_options {
   /// The broker's, if it was set while it runs: how long an idempotent producer is remembered.
   std::optional<std::int64_t> producer_id_expiration_ms;
   std::int64_t segment_jitter_ms = 0;
+  bool write_caching = false;
+  /// The limits of what write caching may acknowledge before it is synced.
+  std::int64_t flush_ms = 0;
+  std::int64_t flush_bytes = 0;
+  std::int64_t flush_messages = 0;
 
   friend bool operator==(const topic_options&, const topic_options&) = default;
 };
@@ -88,13 +98,17 @@ public:
 
   /// What holds for a topic that overrides `topic`, on a broker with these overrides. Values that aren't
   /// valid (written by another version) are ignored.
-  topic_options resolve(const config_overrides& topic, broker_overrides dynamic = no_broker_overrides()) const;
+  topic_options resolve(const config_overrides& topic, broker_overrides dynamic = no_broker_overrides(),
+                        std::string_view topic_name = {}) const;
+  /// The same as resolve().write_caching, and cheaper.
+  bool caches_writes(const topic& t, broker_overrides dynamic) const;
   /// What the states of a topic's partitions depend on. Of what is set for brokers while they run, only what
   /// is set for all of them counts: the controller and every leader must come to the same.
   replica_rules rules_of(const topic& t, const metadata_image& image) const;
   /// Every option, by name.
   std::vector<effective_config> describe(const config_overrides& topic, std::int32_t replication_factor,
-                                         broker_overrides dynamic = no_broker_overrides()) const;
+                                         broker_overrides dynamic = no_broker_overrides(),
+                                         std::string_view topic_name = {}) const;
 
 private:
   broker_settings node_;

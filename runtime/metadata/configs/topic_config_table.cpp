@@ -83,12 +83,19 @@ constexpr topic_row topic_table[] = {
     {number("file.delete.delay.ms", int64, "60000", 0, any64, none,
             "Delay before a removed segment file is deleted. Troupe's readers do not need one."),
      "log.segment.delete.delay.ms"},
-    {number("flush.messages", int64, "9223372036854775807", 1, any64, none,
-            "Records between fsyncs. Troupe syncs every record before acknowledging it."),
-     "log.flush.interval.messages"},
-    {number("flush.ms", int64, "9223372036854775807", 0, any64, none,
-            "Time between fsyncs. Troupe syncs every record before acknowledging it."),
-     "log.flush.interval.ms"},
+    {number("flush.bytes", int64, "33554432", 0, any64, full,
+            "With write.caching, the most bytes that a replica acknowledges before they are synced."),
+     "log.flush.interval.bytes",
+     &topic_options::flush_bytes,
+     {},
+     metadata_level::release_0_3},
+    {number("flush.messages", int64, "9223372036854775807", 1, any64, full,
+            "With write.caching, a replica acknowledges fewer records than this before they are synced."),
+     "log.flush.interval.messages", &topic_options::flush_messages},
+    {number("flush.ms", int64, "9223372036854775807", 0, any64, full,
+            "With write.caching, the longest period of writes that a replica acknowledges before they are synced; "
+            "1000 unless it is set."),
+     "log.flush.interval.ms", &topic_options::flush_ms},
     {words(
          "follower.replication.throttled.replicas", list, "", "", full,
          "Replicas whose replication is throttled on the follower until they are in sync: partition:broker,... or *."),
@@ -156,6 +163,13 @@ constexpr topic_row topic_table[] = {
     {flag("unclean.leader.election.enable", "false", full,
           "Whether an out-of-sync replica may be elected leader as a last resort, at the risk of data loss."),
      "unclean.leader.election.enable"},
+    {flag("write.caching", "false", full,
+          "Whether records are acknowledged from memory and synced later, within flush.ms and flush.bytes. Losing all "
+          "replicas at once then loses what was not synced."),
+     "write.caching",
+     &topic_options::write_caching,
+     {},
+     metadata_level::release_0_3},
 };
 
 static_assert(std::ranges::is_sorted(topic_table, {}, [](const topic_row& row) { return row.is.name; }));

@@ -74,6 +74,20 @@ error controller_core::check_registration(const register_broker& what) const {
 }
 
 decision controller_core::on(const register_broker& what) {
+  return admit(what, [](const topic&) { return false; });
+}
+
+decision controller_core::on(const register_unsynced_broker& what) {
+  auto broker = what.broker;
+  if (tentative_->level() < metadata_level::release_0_3) { // the metadata are older than the broker's data
+    broker.storage_kept = false;
+    return on(broker);
+  }
+  const std::set<topic_id> named{what.topics.begin(), what.topics.end()};
+  return admit(broker, [&named](const topic& t) { return named.empty() || named.contains(t.id); });
+}
+
+decision controller_core::admit(const register_broker& what, const std::function<bool(const topic&)>& lost_cache) {
   decision made;
   if (auto wrong = check_registration(what); wrong.code != errc::none) {
     made.answer = register_broker_reply{std::move(wrong), {}};
@@ -102,8 +116,11 @@ decision controller_core::on(const register_broker& what) {
   append_records(records, change_partitions(
                               *tentative_, standing, [this](const topic& t) { return rules_of(t); },
                               [&](const partition& p) { return contains(p.replicas, what.node); },
-                              [&](partition_change& change) {
-                                change.leave(what.node, lost);
+                              [&](partition_change& change, const topic& t) {
+                                if (!lost && !same_process && lost_cache(t))
+                                  change.leave_unsynced(what.node);
+                                else
+                                  change.leave(what.node, lost);
                                 change.restart(what.node);
                               }));
   draft(made, std::move(records));

@@ -168,6 +168,8 @@ error controller_core::alter_topic(const altered_resource& wanted, decision& int
     return std::move(after).error();
   if (auto valid = validate_topic_options(*after, hints_left_ > 0); !valid)
     return std::move(valid).error();
+  if (auto allowed = check_write_caching(wanted.name, *after); !allowed)
+    return std::move(allowed).error();
   if (auto storable = check_config_level(*after, tentative_->level()); !storable)
     return std::move(storable).error();
   std::vector<record> records;

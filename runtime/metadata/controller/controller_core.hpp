@@ -22,6 +22,7 @@
 #include "runtime/metadata/controller/partition_change.hpp"
 #include "runtime/metadata/image.hpp"
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -145,6 +146,8 @@ public:
 private:
   decision on(const form_cluster& what);
   decision on(const register_broker& what);
+  decision on(const register_unsynced_broker& what);
+  decision admit(const register_broker& what, const std::function<bool(const topic&)>& lost_cache);
   decision on(const fence_broker& what);
   decision on(const unfence_broker& what);
   decision on(const create_topics& what);

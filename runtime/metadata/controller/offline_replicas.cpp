@@ -31,8 +31,8 @@ void controller_core::report_one(node_id node, const report_replicas::item& repl
   else
     change.leave(node, replica.state == replica_state::lost);
   if (auto after = std::move(change).finish())
-    round.changes.push_back(
-        to_record(replica.topic, static_cast<std::size_t>(replica.partition.value()), std::move(*after)));
+    append_change(round.changes, replica.topic, static_cast<std::size_t>(replica.partition.value()), marked,
+                  std::move(*after));
 }
 
 decision controller_core::on(const report_replicas& what) {

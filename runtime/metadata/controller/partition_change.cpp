@@ -55,8 +55,20 @@ bool broker_standing::is_drained(node_id node) const {
 
 void partition_change::leave(node_id node, bool lost) {
   std::erase(after_.isr, node);
-  if (lost)
+  if (lost) {
     lost_ = node;
+    std::erase(after_.unsynced, node);
+  }
+}
+
+// Nothing was committed after the ISR had fallen below the minimum, but its last member had the most time to sync.
+void partition_change::leave_unsynced(node_id node) {
+  if (contains(before_.isr, node))
+    after_.unsynced.insert(after_.unsynced.begin(), node);
+  else if (contains(before_.elr, node))
+    after_.unsynced.push_back(node);
+  std::erase(after_.isr, node);
+  lost_ = node;
 }
 
 void partition_change::relieve(node_id node) {
@@ -175,6 +187,14 @@ bool partition_change::is_electable(node_id node) const {
   return brokers_.is_ready(node) && !contains(after_.offline, node);
 }
 
+/// no_leader as long as any replica has everything, even one that is down.
+node_id partition_change::best_unsynced() const {
+  if (std::ranges::any_of(after_.replicas, [this](node_id node) { return holds_everything(node); }))
+    return no_leader;
+  auto found = std::ranges::find_if(after_.unsynced, [this](node_id node) { return contains(after_.replicas, node); });
+  return found == after_.unsynced.end() ? no_leader : *found;
+}
+
 void partition_change::lead_alone(node_id node) {
   after_.leader = node;
   after_.isr = {node};
@@ -189,8 +209,10 @@ void partition_change::choose_leader() {
   for (auto node : after_.replicas)
     if (holds_everything(node) && is_electable(node))
       return lead_alone(node);
+  if (auto node = best_unsynced(); node != no_leader && is_electable(node))
+    return lead_alone(node);
   if (unclean_ || rules_.unclean_election)
-    for (auto& candidates : {after_.last_known_elr, after_.replicas})
+    for (auto& candidates : {after_.unsynced, after_.last_known_elr, after_.replicas})
       for (auto node : candidates)
         if (contains(after_.replicas, node) && is_electable(node)) {
           elected_unclean_ = true;
@@ -219,6 +241,7 @@ void partition_change::settle_eligible() {
       }
   after_.elr = std::move(elr);
   after_.last_known_elr = std::move(last_known);
+  std::erase_if(after_.unsynced, [this](node_id node) { return !contains(after_.last_known_elr, node); });
 }
 
 std::optional<partition> partition_change::finish() && {
@@ -247,6 +270,14 @@ record to_record(const topic_id& topic, std::size_t number, partition after) {
                                  std::move(after.last_known_elr),
                                  std::move(after.adding),
                                  std::move(after.removing)};
+}
+
+void append_change(std::vector<record>& to, const topic_id& topic, std::size_t number, const partition& before,
+                   partition after) {
+  auto unsynced = after.unsynced;
+  to.push_back(to_record(topic, number, std::move(after)));
+  if (unsynced != before.unsynced)
+    to.push_back(unsynced_replicas_record{topic, partition_id{static_cast<std::int32_t>(number)}, std::move(unsynced)});
 }
 
 } // namespace troupe::metadata

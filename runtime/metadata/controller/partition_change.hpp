@@ -6,6 +6,8 @@
 //             min.insync.replicas. The high watermark stands still then, so that they have all that was ever
 //             acknowledged. Empty while the in-sync set is large enough
 //   last known elr   left one of both because they lost what they had on disk
+//   unsynced  those of them that lost only their write cache. Once no replica is left that has everything, the first
+//             one is elected
 //
 // The leader is chosen among the in-sync replicas, healthy ones first, then among the eligible ones, in the order of
 // `replicas`; and only where the topic allows it (unclean.leader.election.enable) or somebody asks for it, among all
@@ -18,6 +20,7 @@
 #include "runtime/metadata/image.hpp"
 
 #include <optional>
+#include <type_traits>
 #include <vector>
 
 namespace troupe::metadata {
@@ -60,6 +63,8 @@ public:
 
   /// It is no longer in sync. `lost`: it has not got what it had.
   void leave(node_id node, bool lost = false);
+  /// It has lost what it had acknowledged and not synced.
+  void leave_unsynced(node_id node);
   /// Its disk is full: it is no longer in sync if another replica is that can take over, and has room.
   void relieve(node_id node);
   /// It is sick: a healthy in-sync replica takes over its leadership, and it leaves the ISR if min.insync.replicas
@@ -100,6 +105,7 @@ private:
   bool holds_everything(node_id node) const;
   node_id successor_of(node_id node) const;
   bool is_electable(node_id node) const;
+  node_id best_unsynced() const;
   void choose_leader();
   void lead_alone(node_id node);
   void keep_last();
@@ -118,9 +124,12 @@ private:
 
 /// The record that makes `after` the partition's state.
 record to_record(const topic_id& topic, std::size_t number, partition after);
+/// The same, and a record for partition::unsynced if that has changed. A loss of data needs both.
+void append_change(std::vector<record>& to, const topic_id& topic, std::size_t number, const partition& before,
+                   partition after);
 
 /// The records that change all partitions for which concerns(partition) is true, as change(partition_change&)
-/// says. rules_of(topic) is asked once for each topic that has some.
+/// says; it may take the topic as well. rules_of(topic) is asked once for each topic that has some.
 template <class RulesOf, class Concerns, class Change>
 std::vector<record> change_partitions(const metadata_image& image, const broker_standing& brokers, RulesOf&& rules_of,
                                       Concerns&& concerns, Change&& change) {
@@ -134,9 +143,12 @@ std::vector<record> change_partitions(const metadata_image& image, const broker_
       if (!rules)
         rules = rules_of(t);
       partition_change next{before, *rules, brokers};
-      change(next);
+      if constexpr (std::is_invocable_v<Change, partition_change&>)
+        change(next);
+      else
+        change(next, t);
       if (auto after = std::move(next).finish())
-        changes.push_back(to_record(t.id, i, std::move(*after)));
+        append_change(changes, t.id, i, before, std::move(*after));
     }
   });
   return changes;

@@ -112,6 +112,8 @@ result<config_overrides> check_configs(const new_topic& wanted, bool with_hint) 
   }
   if (auto valid = validate_topic_options(overrides, with_hint); !valid)
     return fail(std::move(valid));
+  if (auto allowed = check_write_caching(wanted.name, overrides); !allowed)
+    return fail(std::move(allowed));
   return overrides;
 }
 
@@ -184,7 +186,8 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
   made.id = random_topic_id();
   made.partitions = static_cast<std::int32_t>(placed->size());
   made.replication_factor = static_cast<std::int16_t>(placed->front().size());
-  made.configs = config_.defaults.describe(*overrides, made.replication_factor, tentative_->overrides_of(config_.self));
+  made.configs = config_.defaults.describe(*overrides, made.replication_factor, tentative_->overrides_of(config_.self),
+                                           wanted.name);
   // The broker that forwarded the request refuses a reply with a name that it does not know.
   std::erase_if(made.configs, [&](auto& one) { return level_of_config(one.option->name) > tentative_->level(); });
   std::vector<record> records{topic_record{wanted.name, made.id}};

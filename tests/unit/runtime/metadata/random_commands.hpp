@@ -89,6 +89,8 @@ public:
       return report_load{node(), epoch(), number(), number(), {{id(), {{partition(), number()}}}}};
     case 25:
       return describe_moves{};
+    case 26:
+      return register_unsynced_broker{std::get<register_broker>(command_of_kind(1)), list([this] { return id(); })};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -102,6 +102,8 @@ public:
       return partition_placement_record{id(), partition_id{number()}, flip(), move_cause::disk};
     case 28:
       return move_settings_record{{number(), number()}};
+    case 29:
+      return unsynced_replicas_record{id(), partition_id{number()}, nodes()};
     }
     CHECK(false, "a kind that there is not");
   }
