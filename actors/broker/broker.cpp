@@ -4,6 +4,7 @@
 #include "actors/interface/own_thread.hpp"
 #include "actors/kafka/handlers/producer_ids.hpp"
 #include "actors/kafka/share/share_sessions.hpp"
+#include "actors/partition/cached_topics.hpp"
 #include "actors/share/share_manager.hpp"
 #include "actors/supervision/stable_address.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -21,6 +22,8 @@ namespace {
 namespace tree = supervision::tree;
 using supervision::restart_policy;
 using supervision::untyped;
+
+constexpr auto cache_sync_poll_interval = std::chrono::milliseconds{5};
 
 class broker_state {
 public:
@@ -43,7 +46,7 @@ public:
     return {
         [this](const broker_registered& m) { on_registered(m); },
         [this](const broker_refused& m) { escalate(restart_policy::exit, m.why); },
-        [this](broker_released) { stop_children(); },
+        [this](broker_released) { sync_and_stop(); },
         [this](const view_update& m) { on_view(m); },
         [this](const quorum_leader& m) {
           awaits_vote_ = m.awaits_vote;
@@ -55,7 +58,7 @@ public:
   }
 
 private:
-  enum class phase : std::uint8_t { starting, serving, leaving, stopping };
+  enum class phase : std::uint8_t { starting, serving, leaving, syncing, stopping };
 
   bool is_ending() const { return phase_ >= phase::leaving; }
 
@@ -78,6 +81,7 @@ private:
     auto& shared = settings.environment;
     shared.transactions = plan_.transactions.router = transaction_router_.as<transaction_router_actor>();
     gate_ = shared.gate;
+    cached_ = shared.cached;
     auto first = spawn_directory_actors(self_->system(), plan_, plan_.supervision);
     shared.disk = children_.adopt(tree::disk, first.disk);
     shared.reader = children_.adopt(tree::reader_keeper, first.reader);
@@ -236,12 +240,12 @@ private:
     if (policy == restart_policy::exit)
       self_->quit(caf::exit_reason::user_shutdown);
     else
-      stop_children();
+      sync_and_stop();
   }
 
   void stop(bool controlled) {
     if (is_ending() || !controlled || !plan_.has_peers) {
-      stop_children();
+      sync_and_stop();
       return;
     }
     phase_ = phase::leaving;
@@ -249,13 +253,34 @@ private:
     supervision::run_after(self_, plan_.stage_timeout, [this] {
       if (phase_ == phase::leaving)
         spdlog::warn("broker: controlled shutdown timed out after {} ms: stopping anyway", plan_.stage_timeout.count());
-      stop_children();
+      sync_and_stop();
     });
   }
 
-  void stop_children() {
+  /// Partitions end write caching while their disks still run.
+  void sync_and_stop() {
+    if (phase_ >= phase::syncing)
+      return;
+    phase_ = phase::syncing;
+    for (const auto& address : cached_ ? cached_->close() : std::vector<caf::actor_addr>{})
+      if (auto holder = caf::actor_cast<partition_internal>(address))
+        self_->send(holder, housekeep{});
+    stop_when_synced(self_->clock().now() + plan_.stage_timeout);
+  }
+
+  void stop_when_synced(caf::actor_clock::time_point deadline) {
+    if (cached_ && cached_->has_running_holders()) {
+      if (self_->clock().now() < deadline)
+        return supervision::run_after(self_, cache_sync_poll_interval,
+                                      [this, deadline] { stop_when_synced(deadline); });
+      spdlog::warn("broker: cached records were not synced within {} ms: stopping anyway", plan_.stage_timeout.count());
+    }
     phase_ = phase::stopping;
-    children_.stop(plan_.stage_timeout, [this] { self_->quit(); });
+    children_.stop(plan_.stage_timeout, [this] {
+      if (auto stored = cached_ ? cached_->store({}) : result<void>{}; !stored)
+        spdlog::warn("broker: this stop will count as unclean for write caching: {}", stored.error().message());
+      self_->quit();
+    });
   }
 
   broker_actor::pointer self_;
@@ -266,6 +291,7 @@ private:
   broker_registration_actor registration_;
   partition_manager_actor manager_;
   peer_gate_actor gate_;
+  std::shared_ptr<cached_topics> cached_; ///< null until the broker is registered
   supervision::stable_address transaction_router_{self_->system()};
   broker_registered stored_; ///< the last registration that is on disk
   view_ptr view_;            ///< the newest; the first one has every partition that the node had when it started

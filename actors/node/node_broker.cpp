@@ -6,6 +6,7 @@
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_scan.hpp"
 #include "actors/node/node_wiring.hpp"
+#include "actors/partition/cached_topics.hpp"
 #include "actors/storage/disk.hpp"
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader.hpp"
@@ -88,6 +89,8 @@ broker_registration_settings registration_settings_of(const node_parts& parts, c
     settings.broker.rack = parts.options.rack;
   settings.broker.cluster_id = parts.cluster_id;
   settings.broker.storage_kept = !cluster.gate || parts.storage_kept; // who is alone has nobody to turn to
+  if (parts.cached)
+    settings.unsynced_topics = parts.cached->left_unsynced();
   if (cluster.gate)
     settings.heartbeat_interval = std::chrono::milliseconds{parts.options.broker_heartbeat_interval_ms};
   settings.own_thread = parts.ports.own_threads && cluster.gate;
@@ -109,6 +112,7 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
   environment.catching_up_slowly = parts.ports.pools->catching_up_slowly;
   environment.self = node_id{parts.options.node_id};
   environment.gate = cluster.gate;
+  environment.cached = parts.cached;
   environment.corruption = parts.watch.corruption;
   environment.lag_max_ms = parts.options.replica_lag_time_max_ms;
   environment.log = parts.sizes.log;

@@ -4,6 +4,7 @@
 #include "actors/node/node_health_checks.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
+#include "actors/partition/cached_topics.hpp"
 #include "actors/storage/disk_scheduler.hpp"
 #include "config/node/admin_listener.hpp"
 #include "config/node/broker_settings.hpp"
@@ -85,6 +86,13 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
   parts.storage_kept = before.has_value() && !before->cluster_id.empty() && directory->report.damage.empty()
                        && !directory->report.damage_untold;
   parts.last_epoch = metadata::broker_epoch{directory->meta.broker_epoch};
+  auto cached = cached_topics::open(*ports.files, options.data_directory);
+  if (!cached)
+    return fail(std::move(cached));
+  parts.cached = std::move(*cached);
+  if (parts.cached->left_unsynced())
+    spdlog::warn("node: the last stop was unclean: replicas with write.caching may lack their last records, and lead "
+                 "only after they have caught up, or if no other replica has more");
   parts.raft = std::make_shared<raft_start>(std::move(*raft));
   parts.lock = std::move(directory->lock);
   parts.journal = std::move(directory->journal);

@@ -94,6 +94,7 @@ struct node_parts {
   node_sizes sizes{};                             ///< the first directory's share of those in `ports`
   std::shared_ptr<directory_board> directories{};
   std::vector<extra_directory> extra_directories{}; ///< numbers 1 and up on that board
+  std::shared_ptr<cached_topics> cached{};
 };
 
 /// Creates `ports.security` unless it exists.

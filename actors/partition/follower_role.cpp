@@ -23,7 +23,7 @@ replication::follower_start follower_start_of(const partition_context& context, 
   start.epoch = context.role.state.leader_epoch;
   start.log_start = replica.log().log_start();
   start.log_end = replica.log().log_end();
-  start.durable_end = replica.log().durable_end();
+  start.durable_end = replica.accepted_end();
   start.last_epoch = replica.log().last_record_epoch();
   start.high_watermark = replica.high_watermark();
   // Also above what an earlier actor of this partition has used. Another process has another broker epoch.
@@ -82,8 +82,10 @@ void follower_role::on_answer(const replica_answered& message) {
     carry_out(core_.answered(answer, {}, {}, context_.now_ms()));
     return;
   }
-  if (answer.code == replication::replica_code::none || answer.code == replication::replica_code::marks)
+  if (answer.code == replication::replica_code::none || answer.code == replication::replica_code::marks) {
+    leader_high_watermark_ = answer.high_watermark;
     context_.counters->leader_high_watermark.set(answer.high_watermark.value());
+  }
   auto in_sync = std::ranges::count(context_.role.state.isr, context_.environment.self) > 0;
   if (answer.batches > 0 && !context_.environment.cache->unflushed().admits_follower(in_sync)) {
     // Every partition has a fetch in flight, so only dropping responses bounds the memory. The core backs off.
@@ -113,6 +115,8 @@ void follower_role::on_answer(const replica_answered& message) {
     core_.hold(std::max(quota.free_at_ms(), is_moved_here() ? context_.environment.quotas->moves.free_at_ms() : 0));
   }
   carry_out(core_.answered(answer, extents, own, context_.now_ms()), *batches);
+  if (!extents.empty() && core_.state() == replication::follower_state::storing && replica_.caches())
+    on_durable(replica_.accepted_end());
 }
 
 /// The last response of a move delays only the next moves.
@@ -135,6 +139,7 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
   for (auto& effect : effects)
     switch (effect.what) {
     case kind::fetch:
+      fetched_ms_ = context_.now_ms();
       context_.send_to_replica(context_.role.state.leader, core_.fetch());
       break;
     case kind::append:
@@ -185,7 +190,14 @@ void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
   auto now = context_.wall();
   replica_.copied_from(context_.role.state.leader);
   for (auto& batch : batches)
-    replica_.append(std::move(batch.data), batch.facts, now);
+    if (batch.facts.epoch < core_.epoch()) // an earlier leader may have committed it long ago
+      replica_.append_exposed(std::move(batch.data), batch.facts, now, std::nullopt);
+    else if (batch.facts.end() > leader_high_watermark_)
+      replica_.append(std::move(batch.data), batch.facts, now);
+    else // committed without this replica: its age for write caching counts from then
+      replica_.append_exposed(std::move(batch.data), batch.facts, now, caught_up_ms_);
+  if (log().log_end() >= leader_high_watermark_)
+    caught_up_ms_ = fetched_ms_;
   replica_.write_out();
   if (log().goes_straight())
     replica_.flush_if_due();

@@ -9,6 +9,7 @@
 #include "runtime/replication/backlog_meter.hpp"
 #include "runtime/replication/follower_core.hpp"
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -48,6 +49,9 @@ private:
   consumer_reads& reads_;
   replication::follower_core core_;
   replication::backlog_meter backlog_;
+  offset leader_high_watermark_;             ///< in the last response
+  std::int64_t fetched_ms_ = 0;              ///< when the last fetch was sent
+  std::optional<std::int64_t> caught_up_ms_; ///< the log has all that was committed before this time
   deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
 };
 

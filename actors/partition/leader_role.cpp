@@ -46,10 +46,10 @@ replication::leader_start leader_start_of(const partition_context& context, cons
   start.log_start = replica.log().log_start();
   start.log_end = replica.log().log_end();
   // What is still on its way to the disk counts when it is there; those who sent it were answered by then.
-  start.durable_end = replica.log().durable_end();
+  start.durable_end = replica.accepted_end();
   // Alone, all that is durable is committed. With others it takes them to know, beyond what is known already.
-  start.high_watermark = context.is_replicated() ? std::max(replica.high_watermark(), replica.log().log_start())
-                                                 : replica.log().durable_end();
+  start.high_watermark =
+      context.is_replicated() ? std::max(replica.high_watermark(), replica.log().log_start()) : replica.accepted_end();
   start.self_epoch = context.role.self_epoch;
   start.now_ms = context.now_ms();
   start.lag_max_ms = std::min(context.environment.lag_max_ms, longest_lag_ms);
@@ -150,6 +150,8 @@ void leader_role::append_admitted(append_request& request) {
   write_out();
   if (log().goes_straight())
     replica_.flush_if_due();
+  if (replica_.caches())
+    on_durable(replica_.accepted_end());
 }
 
 void leader_role::fence_coordinator() {

@@ -1,5 +1,7 @@
 #include "actors/partition/local_replica.hpp"
 
+#include "actors/partition/cached_topics.hpp"
+
 #include <algorithm>
 
 #include <spdlog/spdlog.h>
@@ -37,7 +39,12 @@ storage::log_options log_options_of(const metadata::topic_options& topic, storag
   return options;
 }
 
+// Acknowledged records must outlive the actor. Its successor starts when the journal has written them.
 local_replica::~local_replica() {
+  if (write_cache_)
+    for (auto& order : log_->unhanded(accepted_end()))
+      caf::anon_send(context_.environment.disk,
+                     journal_append{context_.name, order.base, order.end, std::move(order.batch), {}});
   if (memory_)
     context_.environment.cache->leave(memory_);
 }
@@ -50,6 +57,15 @@ void local_replica::open(storage::recovered_partition recovered) {
   log_->settle(high_watermark_);
   is_new_ = log_->log_start() == log_->log_end();
   unflushed_.emplace(context_.environment.cache->unflushed(), context_.self->address());
+  if (context_.environment.cached) // of an earlier actor, whose records are durable by now
+    context_.environment.cached->release(context_.name);
+  review_caching();
+}
+
+void local_replica::options_changed() {
+  log_->options(log_options_of(context_.options, context_.environment.log));
+  sync(); // the limits may be lower
+  review_caching();
 }
 
 void local_replica::attach() {
@@ -76,6 +92,30 @@ bool local_replica::may_miss_markers() const {
 
 // --- the journal and the flusher ---
 
+void local_replica::append_exposed(bytes&& batch, const storage::batch_facts& facts, timestamp_ms now,
+                                   std::optional<std::int64_t> exposed_ms) {
+  context_.counters->appended_at_ms.set(now.value());
+  if (caches()) {
+    auto is_sync_due = write_cache_->add(facts, batch.size(), exposed_ms);
+    log_->append_cached(std::move(batch), facts, now);
+    if (is_sync_due)
+      request_sync();
+  } else {
+    log_->append(std::move(batch), facts, now);
+  }
+  account_for_unflushed();
+}
+
+void local_replica::mark_durable(offset end) {
+  log_->mark_durable(end);
+  if (!write_cache_)
+    return;
+  write_cache_->synced(end);
+  delete_if_due(); // it may have waited for this
+  if (!caches() && write_cache_->window().empty())
+    write_cache_.reset();
+}
+
 void local_replica::write_out() {
   while (auto order = log_->next_for_journal())
     context_.self->send(
@@ -84,6 +124,10 @@ void local_replica::write_out() {
 }
 
 void local_replica::flush_if_due() {
+  if (write_cache_ && unflushed_->must_flush()) {
+    request_sync();
+    write_out();
+  }
   auto force = flush_until_ > log_->flushed_end() || unflushed_->must_flush();
   send_order(log_->next_flush(context_.wall(), force));
 }
@@ -123,7 +167,48 @@ void local_replica::continue_flushing(bool last_succeeded, bool leads) {
   flush_if_due();
 }
 
+// --- write caching ---
+
+offset local_replica::accepted_end() const {
+  auto cached_end = write_cache_ ? write_cache_->window().accepted_end() : std::nullopt;
+  return cached_end.value_or(log_->durable_end());
+}
+
+void local_replica::request_sync() {
+  log_->request_sync();
+  write_cache_->sync_requested();
+}
+
+void local_replica::sync() {
+  if (!write_cache_ || write_cache_->window().empty())
+    return;
+  request_sync();
+  write_out();
+  if (log_->goes_straight())
+    flush_if_due();
+}
+
+void local_replica::review_caching() {
+  if (write_cache::acquire(context_)) {
+    if (!write_cache_)
+      write_cache_ = std::make_unique<write_cache>(context_, [this] { sync(); });
+    write_cache_->open(*log_);
+  } else if (write_cache_) {
+    write_cache_->close();
+    sync();
+    if (write_cache_->window().empty())
+      write_cache_.reset();
+  }
+}
+
 // --- retention, deletion and compaction ---
+
+result<void> local_replica::delete_before(offset before) {
+  auto allowed = log_->delete_records_before(before, high_watermark_, accepted_end());
+  if (allowed && before > log_->durable_end())
+    sync();
+  return allowed;
+}
 
 void local_replica::schedule_housekeeping(const housekeep& message) {
   if (message.expire)
@@ -148,6 +233,7 @@ void local_replica::expire_if_due(bool leads) {
   if (retention_ == retention_check::due && log_->has_expired_unflushed(now)) {
     retention_ = retention_check::flushing;
     log_->make_flush_due();
+    sync();
     flush_if_due();
     if (log_->flush_outstanding())
       return;
@@ -226,6 +312,7 @@ void local_replica::publish_metrics() const {
   counters.log_end.set(log_->log_end().value());
   counters.size_bytes.set(static_cast<std::int64_t>(log_->size_bytes()));
   counters.unflushed_bytes.set(static_cast<std::int64_t>(log_->unflushed_bytes()));
+  counters.unsynced_bytes.set(write_cache_ ? write_cache_->window().accepted_bytes() : 0);
   counters.cached_bytes.set(static_cast<std::int64_t>(log_->cached_bytes()));
   counters.segments.set(static_cast<std::int64_t>(log_->segment_count()));
 }

@@ -3,7 +3,9 @@
 #pragma once
 
 #include "actors/partition/partition_context.hpp"
+#include "actors/partition/write_cache.hpp"
 
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -23,7 +25,7 @@ public:
   void open(storage::recovered_partition recovered);
   /// Joins the cache budget and the journal, after the first role has been applied.
   void attach();
-  void options_changed() { log_->options(log_options_of(context_.options, context_.environment.log)); }
+  void options_changed();
   void assignment_changed();
   const storage::partition_log& log() const { return *log_; }
 
@@ -50,12 +52,13 @@ public:
 
   /// In memory only, until write_out().
   void append(bytes&& batch, const storage::batch_facts& facts, timestamp_ms now) {
-    context_.counters->appended_at_ms.set(now.value());
-    log_->append(std::move(batch), facts, now);
-    account_for_unflushed();
+    append_exposed(std::move(batch), facts, now, caches() ? std::optional{context_.now_ms()} : std::nullopt);
   }
+  /// For a batch that may have been acknowledged without this replica, at the earliest at `exposed_ms`.
+  void append_exposed(bytes&& batch, const storage::batch_facts& facts, timestamp_ms now,
+                      std::optional<std::int64_t> exposed_ms);
   void write_out();
-  void mark_durable(offset end) { log_->mark_durable(end); }
+  void mark_durable(offset end);
   bool has_room() const {
     return has_room_ && context_.environment.cache->unflushed().pressure() != write_pressure::refuse;
   }
@@ -69,13 +72,23 @@ public:
   /// Gives the flusher its next order, after on_flushed().
   void continue_flushing(bool last_succeeded, bool leads);
 
+  // --- write caching ---
+
+  bool caches() const { return write_cache_ && write_cache_->is_open(); }
+  /// What this replica may acknowledge: the durable records, and those that write caching has accepted.
+  offset accepted_end() const;
+  /// Starts to make all records durable.
+  void sync();
+  /// Starts or ends write caching, as the topic and the node allow.
+  void review_caching();
+
   // --- retention, deletion and compaction ---
 
   /// Notes what is due. Sends nothing, so it is safe during a truncation.
   void schedule_housekeeping(const housekeep& message);
   void run_housekeeping(bool leads);
   /// Takes effect with delete_if_due(). errc::offset_out_of_range above the high watermark.
-  result<void> delete_before(offset before) { return log_->delete_records_before(before, high_watermark_); }
+  result<void> delete_before(offset before);
   void delete_if_due() { send_order(log_->next_deletion(high_watermark_)); }
   void forget_deletions() { log_->forget_deletions(); }
   void on_compacted(segment_compacted& message);
@@ -96,6 +109,7 @@ public:
   void publish_metrics() const;
 
 private:
+  void request_sync();
   void send_order(std::optional<storage::flush_request> order);
   void expire_if_due(bool leads);
   void compact_if_due();
@@ -104,6 +118,7 @@ private:
 
   const partition_context& context_;
   std::optional<storage::partition_log> log_;
+  std::unique_ptr<write_cache> write_cache_;
   offset high_watermark_;
   offset replicated_end_;
   node_id source_ = metadata::no_leader; ///< of the last replicated batch, if this process knows it

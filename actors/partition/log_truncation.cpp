@@ -37,7 +37,8 @@ bool log_truncation::is_clean() const { return log().flushed_end() == log().log_
 log_truncation::progress log_truncation::advance() {
   auto& cut = *cutting_;
   if (cut.where == cutting::step::waits) {
-    if (log().flush_outstanding())
+    replica_.sync();
+    if (log().flush_outstanding() || log().durable_end() < log().log_end())
       return progress::running;
     auto end = cut.at;
     if (!cut.anew) {

@@ -18,6 +18,8 @@ public:
       : context_(context), replica_(replica), repair_(repair) {}
 
   bool active() const { return cutting_.has_value(); }
+  /// Whether it is active, and earlier writes have to finish first.
+  bool awaits_log() const { return cutting_ && cutting_->where == cutting::step::waits; }
 
   /// Removes the records from `at` on. With `whole_log`, removes all: the log then starts and ends at `at`.
   void begin(offset at, bool whole_log);

@@ -85,7 +85,7 @@ void offset_lookup::find_nothing(request_tag tag, const partition_client& reply_
 
 // After a deletion, the largest timestamp of a segment or batch may be one that is not there any more.
 void offset_lookup::find_max_timestamp(const list_offset_request& request) {
-  auto plan = log().max_timestamp(replica_.readable_end(request.read_committed));
+  auto plan = log().max_timestamp(replica_.readable_end(request.read_committed), replica_.accepted_end());
   auto known = plan.known.value_or(storage::timestamp_position{});
   if (plan.cut_batch) {
     auto batch = record::batch_view::parse(plan.cut_batch->view());
@@ -116,7 +116,7 @@ void offset_lookup::find_max_timestamp(const max_timestamp_known& message) {
     return;
   }
   auto from = std::max(message.known.batch, log().log_start());
-  auto plan = log().read(from, log().durable_end(), 0, true);
+  auto plan = log().read(from, replica_.accepted_end(), 0, true);
   if (plan && plan->segment) {
     context_.self->send(context_.environment.reader,
                         stamp_order{std::move(*plan->segment), message.tag, message.reply_to, context_.self});

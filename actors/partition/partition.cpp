@@ -40,8 +40,10 @@ void partition_state::play(const partition_role& role) {
   if (role.state.leader_epoch < context_.role.state.leader_epoch)
     return;
   auto goes_on = (leader_ || follower_) && is_same_part(role);
-  if (!goes_on)
+  if (!goes_on) {
     leave_role();
+    replica_.sync(); // another replica may have failed
+  }
   context_.role = role;
   context_.counters->moved_away.set(context_.is_replica() ? 0 : 1);
   replica_.assignment_changed();
@@ -242,16 +244,17 @@ void partition_state::on_proposal(const isr_answered& message) {
 // --- storage: an active truncation takes every response for its own, so no other order is sent meanwhile ---
 
 void partition_state::durable(const journal_durable& message) {
+  if (!truncation_.active() || truncation_.awaits_log())
+    replica_.mark_durable(message.end);
   if (truncation_.active()) {
     on_truncation(truncation_.on_durable());
     return;
   }
-  replica_.mark_durable(message.end);
   if (leader_) {
-    leader_->on_durable(message.end);
+    leader_->on_durable(replica_.accepted_end());
   } else {
     if (follower_)
-      follower_->on_durable(message.end);
+      follower_->on_durable(replica_.accepted_end());
     replica_.publish_metrics();
   }
   write_out();
@@ -315,6 +318,7 @@ void partition_state::flush_wanted(flush_now how) {
 
 void partition_state::keep_house(const housekeep& message) {
   replica_.schedule_housekeeping(message);
+  replica_.review_caching();
   if (truncation_.active())
     return;
   if (leader_) {

@@ -23,6 +23,8 @@
 
 namespace troupe {
 
+class cached_topics;
+
 /// What a partition needs of its node.
 struct partition_environment {
   disk_actor disk;
@@ -47,6 +49,7 @@ struct partition_environment {
   std::shared_ptr<std::atomic<bool>> expires_markers = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<event_summary> events = std::make_shared<event_summary>();
   std::shared_ptr<metrics::corruption_table> corruption = std::make_shared<metrics::corruption_table>();
+  std::shared_ptr<cached_topics> cached = {}; ///< null: no topic uses write caching
 };
 
 /// Written only by the partition actor. Its components hold a const reference.

@@ -1,5 +1,6 @@
 #include "actors/partition/partition_manager.hpp"
 
+#include "actors/partition/cached_topics.hpp"
 #include "actors/supervision/tree.hpp"
 
 #include <algorithm>
@@ -55,6 +56,8 @@ void partition_manager_state::update(const metadata_update& update) {
   *settings_.environment.expires_markers = update.image->level() >= metadata::metadata_level::release_0_3;
   if (!plays_ || update.delta->everything || update.delta->broker_configs)
     set_quotas();
+  find_cached_topics(update,
+                     !plays_ || update.delta->everything || update.delta->broker_configs || update.delta->cluster);
   directories_.update(update, !plays_ || update.delta->everything);
   if (!std::exchange(plays_, true) || update.delta->everything)
     take_whole_image(*update.image, before.get());
@@ -163,7 +166,7 @@ void partition_manager_state::tell_former_replica(const metadata::topic& topic, 
 }
 
 metadata::topic_options partition_manager_state::options_of(const metadata::topic& topic) const {
-  return settings_.defaults.resolve(topic.configs, next_.image->overrides_of(settings_.environment.self));
+  return settings_.defaults.resolve(topic.configs, next_.image->overrides_of(settings_.environment.self), topic.name);
 }
 
 partition_internal partition_manager_state::launch(const metadata::topic& topic, partition_id id,
@@ -210,6 +213,8 @@ void partition_manager_state::supervise(const metadata::topic& topic, partition_
 
 void partition_manager_state::remove_topic(const metadata::topic& topic) {
   settings_.table->remove(topic.id);
+  if (settings_.environment.cached)
+    settings_.environment.cached->forget(topic.id);
   auto leaves = std::make_shared<departure>();
   std::size_t local = 0;
   for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
@@ -272,6 +277,7 @@ bool partition_manager_state::any_disk_is_full() const {
 
 void partition_manager_state::tick() {
   settings_.environment.events->flush();
+  store_cached_topics();
   auto now = settings_.environment.clock->monotonic_ns();
   auto expire = (now - last_expiry_ns_) / ns_per_ms >= settings_.retention_check_interval_ms || any_disk_is_full();
   if (expire)
@@ -335,6 +341,13 @@ void partition_manager_state::restart(partition_recalled& message) {
         "partition_manager: partition {}-{} cannot remain leader: the full journal lost records that other "
         "replicas may have",
         topic->name, message.partition.partition.value());
+    stop(caf::exit_reason::unhandled_exception);
+    return;
+  }
+  if (const auto& cached = settings_.environment.cached;
+      message.lost_some && cached && cached->is_held(message.partition)) {
+    spdlog::critical("partition_manager: partition {}-{} cannot restart: the full journal lost its cached records",
+                     topic->name, message.partition.partition.value());
     stop(caf::exit_reason::unhandled_exception);
     return;
   }

@@ -57,6 +57,8 @@ public:
 
 private:
   void set_quotas();
+  void find_cached_topics(const metadata_update& update, bool everything);
+  void store_cached_topics();
   bool any_disk_is_full() const;
   void take_whole_image(const metadata::metadata_image& image, const metadata::metadata_image* before);
   void take_topic(const metadata::topic& topic, bool options_changed, const std::vector<partition_id>* only = nullptr);
@@ -96,7 +98,9 @@ private:
   supervision::latest_value<broker_view>* routes_ = nullptr;
   std::vector<view_subscriber> subscribers_;
   std::int64_t last_expiry_ns_ = 0;
-  bool plays_ = false; ///< an image that counts has come
+  bool plays_ = false;              ///< an image that counts has come
+  std::set<topic_id> cached_;       ///< the topics that use write caching
+  bool is_caching_blocked_ = false; ///< they could not be stored
   connected_peers connected_;
   proposal_desk proposals_;
   log_cleaner_actor cleaner_; ///< null: there was nothing to compact yet

@@ -177,7 +177,7 @@ void segment_repair::serve(const repair_asked& message, bool truncating) const {
   replication::repair_records answer{context_.name, fetch.epoch, fetch.round, replication::replica_code::none, 0, 0};
   std::vector<bytes> records;
   auto from = std::max(fetch.from, log().log_start());
-  auto end = std::min(fetch.end, log().durable_end());
+  auto end = std::min(fetch.end, replica_.accepted_end());
   auto plan = from < end && !truncating ? log().read(from, end, fetch.max_bytes, true)
                                         : result<storage::read_plan>{storage::read_plan{}};
   if (plan && plan->segment) {

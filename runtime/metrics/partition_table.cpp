@@ -47,6 +47,9 @@ constexpr std::array topic_families{
     topic_family{"troupe_topic_log_size_bytes", family_kind::gauge, "Size of the topic's logs on this node.",
                  member<&topic_totals::size_bytes>},
     topic_family{"troupe_topic_segments", family_kind::gauge, "Segment files.", member<&topic_totals::segments>},
+    topic_family{"troupe_topic_unsynced_bytes", family_kind::gauge,
+                 "Bytes that write caching has acknowledged on this node and not synced yet.",
+                 member<&topic_totals::unsynced_bytes>},
 };
 
 template <auto Member>
@@ -86,6 +89,7 @@ void topic_totals::add(const partition_counters& one) noexcept {
   records += one.log_end.value() - one.log_start.value();
   size_bytes += one.size_bytes.value();
   unflushed_bytes += one.unflushed_bytes.value();
+  unsynced_bytes += one.unsynced_bytes.value();
   cached_bytes += one.cached_bytes.value();
   segments += one.segments.value();
   appended_at_ms = std::max(appended_at_ms, one.appended_at_ms.value());
@@ -103,6 +107,7 @@ topic_totals& topic_totals::operator+=(const topic_totals& other) noexcept {
   records += other.records;
   size_bytes += other.size_bytes;
   unflushed_bytes += other.unflushed_bytes;
+  unsynced_bytes += other.unsynced_bytes;
   cached_bytes += other.cached_bytes;
   segments += other.segments;
   appended_at_ms = std::max(appended_at_ms, other.appended_at_ms);
@@ -133,7 +138,7 @@ void partition_table::remove(const topic_id& topic) {
   // What was there is gone; what was counted stays.
   counted.partitions = 0;
   counted.records = counted.size_bytes = counted.unflushed_bytes = counted.cached_bytes = counted.segments = 0;
-  counted.appended_at_ms = 0;
+  counted.appended_at_ms = counted.unsynced_bytes = 0;
   gone_ += counted;
   if (!known->second.labelled)
     gone_without_label_ += counted;

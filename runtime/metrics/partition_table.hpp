@@ -50,6 +50,7 @@ struct alignas(64) partition_counters {
   std::array<follower_progress, followers_shown_max> followers;
   gauge last_stable;
   counter truncation_steps; ///< changes when a truncation begins or ends, which invalidates a copy of the segments
+  gauge unsynced_bytes;     ///< accepted by write caching and not durable yet
 };
 
 using partition_counters_ptr = std::shared_ptr<partition_counters>;
@@ -78,6 +79,7 @@ struct topic_totals {
   std::int64_t cached_bytes = 0;
   std::int64_t segments = 0;
   std::int64_t appended_at_ms = 0; ///< the newest
+  std::int64_t unsynced_bytes = 0;
 
   void add(const partition_counters& one) noexcept;
   topic_totals& operator+=(const topic_totals& other) noexcept;

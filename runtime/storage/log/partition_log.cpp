@@ -54,13 +54,28 @@ void partition_log::append(bytes batch, const batch_facts& facts, timestamp_ms n
     unflushed_since_ = now;
   epochs_.add(facts.epoch, facts.base);
   producers_.update(facts, now, std::min(durable_end_, settled_end_));
-  log_end_ = facts.end();
+  sync_end_ = log_end_ = facts.end();
+  is_cached_ = false;
   transactions_.append(facts);
   unhanded_bytes_ += batch.size();
   prefers_bypass_ = options_.prefers_bypass && options_.prefers_bypass();
   auto known = facts;
   known.came_at = now;
   tail_.append({std::move(batch), known});
+}
+
+void partition_log::append_cached(bytes batch, const batch_facts& facts, timestamp_ms now) {
+  auto sync_end = sync_end_;
+  append(std::move(batch), facts, now);
+  sync_end_ = sync_end;
+  is_cached_ = true;
+}
+
+std::vector<journal_order> partition_log::unhanded(offset end) const {
+  std::vector<journal_order> orders;
+  for (auto i = tail_.find(handed_end_); i < tail_.size() && tail_[i].facts.end() <= end; ++i)
+    orders.push_back({tail_[i].facts.base, tail_[i].facts.end(), tail_[i].data, std::nullopt});
+  return orders;
 }
 
 std::optional<journal_order> partition_log::next_for_journal() {
@@ -70,7 +85,7 @@ std::optional<journal_order> partition_log::next_for_journal() {
   }
   auto waits =
       goes_straight() || handed_bytes_ >= options_.straight_bytes || (outstanding_ && outstanding_->is_straight);
-  if (handed_end_ == log_end_ || waits)
+  if (handed_end_ >= sync_end_ || waits)
     return std::nullopt;
   auto& batch = tail_[tail_.find(handed_end_)];
   handed_bytes_ += batch.data.size();
@@ -83,7 +98,10 @@ std::optional<journal_order> partition_log::next_for_journal() {
 // with a batch that is durable: after a crash it would be found again, and the file not be left behind.
 bool partition_log::goes_straight() const noexcept {
   auto is_enough = unhanded_bytes_ >= options_.straight_bytes
-                   || (prefers_bypass_ && unhanded_bytes_ >= options_.small_straight_bytes);
+                   || (prefers_bypass_ && unhanded_bytes_ >= options_.small_straight_bytes)
+                   || (is_cached_ && unhanded_bytes_ >= options_.cached_straight_bytes);
+  if (is_cached_ && std::max(handed_end_, flushed_end_) >= sync_end_)
+    return false;
   if (!is_enough || flush_failed_ || (outstanding_ && !outstanding_->is_straight))
     return false;
   auto& first = tail_[tail_.flushed_count()];
@@ -92,7 +110,7 @@ bool partition_log::goes_straight() const noexcept {
 }
 
 void partition_log::hand_over_all() noexcept {
-  handed_end_ = log_end_;
+  sync_end_ = handed_end_ = log_end_;
   handed_bytes_ = unhanded_bytes_ = 0;
 }
 
@@ -192,7 +210,7 @@ time_plan partition_log::find_by_time(timestamp_ms timestamp, offset from, offse
   return plan;
 }
 
-max_timestamp_plan partition_log::max_timestamp(offset limit) const {
+max_timestamp_plan partition_log::max_timestamp(offset limit, offset accepted_end) const {
   max_timestamp_plan plan;
   timestamp_position newest;
   for (std::size_t i = 0; i < segments_.size(); ++i) {
@@ -210,7 +228,7 @@ max_timestamp_plan partition_log::max_timestamp(offset limit) const {
       newest = s.max_timestamp;
     }
   }
-  limit = std::min(limit, durable_end_);
+  limit = std::min(limit, std::max(durable_end_, accepted_end));
   for (auto i = tail_.flushed_count(); i < tail_.size() && tail_[i].facts.end() <= limit; ++i) {
     auto& facts = tail_[i].facts;
     if (facts.end() <= log_start_)
@@ -225,8 +243,8 @@ max_timestamp_plan partition_log::max_timestamp(offset limit) const {
   return plan;
 }
 
-result<void> partition_log::delete_records_before(offset before, offset high_watermark) {
-  if (before > high_watermark || before > durable_end_ || before < offset{0})
+result<void> partition_log::delete_records_before(offset before, offset high_watermark, offset accepted_end) {
+  if (before > high_watermark || before > std::max(durable_end_, accepted_end) || before < offset{0})
     return fail(errc::offset_out_of_range, name_.to_string() + " can't delete records before "
                                                + std::to_string(before.value()) + ", the high watermark is "
                                                + std::to_string(high_watermark.value()));

@@ -50,6 +50,7 @@ struct log_options {
   /// Called at an append, if set. While it returns true, small_straight_bytes applies instead of straight_bytes.
   std::function<bool()> prefers_bypass = {};
   std::uint64_t small_straight_bytes = 12 * limits::kib;
+  std::uint64_t cached_straight_bytes = 64 * limits::kib; ///< likewise after append_cached(): no producer waits
 };
 
 /// What to do to answer a read: either batches from memory, or an order for the reader.
@@ -120,6 +121,12 @@ public:
   /// `batch` is one batch with its offsets and epoch assigned; `facts` are its own. It must begin at log_end
   /// (or behind it: a follower copies gaps; or before it, if the log is empty and starts within it).
   void append(bytes batch, const batch_facts& facts, timestamp_ms now);
+  /// The same, but the batch stays in memory only, until request_sync() or the next append().
+  void append_cached(bytes batch, const batch_facts& facts, timestamp_ms now);
+  /// Everything that was appended is to become durable.
+  void request_sync() noexcept { sync_end_ = log_end_; }
+  /// The batches below `end` that the journal was not given, for an owner that is ending.
+  std::vector<journal_order> unhanded(offset end) const;
   /// What to hand to the journal now, one after the other until there is nothing. After every append, mark_durable and
   /// on_flushed; before next_flush.
   std::optional<journal_order> next_for_journal();
@@ -165,7 +172,8 @@ public:
   /// `from`: usually log_start; offsets below it do not count. Only batches that end at or below `limit`.
   time_plan find_by_time(timestamp_ms timestamp, offset from, offset limit) const;
   /// Of what is durable; of what is not in segments, only batches that end at or below `limit`.
-  max_timestamp_plan max_timestamp(offset limit) const;
+  /// What lies below `accepted_end` counts as durable.
+  max_timestamp_plan max_timestamp(offset limit, offset accepted_end = {}) const;
   /// OffsetForLeaderEpoch (KIP-320): the largest known epoch up to the one asked for, and where it ends;
   /// (-1, -1) if the epoch is newer than any known one, or if none is known.
   epoch_end end_offset_for(leader_epoch epoch) const;
@@ -202,8 +210,9 @@ public:
   bool flush_outstanding() const noexcept { return outstanding_ || is_cutting_; }
 
   /// DeleteRecords: log_start is to become at least `before`; `next_deletion` gives the order. Nothing to do if it is
-  /// there already. errc::offset_out_of_range above `high_watermark`.
-  result<void> delete_records_before(offset before, offset high_watermark);
+  /// there already. errc::offset_out_of_range above `high_watermark`. Offsets up to `accepted_end` are allowed before
+  /// they are durable, and deleted once they are.
+  result<void> delete_records_before(offset before, offset high_watermark, offset accepted_end = {});
   /// What has not been ordered yet, or whose order failed, is not to be deleted any more.
   void forget_deletions() noexcept { log_start_wanted_ = log_start_; }
 
@@ -264,6 +273,7 @@ private:
   void date_segments(timestamp_ms now) noexcept;
   bool flush_is_due(timestamp_ms now) const noexcept;
   void hand_over_all() noexcept;
+  offset deletable_end() const noexcept { return std::max(log_start_, std::min(log_start_wanted_, durable_end_)); }
   void forget_transactions();
   bool must_roll(const segment_info& segment, const batch_facts& next, std::size_t size) const noexcept;
   void begin_segment(flush_request& order, offset base) const;
@@ -296,6 +306,8 @@ private:
   std::uint64_t unhanded_bytes_ = 0; // [handed_end_, log_end_)
   bool flush_failed_ = false;        // the last one: then the journal is tried
   bool may_be_cut_ = false;
+  bool is_cached_ = false;             // the last batch came by append_cached()
+  offset sync_end_;                    // what lies behind need not become durable yet
   bool prefers_bypass_ = false;        // as of the last append, so that next_for_journal() and next_flush() agree
   std::vector<segment_info> segments_; // as far as they are synced
   std::uint64_t segments_size_bytes_ = 0;

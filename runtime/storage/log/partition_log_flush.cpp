@@ -76,6 +76,7 @@ void partition_log::date_segments(timestamp_ms now) noexcept {
 bool partition_log::flush_is_due(timestamp_ms now) const noexcept {
   // The next bypass write takes the backlog along. Back-to-back flushes would keep sending new batches to the journal.
   auto expects_bypass = prefers_bypass_ && tail_[tail_.size() - 1].data.size() >= options_.small_straight_bytes;
+  expects_bypass |= is_cached_ && unhanded_bytes_ >= options_.cached_straight_bytes;
   return (!expects_bypass && tail_.unflushed_bytes() >= options_.flush_bytes) || unflushed_since_ == no_timestamp
          || now - unflushed_since_ >= options_.flush_ms;
 }
@@ -147,6 +148,8 @@ void partition_log::complete_checkpoint(partition_checkpoint& out) const {
       out.epochs.push_back(e);
   out.settled = std::min(settled_end_, out.flushed_end);
   out.producers = producers_.snapshot(out.flushed_end);
+  for (auto& producer : out.producers)
+    forget_old_batches(producer, out.settled);
   out.compacted = compacted_;
   out.transactions = transactions_.as_of(out.flushed_end);
   out.transactions.forget_commits_below(out.settled);
@@ -198,13 +201,13 @@ std::optional<flush_request> partition_log::expire(timestamp_ms now, offset high
 }
 
 std::optional<flush_request> partition_log::next_deletion(offset high_watermark) {
-  if (flush_outstanding() || log_start_wanted_ <= log_start_)
+  if (flush_outstanding() || deletable_end() == log_start_)
     return std::nullopt;
   return order_removal(removable_segments(no_timestamp, high_watermark));
 }
 
 std::optional<flush_request> partition_log::order_removal(std::size_t segments) {
-  auto log_start = std::max(log_start_, log_start_wanted_);
+  auto log_start = deletable_end();
   if (segments > 0)
     log_start = std::max(log_start, segment_end(segments - 1));
   if (segments == 0 && log_start == log_start_)
@@ -233,7 +236,7 @@ std::optional<flush_request> partition_log::order_removal(std::size_t segments) 
 
 std::size_t partition_log::removable_segments(timestamp_ms now, offset high_watermark) const noexcept {
   auto log_size = size_bytes();
-  auto log_start = std::max(log_start_, log_start_wanted_);
+  auto log_start = deletable_end();
   std::size_t count = 0;
   for (std::size_t i = 0; i < segments_.size(); ++i) {
     auto& segment = segments_[i];

@@ -73,11 +73,17 @@ void producer_state::update(const batch_facts& batch, timestamp_ms now, offset d
   auto is_fenced = batch.part == transaction_part::records && batch.producer_epoch < known.epoch;
   if (batch.control || batch.base_sequence < 0 || is_fenced)
     return;
-  auto& list = known.batches;
-  list.push_back({batch.base, batch.last, batch.base_sequence, batch.last_sequence, batch.max_timestamp});
-  while (list.size() > limits::producer_batches_remembered
-         && list[limits::producer_batches_remembered].last < durable_end)
-    list.erase(list.begin());
+  known.batches.push_back({batch.base, batch.last, batch.base_sequence, batch.last_sequence, batch.max_timestamp});
+  forget_old_batches(known, durable_end);
+}
+
+void forget_old_batches(producer_memory& producer, offset end) {
+  auto& list = producer.batches;
+  if (list.size() <= limits::producer_batches_remembered)
+    return;
+  auto oldest_newer = list.begin() + limits::producer_batches_remembered;
+  auto kept = std::find_if(oldest_newer, list.end(), [end](const remembered_batch& b) { return b.last >= end; });
+  list.erase(list.begin(), list.begin() + (kept - oldest_newer));
 }
 
 void producer_state::truncate(offset end) {

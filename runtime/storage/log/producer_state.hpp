@@ -37,6 +37,9 @@ struct producer_memory {
   friend bool operator==(const producer_memory&, const producer_memory&) = default;
 };
 
+/// Keeps the last batches below `end` that a retry may repeat, and all later ones, which a truncation may remove.
+void forget_old_batches(producer_memory& producer, offset end);
+
 class producer_state {
 public:
   producer_state() = default;
