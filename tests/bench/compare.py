@@ -16,6 +16,7 @@ import time
 import traceback
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import cloud_volume  # noqa: E402
 import clusters  # noqa: E402
 import disk  # noqa: E402
 import loads  # noqa: E402
@@ -23,6 +24,7 @@ import node  # noqa: E402
 import process  # noqa: E402
 import rows  # noqa: E402
 import table  # noqa: E402
+from variants import VARIANTS, Configured  # noqa: E402
 
 RESULTS = node.ROOT / "build/compare/results.json"
 
@@ -47,10 +49,13 @@ def running(system, row, options):
     folder = pathlib.Path(process.workdir(f"compare-{system}"))
     broker = NullBroker(folder) if system == "null" else clusters.make(system, folder, row.nodes)
     try:
+        if row.cloud:
+            broker.env |= cloud_volume.environment()
         broker.start()
         warm_at = time.monotonic() + options.warm_up * row.nodes
+        warm_up_loads = itertools.cycle([rows.SHORT_QUEUE, rows.LEAN.once])
         while system == "kafka" and not row.cold and time.monotonic() < warm_at:
-            run_once(broker, loads.flood(12, properties=loads.SMALL_BATCHES), options)
+            run_once(Configured(broker, VARIANTS[system]), next(warm_up_loads), options)
         yield broker
     finally:
         broker.kill()
@@ -60,9 +65,9 @@ def running(system, row, options):
 def run_once(broker, load, options):
     """Deletes the run's topic afterwards, which returns its disk space and page cache."""
     topic = f"load-{time.monotonic_ns()}"
-    disk.wait_until_quiet(broker.folder)
+    disk.wait_until_quiet(broker.folder, quiet_s=0.2)
     figures = load(broker, topic, options)
-    if broker.alive() and not isinstance(broker, NullBroker):
+    if broker.alive() and broker.variant.system != "null":
         with broker.connect(120) as connection:
             connection.delete_topic(topic)
         process.wait_until(lambda: not any(name.startswith(topic) for _, names, _ in os.walk(broker.folder) for name in names),
@@ -71,30 +76,48 @@ def run_once(broker, load, options):
 
 
 def measure(row, brokers, options):
-    """The values of each shown figure, by system. Run 0 is the warm-up."""
-    values = {system: {key: [] for key in row.shown} for system in brokers if system in row.systems}
-    for run, system in itertools.product(range(int(row.cold), options.runs + 1), values):
-        if run == 0 and system == "null":
+    """The values of each shown figure and of those that reveal a limit in the client, by variant. Run 0 is the warm-up."""
+    values = {name: {} for name in brokers if name in row.variants}
+    warm_up_options = argparse.Namespace(**vars(options) | {"seconds": 1})
+    warmed = {VARIANTS[name].system: name for name in values if name != "null"}.values()
+    runs = row.runs or options.runs
+    for run, name in itertools.product(range(int(row.cold or not row.warm_up), runs + 1), values):
+        if run == 0 and name not in warmed:
             continue
-        figures = run_once(brokers[system], row.once, options)
-        print(f"  {system:6} {row.name} run {run}/{options.runs}: " + ", ".join(f"{k} {figures[k]:.4g}" for k in row.shown), flush=True)
-        for key in row.shown if run else ():
-            values[system][key].append(figures[key])
+        figures = run_once(brokers[name], row.once, options if run else warm_up_options)
+        kept = {key: figures[key] for key in row.shown}
+        if "mb_s" in kept:
+            kept |= {key: figures[key] for key in ("client_cores", "lean_mb_s") if key in figures}
+        print(f"  {name:13} {row.name} run {run}/{runs}: " + ", ".join(f"{k} {v:.4g}" for k, v in kept.items()), flush=True)
+        for key, value in kept.items() if run else ():
+            values[name].setdefault(key, []).append(value)
     return values
+
+
+def start_variants(sharing: list[rows.Row], options: argparse.Namespace, stack: contextlib.ExitStack) -> dict[str, Configured]:
+    """The variants of one system share its processes."""
+    wanted = {name: variant for name, variant in VARIANTS.items()
+              if name in options.variants and variant.system in options.systems and any(name in row.variants for row in sharing)}
+    systems = {system: stack.enter_context(running(system, sharing[0], options))
+               for system in dict.fromkeys(variant.system for variant in wanted.values())}
+    brokers = {name: Configured(systems[variant.system], variant) for name, variant in wanted.items()}
+    for broker in brokers.values():
+        if sharing[0].cloud and broker.variant.syncs:
+            cloud_volume.check_delay(broker)
+    return brokers
 
 
 def measure_all(selected, options):
     folder = pathlib.Path(process.workdir("compare-disk"))
     results = {"machine": table.machine(), "runs": options.runs, "seconds": options.seconds, "disk": [], "rows": {}}
-    for _, group in itertools.groupby(selected, lambda row: row.name if row.cold else row.nodes):
+    for _, group in itertools.groupby(selected, lambda row: row.name if row.cold else (row.nodes, row.cloud)):
         sharing = list(group)
         disk.wait_until_quiet(folder)
         results["disk"].append(disk.limits(folder))
         with contextlib.ExitStack() as stack:
-            brokers = {system: stack.enter_context(running(system, sharing[0], options))
-                       for system in options.systems if any(system in row.systems for row in sharing)}
+            brokers = start_variants(sharing, options, stack)
             for row in sharing:
-                print(f"{time.strftime('%T')} {row.title}", flush=True)
+                print(f"{time.strftime('%T')} {row.name}: {row.title}", flush=True)
                 try:
                     results["rows"][row.name] = measure(row, brokers, options)
                 except Exception:  # the other rows are still worth having
@@ -108,12 +131,17 @@ def arguments():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rows", default=os.environ.get("ROWS", ""), help="parts of row names, separated by commas")
     parser.add_argument("--systems", default=os.environ.get("SYSTEMS", "kafka,null,troupe"), type=lambda text: text.split(","))
+    parser.add_argument("--variants", default=os.environ.get("VARIANTS") or ",".join(VARIANTS), type=lambda text: text.split(","),
+                        help=f"of {', '.join(VARIANTS)}")
     parser.add_argument("--runs", type=int, default=int(os.environ.get("RUNS") or 5))
     parser.add_argument("--seconds", type=int, default=int(os.environ.get("RUN_SECONDS") or 8), help="of load in each run")
     parser.add_argument("--warm-up", type=int, default=20, help="seconds of load per Kafka node before the first row")
     parser.add_argument("--fetch-mb", type=int, default=800)
     parser.add_argument("--table-only", action="store_true", help="only write the table again")
-    return parser.parse_args()
+    options = parser.parse_args()
+    if unknown := set(options.variants) - set(VARIANTS):
+        parser.error(f"unknown variants {', '.join(sorted(unknown))}: choose from {', '.join(VARIANTS)}")
+    return options
 
 
 def main():
@@ -121,7 +149,7 @@ def main():
     selected = rows.select(filter(None, options.rows.split(",")))
     results = json.loads(RESULTS.read_text()) if options.table_only else measure_all(selected, options)
     print(table.text(selected, results))
-    if all(set(results["rows"].get(row.name, ())) == set(row.systems) for row in rows.ROWS):
+    if all(set(results["rows"].get(row.name, ())) == set(row.variants) for row in rows.ROWS):
         table.write(node.ROOT / "docs/performance.md", rows.ROWS, results)
     failed = sum(row.name not in results["rows"] for row in selected)
     print(f"{len(selected) - failed} passed, {failed} failed, 0 skipped")

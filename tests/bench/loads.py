@@ -1,21 +1,31 @@
 """The loads of `make compare`. Each takes a broker, the name for a new topic and the options, and returns its figures."""
-import contextlib
+import argparse
 import json
 import os
 import pathlib
 import re
-import resource
 import shutil
-import signal
 import time
+from collections.abc import Callable
 
 import node
 import process
-import wire
-from report import check, check_equal
+from report import check
 
 PROGRAMS = pathlib.Path(os.environ.get("TROUPE_COMPARE_PROGRAMS", node.ROOT / "build/release/tests/bench"))
 SMALL_BATCHES = {"enable.idempotence": "true", "batch.size": 16384, "queue.buffering.max.kbytes": 32768}
+# For slow brokers, which would take many seconds to drain the longer queue after each run.
+SMALL_BATCHES_SHORT_QUEUE = SMALL_BATCHES | {"queue.buffering.max.kbytes": 4096}
+LEAN = "compare-lean-load"
+JAVA_WARM_UP_S = 3
+
+Figures = dict[str, float]
+Load = Callable[[node.Broker, str, argparse.Namespace], Figures]
+
+
+def slow_disk_environment(model: str) -> dict[str, str]:
+    """For a broker whose I/O is delayed as slow_disk.cpp describes."""
+    return {"LD_PRELOAD": str((PROGRAMS / "compare-slow-disk.so").resolve(strict=True)), "SLOW_DISK": model}
 
 
 def load(broker, mode, topic, partitions, deadline_s=180, program="compare-load", properties=None, **given):
@@ -30,7 +40,8 @@ def load(broker, mode, topic, partitions, deadline_s=180, program="compare-load"
         raise AssertionError(f"the broker ended with {broker.process.returncode}: {broker.log_text()[-800:]}")
     if done.returncode:
         raise AssertionError(f"{mode} failed: {done.stdout.decode()[-500:]} {done.stderr.decode()[-500:]}")
-    return json.loads(done.stdout)
+    found = json.loads(done.stdout)
+    return found | {"client_cores": found["client_cpu_s"] / found["seconds"]}
 
 
 def brokers_cpu_seconds(broker):
@@ -54,43 +65,40 @@ def paced(rate, partitions=1, **given):
     return flood(partitions, rate=rate, linger_ms=0, **given)
 
 
-def java_defaults(broker, topic, options):
-    """kafka-producer-perf-test. The rate leaves out the first half, in which the client's JVM warms up."""
+def lean(partitions: int, **given: int) -> Load:
+    return flood(partitions, program=LEAN, **given)
+
+
+def java_defaults(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
+    """kafka-producer-perf-test with prepared payloads. It has no time limit, so this follows its reports and then ends it."""
     node.Kafka.fetch()
     broker.create_topic(topic, 12)
-    payloads = broker.folder / "payloads.txt"
+    payloads, log = broker.folder / "payloads.txt", broker.folder / "java.log"
     payloads.write_text("".join(os.urandom(512).hex() + "\n" for _ in range(100)))
-    records = 150_000 * options.seconds
-    before = brokers_cpu_seconds(broker)
-    done = process.run(["java", "-Xmx512m", "-cp", f"{node.Kafka.home}/libs/*", "org.apache.kafka.tools.ProducerPerformance",
-                        "--bootstrap-server", broker.address, "--topic", topic, "--payload-file", payloads, "--throughput", -1,
-                        "--num-records", records, "--warmup-records", records // 2], 600)
-    steady = re.search(rb"steady state records sent, ([\d.]+) records/sec", done.stdout)
-    check(steady and f"{records} records sent".encode() in done.stdout, f"the Java producer: {(done.stdout + done.stderr)[-800:]}")
-    return throughput(records * 1024 / 1e6, records / float(steady[1]), brokers_cpu_seconds(broker) - before)
+    log.unlink(missing_ok=True)
+    client = process.launch(["java", "-Xmx512m", "-cp", f"{node.Kafka.home}/libs/*", "org.apache.kafka.tools.ProducerPerformance",
+                             "--bootstrap-server", broker.address, "--topic", topic, "--payload-file", payloads, "--throughput", -1,
+                             "--num-records", 10**9, "--reporting-interval", 100], log)
 
+    def reports() -> list[str]:
+        said = log.read_text()
+        check(client.poll() is None and "Exception" not in said, f"the Java producer: {said[-800:]}")
+        return re.findall(r"^(\d+) records sent", said, re.M)
 
-def many_connections(broker, topic, options, count=1000, partitions=12):
-    """Each connection keeps one request with a 16 KiB batch in flight."""
-    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    broker.create_topic(topic, partitions)
-    batch = wire.batch([os.urandom(1024) for _ in range(16)], first_time=int(time.time() * 1000))
-    with contextlib.ExitStack() as stack:
-        connections = []
-        for number in range(count):
-            connections.append(stack.enter_context(broker.connect(60)))
-            check_equal(connections[-1].produce(topic, number % partitions, batch)[0], 0, "error of a first produce")
-        began, before, sent = time.monotonic(), brokers_cpu_seconds(broker), 0
-        sending = True
-        while sending:
-            sending = time.monotonic() < began + options.seconds
-            for number, connection in enumerate(connections):
-                if sent:
-                    check_equal(connection.produced()[0], 0, "error of a produce")
-                if sending:
-                    connection.send_produce(topic, number % partitions, batch, timeout_ms=60_000)
-            sent += count * sending
-        return throughput(sent * 16 * 1024 / 1e6, time.monotonic() - began, brokers_cpu_seconds(broker) - before)
+    def totals_after(seconds: float) -> tuple[float, ...]:
+        time.sleep(seconds)
+        seen = len(reports())
+        sent = process.wait_until(lambda: len(found := reports()) > seen and found, 60, "a report of the Java producer", 0.005)
+        return sum(map(int, sent)), time.monotonic(), brokers_cpu_seconds(broker), process.cpu_seconds(client.pid)
+
+    try:
+        totals_after(0)
+        before, after = totals_after(JAVA_WARM_UP_S), totals_after(options.seconds)
+    finally:
+        client.kill()
+        client.wait()
+    records, seconds, broker_cpu_s, client_cpu_s = (now - then for now, then in zip(after, before, strict=True))
+    return throughput(records * 1024 / 1e6, seconds, broker_cpu_s) | {"client_cores": client_cpu_s / seconds}
 
 
 def after_burst(broker, topic, options):
@@ -109,30 +117,60 @@ def fill(broker, topic, partitions, megabytes):
     return load(broker, "produce", topic, partitions, 600, messages=megabytes * 1000, size=1000, seconds=500)["messages"]
 
 
+def lean_ceiling(broker: node.Broker, topic: str, partitions: int, readers: int = 1) -> Figures:
+    """The rate at which the lean client reads what another client has just read."""
+    return {"lean_mb_s": load(broker, "consume", topic, partitions, program=LEAN, readers=readers)["mb_s"]}
+
+
 def fetch_cached(broker, topic, options):
-    return load(broker, "consume", topic, 1, messages=fill(broker, topic, 1, options.fetch_mb), passes=3)
+    return load(broker, "consume", topic, 1, messages=fill(broker, topic, 1, options.fetch_mb), passes=3) | lean_ceiling(broker, topic, 1)
 
 
 def fan_out(broker, topic, options):
-    return load(broker, "fan-out", topic, 12, program="compare-group-load", messages=fill(broker, topic, 12, options.fetch_mb // 2))
+    found = load(broker, "fan-out", topic, 12, program="compare-group-load", messages=fill(broker, topic, 12, options.fetch_mb // 2))
+    return found | lean_ceiling(broker, topic, 12, readers=5)
 
 
 def replay(broker, topic, options):
     return load(broker, "consume", topic, 12, messages=fill(broker, topic, 12, 2500))
 
 
+def lean_fetch(megabytes: int | None = None, readers: int = 1) -> Load:
+    """Writes `megabytes` (default: --fetch-mb) in batches of 1 MB, then reads them."""
+    def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
+        broker.create_topic(topic, 12)
+        written = load(broker, "produce", topic, 12, 600, LEAN, messages=(megabytes or options.fetch_mb) * 1000, records=1000, size=1000)
+        found = load(broker, "consume", topic, 12, program=LEAN, readers=readers)
+        check(found["messages"] == readers * written["messages"], f"{readers} readers got {found['messages']} of {written['messages']} records")
+        return found
+    return once
+
+
 def peak_memory(broker, topic, options):
     return {"rss_mb": process.rss_bytes(broker.pid, "VmHWM") / 1e6}
 
 
-def bytes_written(broker, topic, options):
-    """Everything that the process writes from its start to its clean stop, per byte of payload."""
-    start_empty(broker, topic, options)
-    records = flood(12, properties=SMALL_BATCHES)(broker, topic, options)["messages"]
-    broker.process.send_signal(signal.SIGTERM)
-    process.wait_until(lambda: os.waitid(os.P_PID, broker.pid, os.WEXITED | os.WNOWAIT | os.WNOHANG), 120, "a clean stop")
-    written = re.search(r"^write_bytes: (\d+)", pathlib.Path(f"/proc/{broker.pid}/io").read_text(), re.M)
-    return {"times": int(written[1]) / (records * 1024)}
+def written_mb(broker: node.Broker) -> float:
+    return int(re.search(r"^write_bytes: (\d+)", pathlib.Path(f"/proc/{broker.pid}/io").read_text(), re.M)[1]) / 1e6
+
+
+def settled_written_mb(broker: node.Broker) -> float:
+    """Waits until the broker has written next to nothing for a while. An idle Kafka keeps appending to its metadata log."""
+    def quiet() -> bool:
+        before = written_mb(broker)
+        time.sleep(1.5)  # Longer than a cached topic's flush.ms and than the pause before journal preparation.
+        return written_mb(broker) - before < 0.5
+    process.wait_until(quiet, 120, "the broker to stop writing")
+    return written_mb(broker)
+
+
+def bytes_written(produce: Load) -> Load:
+    """Bytes written per byte of payload, with the flushes that follow. A new node first finishes preparing its journal."""
+    def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
+        before = settled_written_mb(broker)
+        records = produce(broker, topic, options)["messages"]
+        return {"times": (settled_written_mb(broker) - before) / (records * 1024 / 1e6)}
+    return once
 
 
 def fetch_cold_while_producing(broker, topic, options):
@@ -169,9 +207,9 @@ def restart_after_kill(broker, topic, options):
     broker.create_topic(topic, partitions)
     load(broker, "produce", topic, partitions, seconds=options.seconds)
     broker.kill()
-    broker.start_deadline_s = 300
     began = time.monotonic()
-    broker.start()
+    broker.launch()
+    process.wait_until(broker.answers, 300, "the restart", step_s=0.005)
     with broker.connect(120) as c:
         for p in range(partitions):
             process.wait_until(lambda p=p: c.list_offset(topic, p, -1)[0] == 0, 300, f"partition {p}")

@@ -1,6 +1,6 @@
 #!/bin/bash
 # `make compare`: Troupe, Apache Kafka and a broker that keeps nothing under the same load; rewrites docs/performance.md.
-#   ROWS=produce,latency-1k RUNS=5 RUN_SECONDS=8 SYSTEMS=kafka,null,troupe   choose a part
+#   ROWS=produce,latency-1k RUNS=5 RUN_SECONDS=8 SYSTEMS=kafka,null,troupe VARIANTS=troupe,troupe-cached   choose a part
 # Needs build/release (made by `make build`), Java and Maven (Debian: openjdk-17-jre-headless maven).
 set -euo pipefail
 cd "$(dirname "$0")/../.."

@@ -1,9 +1,9 @@
 // Preloaded into one node: delays its file I/O like a network volume, a FIFO queue followed by a fixed latency.
 //
-//   SLOW_DISK="MB_PER_S LATENCY_US IOPS"
+//   SLOW_DISK="MB_PER_S LATENCY_US IOPS [LATENCIES_PER_SYNC]"
 //
-// The real disk must be faster than that. A sync costs one operation for the metadata and a second latency for the
-// cache flush. Buffered writes use bandwidth without waiting for it, and page cache hits are free.
+// The real disk must be faster than that. By default a sync costs one operation for the metadata and a second latency
+// for the cache flush. Buffered writes use bandwidth without waiting for it, and page cache hits are free.
 
 #include <algorithm>
 #include <chrono>
@@ -29,7 +29,11 @@ public:
     std::istringstream in{setting ? setting : ""};
     if (!(in >> mb_per_s_ >> latency_us_ >> iops_) || mb_per_s_ <= 0 || iops_ <= 0)
       std::abort();
+    if (int given = 0; in >> given)
+      latencies_per_sync_ = given;
   }
+
+  int latencies_per_sync() const { return latencies_per_sync_; }
 
   /// When an operation that was issued at `begin` is complete.
   steady_clock::time_point enqueue(steady_clock::time_point begin, long size_bytes, int round_trips) {
@@ -41,6 +45,7 @@ public:
 
 private:
   long mb_per_s_ = 0, latency_us_ = 0, iops_ = 0;
+  int latencies_per_sync_ = 2;
   std::mutex mutex_;
   steady_clock::time_point free_at_;
 };
@@ -56,7 +61,7 @@ long delayed(long size_bytes, int round_trips, long call, Arguments... arguments
   return returned;
 }
 
-int delayed_sync(long call, int fd) { return static_cast<int>(delayed(4096, 2, call, fd)); }
+int delayed_sync(long call, int fd) { return static_cast<int>(delayed(4096, modelled.latencies_per_sync(), call, fd)); }
 
 long bytes_read_from_disk() {
   rusage usage{};

@@ -2,7 +2,7 @@
 
   slow_disk.py [--quick] [--disk "MB_PER_S LATENCY_US IOPS" | --disk real] [--cases a,b] [BINARY...]
 
-Several binaries take turns. Kafka is left out: the kernel does its disk writes, which a preloaded library cannot delay.
+Several binaries take turns. Kafka is left out: the kernel does its disk writes, whose bandwidth a preloaded library cannot limit.
 Needs TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless build/release exists.
 """
 import argparse
@@ -10,7 +10,6 @@ import collections
 import concurrent.futures
 import os
 import pathlib
-import re
 import shutil
 import struct
 import sys
@@ -25,10 +24,6 @@ import wire
 from report import check_equal
 
 TOPIC = "load"
-
-
-def written_mb(broker):
-    return int(re.search(r"^write_bytes: (\d+)", pathlib.Path(f"/proc/{broker.pid}/io").read_text(), re.M)[1]) / 1e6
 
 
 def pipelined(broker, seconds, partitions, batch_kib, in_flight):
@@ -63,10 +58,10 @@ def flood(send, partitions, *arguments):
     def once(broker, seconds):
         broker.create_topic(TOPIC, partitions)
         send(broker, seconds // 2, partitions, *arguments)
-        began, cpu, written = time.monotonic(), process.cpu_seconds(broker.pid), written_mb(broker)
+        began, cpu, written = time.monotonic(), process.cpu_seconds(broker.pid), loads.written_mb(broker)
         megabytes = send(broker, seconds, partitions, *arguments)
         found = loads.throughput(megabytes, time.monotonic() - began, process.cpu_seconds(broker.pid) - cpu)
-        return found | latency(broker, seconds // 2) | {"written": (written_mb(broker) - written) / megabytes}
+        return found | latency(broker, seconds // 2) | {"written": (loads.written_mb(broker) - written) / megabytes}
     return once
 
 
@@ -114,8 +109,7 @@ def main():
     parser.add_argument("--cases", default=",".join(CASES))
     parser.add_argument("binaries", nargs="*", default=[node.BINARY])
     options = parser.parse_args()
-    shim = loads.PROGRAMS / "compare-slow-disk.so"
-    env = {} if options.disk == "real" else {"LD_PRELOAD": str(shim.resolve(strict=True)), "SLOW_DISK": options.disk}
+    env = {} if options.disk == "real" else loads.slow_disk_environment(options.disk)
     for case in options.cases.split(","):
         for binary in options.binaries:
             broker = node.Node(process.workdir("slow-disk"), env=env, settings={"cache_bytes": "64MiB"})

@@ -7,38 +7,87 @@ import subprocess
 import tempfile
 
 import chart
+import cloud_volume
 import node
+from rows import Row
+from variants import PAIRS, VARIANTS
 
 BEGIN, END = "<!-- measured: written by `make compare` -->", "<!-- end of measured -->"
-UNITS = {"mb_s": "{} MB/s", "broker_cpu_s_per_gb": "{} CPU s/GB", "p50_ms": "p50 {} ms", "p99_ms": "p99 {} ms",
-         "bare_p50_ms": "bare 4 KiB write {} ms", "alone_p99_ms": "alone {} ms", "times": "x {}", "read_mb_s": "reads {} MB/s",
-         "write_mb_s": "{} MB/s", "sync_ms": "{} ms", "start_ms": "{} ms", "restart_ms": "{} ms", "rss_mb": "{} MB", "cpu_percent": "{} % CPU"}
+UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", "p99_ms": "p99 ms",
+         "bare_p50_ms": "bare 4 KiB write, ms", "alone_p99_ms": "alone, p99 ms", "times": "factor", "read_mb_s": "read MB/s",
+         "start_ms": "ms", "restart_ms": "ms", "rss_mb": "MB", "cpu_percent": "% CPU"}
+# A column is a variant, or the ratio of two.
+PAIR_COLUMNS = [("kafka-synced",), ("troupe",), ("troupe", "kafka-synced"), ("kafka",), ("troupe-cached",), ("troupe-cached", "kafka"),
+                ("troupe", "kafka"), ("null",)]
+DEFAULT_COLUMNS = [("kafka",), ("troupe",), ("troupe", "kafka"), ("null",)]
+RATIO_TITLES = {("troupe", "kafka-synced"): "Ratio", ("troupe-cached", "kafka"): "Ratio", ("troupe", "kafka"): "Troupe synced / Kafka default"}
+CLIENT_MARK, NULL_SHARE, CLIENT_CORES, LEAN_FACTOR = "†", 0.75, 0.75, 2
+
+Entries = dict[str, dict[str, list[float]]]  # The runs of one row, by variant and figure.
 
 
 def short(value):
     return f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
 
 
-def figure(key, values):
-    """Median, and the lowest and highest run behind it."""
-    text = UNITS[key].format(short(statistics.median(values)))
-    return text + (f" ({short(min(values))}–{short(max(values))})" if min(values) < max(values) else "")
+def figure(values):
+    """Median, and half the distance between the lowest and highest run."""
+    median = statistics.median(values)
+    spread = round(50 * (max(values) - min(values)) / median) if median else 0
+    return short(median) + (f" ±{spread}%" if spread else "")
 
 
-def cell(row, entry):
-    if not entry:
+def client_limits(entries: Entries, variant: str) -> bool:
+    """The null broker decides where it ran, because a client with several threads can be busy and still keep up."""
+    median = {key: statistics.median(values) for key, values in entries[variant].items()}
+    if variant == "null" or "mb_s" not in median:
+        return False
+    if "null" in entries:
+        return median["mb_s"] >= NULL_SHARE * statistics.median(entries["null"]["mb_s"])
+    return median.get("client_cores", 0) >= CLIENT_CORES or median.get("lean_mb_s", 0) >= LEAN_FACTOR * median["mb_s"]
+
+
+def mark(entries: Entries, *variants: str) -> str:
+    return f" {CLIENT_MARK}" if any(client_limits(entries, variant) for variant in variants) else ""
+
+
+def cell(row, entries, column):
+    if not all(variant in entries for variant in column):
         return ""
-    return "<br>".join(figure(k, entry[k]) for k in row.shown)
+    if len(column) == 1:
+        parts = [figure(entries[column[0]][key]) for key in row.shown]
+    else:
+        parts = [ratio(*(entries[variant][key] for variant in column)) for key in row.shown[:2]]
+    parts[0] += mark(entries, *column)
+    return stacked(parts)
 
 
-def ratio(row, entries, other):
-    if "troupe" not in entries or other not in entries:
-        return ""
-    parts = []
-    for key in row.shown[:2]:
-        ours, theirs = (statistics.median(entries[s][key]) for s in ("troupe", other))
-        parts.append(f"{ours / theirs:.2f}" if theirs else "")
-    return "<br>".join(parts)
+def stacked(lines: list[str]) -> str:
+    """Lines that do not wrap, so that each figure stays level with its unit."""
+    return "<br>".join(lines).replace(" ", "\N{NO-BREAK SPACE}")
+
+
+def ratio(ours, theirs):
+    return f"**{statistics.median(ours) / statistics.median(theirs):.2f}**" if statistics.median(theirs) else ""
+
+
+def sections(rows: list[Row]) -> list[tuple[str, list[Row], list[tuple[str, ...]]]]:
+    """The title, rows and columns of each table."""
+    paired = [row for row in rows if set(PAIRS) <= set(row.variants)]
+    found = [("Local disk", [row for row in paired if not row.cloud], PAIR_COLUMNS),
+             (f"Simulated cloud volume, {cloud_volume.SYNC_MS} ms per sync", [row for row in paired if row.cloud], PAIR_COLUMNS),
+             ("Other loads, each system with its default", [row for row in rows if row not in paired], DEFAULT_COLUMNS)]
+    return [section for section in found if section[1]]
+
+
+def section_lines(title: str, rows: list[Row], columns: list[tuple[str, ...]], measured: dict[str, Entries]) -> list[str]:
+    """Leaves out empty columns."""
+    cells = {column: [cell(row, measured.get(row.name, {}), column) for row in rows] for column in columns}
+    shown = [column for column in columns if any(cells[column])]
+    head = ["Load", "Unit", *(RATIO_TITLES.get(column) or VARIANTS[column[0]].title for column in shown)]
+    body = [[row.title, stacked([UNITS[key] for key in row.shown]), *(cells[column][number] for column in shown)]
+            for number, row in enumerate(rows)]
+    return ["", f"### {title}", "", *("| " + " | ".join(line) + " |" for line in [head, ["---", "---", *["---:"] * len(shown)], *body])]
 
 
 def said_by(*command):
@@ -63,22 +112,30 @@ def machine():
 
 def text(rows, results):
     kafka = re.search(r"<kafka.version>(.*)</", (node.ROOT / "tests/bench/pom.xml").read_text()).group(1)
-    disk = {key: figure(key, [probe[key] for probe in results["disk"]]) for key in results["disk"][0]}
+    disk = {key: figure([probe[key] for probe in results["disk"]]) for key in results["disk"][0]}
     lines = [f"Machine: {results['machine']}.",
-             f"Without a broker the disk syncs {disk['write_mb_s']}, {disk['read_mb_s']} and takes {disk['sync_ms']} to sync 4 KiB.",
+             f"Without a broker the disk syncs {disk['write_mb_s']} MB/s, reads {disk['read_mb_s']} MB/s "
+             f"and takes {disk['sync_ms']} ms to sync 4 KiB.",
              f"Apache Kafka {kafka}, librdkafka {said_by('pkg-config', '--modversion', 'rdkafka')}. "
-             f"Medians (lowest–highest) of {results['runs']} runs with `RUN_SECONDS={results['seconds']}`.", "",
-             "| Load | Kafka, not synced | Null broker | Troupe, synced | Troupe / Kafka |", "|---|---|---|---|---|"]
-    for row in rows:
-        entries = results["rows"].get(row.name, {})
-        cells = [cell(row, entries.get(system)) for system in ("kafka", "null", "troupe")]
-        lines.append("| " + " | ".join([row.title, *cells, ratio(row, entries, "kafka")]) + " |")
+             f"Medians of {results['runs']} runs with `RUN_SECONDS={results['seconds']}`; ± is half their range. Ratios are Troupe / Kafka.",
+             "",
+             f"{CLIENT_MARK} The client limits this rate: it is at least {NULL_SHARE * 100:.0f} % of the null broker's. In rows without "
+             f"a null broker, the client used at least {CLIENT_CORES} cores, or the lean client read the same data at least "
+             f"{LEAN_FACTOR} times as fast."]
+    for section in sections(rows):
+        lines += section_lines(*section, results["rows"])
     return "\n".join(lines)
+
+
+def bars(entries: Entries) -> list[chart.Bar]:
+    rates = {variant: statistics.median(entries[variant]["mb_s"]) for variant in PAIRS if variant in entries}
+    return [chart.Bar(variant, rate, short(rate) + mark(entries, variant)) for variant, rate in rates.items()]
 
 
 def write(path, rows, results):
     before, rest = path.read_text().split(BEGIN, 1)
     path.write_text(f"{before}{BEGIN}\n{text(rows, results)}\n{END}{rest.split(END, 1)[1]}")
     chart.write(path.with_suffix(".svg"),
-                [(row.title, *(statistics.median(results["rows"][row.name][system]["mb_s"]) for system in ("kafka", "troupe")))
-                 for row in rows if "mb_s" in row.shown and "kafka" in row.systems])
+                {title: {row.title: bars(results["rows"][row.name]) for row in members if "mb_s" in row.shown and "kafka" in row.variants}
+                 for title, members, _ in sections(rows)},
+                f"MB/s, each load scaled to its longest bar. {CLIENT_MARK} The client is the limit.")

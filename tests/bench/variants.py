@@ -1,0 +1,35 @@
+"""The columns of `make compare`: each system in each of its durability modes."""
+import dataclasses
+from typing import Any
+
+
+@dataclasses.dataclass(frozen=True)
+class Variant:
+    system: str
+    title: str
+    topic_configs: dict[str, str] = dataclasses.field(default_factory=dict)
+    syncs: bool = False  # before it acknowledges
+
+
+VARIANTS = {
+    "kafka-synced": Variant("kafka", "Kafka, synced", {"flush.messages": "1"}, syncs=True),
+    "troupe": Variant("troupe", "Troupe, synced", syncs=True),
+    "kafka": Variant("kafka", "Kafka, default"),
+    "troupe-cached": Variant("troupe", "Troupe, cached", {"write.caching": "true"}),
+    "null": Variant("null", "Null broker"),
+}
+PAIRS = ("kafka-synced", "troupe", "kafka", "troupe-cached")
+DEFAULTS = ("kafka", "troupe")
+
+
+class Configured:
+    """A broker whose new topics have a variant's configs."""
+
+    def __init__(self, broker: Any, variant: Variant) -> None:
+        self.broker, self.variant = broker, variant
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.broker, name)
+
+    def create_topic(self, name: str, partitions: int = 1) -> str:
+        return self.broker.create_topic(name, partitions, self.variant.topic_configs)
