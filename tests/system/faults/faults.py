@@ -19,6 +19,7 @@ import quorum
 import self_healing
 import startup
 import whole_cluster
+import write_caching
 
 
 def main():
@@ -29,7 +30,7 @@ def main():
     parser.add_argument("only", nargs="*")
     options = parser.parse_args()
     rows = []
-    clusters = (failover, whole_cluster, certificates, quorum, self_healing)
+    clusters = (failover, whole_cluster, certificates, quorum, self_healing, write_caching)
     for module in (startup, bad_input, damage, failing_disk, directories, memory, crash, *clusters):
         cases = module.cases
         given = [vars(options)] if module in (crash, *clusters) else []

@@ -1,0 +1,124 @@
+#define CAF_SUITE partition_caching
+#include "caf/test/dsl.hpp"
+
+#include "actors/partition/cached_topics.hpp"
+#include "runtime/simulated/simulated_file_system.hpp"
+#include "tests/unit/actors/partition/partition_workshop.hpp"
+
+using namespace troupe;
+
+namespace {
+
+struct with_disk {
+  with_disk() { CAF_REQUIRE(files.make_directories("data")); }
+  std::shared_ptr<cached_topics> reopen() { return cached_topics::open(files, "data").value(); }
+
+  test::simulated_file_system files;
+};
+
+struct caching_workshop : with_disk, partition_workshop {
+  caching_workshop() {
+    name.topic.bytes[0] = 1;
+    environment.cached = reopen();
+    CAF_REQUIRE(environment.cached->store({name.topic}));
+    options = metadata::topic_defaults{}.resolve({{"write.caching", "true"}, {"flush.ms", "100"}});
+  }
+
+  void pass(std::int64_t ms) {
+    clock.now = timestamp_ms{clock.now.value() + ms};
+    sched.advance_time(std::chrono::milliseconds{ms});
+    run();
+  }
+
+  topic_partition name;
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(partition_caching_tests, caching_workshop)
+
+CAF_TEST(a record is acknowledged and readable at once and synced later) {
+  start();
+  append(batch({.times = {5}}));
+  CAF_CHECK(box.appended.size() == 1 && box.appends.empty());
+  fetch(0);
+  CAF_CHECK_EQUAL(box.fetched.back().batches.size(), 1u);
+  CAF_CHECK_EQUAL(find(list_offset::max_timestamp).found.value(), 0);
+  pass(49);
+  CAF_CHECK(box.appends.empty());
+  pass(1);
+  CAF_CHECK_EQUAL(box.appends.size(), 1u);
+}
+
+CAF_TEST(producers wait for a disk that is a whole window behind) {
+  start();
+  append(batch({}));
+  pass(100);
+  append(batch({}));
+  CAF_CHECK_EQUAL(box.appended.size(), 1u);
+  sync();
+  CAF_CHECK_EQUAL(box.appended.size(), 2u);
+}
+
+CAF_TEST(a stream is written once) {
+  start();
+  append(batch({}));
+  pass(50);
+  sync();
+  box.appends.clear();
+  for (int i = 0; i < 10; ++i)
+    append(batch({.value_bytes = 10'000}));
+  pass(50);
+  CAF_REQUIRE_EQUAL(box.flushes.size(), 1u);
+  CAF_CHECK(box.appends.empty() && box.flushes[0].request.bypassed_bytes > 100'000);
+}
+
+CAF_TEST(a topic that is not in the file stays synced) {
+  CAF_REQUIRE(environment.cached->store({}));
+  start();
+  append(batch({}));
+  CAF_CHECK(box.appended.empty() && box.appends.size() == 1);
+}
+
+CAF_TEST(the file lists a topic until its cached records are durable) {
+  start();
+  append(batch({}));
+  options.write_caching = false;
+  caf::anon_send(one, options_changed{options});
+  append(batch({}));
+  CAF_CHECK(box.appended.size() == 1 && box.appends.size() == 2);
+  CAF_REQUIRE(environment.cached->store({}));
+  CAF_CHECK(reopen()->left_unsynced() == std::vector{name.topic});
+  sync();
+  CAF_REQUIRE(environment.cached->store({}));
+  CAF_CHECK(!reopen()->left_unsynced());
+}
+
+CAF_TEST(a damaged file stands for every topic) {
+  files.flip_bit("data/cached-topics", 30, 1);
+  CAF_CHECK(reopen()->left_unsynced() == std::vector<topic_id>{});
+}
+
+CAF_TEST(a killed actor hands its cached records to the journal) {
+  start();
+  append(batch({}));
+  append(batch({}));
+  caf::anon_send_exit(one, caf::exit_reason::kill);
+  run();
+  CAF_CHECK_EQUAL(box.appends.size(), 2u);
+  CAF_CHECK(environment.cached->is_held(name) && !environment.cached->has_running_holders());
+}
+
+CAF_TEST(cached records are synced before they are deleted) {
+  start();
+  append(batch({.times = {1, 2, 3}}));
+  remove_before(2);
+  CAF_CHECK(box.appends.size() == 1 && box.flushes.empty() && box.deleted.empty());
+  sync();
+  CAF_REQUIRE_EQUAL(box.flushes.size(), 1u);
+  flushed();
+  CAF_REQUIRE_EQUAL(box.deleted.size(), 1u);
+  CAF_CHECK_EQUAL(box.deleted[0].low_watermark.value(), 2);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()

@@ -1,0 +1,118 @@
+#define CAF_SUITE write_caching
+#include "caf/test/unit_test.hpp"
+
+#include "tests/unit/runtime/metadata/helpers.hpp"
+
+using namespace troupe;
+using namespace troupe::metadata;
+
+namespace {
+
+struct caching : controller_fixture {
+  caching() {
+    commit({feature_level_record{"metadata.version", 9}});
+    for (int n : {1, 2, 3})
+      add_broker(n);
+    spread("t", {1, 2, 3}, {{"write.caching", "true"}});
+    spread("synced", {1, 2, 3});
+  }
+
+  register_broker next_process(int node, bool storage_kept = true) {
+    return {node_id{node}, broker_incarnation{++processes}, {{"kafka", "127.0.0.1", 9092}}, {}, true, {}, storage_kept};
+  }
+  void restart_unclean(int node) {
+    run<register_broker_reply>(register_unsynced_broker{next_process(node), {image().find_topic("t")->id}});
+    unfence(node);
+  }
+  /// Broker 3 is the last in the ISR, and broker 2 is eligible.
+  void lose_all() {
+    for (int n : {1, 2, 3})
+      fence(n);
+  }
+
+  std::uint64_t processes = 1;
+};
+
+topic_defaults caching_by_default() { return topic_defaults::make({{{"write.caching", "true"}}, {}}).value(); }
+
+} // namespace
+
+CAF_TEST(flush options alone do not turn caching on) {
+  auto options = topic_defaults{}.resolve({{"flush.ms", "5000"}, {"flush.bytes", "100"}});
+  CAF_CHECK(!options.write_caching);
+  CAF_CHECK_EQUAL(topic_defaults{}.resolve({{"write.caching", "TRUE"}}).flush_ms, 1'000);
+  CAF_CHECK_EQUAL(caching_by_default().resolve({{"flush.ms", "70"}}).flush_ms, 70);
+}
+
+CAF_TEST(the node default leaves internal topics and changelogs synced) {
+  auto defaults = caching_by_default();
+  CAF_CHECK(defaults.resolve({}, no_broker_overrides(), "orders").write_caching);
+  for (const auto* name : {"__consumer_offsets", "__transaction_state", "a-changelog", "a-repartition"}) {
+    CAF_CHECK(!defaults.resolve({}, no_broker_overrides(), name).write_caching);
+    auto shown = defaults.describe({}, 3, no_broker_overrides(), name).back();
+    CAF_CHECK(shown.option->name == "write.caching" && shown.value == "false");
+  }
+}
+
+CAF_TEST(caching needs a finalized upgrade) {
+  CAF_CHECK(!check_config_level({{"write.caching", "true"}}, metadata_level::large_batches));
+  CAF_CHECK(check_config_level({{"flush.ms", "5"}}, metadata_level::initial).has_value());
+}
+
+CAF_TEST_FIXTURE_SCOPE(caching_tests, caching)
+
+CAF_TEST(a changelog cannot be made to cache) {
+  CAF_CHECK(spread("a-changelog", {1}, {{"write.caching", "true"}}).what == errc::invalid_config);
+  CAF_CHECK(spread("a-changelog", {1}, {{"write.caching", "false"}}).what == errc::none);
+}
+
+CAF_TEST(an unclean replica waits for one that has everything) {
+  lose_all();
+  restart_unclean(3);
+  CAF_CHECK(first("t").leader == no_leader && first("t").elr == nodes({2}) && first("t").unsynced == nodes({3}));
+  CAF_CHECK(first("synced").leader == node_id{3});
+  CAF_CHECK(*decode_snapshot(encode_snapshot(image()).view()).value() == image());
+  unfence(2);
+  CAF_CHECK(first("t").leader == node_id{2});
+  CAF_CHECK(alter("t", {2, 3}).what.code == errc::none);
+  CAF_CHECK(first("t").unsynced.empty());
+}
+
+CAF_TEST(when all are unclean the last one in the ISR leads in a new epoch) {
+  for (auto order : {std::pair{2, 3}, {3, 2}}) {
+    lose_all();
+    auto epoch = first("t").leader_epoch;
+    restart_unclean(1);
+    restart_unclean(order.first);
+    CAF_CHECK(first("t").leader == no_leader);
+    restart_unclean(order.second);
+    CAF_CHECK(first("t").leader == node_id{3} && first("t").leader_epoch > epoch);
+    CAF_CHECK(alter("t", {1, 2, 3}).what.code == errc::none);
+  }
+}
+
+CAF_TEST(a replica with an empty disk never beats one that lost only its cache) {
+  lose_all();
+  restart_unclean(3);
+  fence(3);
+  run<register_broker_reply>(next_process(3, false));
+  unfence(3);
+  restart_unclean(2);
+  CAF_CHECK(first("t").leader == node_id{2});
+}
+
+CAF_TEST(an unclean election prefers a replica that lost only its cache) {
+  lose_all();
+  restart_unclean(1);
+  restart_unclean(2);
+  run<elect_leaders_reply>(elect_leaders{election_kind::unclean, std::nullopt});
+  CAF_CHECK(first("t").leader == node_id{2});
+}
+
+CAF_TEST(a registration without topics stands for all) {
+  lose_all();
+  run<register_broker_reply>(register_unsynced_broker{next_process(3), {}});
+  CAF_CHECK(first("t").unsynced == nodes({3}) && first("synced").unsynced == nodes({3}));
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
