@@ -7,6 +7,7 @@
 #include "tests/simulation/events.hpp"
 #include "tests/simulation/history.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -177,6 +178,7 @@ private:
 };
 
 using checker_ptr = std::unique_ptr<checker>;
+using checker_factory = checker_ptr (*)(history&, replica_disks&);
 
 checker_ptr make_leader_checker(history& report, replica_disks& disks);
 checker_ptr make_term_checker(history& report, replica_disks& disks);
@@ -198,12 +200,14 @@ class judge {
 public:
   /// Without checkers, for a node that has no replicas.
   judge() = default;
-  judge(history& report, replica_disks& disks) {
+  /// `omitted`: the checkers of promises that this run does not make.
+  judge(history& report, replica_disks& disks, const std::vector<checker_factory>& omitted = {}) {
     for (auto make : {make_leader_checker, make_term_checker, make_agreement_checker, make_partition_checker,
                       make_realtime_checker, make_durable_checker, make_divergence_checker, make_follower_checker,
                       make_retention_checker, make_epoch_end_checker, make_minimum_checker, make_liveness_checker,
                       make_view_checker, make_availability_checker, make_stability_checker})
-      checkers_.push_back(make(report, disks));
+      if (std::ranges::count(omitted, make) == 0)
+        checkers_.push_back(make(report, disks));
   }
 
   template <class Event>

@@ -56,15 +56,16 @@ void faults::tick() {
 }
 
 void faults::strike() {
+  change_fragile_node();
   std::vector<std::function<void()>> choices;
   auto add = [&](bool may, std::function<void()> what) {
     if (may)
       choices.push_back(std::move(what));
   };
-  add(plan_.crashes, [this] { crash(any(), false, 3'000); });
-  add(plan_.power_cuts, [this] { crash(any(), true, 3'000); });
+  add(plan_.crashes, [this] { crash(any_to_lose(), false, 3'000); });
+  add(plan_.power_cuts, [this] { crash(any_to_lose(), true, 3'000); });
   add(plan_.blackouts && random_.one_in(3), [this] { blackout(); });
-  add(plan_.torn_writes, [this] { at(any()).disk().crash_after(random_.below(60)); });
+  add(plan_.torn_writes, [this] { at(any_to_lose()).disk().crash_after(random_.below(60)); });
   add(plan_.orderly_stops, [this] {
     if (random_.one_in(3))
       rolling_ = 0;
@@ -80,12 +81,29 @@ void faults::strike() {
     report_.note("the clock of node " + std::to_string(at(node).id().value()) + " jumps");
     at(node).clock().jump(static_cast<std::int64_t>(random_.below(2'400'000)) - 1'200'000);
   });
-  add(plan_.wipes && may_wipe(), [this] { wipe(any()); });
+  add(plan_.wipes && may_wipe(), [this] { wipe(any_to_lose()); });
   add(plan_.rot, [this] { rot(any()); });
-  add(plan_.full_disks && random_.one_in(3), [this] { fill_disk(any()); });
-  add(plan_.failing_disks && random_.one_in(3), [this] { fail_disk(any()); });
+  add(plan_.full_disks && random_.one_in(3), [this] { fill_disk(any_to_lose()); });
+  add(plan_.failing_disks && random_.one_in(3), [this] { fail_disk(any_to_lose()); });
   if (!choices.empty())
     choices[random_.below(choices.size())]();
+}
+
+/// The next node may lose its cache only when the metadata show that the last one has caught up after its loss.
+void faults::change_fragile_node() {
+  if (!plan_.tests(caching_plan::test::minority) || !is_whole() || of(fragile_).room_again_at_ms > 0
+      || of(fragile_).fails_at || of(fragile_).stopping || at(fragile_).disk().is_off())
+    return;
+  if (auto* broker = newest_->find_broker(at(fragile_).id()); broker && broker->epoch <= fragile_failed_in_)
+    return;
+  at(fragile_).disk().crash_after(never);
+  fragile_ = any();
+  fragile_failed_in_ = {};
+}
+
+void faults::failed(int node) {
+  if (auto* broker = newest_->find_broker(at(node).id()); broker && node == fragile_)
+    fragile_failed_in_ = broker->epoch;
 }
 
 /// Stops in order.

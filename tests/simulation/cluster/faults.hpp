@@ -26,6 +26,8 @@ public:
   std::int64_t next_ms() const { return next_ms_; }
   /// A job of the node was run.
   void look_after(int node);
+  /// The node has lost its write cache.
+  void failed(int node);
   /// What is committed, as far as anybody knows. Whether it is news.
   bool learn(const metadata::image_ptr& image);
   const metadata::image_ptr& newest() const { return newest_; }
@@ -77,6 +79,9 @@ private:
   void hold_up();
   void roll();
   int any() { return static_cast<int>(random_.below(nodes_.size())); }
+  /// A node that may lose its write cache.
+  int any_to_lose() { return plan_.tests(caching_plan::test::minority) ? fragile_ : any(); }
+  void change_fragile_node();
   member& at(int node) { return *nodes_[static_cast<std::size_t>(node)]; }
   trouble& of(int node) { return troubles_[static_cast<std::size_t>(node)]; }
 
@@ -96,6 +101,8 @@ private:
   std::optional<int> rolling_; ///< who is to be restarted next
   std::optional<node_id> wiped_;
   metadata::broker_epoch wiped_in_;
+  int fragile_ = 0;
+  metadata::broker_epoch fragile_failed_in_;
   std::int64_t strike_at_ms_ = 3'000;
   std::int64_t next_ms_ = 0;
   std::uint64_t calm_ms_ = 1'000; ///< between two strikes, about

@@ -38,6 +38,11 @@ int main(int argc, char** argv) {
   line.app()
       .add_flag("--healing", healing, "one fault that lasts, which the cluster must handle; the seeds take turns")
       ->excludes("--standalone", "--transactions", "--queues", "--brokers");
+  bool caching = false;
+  line.app()
+      .add_flag("--caching", caching,
+                "write.caching; the seeds take turns: a minority fails, all replicas fail, and transactions")
+      ->excludes("--standalone", "--transactions", "--queues", "--brokers", "--healing");
   std::string fault;
   line.app()
       .add_option("--fault", fault, "the same lasting fault in every seed")
@@ -51,6 +56,7 @@ int main(int argc, char** argv) {
     auto draw = standalone     ? cluster::draw_standalone_plan
                 : transactions ? cluster::draw_transaction_plan
                 : queues       ? cluster::draw_queue_plan
+                : caching      ? cluster::draw_caching_plan
                                : cluster::draw_plan;
     auto fault_time_ms = fault_time_s * 1'000;
     auto drawn = healing       ? cluster::draw_healing_plan(seed, fault_time_ms, fault)

@@ -58,6 +58,10 @@ bool member::start() {
     return false;
   }
   note("life " + std::to_string(lives_) + " begins");
+  if (const auto& caching = parts_.drawn.caching; caching && caching->disk_ms > 0)
+    parts_.blocking.slow_down(number_, [takes_ms = caching->disk_ms](std::string_view, const std::string& path) {
+      return path.find("/topics/") != std::string::npos || path.find("/journal/") != std::string::npos ? takes_ms : 0;
+    });
   observe();
   return true;
 }
@@ -78,6 +82,7 @@ void member::settle() {
     return;
   if (!access) {
     note("all actors start anew");
+    watched_.failed();
     return end_front();
   }
   if (access->partitions)
@@ -95,6 +100,8 @@ void member::kill_an_actor() {
 
 void member::crash(bool power_cut) {
   note(power_cut ? "power cut" : "crash");
+  if (!has_ended() || !process_.end_reason()->empty())
+    watched_.failed();
   end_front();
   caf::anon_send_exit(std::exchange(observer_, nullptr), caf::exit_reason::user_shutdown);
   was_ready_ = false;

@@ -16,6 +16,8 @@ struct observations {
   /// A group of its journal is durable.
   std::function<void(std::string_view group)> journal_written = [](std::string_view) {};
   std::function<void()> wiped = [] {};
+  /// Its actors have ended other than by an orderly stop.
+  std::function<void()> failed = [] {};
 };
 
 using observer_actor = caf::typed_actor<caf::reacts_to<metadata_update>, caf::reacts_to<quorum_leader>>;

@@ -297,6 +297,12 @@ std::string plan::to_string() const {
       text += std::string{", "} + what;
   };
   add(!lasting_fault.empty(), lasting_fault.c_str());
+  if (caching)
+    text += ", write caching for " + std::to_string(caching->flush_ms) + " ms and "
+            + std::to_string(caching->flush_bytes) + " bytes, disks take " + std::to_string(caching->disk_ms) + " ms";
+  add(tests(caching_plan::test::minority), "one cache lost at a time");
+  add(caching && caching->toggles, "toggled");
+  add(transactions, "transactions");
   add(!direct_disk, "no direct I/O");
   add(topic_changes, "topic changes");
   add(journal_rot, "journal corruption");

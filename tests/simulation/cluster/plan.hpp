@@ -6,6 +6,7 @@
 #include "config/node_options.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -17,6 +18,20 @@ struct topic_wish {
   std::int32_t partitions = 1;
   std::int16_t replicas = 1;
   std::int32_t min_insync = 1;
+};
+
+/// The nodes use write caching by default.
+struct caching_plan {
+  /// What may fail, and so what is checked.
+  enum class test {
+    minority,     ///< one node at a time loses its cache: nothing is lost
+    all_replicas, ///< any number do: at most the window is lost
+    transactions, ///< any number do: no transaction is lost
+  } kind = test::minority;
+  std::int64_t flush_ms = 0;
+  std::int64_t flush_bytes = 0;
+  std::int64_t disk_ms = 0; ///< of each operation on a journal or segment
+  bool toggles = false;     ///< a client turns write.caching off and on
 };
 
 struct plan {
@@ -71,6 +86,9 @@ struct plan {
   std::string lasting_fault; ///< a name from healing/lasting_fault.cpp; empty: none
   std::set<int> spares;      ///< places of nodes that only the lasting fault starts
 
+  std::optional<caching_plan> caching;
+
+  bool tests(caching_plan::test kind) const { return caching && caching->kind == kind; }
   bool removes_records() const { return deletions || retention; }
   std::string to_string() const;
 };

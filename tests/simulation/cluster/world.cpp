@@ -20,6 +20,8 @@ constexpr std::int64_t settle_max_ms = 120'000;
 constexpr int writes_when_whole = 3;
 /// The audit reads in small pieces, one after the other.
 constexpr std::int64_t audit_record_ms = 5;
+/// For a slow disk to finish what write caching has given it.
+constexpr std::int64_t sync_max_ms = 3'000;
 /// It takes about as long as everything else in a second.
 constexpr std::int64_t look_interval_ms = 30'000;
 /// As on machines that have been up for a while: no moment is 0, which some take for "none".
@@ -46,7 +48,8 @@ simulated::simulated_network::settings network_of(const plan& drawn) {
 world::world(const plan& drawn, bool verbose, bool messages)
     : plan_(drawn), report_(verbose), system_(for_testing(config_)), jobs_(system_), clock_(jobs_.scheduler().clock()),
       network_(system_, drawn.seed ^ 0x4e7, network_of(drawn)), random_(drawn.seed ^ 0x5eed), messages_(messages),
-      checks_(known_, report_), cluster_checks_(drawn.standalone ? judge{} : judge{report_, disks_}),
+      checks_(known_, report_),
+      cluster_checks_(drawn.standalone ? judge{} : judge{report_, disks_, checkers_omitted_in(drawn)}),
       faults_(plan_, nodes_, network_, clock_, checks_, report_, drawn.seed ^ 0xfa17) {
   report_.note(plan_.to_string());
   jobs_.scheduler().advance_time(up_for);
@@ -92,6 +95,10 @@ observations world::watch(int node) {
     disks_.wiped(id);
     cluster_checks_.on(node_wiped{id});
   };
+  watched.failed = [this, node] {
+    faults_.failed(node);
+    window_.node_failed(clock_.ms());
+  };
   return watched;
 }
 
@@ -127,6 +134,8 @@ void world::make_clients() {
     clients_.push_back(std::make_unique<producer>(parts(), i, random_.next()));
   for (int i = 0; i < plan_.consumers; ++i)
     clients_.push_back(std::make_unique<consumer>(parts(), i, random_.next()));
+  if (plan_.caching)
+    add_caching_clients(clients_, parts(), window_, random_);
   if (plan_.queues)
     add_queue_clients(clients_, parts(), queue_, false, random_);
   if (!plan_.transactions)
@@ -244,6 +253,8 @@ void world::recover() {
     return settle("the last requests of the workers", settle_max_ms);
   if (plan_.transactions)
     return settle("a commit by every producer", settle_max_ms);
+  if (plan_.tests(caching_plan::test::all_replicas))
+    return settle("the last writes", settle_max_ms);
   write_everywhere();
   settle("what is under way", settle_max_ms);
   cluster_checks_.on(cluster_whole{});
@@ -262,6 +273,8 @@ void world::audit() {
   clients_.clear();
   if (plan_.queues)
     add_queue_clients(clients_, parts(), queue_, true, random_);
+  else if (plan_.tests(caching_plan::test::all_replicas))
+    clients_.push_back(make_window_auditor(parts(), window_, random_.next()));
   else if (!plan_.transactions)
     clients_.push_back(std::make_unique<auditor>(parts(), random_.next()));
   for (auto& node : nodes_)
@@ -273,6 +286,9 @@ void world::audit() {
 void world::audit_after_blackout() {
   if (report_.failed())
     return;
+  auto synced_ms = clock_.ms() + (plan_.caching ? plan_.caching->flush_ms + sync_max_ms : 0);
+  while (clock_.ms() < synced_ms && !report_.failed())
+    turn();
   faults_.blackout();
   audit();
 }
@@ -336,7 +352,7 @@ run_result world::sum_up() {
 }
 
 std::uint64_t world::records_seen() const {
-  std::uint64_t sum = transactions_.record_count() + queue_.checks.record_count();
+  std::uint64_t sum = transactions_.record_count() + queue_.checks.record_count() + window_.record_count();
   for (auto& [where, facts] : known_.partitions())
     sum += facts.at.size();
   return sum;

@@ -7,6 +7,7 @@
 #include "tests/simulation/cluster/synced_logs.hpp"
 #include "tests/simulation/queues/queue_workload.hpp"
 #include "tests/simulation/transactions/workload.hpp"
+#include "tests/simulation/write_caching/caching_workload.hpp"
 
 #include <memory>
 #include <vector>
@@ -85,6 +86,7 @@ private:
   faults faults_;
   transaction_checker transactions_{report_, plan_.compaction};
   queue_run queue_{queue_checker{report_}};
+  window_checker window_{report_, window_promise_of(plan_)};
   std::vector<std::unique_ptr<client>> clients_;
 };
 
