@@ -10,6 +10,16 @@ std::optional<bytes> chunk_cache::find(const key& which) {
   return found->second->data;
 }
 
+std::optional<chunk_cache::key> chunk_cache::covering(std::uint64_t file, std::uint64_t position) const {
+  auto after = by_key_.upper_bound({file, position});
+  if (after == by_key_.begin())
+    return std::nullopt;
+  const auto& [which, data] = *std::prev(after)->second;
+  if (which.file != file || position - which.number >= data.size())
+    return std::nullopt;
+  return which;
+}
+
 void chunk_cache::put(const key& which, bytes data) {
   erase(which);
   if (data.size() > capacity_)

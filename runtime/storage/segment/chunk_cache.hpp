@@ -7,8 +7,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <list>
+#include <map>
 #include <optional>
-#include <unordered_map>
 
 namespace troupe::storage {
 
@@ -17,13 +17,16 @@ public:
   struct key {
     std::uint64_t file = 0;   ///< numbers of open files; never used again
     std::uint64_t number = 0; ///< of the chunk in the file
-    friend bool operator==(const key&, const key&) = default;
+    friend auto operator<=>(const key&, const key&) = default;
   };
 
   explicit chunk_cache(std::size_t capacity_bytes) : capacity_(capacity_bytes) {}
 
   /// A chunk that is in memory; it counts as used now.
   std::optional<bytes> find(const key& which);
+  /// For chunks whose number is their position in bytes: the key of the last one that begins at or before `position`,
+  /// if it contains that byte. This does not count as a use.
+  std::optional<key> covering(std::uint64_t file, std::uint64_t position) const;
   /// Keeps a chunk, instead of the one with the same key; others go if there is no room.
   void put(const key& which, bytes data);
   /// The chunk was read to its end: it is the next to go.
@@ -39,9 +42,6 @@ private:
     key which;
     bytes data;
   };
-  struct key_hash {
-    std::size_t operator()(const key& k) const noexcept { return k.file * 0x9e3779b97f4a7c15ull + k.number; }
-  };
   using entries = std::list<entry>;
 
   void erase(entries::iterator it);
@@ -49,7 +49,7 @@ private:
   std::size_t capacity_;
   std::size_t size_ = 0;
   entries entries_; // most recently used first
-  std::unordered_map<key, entries::iterator, key_hash> by_key_;
+  std::map<key, entries::iterator> by_key_;
 };
 
 } // namespace troupe::storage

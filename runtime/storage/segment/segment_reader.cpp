@@ -18,6 +18,8 @@ constexpr std::uint64_t index_spacing_bytes = 32 * limits::kib;
 /// How many chunks a segment may have between two index entries.
 constexpr std::uint64_t gap_chunks_max = 32;
 
+constexpr std::uint64_t block_floor(std::uint64_t position) { return position - position % block_size_bytes; }
+
 /// Whether a batch in [begin, end) begins too far from `begin`. One large batch needs no entries inside it.
 bool is_gap_too_long(chunk_source& source, std::uint64_t begin, std::uint64_t end, std::size_t chunk_size) {
   auto reach = begin + gap_chunks_max * chunk_size;
@@ -63,37 +65,50 @@ struct segment_reader::open_segment {
   std::unique_ptr<file> log;
   std::vector<index_entry> index;    // thinned
   std::uint64_t indexed_bytes = 0;   // the segment's size when the index was loaded
-  std::vector<bool> was_loaded = {}; // by chunk
+  std::vector<bool> was_loaded = {}; // in steps of chunk_size_bytes
   std::uint64_t last_read_at = 0;    // walked_bytes_ after the last read; 0: none
-  std::uint64_t ahead_next = 0;      // the chunks to read ahead
-  std::uint64_t ahead_end = 0;
-  std::uint64_t size_bytes = 0; // as of the last read
+  std::uint64_t ahead_next = 0;      // the position of the next batch to read ahead
+  std::uint64_t ahead_end = 0;       // no batch that begins here or later is read ahead; 0: nothing is
+  std::uint64_t ahead_limit = 0;     // nor one that ends after this
+  std::uint64_t size_bytes = 0;      // as of the last read
 };
 
-class segment_reader::source final : public chunk_source {
-public:
-  source(segment_reader& reader, open_segment& segment, std::uint64_t size)
-      : chunk_source(reader.options_.chunk_size_bytes, size), reader_(reader), segment_(segment) {}
+/// Begins at any block, so that a batch lies in one chunk and is served without a copy.
+struct segment_reader::chunk {
+  std::uint64_t begin = 0;
+  bytes data;
 
-protected:
-  result<bytes> chunk(std::uint64_t number) override {
-    if (!current_.empty() && number == number_)
-      return current_;
-    auto read = reader_.chunk(segment_, number, size());
-    if (!read)
-      return read;
-    if (!current_.empty() && number == number_ + 1)
-      reader_.cache_.passed({segment_.number, number_});
-    number_ = number;
-    current_ = *read;
-    return read;
+  bool contains(std::uint64_t position, std::size_t size) const {
+    return position >= begin && position + size <= begin + data.size();
+  }
+};
+
+class segment_reader::source final : public segment_source {
+public:
+  enum class purpose : std::uint8_t { serve, read_ahead };
+
+  source(segment_reader& reader, open_segment& segment, std::uint64_t size, purpose why = purpose::serve)
+      : segment_source(size), reader_(reader), segment_(segment), purpose_(why) {}
+
+  result<bytes> range(std::uint64_t position, std::size_t size) override {
+    CHECK(position <= this->size() && size <= this->size() - position, "nothing is read beyond a segment's end");
+    if (!current_.contains(position, size)) {
+      auto found = reader_.chunk_with(segment_, position, size, this->size(), current_);
+      if (!found)
+        return fail(std::move(found));
+      current_ = std::move(*found);
+      if (purpose_ == purpose::serve && current_.begin > 0 && position - current_.begin < block_size_bytes)
+        if (auto previous = reader_.cache_.covering(segment_.number, current_.begin - 1))
+          reader_.cache_.passed(*previous);
+    }
+    return current_.data.slice(position - current_.begin, size);
   }
 
 private:
   segment_reader& reader_;
   open_segment& segment_;
-  std::uint64_t number_ = 0;
-  bytes current_;
+  purpose purpose_;
+  chunk current_;
 };
 
 segment_reader::segment_reader(file_system& fs, segment_reader_options options,
@@ -217,31 +232,46 @@ result<std::vector<index_entry>> segment_reader::make_index(const file& log, con
   return entries;
 }
 
-result<bytes> segment_reader::chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes) {
-  auto wanted = std::min<std::uint64_t>(options_.chunk_size_bytes, size_bytes - number * options_.chunk_size_bytes);
-  chunk_cache::key key{segment.number, number};
-  if (auto cached = cache_.find(key); cached && cached->size() >= wanted)
-    return *cached;
-  auto read = load_chunk(segment, number, size_bytes);
+/// A new chunk has room for a whole number of batches of the size that is asked for, and for the next header. Its start
+/// is taken from the chunk before it, so no block is read twice and little is copied.
+result<segment_reader::chunk> segment_reader::chunk_with(open_segment& segment, std::uint64_t position,
+                                                         std::size_t size, std::uint64_t size_bytes,
+                                                         const chunk& current) {
+  auto key = cache_.covering(segment.number, position);
+  auto partial = key ? chunk{key->number, cache_.find(*key).value_or(bytes{})} : current;
+  if (partial.contains(position, size))
+    return partial;
+  auto begin = block_floor(position);
+  auto end = begin + options_.chunk_size_bytes;
+  if (size > limits::batch_header_size_bytes || end < position + size)
+    end = whole_blocks(position + std::max(size, options_.chunk_size_bytes / size * size)
+                       + limits::batch_header_size_bytes);
+  auto known = partial.contains(position, 1) ? partial.data.view().substr(begin - partial.begin) : std::string_view{};
+  auto read = load_chunk(segment, begin, end, size_bytes, known.substr(0, block_floor(known.size())));
   if (!read)
-    return read;
-  read_bytes_ += read->size();
-  cache_.put(key, *read);
-  return read;
+    return fail(std::move(read));
+  cache_.put({segment.number, begin}, *read);
+  return chunk{begin, std::move(*read)};
 }
 
-/// A chunk that is loaded a second time goes through the page cache, so that idle memory serves later replays. The last
-/// chunk never does: the flusher may be writing to it with direct I/O.
-result<bytes> segment_reader::load_chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes) {
+/// A range that is loaded a second time goes through the page cache, so that idle memory serves later replays. The end
+/// of the segment never does: the flusher may be writing to it with direct I/O.
+result<bytes> segment_reader::load_chunk(open_segment& segment, std::uint64_t begin, std::uint64_t end,
+                                         std::uint64_t size_bytes, std::string_view known) {
+  auto step = options_.chunk_size_bytes;
+  auto first = (begin + known.size()) / step;
+  auto& was_loaded = segment.was_loaded;
+  was_loaded.resize(std::max<std::size_t>(was_loaded.size(), size_bytes / step + 1));
   std::unique_ptr<file> buffered;
-  if (number < size_bytes / options_.chunk_size_bytes) {
-    segment.was_loaded.resize(std::max<std::size_t>(segment.was_loaded.size(), number + 1));
-    if (segment.was_loaded[number])
-      if (auto opened = fs_.open(segment.log->path(), {.no_read_ahead = true}))
-        buffered = options_.scheduler->in_background(std::move(*opened));
-    segment.was_loaded[number] = true;
-  }
-  return read_chunk(buffered ? *buffered : *segment.log, number, options_.chunk_size_bytes, size_bytes);
+  if (was_loaded[first] && end <= size_bytes / step * step)
+    if (auto opened = fs_.open(segment.log->path(), {.no_read_ahead = true}))
+      buffered = options_.scheduler->in_background(std::move(*opened));
+  for (auto passed = first; passed < std::min(end, size_bytes) / step; ++passed)
+    was_loaded[passed] = true;
+  auto read = read_blocks(buffered ? *buffered : *segment.log, begin, end, size_bytes, known);
+  if (read)
+    read_bytes_ += read->size() - known.size();
+  return read;
 }
 
 /// From a segment's second read on, expects another one like [begin, end). Read-ahead gets half of the cache, and each
@@ -255,16 +285,26 @@ void segment_reader::plan_read_ahead(open_segment& segment, std::uint64_t begin,
   auto previous = std::exchange(segment.last_read_at, walked_bytes_);
   auto share = previous == 0 ? 0 : (end - begin) * (options_.cache_bytes / 2) / (walked_bytes_ - previous);
   segment.size_bytes = size_bytes;
-  segment.ahead_next = end / chunk_size + 1;
-  segment.ahead_end = std::min(size_bytes - 1, end + std::min(share, end - begin)) / chunk_size + 1;
+  segment.ahead_next = end;
+  segment.ahead_end = share == 0 ? 0 : end + (end - begin);
+  segment.ahead_limit = end + std::min(share, options_.cache_bytes / 2);
 }
 
+// Like a read, it ends with the header that follows its last batch. The sizes in the headers are not verified yet.
 bool segment_reader::read_ahead() {
-  auto segment = std::find_if(open_.rbegin(), open_.rend(), [](auto& one) { return one.ahead_next < one.ahead_end; });
+  auto segment = std::find_if(open_.rbegin(), open_.rend(), [](auto& one) { return one.ahead_end > 0; });
   if (segment == open_.rend())
     return false;
-  if (!chunk(*segment, segment->ahead_next++, segment->size_bytes))
-    segment->ahead_end = 0;
+  source from{*this, *segment, segment->size_bytes, source::purpose::read_ahead};
+  auto& next = segment->ahead_next;
+  for (auto before = read_bytes_; read_bytes_ == before;) {
+    auto size = from.batch_size_at(next);
+    if (size == 0 || next >= segment->ahead_end || next + size > segment->ahead_limit || !from.range(next, size)) {
+      segment->ahead_end = 0;
+      break;
+    }
+    next += size;
+  }
   return true;
 }
 

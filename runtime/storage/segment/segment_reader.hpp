@@ -29,7 +29,7 @@ namespace troupe::storage {
 struct segment_reader_options {
   std::string directory; ///< the data directory
   std::size_t cache_bytes = 64 * limits::mib;
-  std::size_t chunk_size_bytes = 1 * limits::mib; ///< of one read
+  std::size_t chunk_size_bytes = 1 * limits::mib; ///< of one read; adjusted to end on a batch
   std::size_t open_segments_max = 256;            ///< with their indices in memory
   io_scheduler_ptr scheduler = std::make_shared<io_scheduler>();
 };
@@ -75,20 +75,23 @@ public:
 
 private:
   struct open_segment;
+  struct chunk;
   class source;
   using segment_key = std::pair<topic_partition, segment_name>;
   using open_list = std::list<open_segment>;
 
   result<open_segment*> open(const topic_partition& partition, const segment_extent& extent, offset from);
   void plan_read_ahead(open_segment& segment, std::uint64_t begin, std::uint64_t end, std::uint64_t size_bytes);
-  result<bytes> load_chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes);
+  result<bytes> load_chunk(open_segment& segment, std::uint64_t begin, std::uint64_t end, std::uint64_t size_bytes,
+                           std::string_view known);
   result<void> load_index(open_segment& segment, const segment_extent& extent);
   result<void> rebuild_index(open_segment& segment, const segment_extent& extent);
   result<std::vector<index_entry>> make_index(const file& log, const segment_extent& extent) const;
   result<void> store_index(const segment_key& key, const std::vector<index_entry>& entries);
   result<void> replace_index(const topic_partition& partition, const segment_extent& extent);
   result<void> read_segment(const segment_read& order, const segment_extent& extent, segment_batches& out);
-  result<bytes> chunk(open_segment& segment, std::uint64_t number, std::uint64_t size_bytes);
+  result<chunk> chunk_with(open_segment& segment, std::uint64_t position, std::size_t size, std::uint64_t size_bytes,
+                           const chunk& current);
   tl::unexpected<error> note_rot(const open_segment& segment, const segment_walk::damage& damage, offset reached);
   tl::unexpected<error> note_failure(const topic_partition& partition, const segment_extent& extent, offset from,
                                      const error& why);

@@ -33,7 +33,7 @@ leader_epoch epoch_by(const std::vector<epoch_start>& epochs, offset o) {
 } // namespace
 
 result<bytes> chunk_source::range(std::uint64_t position, std::size_t size) {
-  CHECK(position <= size_ && size <= size_ - position, "nothing is read beyond a segment's end");
+  CHECK(position <= this->size() && size <= this->size() - position, "nothing is read beyond a segment's end");
   auto number = position / chunk_size_;
   auto start = static_cast<std::size_t>(position % chunk_size_);
   auto first = chunk(number);
@@ -58,27 +58,32 @@ result<bytes> chunk_source::range(std::uint64_t position, std::size_t size) {
   }
 }
 
-std::size_t chunk_source::batch_size_at(std::uint64_t position) {
+std::size_t segment_source::batch_size_at(std::uint64_t position) {
   if (position + limits::batch_header_size_bytes > size_)
     return 0;
   auto header = range(position, record::length_prefix_bytes);
   return header ? claimed_size(header->data(), size_ - position) : 0;
 }
 
-result<bytes> read_chunk(const file& from, std::uint64_t number, std::size_t chunk_size, std::uint64_t size) {
-  auto position = number * chunk_size;
-  auto wanted = static_cast<std::size_t>(std::min<std::uint64_t>(chunk_size, size - position));
+result<bytes> read_blocks(const file& from, std::uint64_t begin, std::uint64_t end, std::uint64_t size,
+                          std::string_view known) {
+  auto wanted = static_cast<std::size_t>(std::min(end, size) - begin);
   auto blocks = static_cast<std::size_t>(whole_blocks(wanted));
   auto memory = bytes::allocate(blocks + block_size_bytes);
   auto address = reinterpret_cast<std::uintptr_t>(memory.data());
   auto aligned = memory.slice(static_cast<std::size_t>(whole_blocks(address) - address), blocks);
-  auto got = from.read_at(position, aligned.mutable_data(), blocks);
+  auto copied = known.copy(aligned.mutable_data(), blocks);
+  auto got = from.read_at(begin + copied, aligned.mutable_data() + copied, blocks - copied);
   if (!got)
     return fail(std::move(got));
-  if (*got < wanted)
-    return fail(errc::corrupt, from.path() + " ends at " + std::to_string(position + *got) + ", it should have "
+  if (copied + *got < wanted)
+    return fail(errc::corrupt, from.path() + " ends at " + std::to_string(begin + copied + *got) + ", it should have "
                                    + std::to_string(size) + " bytes");
   return aligned.slice(0, wanted);
+}
+
+result<bytes> read_chunk(const file& from, std::uint64_t number, std::size_t chunk_size, std::uint64_t size) {
+  return read_blocks(from, number * chunk_size, (number + 1) * chunk_size, size);
 }
 
 result<bytes> sequential_source::chunk(std::uint64_t number) {
@@ -92,7 +97,7 @@ result<bytes> sequential_source::chunk(std::uint64_t number) {
   return read;
 }
 
-segment_walk::segment_walk(chunk_source& source, const std::vector<epoch_start>& epochs, std::uint64_t position,
+segment_walk::segment_walk(segment_source& source, const std::vector<epoch_start>& epochs, std::uint64_t position,
                            offset expected, offset end)
     : source_(source), epochs_(epochs), position_(position), expected_(expected), end_(end) {}
 

@@ -20,20 +20,31 @@
 
 namespace troupe::storage {
 
-/// The bytes of a segment, read in chunks that are whole blocks.
-class chunk_source {
+/// The bytes of a segment.
+class segment_source {
 public:
-  chunk_source(std::size_t chunk_size, std::uint64_t size) : chunk_size_(chunk_size), size_(size) {}
-  virtual ~chunk_source() = default;
+  explicit segment_source(std::uint64_t size) : size_(size) {}
+  virtual ~segment_source() = default;
 
   /// The end of the segment's data: nothing is read beyond.
   std::uint64_t size() const noexcept { return size_; }
-  std::size_t chunk_size() const noexcept { return chunk_size_; }
-  /// `size` bytes from `position`, which must lie within; shares the chunk if they lie in one. errc::corrupt if the
-  /// file is shorter than it should be.
-  result<bytes> range(std::uint64_t position, std::size_t size);
+  /// `size` bytes from `position`, which must lie within. errc::corrupt if the file is shorter than it should be.
+  virtual result<bytes> range(std::uint64_t position, std::size_t size) = 0;
   /// The size that the batch header at `position` claims, without reading the batch; 0 if unreadable or impossible.
   std::size_t batch_size_at(std::uint64_t position);
+
+private:
+  std::uint64_t size_;
+};
+
+/// The bytes of a segment, read in chunks that are whole blocks.
+class chunk_source : public segment_source {
+public:
+  chunk_source(std::size_t chunk_size, std::uint64_t size) : segment_source(size), chunk_size_(chunk_size) {}
+
+  std::size_t chunk_size() const noexcept { return chunk_size_; }
+  /// Shares the chunk if the range lies in one.
+  result<bytes> range(std::uint64_t position, std::size_t size) override;
 
 protected:
   /// The chunk with this number; shorter only at the end.
@@ -41,8 +52,12 @@ protected:
 
 private:
   std::size_t chunk_size_;
-  std::uint64_t size_;
 };
+
+/// Reads [begin, end) of a file of `size` bytes into new memory, stopping at `size`. `known` is what the caller already
+/// has from `begin` on; it is copied instead of read. `begin`, `end` and the size of `known` are whole blocks.
+result<bytes> read_blocks(const file& from, std::uint64_t begin, std::uint64_t end, std::uint64_t size,
+                          std::string_view known = {});
 
 /// Reads a chunk of a file into memory of its own.
 result<bytes> read_chunk(const file& from, std::uint64_t number, std::size_t chunk_size, std::uint64_t size);
@@ -80,7 +95,7 @@ public:
   /// From `position`, where the batch with the base offset `expected` begins (or, behind a gap, a later one).
   /// `end`: the offset behind the segment's last batch; no_offset if it is not known, as at a rebuild: then what cannot
   /// be a batch ends the walk if no good batch follows it. `epochs` must outlive the walk; may be empty.
-  segment_walk(chunk_source& source, const std::vector<epoch_start>& epochs, std::uint64_t position, offset expected,
+  segment_walk(segment_source& source, const std::vector<epoch_start>& epochs, std::uint64_t position, offset expected,
                offset end);
 
   /// The next good batch, or nothing at the end. If there was damage on the way, `damaged` has it until the next call.
@@ -104,7 +119,7 @@ private:
   bool is_plausible(const char* header, std::uint64_t position) const noexcept;
   result<bool> is_all_zero_from(std::uint64_t position);
 
-  chunk_source& source_;
+  segment_source& source_;
   const std::vector<epoch_start>& epochs_;
   std::uint64_t position_;
   offset expected_;
