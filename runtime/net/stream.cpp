@@ -5,6 +5,9 @@
 #include <cerrno>
 #include <system_error>
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+
 namespace troupe::net {
 
 namespace {
@@ -30,6 +33,10 @@ stream::stream(unique_socket socket, ssl_ptr session)
 stream::~stream() {
   close_output();
   ::shutdown(socket_.get(), SHUT_RD);
+}
+
+void stream::limit_unsent(int size_bytes) {
+  ::setsockopt(socket_.get(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &size_bytes, sizeof size_bytes);
 }
 
 void stream::close_output() {

@@ -32,6 +32,8 @@ public:
   result<std::size_t> write(std::span<const std::string_view> parts);
   /// Ciphertext that the socket has not taken yet. Call write() again, with or without parts.
   std::size_t buffered_bytes() const noexcept { return tls_ ? tls_->output().size() - flushed_bytes_ : 0; }
+  /// The socket takes no more while about this much waits in the kernel. Bytes in flight do not count.
+  void limit_unsent(int size_bytes);
   /// Ends the sending side, with TLS's close_notify or the alert of a failed handshake if the socket takes it.
   void close_output();
 

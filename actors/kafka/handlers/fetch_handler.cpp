@@ -112,6 +112,17 @@ public:
     wire::append_response(request.correlation_id, request.version, take_response(), out, &splices);
   }
 
+  std::vector<topic_partition> take_splice_sources() override { return std::move(splice_sources_); }
+
+  // The client gets a response without records, and asks again.
+  void drop_records() override {
+    if (!done_)
+      return;
+    for (auto& part : parts_)
+      part.answer.batches = std::vector<bytes>{};
+    hold(0);
+  }
+
 private:
   std::size_t sendable_bytes() const {
     auto max_bytes = static_cast<std::size_t>(std::max(request_.max_bytes, 0));
@@ -139,6 +150,7 @@ private:
     wire::leader_id_and_epoch leader; ///< if it is not here
     caf::actor_id asked = 0;          ///< whose reply is due; 0: nobody's
     std::optional<node_id> nearest{}; ///< from whom it should be read
+    topic_id source{};                ///< the topic that was asked
   };
 
   topic_match topic_of(const operation_context& context, const part& p) const {
@@ -162,6 +174,7 @@ private:
     }
     if (std::exchange(part.asked, (*partition)->id()) == 0)
       ++asked_;
+    part.source = topic.topic->id;
     part.nearest = nearest(context, topic, part.wanted->partition);
     auto max_bytes = std::min(static_cast<std::int32_t>(sendable_bytes()), part.wanted->partition_max_bytes);
     if (part.nearest)
@@ -174,8 +187,7 @@ private:
                        part.nearest ? 0 : wake_below(), context.environment.self, says_rack(),
                        leader_epoch{part.wanted->last_fetched_epoch}, from_disk_, std::string{},
                        [memory = memory_] { return memory->is_tight(); }, request_.isolation_level == read_committed,
-                       [memory = memory_] { return memory->is_exhausted() ? 0 : memory->fetch_bytes(); },
-                       !context.environment.principal.is_console});
+                       [memory = memory_] { return memory->disk_bytes(); }, !context.environment.principal.is_console});
   }
 
   /// Only clients that say their rack know that a follower may answer.
@@ -255,7 +267,11 @@ private:
         add(response, parts_[i], std::move(all[i]));
   }
 
-  static void add(fetch_response& response, const part& p, fetch_response::partition_data data) {
+  void add(fetch_response& response, const part& p, fetch_response::partition_data data) {
+    join_small_slices(data.records->slices);
+    for (const auto& slice : data.records->slices)
+      if (slice.size() >= wire::splice_min_bytes)
+        splice_sources_.push_back({p.source, partition_id{p.wanted->partition}});
     auto& topics = response.responses;
     if (topics.empty() || topics.back().topic != *p.topic || topics.back().topic_id != *p.id)
       topics.push_back({*p.topic, *p.id, {}});
@@ -305,6 +321,7 @@ private:
   std::vector<part> parts_; ///< points into request_ or session_, which stay where they are
   std::size_t asked_ = 0;   ///< partitions whose reply is due
   leader_hints leaders_;
+  std::vector<topic_partition> splice_sources_;
   bool alarm_set_ = false;
   bool late_ = false; ///< the client's time is over
   bool done_ = false;

@@ -18,6 +18,9 @@ namespace {
 /// A connection reads and writes about this much before the thread's other connections get their turn.
 constexpr std::size_t turn_bytes = 1 * limits::mib;
 constexpr std::size_t login_read_bytes = 4 * limits::kib;
+/// The kernel's default is up to 4 MiB, with which a few hundred clients that do not read fill its memory for all of
+/// TCP.
+constexpr int kernel_unsent_max_bytes = 128 * limits::kib;
 /// How soon a connection that paused for the node's memory budget checks again.
 constexpr auto budget_retry_interval = std::chrono::milliseconds{10};
 
@@ -28,6 +31,7 @@ public:
         stream_(std::move(setup_.client.socket), setup_.tls ? setup_.tls->accepting() : nullptr),
         session_(own_environment(), setup_.view), awaits_tls_(setup_.tls != nullptr), last_moved_ns_(session_.now_ns()),
         login_deadline_ns_(last_moved_ns_ + (setup_.login_timeout_ms + setup_.delay_ms) * ns_per_ms) {
+    stream_.limit_unsent(kernel_unsent_max_bytes);
     if (setup_.sasl)
       session_.require_sasl(*setup_.sasl, setup_.tls || setup_.client.from.is_loopback());
     node().metrics->connections_accepted.add();
@@ -164,7 +168,7 @@ private:
       total += *size;
       auto moved = *size > 0 || stream_.buffered_bytes() < buffered;
       if (moved)
-        last_moved_ns_ = session_.now_ns();
+        last_moved_ns_ = last_written_ns_ = session_.now_ns();
       if (!moved || stream_.buffered_bytes() > 0 || total >= turn_bytes) {
         awaits_writable_ = true;
         watch_->wait(net::socket_event::writable);
@@ -224,6 +228,8 @@ private:
   void on_tick() {
     session_.tick();
     auto now_ns = session_.now_ns();
+    if (awaits_writable_)
+      session_.release_if_stalled(now_ns - last_written_ns_);
     if (now_ns > login_deadline_ns_)
       reject(awaits_tls_ ? "the TLS handshake timed out" : "the SASL exchange timed out");
     else if (auto why = session_.overdue(now_ns - last_moved_ns_, session_.unsent() > 0); !why.empty())
@@ -277,6 +283,7 @@ private:
   bool awaits_tls_;
   std::int64_t last_moved_ns_; ///< the last byte, in or out
   std::int64_t login_deadline_ns_;
+  std::int64_t last_written_ns_ = 0;
   bool awaits_readable_ = false;
   bool awaits_writable_ = false;
   bool pump_is_due_ = false;

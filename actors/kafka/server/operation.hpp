@@ -65,6 +65,10 @@ public:
       filter_(request, bytes::copy_of({frame.data() + wire::frame_size_bytes, frame.size() - wire::frame_size_bytes}),
               out);
   }
+  /// After `write_spliced`: the partition of each splice, if a fetch can return its batches again. Otherwise empty.
+  virtual std::vector<topic_partition> take_splice_sources() { return {}; }
+  /// The client is not reading, and others need the memory: leave out of the response what it can ask for again.
+  virtual void drop_records() {}
   /// Not empty: the connection is closed instead of an answer (a failed Produce with acks=0).
   virtual std::string close_reason() const { return {}; }
   /// How long to mute the connection because of a quota that the API's rule has charged.

@@ -64,6 +64,22 @@ public:
     }
   }
 
+  /// What is not consumed yet. The first splice is whole, although `consumed_of_first` bytes of it have left.
+  struct remainder {
+    std::vector<char> own;
+    std::vector<wire::splice> splices;
+    std::size_t consumed_of_first = 0;
+  };
+
+  /// Leaves the outbox empty.
+  remainder take_remainder() {
+    remainder rest{{own_.begin() + static_cast<std::ptrdiff_t>(at_.own), own_.end()}, {}, at_.in_splice};
+    for (auto i = at_.splice; i < splices_.size(); ++i)
+      rest.splices.push_back({splices_[i].position - at_.own, std::move(splices_[i].data)});
+    *this = {};
+    return rest;
+  }
+
 private:
   /// An idle connection does not keep the buffers of its largest response.
   static constexpr std::size_t kept_max_bytes = 8 * 1024;

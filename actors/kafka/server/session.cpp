@@ -17,6 +17,11 @@ namespace {
 constexpr std::int64_t stall_ns = 60'000 * ns_per_ms;
 /// The same for a silent client whose memory other clients are waiting for.
 constexpr std::int64_t blocking_stall_ns = 10'000 * ns_per_ms;
+/// A client that takes nothing for this long is not reading.
+constexpr std::int64_t release_after_ns = 500 * ns_per_ms;
+/// A fetch of parked records is repeated after these times if it found no memory, or got no reply.
+constexpr std::int64_t reload_backoff_ns = 100 * ns_per_ms;
+constexpr std::int64_t reload_timeout_ns = 5'000 * ns_per_ms;
 constexpr std::size_t congested_read_bytes = 4 * limits::kib;
 /// Ready responses are collected for one write until they reach this size.
 constexpr std::size_t coalesced_bytes = 32 * limits::kib;
@@ -58,11 +63,65 @@ void session::set_undelivered(std::size_t size_bytes) noexcept {
 }
 
 void session::account_for_unsent() noexcept {
-  if (accounted_bytes_ == unsent()) // the counter is shared by all network threads
+  auto held = undelivered_bytes_ + outbox_.size() + parked_.held_bytes();
+  if (accounted_bytes_ == held) // the counter is shared by all network threads
     return;
   auto& total = environment_.budget->unsent;
-  total.fetch_add(unsent(), std::memory_order_relaxed);
-  total.fetch_sub(std::exchange(accounted_bytes_, unsent()), std::memory_order_relaxed);
+  total.fetch_add(held, std::memory_order_relaxed);
+  total.fetch_sub(std::exchange(accounted_bytes_, held), std::memory_order_relaxed);
+}
+
+void session::release_if_stalled(std::int64_t stalled_ns) {
+  if (stalled_ns < release_after_ns || !environment_.budget->is_contended())
+    return;
+  for (auto& waiting : slots_)
+    waiting.work->drop_records();
+  parked_.park(outbox_, sources_);
+  ++reloads_;
+  reload_at_ns_ = 0;
+  account_for_unsent();
+}
+
+void session::resume_parked() {
+  if (parked_.resume(outbox_, sources_) || now_ns() < reload_at_ns_)
+    return;
+  auto missing = parked_.missing();
+  const auto& [topic, index] = missing.source;
+  const auto* partition = view_->find(topic, index.value());
+  if (!partition)
+    partition = view_->find_follower(topic, index.value());
+  if (!partition)
+    return abandon_response({errc::not_leader, {}});
+  fetch_request request;
+  request.tag = {reload_tag, reloads_};
+  request.from = missing.from;
+  request.max_bytes = static_cast<std::uint32_t>(missing.size_bytes);
+  request.at_least_one = true;
+  request.reply_to = environment_.self;
+  request.any_replica = true;
+  request.is_memory_tight = [memory = environment_.budget] { return memory->is_tight(); };
+  request.response_room = [memory = environment_.budget] { return memory->disk_bytes(); };
+  request.is_counted = false;
+  reload_at_ns_ = now_ns() + reload_timeout_ns;
+  caf::anon_send(*partition, std::move(request));
+}
+
+void session::on_reloaded(fetch_reply& reply) {
+  if (reply.tag.part != reloads_)
+    return;
+  ++reloads_;
+  if (reply.code != errc::none)
+    return abandon_response({reply.code, std::move(reply.message)});
+  reload_at_ns_ = reply.batches.empty() ? now_ns() + reload_backoff_ns : 0;
+  if (auto added = parked_.add(std::move(reply.batches)); !added)
+    abandon_response(added.error());
+  account_for_unsent();
+}
+
+void session::abandon_response(const error& why) {
+  failure_ = "cannot read the rest of a Fetch response again: " + why.message();
+  revoked_ = true;
+  reload_at_ns_ = INT64_MAX;
 }
 
 void session::require_sasl(const sasl_settings& settings, bool is_private) {
@@ -230,12 +289,15 @@ void session::refuse_as_invalid(std::string why) {
 void session::fill_outbox(std::size_t min_bytes) {
   if (!outbox_.empty())
     return;
+  if (!parked_.empty())
+    return resume_parked();
   while (outbox_.size() < min_bytes && has_output()) {
     auto& front = slots_.front();
     const request_meter meter{context_of(first_request_), front.header};
     auto before = outbox_.size();
     auto* frame =
         outbox_.fill([&](auto& own, auto& splices) { front.work->write_spliced(front.header, own, splices); });
+    sources_ = front.work->take_splice_sources();
     mute(meter.charge_response(frame, outbox_.size() - before));
     auto& counted = environment_.metrics->of(front.header.key);
     counted.sent_bytes.add(outbox_.size() - before);

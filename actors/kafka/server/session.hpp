@@ -13,6 +13,7 @@
 #include "actors/kafka/server/once_by_client.hpp"
 #include "actors/kafka/server/operation.hpp"
 #include "actors/kafka/server/outbox.hpp"
+#include "actors/kafka/server/parked_output.hpp"
 #include "actors/kafka/server/request_admission.hpp"
 #include "actors/kafka/server/session_options.hpp"
 #include "actors/security/node_security.hpp"
@@ -59,10 +60,14 @@ struct byte_budget {
   bool is_tight() const noexcept { return unsent.load(std::memory_order_relaxed) >= unsent_limit; }
   /// No records are loaded from disk then.
   bool is_exhausted() const noexcept { return unsent.load(std::memory_order_relaxed) / 2 >= unsent_limit; }
+  /// Clients that are not reading give up their records then, which leaves the others room for a whole Fetch.
+  bool is_contended() const noexcept { return unsent.load(std::memory_order_relaxed) >= unsent_limit / 2; }
   /// The most that one Fetch returns now, apart from its first batch.
   std::size_t fetch_bytes() const noexcept {
     return is_tight() ? fetch_tight_bytes : std::max(fetch_tight_bytes, unsent_limit / 4);
   }
+  /// The most that one Fetch loads from disk now, apart from its first batch. At 0 it loads nothing.
+  std::size_t disk_bytes() const noexcept { return is_exhausted() ? 0 : fetch_bytes(); }
 };
 
 /// What the handlers of a session need of the node. Everything that it points to outlives the session.
@@ -124,6 +129,9 @@ public:
     } else if (request == admitted_tag) {
       admission_.resume();
       receive_held();
+    } else if (request == reload_tag) {
+      if constexpr (std::is_same_v<Reply, fetch_reply>)
+        on_reloaded(reply);
     } else if (auto* work = find(request)) {
       work->on_reply(context_of(request), any_reply::of(reply));
       check_finished(request);
@@ -136,12 +144,15 @@ public:
   /// The same without a copy: returns how many of `parts` it has set. They are valid until consume().
   std::size_t gather(std::span<std::string_view> parts, std::size_t max_bytes);
   void consume(std::size_t size_bytes) { outbox_.consume(size_bytes); }
-  bool has_output() const { return !slots_.empty() && slots_.front().work->done(); }
+  bool has_output() const { return !parked_.empty() || (!slots_.empty() && slots_.front().work->done()); }
   /// How many bytes of what was drained the client has not taken yet.
   void set_undelivered(std::size_t size_bytes) noexcept;
   std::size_t undelivered() const noexcept { return undelivered_bytes_; }
   /// The same, with what waits to be drained of an answer that was begun.
-  std::size_t unsent() const noexcept { return undelivered_bytes_ + outbox_.size(); }
+  std::size_t unsent() const noexcept { return undelivered_bytes_ + outbox_.size() + parked_.size(); }
+  /// The client has taken nothing for `stalled_ns`. If memory is contended, its fetched records are released. The next
+  /// gather() or drain() starts to read them again.
+  void release_if_stalled(std::int64_t stalled_ns);
   /// Nothing is written or read for this client while that many bytes wait for it.
   std::size_t unsent_limit() const noexcept {
     return environment_.budget->is_tight() ? fetch_tight_bytes : limits::connection_unsent_max_bytes;
@@ -155,7 +166,7 @@ public:
   bool waits_for_others() const noexcept;
   /// The client broke a rule of the protocol, and what it asked for before that has been answered: close.
   bool failed() const noexcept { return !failure_.empty() && slots_.empty(); }
-  /// The user was deleted: close without sending anything more.
+  /// The user was deleted, or a response that was begun cannot be completed: close without sending anything more.
   bool is_revoked() const noexcept { return revoked_; }
   const std::string& failure() const noexcept { return failure_; }
   /// The failure is a request that is too large, malformed or of an unsupported version.
@@ -181,6 +192,8 @@ private:
   static constexpr std::uint64_t unmute_tag = UINT64_MAX;
   /// Likewise in the message that ends a wait for memory.
   static constexpr std::uint64_t admitted_tag = UINT64_MAX - 1;
+  /// Likewise in a fetch of parked records.
+  static constexpr std::uint64_t reload_tag = UINT64_MAX - 2;
 
   struct slot {
     wire::request_header header;
@@ -195,6 +208,9 @@ private:
   result<operation_ptr> start(wire::request_frame& request, std::uint64_t number);
   void follow_authenticator();
   void fill_outbox(std::size_t min_bytes);
+  void resume_parked();
+  void on_reloaded(fetch_reply& reply);
+  void abandon_response(const error& why);
   void mute(std::int32_t time_ms);
   void unmute();
   void check_finished(std::uint64_t request);
@@ -214,7 +230,11 @@ private:
   std::uint64_t first_request_ = 0; ///< the number of the request at the front of slots_
   std::uint64_t turn_ = 0;          ///< of the first one that has not had its turn
   std::size_t inflight_bytes_ = 0;
-  outbox outbox_; ///< the answer that is being drained
+  outbox outbox_;                        ///< the answer that is being drained
+  std::vector<topic_partition> sources_; ///< of the last splices in outbox_
+  parked_output parked_;                 ///< follows outbox_
+  std::uint32_t reloads_ = 0;            ///< in the tag of a fetch for parked_; other replies are outdated
+  std::int64_t reload_at_ns_ = 0;        ///< no such fetch is sent before
   std::size_t undelivered_bytes_ = 0;
   std::size_t accounted_bytes_ = 0; ///< in the budget's `unsent`
   std::string failure_;
