@@ -1,6 +1,7 @@
 #include "actors/storage/disk.hpp"
 
 #include "actors/interface/threads.hpp"
+#include "actors/scheduler/actor_callback.hpp"
 #include "actors/scheduler/blocking_section.hpp"
 #include "actors/scheduler/loop_jobs.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
@@ -44,6 +45,10 @@ std::uint64_t enough_bytes(const storage::journal_options& options) {
   return least + least / 1024 * options.directory_id.back();
 }
 
+std::int64_t nanoseconds_of(caf::actor_clock::time_point time) {
+  return std::chrono::nanoseconds{time.time_since_epoch()}.count();
+}
+
 std::size_t body_size_bytes(const journal_append& message) {
   return message.flushed ? storage::journal_flushed_size_bytes : message.batch.size();
 }
@@ -74,7 +79,7 @@ void disk_state::append(journal_append& message) {
   if (refusing_)
     say_full(member);
   else if (!full_ && !commit_armed_ && !has_waiting_messages(self_))
-    commit();
+    commit_when_due();
   else if (!full_)
     arm();
 }
@@ -126,6 +131,7 @@ void disk_state::add_to_group(journal_append& message) {
     journal_->truncate(message.partition, message.base_offset);
   else
     journal_->append(message.partition, message.base_offset, message.next_offset, message.batch.view());
+  delay_.entry_added();
   remember_acknowledgement(message);
 }
 
@@ -143,6 +149,22 @@ template <class Work>
 auto disk_state::wait_for_disk(Work work) {
   blocking_section waiting{self_->context()};
   return work();
+}
+
+// The timer of a delay that ended early still fires, and may find nothing to write.
+void disk_state::commit_when_due() {
+  commit_armed_ = false;
+  if (full_ || !waiting_.empty() || !cuts_.empty() || (!group_.empty() && !delays_commit()))
+    commit();
+}
+
+bool disk_state::delays_commit() {
+  auto now_ns = nanoseconds_of(self_->clock().now());
+  auto has_timer = delay_.is_waiting();
+  auto until_ns = delay_.wait_until_ns(now_ns, journal_->pending_entries());
+  if (until_ns && !has_timer)
+    self_->delayed_send(self_, std::chrono::nanoseconds{*until_ns - now_ns}, commit_group{});
+  return until_ns.has_value();
 }
 
 void disk_state::commit() {
@@ -170,6 +192,9 @@ void disk_state::commit() {
     metrics_->journal_bytes.add_alone(size_bytes);
     metrics_->journal_write_duration.observe(std::chrono::nanoseconds{end - begin}.count());
     count_files();
+    // The call lands behind what arrived during the write, and ahead of all that the acknowledgements cause.
+    if (delay_.written(nanoseconds_of(begin), nanoseconds_of(end), entries))
+      actor_callback{self_, caf::behavior{[this](caf::tick_atom) { delay_.acknowledged(); }}}.call(caf::tick_atom_v);
   }
   acknowledge();
   if (full_)
@@ -387,7 +412,7 @@ disk_actor::behavior_type disk(disk_actor::stateful_pointer<disk_state> self, st
   // CAF tries one after the other: what comes with each batch stands first.
   return {
       [state](journal_append& m) { state->append(m); },
-      [state](commit_group) { state->commit(); },
+      [state](commit_group) { state->commit_when_due(); },
       [state](journal_member& m) { state->add_member(m); },
       [state](const segments_synced& m) { state->synced(m); },
       [state](const partitions_forgotten& m) { state->forget(m); },

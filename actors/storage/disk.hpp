@@ -6,6 +6,7 @@
 #include "actors/storage/disk_messages.hpp"
 #include "actors/storage/storage_metrics.hpp"
 #include "runtime/storage/journal/journal.hpp"
+#include "runtime/storage/scheduling/commit_delay.hpp"
 
 #include <atomic>
 #include <cstdint>
@@ -38,6 +39,8 @@ public:
   void append(journal_append& message);
   void add_member(journal_member& message);
   void commit();
+  /// Commits, unless the group is to wait for more batches.
+  void commit_when_due();
   void synced(const segments_synced& message);
   void forget(const partitions_forgotten& message);
   void recall(const recall_partition& message);
@@ -57,6 +60,7 @@ private:
   };
 
   void arm();
+  bool delays_commit();
   void wake_when_idle();
   void say_full(member& to);
   bool goes_ahead(const journal_append& message) const;
@@ -89,6 +93,7 @@ private:
   std::deque<journal_append> waiting_;                  ///< what did not fit into the pending group
   std::vector<journal_append> cuts_;       ///< of partitions that have nothing else here: they need not wait for room
   storage::journal_file_number asked_for_; ///< the file for which flushes were asked last
+  storage::commit_delay delay_;
   bool commit_armed_ = false;
   bool full_ = false;     ///< the pending group found no room
   bool refusing_ = false; ///< for so long that partitions were told

@@ -6,6 +6,7 @@
 #include "runtime/record/builder.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 #include "runtime/storage/checkpoint.hpp"
+#include "runtime/storage/journal/journal_format.hpp"
 #include "tests/support/captured_log.hpp"
 #include "tests/unit/actors/partition/empty_journal.hpp"
 
@@ -75,6 +76,18 @@ struct fixture : test_coordinator_fixture<> {
     return got;
   }
 
+  /// Each group takes a millisecond. Leaves a group of three written, and the disk waiting for three more batches.
+  void write_three_slowly() {
+    files.on_durable_write = [this](const std::string&, std::string_view data) {
+      if (storage::decode_journal_group_header(data))
+        sched.clock().current_time += std::chrono::milliseconds{1};
+    };
+    for (int i = 0; i < 3; ++i)
+      hand_over(100);
+    sched.run();
+    CAF_REQUIRE_EQUAL(metrics->journal_writes.value(), 1u);
+  }
+
   bool has_ended() {
     bool ended = false;
     self->receive([&](const caf::down_msg& down) { ended = down.reason == caf::exit_reason::unhandled_exception; },
@@ -138,6 +151,34 @@ CAF_TEST(others see since when there has been no room) {
 CAF_TEST(blocks are made ready for small writes though the disk is never idle and not for large ones) {
   CAF_CHECK_EQUAL(zeros_written_by_appends(100, 1000), 4); // of 32 blocks
   CAF_CHECK_EQUAL(zeros_written_by_appends(10, 40'000), 0);
+}
+
+CAF_TEST(on a slow disk a group waits for as many batches as were just acknowledged) {
+  write_three_slowly();
+  for (auto writes : {1u, 1u, 2u}) {
+    hand_over(100);
+    sched.run();
+    CAF_CHECK_EQUAL(metrics->journal_writes.value(), writes);
+  }
+}
+
+CAF_TEST(a group whose batches do not come is written after half the time of a write) {
+  write_three_slowly();
+  hand_over(100);
+  sched.run();
+  sched.advance_time(std::chrono::microseconds{499});
+  sched.run();
+  CAF_CHECK_EQUAL(metrics->journal_writes.value(), 1u);
+  sched.advance_time(std::chrono::microseconds{1});
+  sched.run();
+  CAF_CHECK_EQUAL(metrics->journal_writes.value(), 2u);
+}
+
+CAF_TEST(a new actor gets the batches of a group that waits) {
+  write_three_slowly();
+  hand_over(100);
+  sched.run();
+  CAF_CHECK(recall() == std::pair(std::int64_t{4}, false));
 }
 
 CAF_TEST(a new actor gets all that the dead one had handed over) {
