@@ -35,6 +35,8 @@ constexpr std::uint64_t left_at_part = 8;
 constexpr auto left_after = 1s;
 constexpr auto left_after_for_each_partition = 5ms;
 constexpr auto committed_after = 100ms;
+/// Filling ahead writes the journal's blocks twice. Among large groups it serves too few writes to pay for that.
+constexpr int fill_after_small_groups = 16;
 /// How many of the newest entries of a group are looked through for one of the same partition.
 constexpr std::size_t lookback = 8;
 
@@ -205,7 +207,8 @@ void disk_state::commit() {
     ask_for_flushes();
   keep_starts_short(end);
   fill_next_group();
-  if (!commit_armed_ && size_bytes <= small_bytes && !journal_->has_block_ready())
+  groups_until_fill_ = size_bytes > small_bytes ? fill_after_small_groups : std::max(groups_until_fill_ - 1, 0);
+  if (!commit_armed_ && groups_until_fill_ == 0 && !journal_->has_block_ready())
     prepare_for_small_groups();
 }
 

@@ -94,6 +94,7 @@ private:
   std::vector<journal_append> cuts_;       ///< of partitions that have nothing else here: they need not wait for room
   storage::journal_file_number asked_for_; ///< the file for which flushes were asked last
   storage::commit_delay delay_;
+  int groups_until_fill_ = 0; ///< small ones in a row, before blocks are filled ahead again
   bool commit_armed_ = false;
   bool full_ = false;     ///< the pending group found no room
   bool refusing_ = false; ///< for so long that partitions were told

@@ -153,6 +153,12 @@ CAF_TEST(blocks are made ready for small writes though the disk is never idle an
   CAF_CHECK_EQUAL(zeros_written_by_appends(10, 40'000), 0);
 }
 
+CAF_TEST(blocks are not made ready for small writes among large ones) {
+  for (int i = 0; i < 5; ++i)
+    CAF_CHECK_EQUAL(zeros_written_by_appends(1, 40'000) + zeros_written_by_appends(3, 1000), 0);
+  CAF_CHECK_EQUAL(zeros_written_by_appends(20, 1000), 1);
+}
+
 CAF_TEST(on a slow disk a group waits for as many batches as were just acknowledged) {
   write_three_slowly();
   for (auto writes : {1u, 1u, 2u}) {
