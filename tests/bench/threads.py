@@ -11,6 +11,7 @@ import argparse
 import collections
 import concurrent.futures
 import contextlib
+import dataclasses
 import os
 import pathlib
 import re
@@ -39,7 +40,8 @@ def live_fan_out(broker, topic, options):
 
 
 LOADS = {row.name: row for row in [
-    *rows.select(["small-batches", "java-defaults", "connections", "produce-1k-8", "three-small-batches", "three-produce"]),
+    *rows.select(["lean", "small-batches", "java-defaults", "connections", "produce-1k-8", "three-small-batches", "three-produce"]),
+    dataclasses.replace(*rows.select(["connections"]), name="three-connections", title="Three replicas: 1,000 connections", nodes=3),
     rows.Row("live-fan-out", "Produce 16 KB batches to five waiting consumers", rows.RATE, live_fan_out)]}
 
 
