@@ -9,6 +9,8 @@
 
 #include <array>
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <spdlog/spdlog.h>
 
 namespace troupe::kafka {
@@ -115,7 +117,17 @@ private:
       has_name_ = true;
       entry_.client(session_.client_name());
     }
+    acknowledge_input();
     pump();
+  }
+
+  /// Linux delays its ACK until the response. A client with Nagle's algorithm, such as librdkafka 2.0, holds its next
+  /// requests back for that long, so they cannot share a sync with those that wait.
+  void acknowledge_input() {
+    auto waiting = session_.waiting_requests();
+    pipelines_ = pipelines_ || waiting > 1;
+    if (const int on = 1; pipelines_ && waiting > 0)
+      ::setsockopt(stream_.descriptor(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
   }
 
   void follow_view() {
@@ -284,6 +296,7 @@ private:
   std::int64_t last_moved_ns_; ///< the last byte, in or out
   std::int64_t login_deadline_ns_;
   std::int64_t last_written_ns_ = 0;
+  bool pipelines_ = false; ///< has had several requests in flight
   bool awaits_readable_ = false;
   bool awaits_writable_ = false;
   bool pump_is_due_ = false;
