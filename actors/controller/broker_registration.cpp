@@ -219,6 +219,8 @@ void broker_registration_state::on_metadata(const metadata_update& update) {
 
 void broker_registration_state::on_roles(roles_applied message) {
   applied_ = message.version;
+  if (settings_.lease)
+    settings_.lease->set_applied(applied_.value());
   begin_leases();
 }
 

@@ -15,7 +15,9 @@ namespace troupe {
 /// monotonic clock.
 class broker_lease {
 public:
-  bool holds(std::int64_t now_ns) const noexcept { return now_ns < until_ns_.load(std::memory_order_acquire); }
+  bool holds(std::int64_t now_ns) const noexcept {
+    return now_ns < until_ns_.load(std::memory_order_acquire) && applied_version_ >= required_version_;
+  }
   /// The controller has taken a sign of life of this time, and takes the broker for alive.
   void extend(std::int64_t until_ns) noexcept {
     if (until_ns > until_ns_.load(std::memory_order_relaxed))
@@ -24,8 +26,16 @@ public:
   /// The controller takes the broker for dead.
   void end() noexcept { until_ns_.store(0, std::memory_order_release); }
 
+  /// The broker is about to report a sickness, upon which the controller may move its leaderships at once.
+  void suspend() noexcept { required_version_ = UINT64_MAX; }
+  /// The lease holds again once the partitions have their roles in this version of the metadata.
+  void resume_at(std::uint64_t version) noexcept { required_version_ = version; }
+  void set_applied(std::uint64_t version) noexcept { applied_version_ = version; }
+
 private:
   std::atomic<std::int64_t> until_ns_{0};
+  std::atomic<std::uint64_t> required_version_{0};
+  std::atomic<std::uint64_t> applied_version_{0};
 };
 
 using broker_lease_ptr = std::shared_ptr<broker_lease>;

@@ -41,6 +41,7 @@ public:
     self_->send(settings_.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
     if (settings_.driver)
       caf::anon_send(settings_.driver, quorum_subscription{caf::actor_cast<quorum_subscriber>(self_)});
+    resume_lease();
     observe_later();
     return {
         [this](const metadata_update& m) { image_ = m.image; },
@@ -49,6 +50,9 @@ public:
         [this](const controller_reply& m) {
           if (m.code == errc::none)
             settings_.health->controller_version = m.version;
+          reported_version_ = std::max(reported_version_, m.version);
+          if (--unanswered_ == 0)
+            resume_lease();
         },
     };
   }
@@ -149,9 +153,13 @@ private:
 
   void ask(metadata::command what) {
     since_report_ = 0;
+    ++unanswered_;
+    settings_.lease->suspend();
     self_->send(settings_.controller,
                 controller_request{{}, std::move(what), caf::actor_cast<controller_client>(self_)});
   }
+
+  void resume_lease() const { settings_.lease->resume_at(reported_version_.value()); }
 
   // The health of a voter that is no broker is not known here. If all are sick, the growing pause keeps them from
   // passing the leadership around.
@@ -196,6 +204,8 @@ private:
   bool leads_quorum_ = false;
   bool is_searching_ = false;
   std::int64_t scheduled_ns_ = 0;
+  int unanswered_ = 0;                          ///< reports
+  metadata::metadata_version reported_version_; ///< shows what the controller has made of the others
   // These count observations.
   std::int64_t since_report_ = 0;
   std::int64_t led_while_sick_ = 0;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/controller/controller_access.hpp"
+#include "actors/interface/broker_lease.hpp"
 #include "actors/interface/disk_wait.hpp"
 #include "actors/interface/node_health.hpp"
 #include "runtime/metrics/registry.hpp"
@@ -38,6 +39,7 @@ struct health_monitor_settings {
                    caf::reacts_to<quorum_question>>
       driver{};
   caf::typed_actor<caf::reacts_to<leader_search>> search{};
+  broker_lease_ptr lease = std::make_shared<broker_lease>();
 };
 
 caf::actor spawn_health_monitor(caf::actor_system& system, health_monitor_settings settings);

@@ -70,7 +70,7 @@ node_ports with_watched_disks(node_ports ports, const config::node_options& opti
 }
 
 void start_health_checks(caf::actor_system& system, supervision::supervisor& root, const node_parts& parts,
-                         const metadata_actors& cluster) {
+                         const node_shared& shared, const metadata_actors& cluster) {
   auto disks = std::make_shared<monitored_disks>();
   for (std::size_t i = 0; i < parts.ports.disks.size(); ++i) {
     auto is_online = [board = parts.directories, i] { return board->lock()->is_online(i); };
@@ -96,6 +96,7 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
                                    cluster.cache,
                                    cluster.controller};
   if (cluster.gate) {
+    settings.lease = shared.lease;
     settings.driver = cluster.driver;
     settings.search = caf::actor_cast<controller_access_actor>(cluster.controller);
   }

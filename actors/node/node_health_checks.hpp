@@ -10,6 +10,6 @@ namespace troupe {
 node_ports with_watched_disks(node_ports ports, const config::node_options& options);
 
 void start_health_checks(caf::actor_system& system, supervision::supervisor& root, const node_parts& parts,
-                         const metadata_actors& cluster);
+                         const node_shared& shared, const metadata_actors& cluster);
 
 } // namespace troupe

@@ -44,7 +44,7 @@ void node_supervisor_state::start_children() {
   native_listener_ = cluster->native_listener;
   admin_.connect(*cluster);
   worker_ = worker_child_of(system, *parts_, shared_, *cluster);
-  start_health_checks(system, children_, *parts_, *cluster);
+  start_health_checks(system, children_, *parts_, shared_, *cluster);
   start_monitoring(system, children_, *parts_, shared_, *cluster);
   parts_->watch.has_quorum->store(!cluster->gate); // a single node is its own quorum
   if (cluster->gate)

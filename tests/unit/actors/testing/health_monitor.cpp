@@ -33,6 +33,7 @@ struct monitored_node : test_coordinator_fixture<> {
     settings.controller = caf::actor_cast<controller_actor>(others);
     settings.driver = caf::actor_cast<decltype(settings.driver)>(others);
     settings.search = caf::actor_cast<decltype(settings.search)>(others);
+    settings.lease = lease;
     monitor = spawn_health_monitor(sys, std::move(settings));
     pass(1'000);
   }
@@ -86,6 +87,7 @@ struct monitored_node : test_coordinator_fixture<> {
       std::make_shared<storage::watched_disk>(files, clock, storage::watched_disk_options{"data", 200});
   disk_wait_ptr wait = std::make_shared<disk_wait>();
   node_health_ptr health = std::make_shared<node_health>();
+  broker_lease_ptr lease = std::make_shared<broker_lease>();
   metadata::controller_core core{{}};
   std::optional<storage::watched_disk::operation> hanging; ///< no metadata arrives meanwhile
   caf::actor others;
@@ -119,6 +121,17 @@ CAF_TEST(a node whose disk hangs steps aside and returns) {
   reports = 0;
   pass(5'000);
   CAF_CHECK_EQUAL(reports, 0);
+}
+
+CAF_TEST(a node that has reported a sickness has no lease until it knows the outcome) {
+  lease->extend(INT64_MAX);
+  start(9);
+  CAF_CHECK(lease->holds(clock.monotonic_ns()));
+  hanging.emplace(*disk, true, 0);
+  pass(5'000);
+  CAF_CHECK(reports > 0 && !lease->holds(clock.monotonic_ns()));
+  lease->set_applied(core.image()->version().value());
+  CAF_CHECK(lease->holds(clock.monotonic_ns()));
 }
 
 CAF_TEST(before the upgrade is finalized the older messages are used) {
