@@ -89,18 +89,22 @@ result<void> record_reader::plan_topic(const topic_info& topic, const client::of
   }
   for (auto [number, first] : *from) {
     client::named_partition partition{topic.name, number};
-    if (auto found = committed.find(partition); found != committed.end())
+    auto epoch = no_leader_epoch;
+    if (auto found = committed.find(partition); found != committed.end()) {
       first = found->second.next;
-    if (auto last = high_watermarks->at(number); first > last)
+      epoch = found->second.last_epoch;
+    }
+    auto last = high_watermarks->at(number);
+    if (first > last && epoch == no_leader_epoch) // with an epoch, the consumer finds where the log was truncated
       return fail(errc::offset_out_of_range,
                   offset_in(partition, first) + " is beyond the end offset " + std::to_string(last.value()));
     auto end = endless;
     for (const auto& stop : stops)
       end = std::min(end, stop.at(number));
-    if (first < end)
+    if (first < end || first > last)
       ends_[partition] = end;
-    starts[partition] = client::start_point::at(first);
-    handled_[partition] = {first};
+    starts[partition] = client::start_point::at(first, epoch);
+    handled_[partition] = {first, epoch};
   }
   return {};
 }
@@ -155,8 +159,11 @@ result<void> record_reader::close() {
 
 void record_reader::on(const client::handed_batch& batch) {
   client::named_partition partition{batch.records.topic(), batch.records.partition()};
-  if (auto end = ends_.find(partition); end != ends_.end())
+  if (auto end = ends_.find(partition); end != ends_.end()) {
     advance(partition, on_batch_(batch.records, end->second));
+    if (auto& handled = handled_[partition]; handled.next == batch.records.next_offset())
+      handled.last_epoch = batch.records.last_epoch();
+  }
   if (!ends_.contains(partition))
     self_->send(batch.from, client::pause_partition{partition.topic, partition.partition});
   self_->send(batch.from, client::batch_done{batch.id});
