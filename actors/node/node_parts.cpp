@@ -91,8 +91,8 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
     return fail(std::move(cached));
   parts.cached = std::move(*cached);
   if (parts.cached->left_unsynced())
-    spdlog::warn("node: the last stop was unclean: replicas with write.caching may lack their last records, and lead "
-                 "only after they have caught up, or if no other replica has more");
+    spdlog::warn("node: the last stop was unclean: replicas with write.caching may lack their last records, and do not "
+                 "count as in sync");
   parts.raft = std::make_shared<raft_start>(std::move(*raft));
   parts.lock = std::move(directory->lock);
   parts.journal = std::move(directory->journal);

@@ -14,7 +14,7 @@ constexpr std::size_t cached_topics_file_max_bytes = 64 * limits::mib;
 /// What a message to the controller can list.
 constexpr std::size_t listed_topics_max = 65'535;
 
-/// Empty, which stands for every topic, if the file is damaged or lists too many.
+/// Ascending, as they were written. Empty, which stands for every topic, if the file is damaged or lists too many.
 std::vector<topic_id> topics_in(std::string_view file) {
   std::vector<topic_id> topics;
   if (auto records = metadata::decode(file); records && records->size() <= listed_topics_max)
@@ -36,6 +36,10 @@ result<std::shared_ptr<cached_topics>> cached_topics::open(storage::file_system&
     made->is_file_current_ = false;
   }
   return made;
+}
+
+bool cached_topics::was_left_unsynced(const topic_id& topic) const {
+  return left_unsynced_ && (left_unsynced_->empty() || std::ranges::binary_search(*left_unsynced_, topic));
 }
 
 result<void> cached_topics::store(std::set<topic_id> wanted) {

@@ -26,6 +26,7 @@ public:
 
   /// What that file listed, as for metadata::register_unsynced_broker. Nothing after a clean stop.
   const std::optional<std::vector<topic_id>>& left_unsynced() const noexcept { return left_unsynced_; }
+  bool was_left_unsynced(const topic_id& topic) const;
 
   /// Makes the file list `wanted` and the topics of all permits. Only after the controller knows left_unsynced().
   result<void> store(std::set<topic_id> wanted);

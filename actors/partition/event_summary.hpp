@@ -17,6 +17,7 @@ enum class partition_event : std::uint8_t {
   replica_removed,
   follower_lost_records,
   invalid_response,
+  led_unsynced,
 };
 
 /// Shared by the partitions of a node. Safe from any thread.

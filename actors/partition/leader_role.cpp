@@ -99,6 +99,8 @@ void leader_role::carry_out(replication::effects effects) {
       propose();
       break;
     case kind::lost_records:
+      if (context_.options.write_caching) // expected after an unclean stop, which the follower logs
+        break;
       context_.log_event(
           partition_event::follower_lost_records,
           fmt::format("broker {} lost records that it had acknowledged; its log ends at offset {} and it "

@@ -1,10 +1,14 @@
 #include "actors/partition/partition.hpp"
 
+#include "actors/partition/cached_topics.hpp"
 #include "actors/partition/late_answer.hpp"
 #include "actors/scheduler/migrating_actor.hpp"
 #include "actors/supervision/monitor.hpp"
 
+#include <algorithm>
 #include <utility>
+
+#include <spdlog/fmt/fmt.h>
 
 namespace troupe {
 
@@ -19,6 +23,8 @@ void partition_state::start(partition_environment environment, partition_start f
   context_.counters = std::move(from.counters);
   context_.connected = std::move(from.connected);
   resumes_ = from.revived;
+  const auto& cached = context_.environment.cached;
+  lost_cache_ = !from.revived && cached && cached->was_left_unsynced(from.name.topic);
   auto begins_at = from.recovered.begins_at;
   replica_.open(std::move(from.recovered));
   if (from.revived) // the leader may already count what this log has
@@ -47,6 +53,7 @@ void partition_state::play(const partition_role& role) {
   context_.role = role;
   context_.counters->moved_away.set(context_.is_replica() ? 0 : 1);
   replica_.assignment_changed();
+  report_lost_cache();
   if (goes_on) {
     if (leader_)
       leader_->metadata_changed();
@@ -56,6 +63,18 @@ void partition_state::play(const partition_role& role) {
     follower_.emplace(context_, replica_, truncation_, reads_, rounds_);
   }
   truncation_.empty_former_replica();
+}
+
+void partition_state::report_lost_cache() {
+  const auto& state = context_.role.state;
+  if (!lost_cache_ || std::ranges::count(state.isr, context_.environment.self) == 0)
+    return;
+  lost_cache_ = false;
+  if (state.leader == context_.environment.self && state.leader_epoch > leader_epoch{0})
+    context_.log_event(partition_event::led_unsynced,
+                       fmt::format("leading after an unclean stop with write.caching; acknowledged records from offset "
+                                   "{} on may be lost",
+                                   log().log_end().value()));
 }
 
 bool partition_state::is_same_part(const partition_role& role) const {

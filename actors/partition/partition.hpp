@@ -88,6 +88,7 @@ public:
 private:
   bool is_same_part(const partition_role& role) const;
   void leave_role();
+  void report_lost_cache();
   void on_truncation(log_truncation::progress progress);
   void write_out();
   void verify_if_due();
@@ -111,6 +112,7 @@ private:
   std::optional<partition_role> next_role_; ///< once the log has been cut
   std::uint64_t rounds_ = 0;                ///< of fetches, in all roles
   bool resumes_ = false;                    ///< who led before in this life may have left proposals
+  bool lost_cache_ = false;                 ///< in an unclean stop, and it has not been in the ISR since
 };
 
 partition_internal::behavior_type partition(partition_internal::stateful_pointer<partition_state> self,

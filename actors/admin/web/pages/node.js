@@ -52,7 +52,7 @@ const diskCard = details => card("Disk", facts({
     "Free": `${bytes(details.disk.available_bytes)} of ${bytes(details.disk.total_bytes)}`,
   },
   "Logs": bytes(details.disk.logs_bytes),
-  "Only in the journal": bytes(details.disk.unflushed_bytes),
+  "Not in segments yet": bytes(details.disk.unflushed_bytes),
   "Segments": count(details.disk.segments),
   "Journal files": `${metric(details, "troupe_journal_files")} of ${metric(details, "troupe_journal_files_limit")}`,
 }));
