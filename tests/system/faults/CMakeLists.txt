@@ -8,7 +8,7 @@ foreach(program gap reader writer verifier)
   add_executable(faults-${program} ${program}.cpp made_record.cpp)
   target_link_libraries(faults-${program} PRIVATE troupe_flags PkgConfig::RDKAFKA Threads::Threads)
 endforeach()
-add_dependencies(faults-writer compare-load compare-group-load) # for memory.py
+add_dependencies(faults-writer compare-load compare-group-load compare-lean-load) # for memory.py
 add_executable(faults-native-gap native_gap.cpp)
 target_link_libraries(faults-native-gap PRIVATE troupe_flags troupe_rooms)
 troupe_precompile(faults-native-gap optimized)

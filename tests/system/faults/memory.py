@@ -126,7 +126,7 @@ def one_node_in_512_mib():
         nodes.consume("replay", "small-batches", 12)
         nodes.consume("fan-out", "small-batches", 12, "fan-out", program="compare-group-load")
         nodes.produce("json", 12, json=True, properties={"compression.type": "lz4"})
-        loads.many_connections(nodes, "connections", types.SimpleNamespace(seconds=MEGABYTES / 200))
+        loads.lean(12, connections=1000, in_flight=1)(nodes, "connections", types.SimpleNamespace(seconds=max(1, MEGABYTES // 200)))
         nodes.survived("connections")
         large_requests_at_once(nodes)
         nodes.produce("partitions", 1000)
