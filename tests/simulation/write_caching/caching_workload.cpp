@@ -209,9 +209,9 @@ plan draw_caching_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
                                       : draw_transaction_plan(seed, fault_time_ms);
   drawn.blackouts |= kind == transactions;
   random_source random{~seed};
-  drawn.caching = {kind, up_to(random, random.one_in(3) ? 100 : 5'000),
-                   random.one_in(3) ? up_to(random, 8'000) : 1'000'000, random.one_in(4) ? up_to(random, 20) : 0,
-                   random.one_in(3)};
+  auto disk_ms = random.one_in(3) ? up_to(random, kind == all_replicas ? 80 : 20) : 0;
+  auto flush_ms = up_to(random, disk_ms > 0 || random.one_in(4) ? 100 : 5'000); // a slow disk is to fall behind
+  drawn.caching = {kind, flush_ms, random.one_in(3) ? up_to(random, 8'000) : 1'000'000, disk_ms, random.one_in(3)};
   drawn.pauses &= drawn.caching->disk_ms == 0; // a job that waits for its disk cannot be paused
   drawn.sizes.log.cached_straight_bytes = static_cast<std::uint64_t>(up_to(random, 8'000));
   if (random.one_in(2))
