@@ -328,16 +328,19 @@ void partition_state::on_truncation(log_truncation::progress progress) {
   truncation_.empty_former_replica();
 }
 
+// A truncation may wait for a full journal, which in turn waits for this flush or for retention.
 void partition_state::flush_wanted(flush_now how) {
   if (truncation_.active())
     truncation_.defer(how);
-  else
+  if (!truncation_.active() || truncation_.awaits_log())
     replica_.flush(how);
 }
 
 void partition_state::keep_house(const housekeep& message) {
   replica_.schedule_housekeeping(message);
   replica_.review_caching();
+  if (truncation_.awaits_log())
+    replica_.run_housekeeping(false);
   if (truncation_.active())
     return;
   if (leader_) {

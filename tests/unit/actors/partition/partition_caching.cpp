@@ -121,4 +121,34 @@ CAF_TEST(cached records are synced before they are deleted) {
   CAF_CHECK_EQUAL(box.deleted[0].low_watermark.value(), 2);
 }
 
+CAF_TEST(a truncation that waits for a full journal still flushes for it) {
+  std::vector<peer_send> sent;
+  auto gate = sys.spawn([&sent] { return caf::behavior{into(sent)}; });
+  environment.gate = caf::actor_cast<peer_gate_actor>(gate);
+  start();
+  append(batch({}));
+  pass(50);
+  sync();
+  append(batch({}));
+  auto follows = role(4);
+  follows.state.replicas = follows.state.isr = {node_id{1}, node_id{2}};
+  follows.state.leader = node_id{2};
+  caf::anon_send(one, replica_connection{node_id{2}, true});
+  caf::anon_send(one, follows);
+  run();
+  CAF_REQUIRE_EQUAL(sent.size(), 1u);
+  auto fetch = std::get<replication::replica_fetch>(replication::decode(sent[0].head.view(), 0).value());
+  replication::replica_records diverged{name, fetch.epoch, fetch.round, replication::replica_code::diverged,
+                                        {},   {},          {}};
+  diverged.diverging = {leader_epoch{3}, offset{1}};
+  caf::anon_send(one, replica_answered{diverged, {}});
+  caf::anon_send(one, flush_now{});
+  run();
+  CAF_REQUIRE_EQUAL(box.flushes.size(), 1u);
+  flushed();
+  sync();
+  CAF_CHECK(box.appends.back().is_cut());
+  caf::anon_send_exit(gate, caf::exit_reason::user_shutdown);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
