@@ -75,7 +75,7 @@ void faults::strike() {
   add(plan_.pauses, [this] { pause(any()); });
   add(plan_.partitions && cuts_.empty(), [this] { partition_network(); });
   add(plan_.hold_ups, [this] { hold_up(); });
-  add(plan_.partition_deaths, [this] { at(any()).kill_an_actor(); });
+  add(plan_.partition_deaths, [this] { at(any_to_lose()).kill_an_actor(); });
   add(plan_.clock_jumps, [this] {
     auto node = any();
     report_.note("the clock of node " + std::to_string(at(node).id().value()) + " jumps");

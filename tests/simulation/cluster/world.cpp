@@ -95,8 +95,10 @@ observations world::watch(int node) {
     disks_.wiped(id);
     cluster_checks_.on(node_wiped{id});
   };
-  watched.failed = [this, node] {
+  watched.failed = [this, node, id] {
     faults_.failed(node);
+    if (plan_.tests(caching_plan::test::minority)) // its log may end below the high watermark that it knew
+      cluster_checks_.on(node_wiped{id});
     window_.node_failed(clock_.ms());
   };
   return watched;
