@@ -201,7 +201,7 @@ CAF_TEST(every option of a broker is found and those of topics have their defaul
     CAF_CHECK_EQUAL(option.is.default_value, option.topic->default_value);
     CAF_CHECK_EQUAL(option.is.most, option.topic->most);
   }
-  CAF_CHECK_EQUAL(defaults, 28u);
+  CAF_CHECK_EQUAL(defaults, 30u);
   CAF_CHECK(find_broker_option("retention.ms") == nullptr);
   CAF_CHECK(find_default_of(*find_topic_option("remote.storage.enable")) == nullptr);
 }
@@ -286,7 +286,7 @@ CAF_TEST(a hint across units converts the value or names the unit) {
     CAF_CHECK_EQUAL(hint("retention.hours", value), ", did you mean retention.ms? Its value is in milliseconds");
   CAF_CHECK_EQUAL(hint("retention", "7"), ", did you mean retention.ms? Its value is in milliseconds");
   CAF_CHECK_EQUAL(hint("retention.months", "7"), "");
-  CAF_CHECK_EQUAL(hint("flush.bytes", "7"), "");
+  CAF_CHECK_EQUAL(hint("delete.retention.bytes", "7"), "");
   CAF_CHECK(unknown_broker_option("retention.days", true, "1").detail.ends_with("mean log.retention.ms=86400000?"));
 }
 
