@@ -185,7 +185,7 @@ bool partition_log::on_flushed(const result<flush_result>& done) {
 }
 
 std::optional<flush_request> partition_log::repeat_flushed() {
-  if (flush_outstanding() || segments_.empty() || (may_be_cut_ && tail_.unflushed_bytes() > 0))
+  if (flush_outstanding() || segments_.empty() || (may_be_cut_ && durable_end_ > flushed_end_))
     return std::nullopt;
   flush_request order;
   order.checkpoint.segments = segments_;

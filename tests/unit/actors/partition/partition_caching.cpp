@@ -151,4 +151,24 @@ CAF_TEST(a truncation that waits for a full journal still flushes for it) {
   caf::anon_send_exit(gate, caf::exit_reason::user_shutdown);
 }
 
+CAF_TEST(cached records do not keep a replica from releasing the journal) {
+  environment.gate = caf::actor_cast<peer_gate_actor>(sys.spawn([] { return caf::behavior{[](const peer_send&) {}}; }));
+  start();
+  append(batch({}));
+  pass(50);
+  sync();
+  caf::anon_send(one, flush_now{});
+  run();
+  flushed();
+  auto replicated = role(3);
+  replicated.state.replicas.push_back(node_id{2});
+  caf::anon_send(one, replicated);
+  append(batch({}), 1);
+  caf::anon_send(one, flush_now{}); // the journal has not heard of that flush
+  run();
+  CAF_REQUIRE_EQUAL(box.flushes.size(), 1u);
+  CAF_CHECK_EQUAL(box.flushes[0].request.checkpoint.flushed_end.value(), 1);
+  caf::anon_send_exit(environment.gate, caf::exit_reason::user_shutdown);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
