@@ -100,8 +100,7 @@ void member::kill_an_actor() {
 
 void member::crash(bool power_cut) {
   note(power_cut ? "power cut" : "crash");
-  if (!has_ended() || !process_.end_reason()->empty())
-    watched_.failed();
+  auto has_failed = !has_ended() || !process_.end_reason()->empty();
   end_front();
   caf::anon_send_exit(std::exchange(observer_, nullptr), caf::exit_reason::user_shutdown);
   was_ready_ = false;
@@ -110,6 +109,8 @@ void member::crash(bool power_cut) {
   parts_.blocking.restore(number_);
   if (!process_.crash(power_cut ? &random_ : nullptr))
     parts_.report.fail(outcome::liveness, "the actors of a node that was crashed do not end");
+  if (has_failed)
+    watched_.failed();
 }
 
 void member::end_front() {

@@ -36,7 +36,7 @@ struct fixture : kafka_node {
     session->on(view_update{view});
     fill_logs(20, [] { return 10'000u; });
   }
-  ~fixture() {
+  ~fixture() override {
     for (auto& partition : partitions)
       anon_send_exit(partition, caf::exit_reason::user_shutdown);
   }
