@@ -59,8 +59,9 @@ bool member::start() {
   }
   note("life " + std::to_string(lives_) + " begins");
   if (const auto& caching = parts_.drawn.caching; caching && caching->disk_ms > 0)
-    parts_.blocking.slow_down(number_, [takes_ms = caching->disk_ms](std::string_view, const std::string& path) {
-      return path.find("/topics/") != std::string::npos || path.find("/journal/") != std::string::npos ? takes_ms : 0;
+    parts_.blocking.slow_down(number_, [takes_ms = caching->disk_ms](std::string_view kind, const std::string& path) {
+      auto holds_records = path.find("/topics/") != std::string::npos || path.find("/journal/") != std::string::npos;
+      return holds_records && kind != "read" ? takes_ms : 0;
     });
   observe();
   return true;
