@@ -102,15 +102,20 @@ result<offset> segment_store::cut_last(const segment_cut& request, segment_info&
 }
 
 result<void> segment_store::cut_index(const std::string& path, std::uint64_t segment_size) {
+  // The log cleaner runs on another thread. At the start of a run it removes the partition's temporary files.
+  auto replace = [&](std::string_view content) {
+    auto written = write_file_atomically(fs_, path, content);
+    return !written && written.error() == errc::not_found ? write_file_atomically(fs_, path, content) : written;
+  };
   auto index = read_file(fs_, path, index_max_bytes);
   if (!index && index.error() == errc::io_error) // the next read or check rebuilds it
-    return write_file_atomically(fs_, path, {});
+    return replace({});
   if (!index)
     return index.error() == errc::not_found ? result<void>{} : fail(std::move(index));
   std::string kept;
   for (auto& entry : decode_index(*index, segment_size).entries)
     encode_index_entry(entry, kept);
-  return kept.size() == index->size() ? result<void>{} : write_file_atomically(fs_, path, kept);
+  return kept.size() == index->size() ? result<void>{} : replace(kept);
 }
 
 } // namespace troupe::storage

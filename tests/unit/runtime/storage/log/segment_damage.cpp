@@ -151,6 +151,26 @@ CAF_TEST(a log is cut behind rot and in front of it and within) {
   CAF_CHECK(within > 1);
 }
 
+CAF_TEST(a cut survives that the log cleaner removes its temporary index) {
+  int removed = 0;
+  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+    stopped_node s{seed};
+    s.open();
+    auto order = s.log->truncate(std::max(s.log->log_start(), s.log->flushed_end() - 40));
+    if (!order)
+      continue;
+    s.disk.on_operation = [&, before = removed](std::string_view kind, const std::string& path) {
+      if (removed == before && kind == "rename" && path.ends_with(".index.new")) {
+        s.disk.lose_file(path);
+        ++removed;
+      }
+    };
+    auto cut = s.directory.segments->cut(*order);
+    CAF_CHECK_EQUAL(cut ? "" : cut.error().message(), "");
+  }
+  CAF_CHECK(removed > 5);
+}
+
 CAF_TEST(a destroyed block costs the batches that it touches) {
   std::string problem;
   for (std::uint64_t seed = 0; seed < 150 && problem.empty(); ++seed) {
