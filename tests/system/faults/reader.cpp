@@ -67,8 +67,9 @@ std::vector<int64_t> ends_of(rd_kafka_t* consumer, const std::string& topic, std
   std::vector<int64_t> ends(partitions);
   for (std::size_t p = 0; p < partitions; ++p) {
     int64_t low = 0;
-    if (rd_kafka_query_watermark_offsets(consumer, topic.c_str(), static_cast<int32_t>(p), &low, &ends[p], 10'000))
-      verdict.wrong("the end of partition " + std::to_string(p) + " cannot be found out");
+    auto partition = static_cast<int32_t>(p);
+    if (auto error = rd_kafka_query_watermark_offsets(consumer, topic.c_str(), partition, &low, &ends[p], 10'000))
+      verdict.wrong("the end of partition " + std::to_string(p) + " cannot be found out: " + rd_kafka_err2name(error));
   }
   return ends;
 }
