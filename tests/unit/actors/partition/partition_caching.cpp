@@ -22,7 +22,10 @@ struct caching_workshop : with_disk, partition_workshop {
     environment.cached = reopen();
     CAF_REQUIRE(environment.cached->store({name.topic}));
     options = metadata::topic_defaults{}.resolve({{"write.caching", "true"}, {"flush.ms", "100"}});
+    environment.gate = caf::actor_cast<peer_gate_actor>(gate);
   }
+
+  ~caching_workshop() { caf::anon_send_exit(gate, caf::exit_reason::user_shutdown); }
 
   void pass(std::int64_t ms) {
     clock.now = timestamp_ms{clock.now.value() + ms};
@@ -30,7 +33,33 @@ struct caching_workshop : with_disk, partition_workshop {
     run();
   }
 
+  /// Makes broker 2 the leader of epoch 4, and returns an empty response to the first fetch.
+  replication::replica_records follow() {
+    auto follows = role(4);
+    follows.state.replicas = follows.state.isr = {node_id{1}, node_id{2}};
+    follows.state.leader = node_id{2};
+    caf::anon_send(one, replica_connection{node_id{2}, true});
+    caf::anon_send(one, follows);
+    run();
+    CAF_REQUIRE_EQUAL(sent->size(), 1u);
+    auto fetch = std::get<replication::replica_fetch>(replication::decode(sent->front().head.view(), 0).value());
+    return {name, fetch.epoch, fetch.round, replication::replica_code::none, {}, {}, {}};
+  }
+
+  void replicate_first_record(offset high_watermark) {
+    std::string data{batch({}).view()};
+    data.replace(12, 4, std::string{0, 0, 0, 4}); // the leader epoch, which the checksum does not cover
+    auto response = follow();
+    response.high_watermark = high_watermark;
+    response.batches = 1;
+    response.size_bytes = static_cast<std::uint32_t>(data.size());
+    caf::anon_send(one, replica_answered{response, bytes::copy_of(data)});
+    run();
+  }
+
   topic_partition name;
+  std::shared_ptr<std::vector<peer_send>> sent = std::make_shared<std::vector<peer_send>>();
+  caf::actor gate = sys.spawn([sent = sent] { return caf::behavior{into(*sent)}; });
 };
 
 } // namespace
@@ -122,24 +151,13 @@ CAF_TEST(cached records are synced before they are deleted) {
 }
 
 CAF_TEST(a truncation that waits for a full journal still flushes for it) {
-  std::vector<peer_send> sent;
-  auto gate = sys.spawn([&sent] { return caf::behavior{into(sent)}; });
-  environment.gate = caf::actor_cast<peer_gate_actor>(gate);
   start();
   append(batch({}));
   pass(50);
   sync();
   append(batch({}));
-  auto follows = role(4);
-  follows.state.replicas = follows.state.isr = {node_id{1}, node_id{2}};
-  follows.state.leader = node_id{2};
-  caf::anon_send(one, replica_connection{node_id{2}, true});
-  caf::anon_send(one, follows);
-  run();
-  CAF_REQUIRE_EQUAL(sent.size(), 1u);
-  auto fetch = std::get<replication::replica_fetch>(replication::decode(sent[0].head.view(), 0).value());
-  replication::replica_records diverged{name, fetch.epoch, fetch.round, replication::replica_code::diverged,
-                                        {},   {},          {}};
+  auto diverged = follow();
+  diverged.code = replication::replica_code::diverged;
   diverged.diverging = {leader_epoch{3}, offset{1}};
   caf::anon_send(one, replica_answered{diverged, {}});
   caf::anon_send(one, flush_now{});
@@ -148,7 +166,20 @@ CAF_TEST(a truncation that waits for a full journal still flushes for it) {
   flushed();
   sync();
   CAF_CHECK(box.appends.back().is_cut());
-  caf::anon_send_exit(gate, caf::exit_reason::user_shutdown);
+}
+
+CAF_TEST(a follower caches a record that is not committed yet) {
+  start();
+  replicate_first_record(offset{0});
+  CAF_CHECK(box.appends.empty());
+  pass(50);
+  CAF_CHECK_EQUAL(box.appends.size(), 1u);
+}
+
+CAF_TEST(a follower that catches up syncs a committed record at once) {
+  start();
+  replicate_first_record(offset{1});
+  CAF_CHECK_EQUAL(box.appends.size(), 1u);
 }
 
 CAF_TEST(cached records do not keep a replica from releasing the journal) {
