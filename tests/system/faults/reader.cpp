@@ -15,6 +15,7 @@
 #include <csignal>
 #include <functional>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 namespace {
@@ -67,8 +68,16 @@ std::vector<int64_t> ends_of(rd_kafka_t* consumer, const std::string& topic, std
   std::vector<int64_t> ends(partitions);
   for (std::size_t p = 0; p < partitions; ++p) {
     int64_t low = 0;
-    auto partition = static_cast<int32_t>(p);
-    if (auto error = rd_kafka_query_watermark_offsets(consumer, topic.c_str(), partition, &low, &ends[p], 10'000))
+    auto query = [&] {
+      return rd_kafka_query_watermark_offsets(consumer, topic.c_str(), static_cast<int32_t>(p), &low, &ends[p], 10'000);
+    };
+    // librdkafka asks the leader in its metadata cache. If that has moved, it refreshes the cache but does not retry.
+    auto error = query();
+    for (int retries = 0; error == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION && retries < 10; ++retries) {
+      std::this_thread::sleep_for(std::chrono::milliseconds{100});
+      error = query();
+    }
+    if (error)
       verdict.wrong("the end of partition " + std::to_string(p) + " cannot be found out: " + rd_kafka_err2name(error));
   }
   return ends;
