@@ -25,7 +25,7 @@ struct caching_workshop : with_disk, partition_workshop {
     environment.gate = caf::actor_cast<peer_gate_actor>(gate);
   }
 
-  ~caching_workshop() { caf::anon_send_exit(gate, caf::exit_reason::user_shutdown); }
+  ~caching_workshop() override { caf::anon_send_exit(gate, caf::exit_reason::user_shutdown); }
 
   void pass(std::int64_t ms) {
     clock.now = timestamp_ms{clock.now.value() + ms};
