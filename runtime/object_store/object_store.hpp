@@ -1,0 +1,52 @@
+// The object store port: a flat map from keys to immutable objects, such as an S3 bucket or a directory.
+#pragma once
+
+#include "runtime/base/bytes.hpp"
+#include "runtime/base/error.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace troupe::objects {
+
+struct byte_range {
+  std::uint64_t position = 0;
+  std::uint64_t size_bytes = 0; ///< not 0
+};
+
+struct listed_object {
+  std::string key;
+  std::uint64_t size_bytes = 0;
+
+  friend auto operator<=>(const listed_object&, const listed_object&) = default;
+};
+
+template <class T>
+using completion = std::function<void(result<T>)>;
+
+/// Keys are relative to the store's prefix, and consist of letters, digits and `-_./`. A listing or a read sees every
+/// write that has completed.
+///
+/// Thread-safe, and no call blocks. Each completion is called exactly once, in bounded time and on any thread, but
+/// never from inside the call. Destroying the store drops the outstanding ones. Transient failures have been retried by
+/// the time that an error is reported, and its detail names the object and the cause.
+class object_store {
+public:
+  virtual ~object_store() = default;
+
+  /// Stores the concatenation of `content`, atomically and durably. After an error the object may still appear later.
+  virtual void put(std::string key, std::vector<bytes> content, completion<void> done) = 0;
+  /// Exactly `range`, or the whole object. errc::not_found; errc::corrupt if the object ends before the range does.
+  virtual void get(std::string key, std::optional<byte_range> range, completion<bytes> done) = 0;
+  /// All objects below `folder`, at any depth and sorted. `folder` is empty or ends in '/'.
+  virtual void list(std::string folder, completion<std::vector<listed_object>> done) = 0;
+  /// The names of the folders directly below `folder`, without slashes and sorted.
+  virtual void list_folders(std::string folder, completion<std::vector<std::string>> done) = 0;
+  /// Missing objects are no error. After an error, any of the objects may remain.
+  virtual void remove(std::vector<std::string> keys, completion<void> done) = 0;
+};
+
+} // namespace troupe::objects

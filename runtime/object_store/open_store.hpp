@@ -1,0 +1,34 @@
+// Opens the object store that a URL names, and checks that it can be used.
+#pragma once
+
+#include "runtime/object_store/object_store.hpp"
+
+#include <memory>
+
+namespace troupe::objects {
+
+/// The node options object_store and object_store_*, which docs/options.md describes.
+struct store_settings {
+  std::string url; ///< s3://BUCKET/PREFIX or file:///DIRECTORY
+  std::string endpoint{};
+  std::string region{};
+  std::string addressing = "auto"; ///< or "path" or "virtual"
+  std::string ca_file{};
+  std::string credentials = "auto"; ///< or "file", "environment", "web_identity", "container" or "instance"
+  std::string credentials_file{};
+  std::int64_t timeout_ms = 30'000; ///< without progress, for one request and its retries
+};
+
+/// errc::invalid_argument with a message that names the option. Uses neither the network nor the disk.
+result<void> validate(const store_settings& settings);
+
+/// Starts the store's threads, and sends no request yet. Errors as validate().
+result<std::shared_ptr<object_store>> open_store(const store_settings& settings);
+
+/// Writes, lists, reads and removes a probe object. Blocks for a few seconds at most.
+result<void> check_store(object_store& store);
+
+/// Whether an error of the store lasts until the configuration, the credentials or the clock are corrected.
+bool is_misconfigured(const error& why);
+
+} // namespace troupe::objects
