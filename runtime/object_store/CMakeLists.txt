@@ -1,0 +1,2 @@
+troupe_library(runtime/object_store
+  DEPENDS runtime/base runtime/net runtime/security runtime/storage)

@@ -1,0 +1,39 @@
+// Objects as files below a directory, with blocking calls. Several threads and processes may share the directory.
+#pragma once
+
+#include "runtime/object_store/object_store.hpp"
+
+#include <atomic>
+
+namespace troupe::objects {
+
+/// The calls of object_store. The first put creates the directory, but not its parent, which may be a mount point.
+class object_directory {
+public:
+  explicit object_directory(std::string root) : root_(std::move(root)) {}
+
+  result<void> put(const std::string& key, const std::vector<bytes>& content);
+  result<bytes> get(const std::string& key, std::optional<byte_range> range) const;
+  result<std::vector<listed_object>> list(const std::string& folder) const;
+  result<std::vector<std::string>> list_folders(const std::string& folder) const;
+  result<void> remove(const std::vector<std::string>& keys) const;
+
+private:
+  struct folder_content {
+    std::vector<listed_object> objects;
+    std::vector<std::string> folders;
+  };
+
+  std::string path_of(const std::string& key) const { return root_ + '/' + key; }
+  result<void> check_parent() const;
+  result<void> prepare_uploads();
+  result<void> publish(const std::string& upload, const std::string& key) const;
+  result<folder_content> read_folder(const std::string& folder) const;
+  /// Stops early once `found` has `enough` objects.
+  result<void> collect(const std::string& folder, std::size_t enough, std::vector<listed_object>& found) const;
+
+  std::string root_;
+  std::atomic<std::int64_t> next_cleanup_ms_{0};
+};
+
+} // namespace troupe::objects
