@@ -1,2 +1,2 @@
 troupe_library(runtime/simulated
-  DEPENDS runtime/base runtime/storage)
+  DEPENDS runtime/base runtime/object_store runtime/storage)
