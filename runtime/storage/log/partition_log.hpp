@@ -16,42 +16,21 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/disk_orders.hpp"
+#include "runtime/storage/log/compaction_plan.hpp"
 #include "runtime/storage/log/epoch_cache.hpp"
+#include "runtime/storage/log/log_options.hpp"
 #include "runtime/storage/log/log_tail.hpp"
 #include "runtime/storage/log/log_types.hpp"
 #include "runtime/storage/log/producer_state.hpp"
+#include "runtime/storage/log/retention.hpp"
 
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <limits>
 #include <optional>
 #include <vector>
 
 namespace troupe::storage {
-
-struct log_options {
-  std::uint64_t segment_bytes = 1 * limits::gib;
-  std::int64_t segment_ms = 7 * 24 * 3600 * std::int64_t{1000};
-  std::int64_t retention_ms = 7 * 24 * 3600 * std::int64_t{1000}; ///< -1: for ever
-  std::int64_t retention_bytes = -1;                              ///< -1: no limit
-  std::uint64_t index_interval_bytes = 4096;
-  std::uint64_t flush_bytes = 1 * limits::mib;      ///< a flush is due when so much is durable and not flushed
-  std::int64_t flush_ms = 10'000;                   ///< ... or when the oldest of it is that old
-  std::uint64_t flush_max_bytes = 32 * limits::mib; ///< what one order writes at the most
-  std::uint64_t straight_bytes = 256 * limits::kib; ///< when so much is to become durable, it goes straight to segments
-  std::int64_t producer_expiration_ms = 24 * 3600 * std::int64_t{1000};
-  bool compacts = false;
-  double dirty_ratio_min = 0.5;           ///< compact when more than that part of the log was not compacted yet
-  std::int64_t compaction_lag_min_ms = 0; ///< ... which no record is before it is that old
-  std::int64_t compaction_lag_max_ms = std::numeric_limits<std::int64_t>::max(); ///< ... but when one is that old
-  std::int64_t delete_retention_ms = 24 * 3600 * std::int64_t{1000}; ///< tombstones stay so long, once compacted
-  std::int64_t segment_jitter_ms = 0; ///< each segment rolls up to this much before segment_ms
-  /// Called at an append, if set. While it returns true, small_straight_bytes applies instead of straight_bytes.
-  std::function<bool()> prefers_bypass = {};
-  std::uint64_t small_straight_bytes = 12 * limits::kib;
-  std::uint64_t cached_straight_bytes = 64 * limits::kib; ///< likewise after append_cached(): no producer waits
-};
 
 /// What to do to answer a read: either batches from memory, or an order for the reader.
 struct read_plan {
@@ -228,7 +207,7 @@ public:
   /// Puts such parts in their place, one after the other; for the flusher, as the orders above.
   std::optional<flush_request> next_replacement();
   /// Below it no key comes twice.
-  offset compacted_end() const noexcept { return compacted_.empty() ? offset{0} : compacted_.back().end; }
+  offset compacted_end() const noexcept { return compacted_end_of(compacted_); }
 
   // --- verification and repair ---
 
@@ -281,12 +260,9 @@ private:
   flush_request place_order(flush_request order, offset log_start, std::uint64_t index_gap_bytes, timestamp_ms now);
   void complete_checkpoint(partition_checkpoint& out) const;
   std::optional<flush_request> order_removal(std::size_t segments);
-  /// How many segments may go: those below where log_start is to be and, unless `now` is no_timestamp, by retention.
-  std::size_t removable_segments(timestamp_ms now, offset high_watermark) const noexcept;
-  bool is_expired(const segment_info& segment, std::uint64_t log_size, timestamp_ms now) const noexcept;
+  std::size_t removable(retention_limits limits, timestamp_ms now, offset limit) const noexcept;
   void rest_from_compaction(timestamp_ms now) noexcept;
   std::size_t find_replaced(const compacted_segment& part) const noexcept;
-  std::vector<compaction_mark> marks_with(compaction_mark newest) const;
   void cut_compacted(offset end);
   offset segment_end(std::size_t i) const noexcept;
   std::size_t segment_of(offset o) const noexcept;

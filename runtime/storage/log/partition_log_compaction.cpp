@@ -9,45 +9,27 @@ namespace troupe::storage {
 
 namespace {
 
-/// Tombstones may stay longer than asked for by this part of it: so few marks are enough.
-constexpr std::int64_t marks_per_retention = 8;
 /// After a failure: the disk may be full, or a segment rotten.
 constexpr std::int64_t pause_ms = 60'000;
 
 } // namespace
 
-// The last segment is written to. Of the others, those that nobody can cut off any more and that are old enough.
 std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now, offset high_watermark,
                                                                offset replicated_end) {
   auto is_busy = compaction_ || is_cutting_ || (outstanding_ && outstanding_->replaced_end > offset{0});
   if (!options_.compacts || is_busy || now < compaction_rests_until_)
     return std::nullopt;
   date_segments(now);
-  compaction_order order;
-  order.dirty_from = std::max(compacted_end(), segments_.empty() ? offset{0} : segments_.front().base);
-  std::uint64_t clean_bytes = 0;
-  std::uint64_t dirty_bytes = 0;
-  auto is_late = false;
-  auto stable_end = last_stable(high_watermark);
-  for (std::size_t i = 0; i + 1 < segments_.size() && segment_end(i) <= stable_end; ++i) {
-    auto& segment = segments_[i];
-    auto is_dirty = segment_end(i) > order.dirty_from;
-    auto lag_min_ms = options_.compaction_lag_min_ms;
-    if (is_dirty && lag_min_ms > 0 && now - segment.newest_time() < lag_min_ms)
-      break;
-    (is_dirty ? dirty_bytes : clean_bytes) += segment.size_bytes;
-    is_late |= is_dirty && segment.first_timestamp != no_timestamp
-               && now - segment.first_timestamp > options_.compaction_lag_max_ms;
-    order.segments.push_back(extent(i));
-  }
-  auto all_bytes = static_cast<double>(clean_bytes + dirty_bytes);
-  if (dirty_bytes == 0 || !(is_late || static_cast<double>(dirty_bytes) > options_.dirty_ratio_min * all_bytes))
+  auto plan = plan_compaction(segments_, compacted_, last_stable(high_watermark), options_, now);
+  if (!plan)
     return std::nullopt;
+  compaction_order order;
   order.partition = name_;
   order.round = ++compaction_round_;
-  for (auto& mark : compacted_)
-    if (now - mark.at >= options_.delete_retention_ms)
-      order.tombstones_end = mark.end;
+  order.dirty_from = plan->dirty_from;
+  order.tombstones_end = plan->tombstones_end;
+  for (std::size_t i = 0; i < plan->segments; ++i)
+    order.segments.push_back(extent(i));
   for (auto& [id, producer] : producers_.producers()) {
     order.active_producers.push_back(id);
     for (auto& batch : producer.batches)
@@ -113,7 +95,8 @@ std::optional<flush_request> partition_log::next_replacement() {
   outstanding_->replaced_end = segment_end(behind - 1);
   outstanding_->compacted_at = compaction_->ended_at;
   if (part.compacted_end != no_offset) {
-    placed.checkpoint.compacted = outstanding_->compacted = marks_with({part.compacted_end, compaction_->ended_at});
+    placed.checkpoint.compacted = outstanding_->compacted =
+        marks_with(compacted_, {part.compacted_end, compaction_->ended_at}, options_.delete_retention_ms);
     compaction_.reset();
   }
   return placed;
@@ -127,20 +110,6 @@ std::size_t partition_log::find_replaced(const compacted_segment& part) const no
   for (std::size_t i = 0; there && i < part.replaced.size(); ++i)
     there = segments_[first + i].name() == part.replaced[i];
   return there ? first : segments_.size();
-}
-
-/// Of those that are old enough for tombstones to go the newest says all; of the others one for each part of the time
-/// that they stay.
-std::vector<compaction_mark> partition_log::marks_with(compaction_mark newest) const {
-  auto marks = compacted_;
-  auto is_old = [&](const compaction_mark& mark) { return newest.at - mark.at >= options_.delete_retention_ms; };
-  while (marks.size() > 1 && is_old(marks[1]))
-    marks.erase(marks.begin());
-  auto count = marks.size();
-  if (count > 1 && newest.at - marks[count - 2].at < options_.delete_retention_ms / marks_per_retention)
-    marks.pop_back();
-  marks.push_back(newest);
-  return marks;
 }
 
 void partition_log::cut_compacted(offset end) {

@@ -197,13 +197,15 @@ std::optional<flush_request> partition_log::repeat_flushed() {
 
 std::optional<flush_request> partition_log::expire(timestamp_ms now, offset high_watermark) {
   date_segments(now);
-  return flush_outstanding() ? std::nullopt : order_removal(removable_segments(now, high_watermark));
+  return flush_outstanding()
+             ? std::nullopt
+             : order_removal(removable({options_.retention_ms, options_.retention_bytes}, now, high_watermark));
 }
 
 std::optional<flush_request> partition_log::next_deletion(offset high_watermark) {
   if (flush_outstanding() || deletable_end() == log_start_)
     return std::nullopt;
-  return order_removal(removable_segments(no_timestamp, high_watermark));
+  return order_removal(removable({}, no_timestamp, high_watermark));
 }
 
 std::optional<flush_request> partition_log::order_removal(std::size_t segments) {
@@ -234,34 +236,8 @@ std::optional<flush_request> partition_log::order_removal(std::size_t segments) 
   return place_order(std::move(order), log_start, index_gap, unflushed_since_);
 }
 
-std::size_t partition_log::removable_segments(timestamp_ms now, offset high_watermark) const noexcept {
-  auto log_size = size_bytes();
-  auto log_start = deletable_end();
-  std::size_t count = 0;
-  for (std::size_t i = 0; i < segments_.size(); ++i) {
-    auto& segment = segments_[i];
-    auto is_last = i + 1 == segments_.size();
-    if (is_last && segment.size_bytes == 0) // of another one the log goes on in a new one
-      break;
-    auto goes = segment_end(i) <= log_start || is_expired(segment, log_size, now);
-    // Where compaction has left no record there is no time either: that goes together with what follows it.
-    auto is_empty = segment.max_timestamp.timestamp == no_timestamp && segment.first_timestamp == no_timestamp
-                    && (segment.revision > 0 || segment.size_bytes == 0);
-    if (segment_end(i) > high_watermark || !(goes || is_empty))
-      break;
-    count = goes ? i + 1 : count;
-    log_size -= segment.size_bytes;
-  }
-  return count;
-}
-
-bool partition_log::is_expired(const segment_info& segment, std::uint64_t log_size, timestamp_ms now) const noexcept {
-  if (now == no_timestamp)
-    return false;
-  if (options_.retention_ms >= 0 && now - segment.newest_time() > options_.retention_ms)
-    return true;
-  return options_.retention_bytes >= 0
-         && log_size >= static_cast<std::uint64_t>(options_.retention_bytes) + segment.size_bytes;
+std::size_t partition_log::removable(retention_limits limits, timestamp_ms now, offset limit) const noexcept {
+  return removable_segments({segments_, flushed_end_, size_bytes(), deletable_end(), limit, limits, now});
 }
 
 } // namespace troupe::storage
