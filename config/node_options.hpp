@@ -266,6 +266,19 @@ struct node_options {
   std::int64_t log_scan_interval_ms = 7ll * 24 * 3600 * 1000;
   std::int64_t log_scan_bytes_per_second = 8 * limits::mib;
 
+  // --- the object store: docs/tiered-storage.md ---
+  std::string object_store{}; ///< empty: there is none
+  std::string object_store_endpoint{};
+  std::string object_store_region{};
+  std::string object_store_addressing = "auto";
+  std::string object_store_ca_file{};
+  std::string object_store_credentials = "auto";
+  std::string object_store_credentials_file{};
+  std::int64_t object_store_timeout_ms = 30'000;
+  std::int64_t remote_upload_interval_ms = 5ll * 60 * 1000;
+  std::int64_t remote_object_bytes = 64 * limits::mib;
+  bool remote_backup_users = false;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

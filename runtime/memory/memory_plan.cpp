@@ -37,9 +37,11 @@ memory_plan plan_memory(const memory_settings& settings, const process_limits& p
   plan.read_bytes = std::min(budget / 16, 256 * mib);
   plan.cleaner_bytes = settings.cleaner_bytes > 0 ? settings.cleaner_bytes : std::min(budget / 16, 128 * mib);
   plan.unflushed_bytes = std::min(budget / 4, default_log_max_bytes);
+  if (settings.has_object_store)
+    plan.upload_bytes = plan.download_bytes = std::min(budget / 16, 256 * mib);
   // A sixth is left for code, metadata, actors and the allocator.
   auto rest = budget - budget / 6 - plan.request_bytes - plan.response_bytes - plan.replication_bytes - plan.read_bytes
-              - plan.cleaner_bytes;
+              - plan.cleaner_bytes - plan.upload_bytes - plan.download_bytes;
   if (settings.cache_bytes == 0)
     rest = std::min(rest, default_log_max_bytes);
   plan.log_bytes = std::max(rest, plan.unflushed_bytes);

@@ -12,6 +12,7 @@ struct memory_settings {
   std::int64_t budget_bytes = 0;
   std::int64_t cache_bytes = 0;
   std::int64_t cleaner_bytes = 0;
+  bool has_object_store = false;
 };
 
 struct memory_plan {
@@ -25,6 +26,8 @@ struct memory_plan {
   std::int64_t log_bytes = 0;       ///< cached and unflushed batches together
   std::int64_t cache_bytes = 0;     ///< within log_bytes
   std::int64_t unflushed_bytes = 0; ///< within log_bytes
+  std::int64_t upload_bytes = 0;    ///< objects on their way to the object store
+  std::int64_t download_bytes = 0;  ///< the cache of what is read from there
 };
 
 memory_plan plan_memory(const memory_settings& settings, const process_limits& process);

@@ -434,13 +434,49 @@ struct describe_moves_reply {
   move_status status;
 };
 
+/// Changes a partition's tier_state. Only its current leader may.
+struct tier_commit {
+  topic_id topic;
+  partition_id partition;
+  troupe::leader_epoch leader_epoch;
+  /// Replaces the state whose sequence is `previous`, and no other. A start that was raised meanwhile stays.
+  std::optional<tier_state> state = {};
+  std::uint64_t previous = 0;
+  /// Raises the start of whichever state there is.
+  offset start{0};
+  troupe::leader_epoch epoch_before_start = no_leader_epoch;
+};
+
+/// Commits that do not apply are dropped: a leader repeats one until its metadata decide it. Answered with a
+/// fencing_reply. Since metadata.version 9.
+struct commit_tiers {
+  node_id node;
+  broker_epoch epoch;
+  std::vector<tier_commit> commits = {};
+  std::vector<topic_id> purged = {}; ///< retired topics whose objects are gone
+};
+
+/// Creates a topic whose partitions have records in the object store. Answered with a create_topics_reply. Since
+/// metadata.version 9.
+struct restore_topic {
+  struct item {
+    partition_id partition;
+    troupe::leader_epoch leader_epoch; ///< the last one of the source; the partition starts above it
+    tier_state state;
+  };
+  new_topic topic;
+  std::vector<item> partitions = {};
+  producer_id next_producer_id{0}; ///< no lower id is allocated afterwards
+  bool validate_only = false;
+};
+
 /// The position in these lists is the tag on the wire (commands_archive.hpp): new ones go to the end.
 using command =
     std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
                  create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
                  alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
                  update_features, alter_security, report_sickness, report_replicas, report_links, move_replicas,
-                 alter_placement, report_load, describe_moves, register_unsynced_broker>;
+                 alter_placement, report_load, describe_moves, register_unsynced_broker, commit_tiers, restore_topic>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,

@@ -2,6 +2,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/cluster_lineage.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/security_image.hpp"
@@ -92,7 +93,7 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
       || a.last_broker_epoch_ != b.last_broker_epoch_ || a.features_ != b.features_
       || a.broker_configs_ != b.broker_configs_ || a.topics_.size() != b.topics_.size()
       || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_
-      || a.move_settings_ != b.move_settings_)
+      || a.move_settings_ != b.move_settings_ || a.retired_topics_.size() != b.retired_topics_.size())
     return false;
   auto same = a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot();
   a.for_each_topic([&](const topic& t) {
@@ -107,6 +108,10 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
       same = same && other && *other == configs;
     });
   }
+  a.retired_topics_.for_each([&](const topic_id& id, bool deletes_restored) {
+    const auto* other = b.retired_topics_.find(id);
+    same = same && other && *other == deletes_restored;
+  });
   a.for_each_broker([&](const broker& one) {
     auto* other = b.find_broker(one.node);
     same = same && other && *other == one;
@@ -248,6 +253,7 @@ public:
     state.unsynced = std::move(before.unsynced);
     std::erase_if(state.unsynced, [&r](node_id node) { return !contains(r.last_known_elr, node); });
     state.pinned = before.pinned;
+    state.tier = std::move(before.tier);
     state.cause = state.is_reassigned() ? before.cause : move_cause::manual;
     if (shrinks && is_internal_topic(t->name)) {
       t->excluded_brokers.clear();
@@ -283,6 +289,24 @@ public:
     return {};
   }
 
+  result<void> on(const tier_record& r) {
+    if (!image_->find_partition({r.topic, r.partition}))
+      return contradiction("tier state of unknown partition", topic_partition{r.topic, r.partition}.to_string());
+    edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())].tier = shared_tier_state{r.state};
+    changes_[r.topic].partitions.insert(r.partition);
+    return {};
+  }
+
+  result<void> on(const retired_topic_record& r) {
+    persistent_map<topic_id, bool>::editor retired{image_->retired_topics_};
+    if (r.deletes_restored)
+      retired.set(r.topic, *r.deletes_restored);
+    else
+      retired.erase(r.topic);
+    delta_.cluster = true;
+    return {};
+  }
+
   result<void> on(const excluded_brokers_record& r) {
     auto t = edit(r.topic);
     if (!t)
@@ -303,7 +327,9 @@ public:
       removed_[r.topic] = gone;
     changes_.erase(r.topic);
     drafts_.erase(r.topic);
-    return {};
+    if (std::ranges::none_of(gone->partitions, [](const partition& p) { return bool{p.tier}; }))
+      return {};
+    return on(retired_topic_record{r.topic, is_set(gone->configs, delete_restored_key)});
   }
 
   result<void> on(const topic_config_record& r) {

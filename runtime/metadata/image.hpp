@@ -51,6 +51,7 @@ struct partition {
   move_cause cause = move_cause::manual; ///< of the reassignment in progress
   /// Of `last_known_elr`: they have lost only their write cache. The last one to have been in the ISR comes first.
   std::vector<node_id> unsynced = {};
+  shared_tier_state tier = {};
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
   /// How many replicas the partition is to have: those that a reassignment adds count once it is done.
@@ -130,6 +131,8 @@ public:
   broker_overrides overrides_of(node_id id) const { return {broker_configs(id), broker_configs(every_broker)}; }
   const actor_table& actors() const { return *actors_; }
   const metadata::move_settings& move_settings() const { return move_settings_; }
+  /// Deleted topics that may still have objects in the object store, with their remote.log.delete.restored.
+  const persistent_map<topic_id, bool>& retired_topics() const { return retired_topics_; }
 
   /// ACLs, users and quotas (security_image.hpp).
   const security_image& security() const;
@@ -177,6 +180,7 @@ private:
   std::shared_ptr<const security_image> security_; // null until the first such record
   std::size_t partition_count_ = 0;
   metadata::move_settings move_settings_;
+  persistent_map<topic_id, bool> retired_topics_;
 };
 
 /// A topic that was created or whose partitions or configuration changed.
@@ -220,6 +224,8 @@ struct applied {
 /// given up.
 result<applied> apply(const image_ptr& image, std::span<const record> records, metadata_version version);
 
+/// The records that make the image.
+std::vector<record> records_of(const metadata_image& image);
 /// The whole image as bytes, for the metadata log's snapshots. The same framing as a batch of records, of
 /// another kind.
 bytes encode_snapshot(const metadata_image& image);

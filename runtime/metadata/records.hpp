@@ -19,6 +19,7 @@
 #include "runtime/metadata/moves.hpp"
 #include "runtime/metadata/security_types.hpp"
 #include "runtime/metadata/sickness.hpp"
+#include "runtime/metadata/tier_state.hpp"
 
 #include <optional>
 #include <span>
@@ -261,6 +262,22 @@ struct unsynced_replicas_record {
   friend bool operator==(const unsynced_replicas_record&, const unsynced_replicas_record&) = default;
 };
 
+/// Replaces partition::tier. Since metadata.version 9.
+struct tier_record {
+  topic_id topic;
+  partition_id partition;
+  tier_state state;
+  friend bool operator==(const tier_record&, const tier_record&) = default;
+};
+
+/// An entry of metadata_image::retired_topics(), which otherwise follows from remove_topic_record. Without a value, the
+/// topic's objects are gone. Since metadata.version 9.
+struct retired_topic_record {
+  topic_id topic;
+  std::optional<bool> deletes_restored;
+  friend bool operator==(const retired_topic_record&, const retired_topic_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 using record =
     std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
@@ -269,7 +286,8 @@ using record =
                  unregister_broker_record, broker_epoch_record, broker_room_record, actor_record, group_config_record,
                  acl_record, credential_record, quota_record, client_metrics_record, excluded_brokers_record,
                  broker_sickness_record, offline_replicas_record, broker_drain_record, broker_absence_record,
-                 partition_placement_record, move_settings_record, unsynced_replicas_record>;
+                 partition_placement_record, move_settings_record, unsynced_replicas_record, tier_record,
+                 retired_topic_record>;
 
 /// Never fails for records that controller_core made.
 bytes encode(std::span<const record> records);

@@ -7,7 +7,33 @@
 
 namespace troupe::metadata {
 
-bytes encode_snapshot(const metadata_image& image) {
+namespace {
+
+void append_topic(std::vector<record>& records, const topic& t, metadata_level level) {
+  records.push_back(topic_record{t.name, t.id});
+  partition_id next{0};
+  for (auto& p : t.partitions) {
+    records.push_back(partition_record{t.id, next, p.replicas, p.isr, p.leader, p.leader_epoch, p.partition_epoch,
+                                       p.elr, p.last_known_elr, p.adding, p.removing});
+    if (!p.offline.empty())
+      records.push_back(offline_replicas_record{t.id, next, p.offline});
+    if (!p.unsynced.empty())
+      records.push_back(unsynced_replicas_record{t.id, next, p.unsynced});
+    if (p.pinned || p.cause != move_cause::manual)
+      records.push_back(partition_placement_record{t.id, next, p.pinned, p.cause});
+    if (p.tier)
+      records.push_back(tier_record{t.id, next, *p.tier});
+    ++next;
+  }
+  for (auto& [key, value] : t.configs)
+    records.push_back(topic_config_record{t.id, key, value});
+  if (!t.excluded_brokers.empty() && level >= metadata_level::release_0_3)
+    records.push_back(excluded_brokers_record{t.id, t.excluded_brokers});
+}
+
+} // namespace
+
+std::vector<record> records_of(const metadata_image& image) {
   std::vector<record> records;
   if (!image.cluster_id().empty())
     records.push_back(cluster_record{image.lineage()});
@@ -42,24 +68,9 @@ bytes encode_snapshot(const metadata_image& image) {
     for (auto& [key, value] : configs)
       records.push_back(broker_config_record{node, key, value});
   });
-  image.for_each_topic([&](const topic& t) {
-    records.push_back(topic_record{t.name, t.id});
-    partition_id next{0};
-    for (auto& p : t.partitions) {
-      records.push_back(partition_record{t.id, next, p.replicas, p.isr, p.leader, p.leader_epoch, p.partition_epoch,
-                                         p.elr, p.last_known_elr, p.adding, p.removing});
-      if (!p.offline.empty())
-        records.push_back(offline_replicas_record{t.id, next, p.offline});
-      if (!p.unsynced.empty())
-        records.push_back(unsynced_replicas_record{t.id, next, p.unsynced});
-      if (p.pinned || p.cause != move_cause::manual)
-        records.push_back(partition_placement_record{t.id, next, p.pinned, p.cause});
-      ++next;
-    }
-    for (auto& [key, value] : t.configs)
-      records.push_back(topic_config_record{t.id, key, value});
-    if (!t.excluded_brokers.empty() && image.level() >= metadata_level::release_0_3)
-      records.push_back(excluded_brokers_record{t.id, t.excluded_brokers});
+  image.for_each_topic([&](const topic& t) { append_topic(records, t, image.level()); });
+  image.retired_topics().for_each([&](const topic_id& id, bool deletes_restored) {
+    records.push_back(retired_topic_record{id, deletes_restored});
   });
   for (auto& [name, configs] : image.actors())
     records.push_back(actor_record{name, {configs.begin(), configs.end()}});
@@ -69,7 +80,11 @@ bytes encode_snapshot(const metadata_image& image) {
     records.push_back(move_settings_record{image.move_settings()});
   for (auto& r : image.security().snapshot())
     records.push_back(std::move(r));
-  return encode_frame(frame_kind::snapshot, image.version(), records);
+  return records;
+}
+
+bytes encode_snapshot(const metadata_image& image) {
+  return encode_frame(frame_kind::snapshot, image.version(), records_of(image));
 }
 
 result<image_ptr> decode_snapshot(std::string_view data) {

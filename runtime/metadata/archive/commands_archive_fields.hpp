@@ -408,6 +408,27 @@ void serialize(Archive& archive, describe_moves_reply& r, unsigned version) {
   fields<describe_moves_reply>(archive, version, r.status);
 }
 
+template <class Archive>
+void serialize(Archive& archive, tier_commit& r, unsigned version) {
+  fields<tier_commit>(archive, version, r.topic, r.partition, r.leader_epoch, r.state, r.previous, r.start,
+                      r.epoch_before_start);
+}
+
+template <class Archive>
+void serialize(Archive& archive, commit_tiers& r, unsigned version) {
+  fields<commit_tiers>(archive, version, r.node, r.epoch, r.commits, r.purged);
+}
+
+template <class Archive>
+void serialize(Archive& archive, restore_topic::item& r, unsigned version) {
+  fields<restore_topic::item>(archive, version, r.partition, r.leader_epoch, r.state);
+}
+
+template <class Archive>
+void serialize(Archive& archive, restore_topic& r, unsigned version) {
+  fields<restore_topic>(archive, version, r.topic, r.partitions, r.next_producer_id, r.validate_only);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(config_synonym, 1)
@@ -482,3 +503,7 @@ TROUPE_ARCHIVED_CLASS(describe_moves, 1)
 TROUPE_ARCHIVED_CLASS(move_progress, 1)
 TROUPE_ARCHIVED_CLASS(move_status, 1)
 TROUPE_ARCHIVED_CLASS(describe_moves_reply, 1)
+TROUPE_ARCHIVED_CLASS(tier_commit, 1)
+TROUPE_ARCHIVED_CLASS(commit_tiers, 1)
+TROUPE_ARCHIVED_CLASS(restore_topic::item, 1)
+TROUPE_ARCHIVED_CLASS(restore_topic, 1)

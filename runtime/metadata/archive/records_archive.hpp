@@ -195,6 +195,22 @@ void serialize(Archive& archive, move_settings_record& r, unsigned version) {
   fields<move_settings_record>(archive, version, r.settings.report_interval_ms, r.settings.bytes_per_second);
 }
 
+template <class Archive>
+void serialize(Archive& archive, tier_state& r, unsigned version) {
+  fields<tier_state>(archive, version, r.kind, r.sequence, r.start, r.end, r.last_epoch, r.manifest, r.size_bytes,
+                     r.max_timestamp, r.uploaded_at);
+}
+
+template <class Archive>
+void serialize(Archive& archive, tier_record& r, unsigned version) {
+  fields<tier_record>(archive, version, r.topic, r.partition, r.state);
+}
+
+template <class Archive>
+void serialize(Archive& archive, retired_topic_record& r, unsigned version) {
+  fields<retired_topic_record>(archive, version, r.topic, r.deletes_restored);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(endpoint, 1)
@@ -231,3 +247,6 @@ TROUPE_ARCHIVED_CLASS(broker_drain_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_absence_record, 1)
 TROUPE_ARCHIVED_CLASS(partition_placement_record, 1)
 TROUPE_ARCHIVED_CLASS(move_settings_record, 1)
+TROUPE_ARCHIVED_CLASS(tier_state, 1)
+TROUPE_ARCHIVED_CLASS(tier_record, 1)
+TROUPE_ARCHIVED_CLASS(retired_topic_record, 1)

@@ -26,7 +26,7 @@ struct node_table {
     for (const auto& topic : topic_rows())
       if (!std::holds_alternative<std::monostate>(topic.node_member))
         add_topic_default(topic);
-    for (auto part : {rows::storage_options(), rows::coordinator_options()})
+    for (auto part : {rows::storage_options(), rows::tier_options(), rows::coordinator_options()})
       all.insert(all.end(), part.begin(), part.end());
   }
 

@@ -4,6 +4,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
@@ -154,6 +155,8 @@ result<void> check_config_level(const config_overrides& overrides, metadata_leve
   for (auto& [key, value] : overrides) {
     if (level < level_of_config(key))
       return refuse("altering " + key); // an older broker would ignore it
+    if (level < metadata_level::release_0_3 && key == remote_storage_key && to_flag(value))
+      return refuse("tiered storage");
     if (level >= metadata_level::large_batches)
       continue;
     auto* broker = find_broker_option(key);
@@ -215,6 +218,7 @@ topic_options topic_defaults::resolve(const config_overrides& topic, broker_over
     if (!std::holds_alternative<std::monostate>(row.member))
       write_member(row.member, o, from.text(row.is.name));
   o.producer_id_expiration_ms = dynamic_number("producer.id.expiration.ms", dynamic);
+  resolve_tiering(o);
   return o;
 }
 

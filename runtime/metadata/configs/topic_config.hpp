@@ -74,6 +74,13 @@ struct topic_options {
   std::int64_t flush_ms = 0;
   std::int64_t flush_bytes = 0;
   std::int64_t flush_messages = 0;
+  bool remote_storage = false;
+  bool remote_copy_disable = false;
+  bool remote_delete_on_disable = false;
+  bool remote_delete_restored = false;
+  /// They apply only with `remote_storage`, and are then never -2.
+  std::int64_t local_retention_ms = -2;
+  std::int64_t local_retention_bytes = -2;
 
   friend bool operator==(const topic_options&, const topic_options&) = default;
 };

@@ -3,6 +3,7 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -172,6 +173,10 @@ error controller_core::alter_topic(const altered_resource& wanted, decision& int
     return std::move(allowed).error();
   if (auto storable = check_config_level(*after, tentative_->level()); !storable)
     return std::move(storable).error();
+  if (auto allowed =
+          check_tiering(wanted.name, known->configs, *after, config_.defaults, tentative_->overrides_of(config_.self));
+      !allowed)
+    return std::move(allowed).error();
   std::vector<record> records;
   for_each_difference(known->configs, *after, [&](auto& key, auto value) {
     records.push_back(topic_config_record{known->id, key, std::move(value)});

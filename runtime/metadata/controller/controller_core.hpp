@@ -173,6 +173,8 @@ private:
   decision on(const alter_placement& what);
   decision on(const report_load& what);
   decision on(const describe_moves& what);
+  decision on(const commit_tiers& what);
+  decision on(const restore_topic& what);
   void bootstrap_users(decision& into);
   error check_registration(const register_broker& what) const;
   error check_broker(node_id node, broker_epoch epoch) const;

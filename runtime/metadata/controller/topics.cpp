@@ -2,6 +2,7 @@
 // not touch the others of its request.
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/controller/placement.hpp"
 #include "runtime/metadata/partition_queries.hpp"
@@ -182,6 +183,10 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
     return refuse(std::move(overrides).error());
   }
   if (auto allowed = check_config_level(*overrides, tentative_->level()); !allowed)
+    return refuse(std::move(allowed).error());
+  if (auto allowed =
+          check_tiering(wanted.name, {}, *overrides, config_.defaults, tentative_->overrides_of(config_.self));
+      !allowed)
     return refuse(std::move(allowed).error());
   made.id = random_topic_id();
   made.partitions = static_cast<std::int32_t>(placed->size());

@@ -22,6 +22,7 @@ std::span<const node_row> general_options() noexcept;
 std::span<const node_row> network_options() noexcept;
 std::span<const node_row> security_options() noexcept;
 std::span<const node_row> storage_options() noexcept;
+std::span<const node_row> tier_options() noexcept;
 std::span<const node_row> coordinator_options() noexcept;
 
 } // namespace troupe::metadata::rows

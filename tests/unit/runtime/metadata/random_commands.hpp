@@ -91,6 +91,13 @@ public:
       return describe_moves{};
     case 26:
       return register_unsynced_broker{std::get<register_broker>(command_of_kind(1)), list([this] { return id(); })};
+    case 27:
+      return commit_tiers{node(), epoch(), list([this] { return a_tier_commit(); }), list([this] { return id(); })};
+    case 28:
+      return restore_topic{a_new_topic(), list([this] {
+                             return restore_topic::item{partition(), leader_epoch{number()}, make_.tier()};
+                           }),
+                           producer_id{number()}, flip()};
     }
     CHECK(false, "a kind that there is not");
   }
@@ -194,6 +201,15 @@ private:
     return list([this] { return endpoint{text(), text(), static_cast<std::uint16_t>(random().next())}; });
   }
 
+  tier_commit a_tier_commit() {
+    return {id(),
+            partition(),
+            leader_epoch{number()},
+            flip() ? std::optional{make_.tier()} : std::nullopt,
+            random().next(),
+            offset{number()},
+            leader_epoch{number()}};
+  }
   new_topic a_new_topic() {
     return {text(), number(), static_cast<std::int16_t>(random().next()), list([this] {
               return std::pair{partition(), nodes()};

@@ -104,6 +104,10 @@ public:
       return move_settings_record{{number(), number()}};
     case 29:
       return unsynced_replicas_record{id(), partition_id{number()}, nodes()};
+    case 30:
+      return tier_record{id(), partition_id{number()}, tier()};
+    case 31:
+      return retired_topic_record{id(), flip() ? std::optional{flip()} : std::nullopt};
     }
     CHECK(false, "a kind that there is not");
   }
@@ -113,6 +117,18 @@ public:
     for (auto left = random_.below(most + 1); left > 0; --left)
       records.push_back(any());
     return records;
+  }
+
+  tier_state tier() {
+    return {static_cast<tier_kind>(random_.below(3)),
+            random_.next(),
+            offset{number()},
+            offset{number()},
+            leader_epoch{number()},
+            text(),
+            number(),
+            timestamp_ms{number()},
+            timestamp_ms{number()}};
   }
 
   random_source& random() { return random_; }

@@ -1,0 +1,65 @@
+// What the metadata log knows of a partition's data in the object store. Its size does not depend on the number of
+// objects, which the manifest lists. See docs/design/tiering.md.
+#pragma once
+
+#include "runtime/base/types.hpp"
+
+#include <memory>
+#include <string>
+
+namespace troupe::metadata {
+
+enum class tier_kind : std::uint8_t {
+  none,
+  tiered, ///< the store is part of the log: replicas may remove their records below `end`
+  backup, ///< the store has a copy of a compacted log
+};
+
+struct tier_state {
+  tier_kind kind = tier_kind::none;
+  std::uint64_t sequence = 0; ///< counts the commits, except those that only raise `start`; 0: there was none
+  /// The store has the offsets from `start` up to `end`. Except in a backup, records below `start` are deleted.
+  offset start{0};
+  offset end{0};
+  leader_epoch last_epoch = no_leader_epoch; ///< of the record before `end`
+  std::string manifest{};                    ///< its key; empty: there is none
+  std::int64_t size_bytes = 0;               ///< of the batches in the store
+  timestamp_ms max_timestamp = no_timestamp;
+  timestamp_ms uploaded_at = no_timestamp; ///< of the last data object
+
+  bool is_tiered() const { return kind == tier_kind::tiered; }
+  bool has_records() const { return start < end; }
+  bool is_valid() const {
+    return kind <= tier_kind::backup && sequence > 0 && offset{0} <= start && start <= end && size_bytes >= 0
+           && (!has_records() || (kind != tier_kind::none && !manifest.empty()));
+  }
+  /// `epoch` is that of the record before `at`.
+  void raise_start(offset at, leader_epoch epoch) {
+    start = std::max(start, at);
+    if (start > end) {
+      end = start;
+      last_epoch = epoch;
+    }
+  }
+  friend bool operator==(const tier_state&, const tier_state&) = default;
+};
+
+/// A tier_state that images share. It takes no memory for a partition that has never used the store.
+class shared_tier_state {
+public:
+  shared_tier_state() = default;
+  explicit shared_tier_state(tier_state state) : state_(std::make_shared<const tier_state>(std::move(state))) {}
+
+  explicit operator bool() const noexcept { return state_ != nullptr; }
+  const tier_state& operator*() const noexcept {
+    static const tier_state unused;
+    return state_ ? *state_ : unused;
+  }
+  const tier_state* operator->() const noexcept { return &**this; }
+  friend bool operator==(const shared_tier_state& a, const shared_tier_state& b) { return *a == *b; }
+
+private:
+  std::shared_ptr<const tier_state> state_;
+};
+
+} // namespace troupe::metadata
