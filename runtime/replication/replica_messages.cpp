@@ -118,7 +118,8 @@ result<replica_code> check_records(std::uint8_t code, std::uint32_t batches, std
     return malformed("an unknown code");
   if (complete && size != body_size)
     return malformed("body length mismatch");
-  if (batches > size / limits::batch_header_size_bytes || (batches == 0 && size > 0))
+  auto has_origin = code == static_cast<std::uint8_t>(replica_code::offset_out_of_range);
+  if (batches > size / limits::batch_header_size_bytes || (batches == 0 && size > 0 && !has_origin))
     return malformed("the batch count does not fit the body size");
   auto checked = static_cast<replica_code>(code);
   if (batches > 0 && checked != replica_code::none)

@@ -21,6 +21,7 @@
 // clang-format on
 //
 // The batches themselves follow in the envelope's body: `batches` of them, `size` bytes in all, uncopied.
+// With offset_out_of_range, the body of a tiered partition is the storage::log_origin of the leader's log start.
 #pragma once
 
 #include "runtime/base/bytes.hpp"

@@ -12,6 +12,7 @@ namespace {
 constexpr std::int64_t allowance_ns_per_byte = 100;
 /// The reserve keeps its first block, to which probes write.
 constexpr std::uint64_t probe_size_bytes = limits::block_size_bytes;
+constexpr std::uint64_t filling_margin_max_bytes = 16 * limits::gib;
 
 } // namespace
 
@@ -67,6 +68,8 @@ bool watched_disk::probe() {
       if (auto filled = refill(); !filled)
         is_low = filled.error() == errc::no_space; // a quota does not show in the free space
     is_low_ = is_low;
+    auto margin_bytes = std::min(files_.capacity_bytes(options_.directory) / 10, filling_margin_max_bytes);
+    is_filling_ = is_low || (free && *free < options_.free_min_bytes + margin_bytes);
   }
   return seems_slow() && write_probe();
 }

@@ -55,6 +55,9 @@ public:
   /// idle disk is judged too; it returns true then. Blocks.
   bool probe();
 
+  /// Whether the last probe found the disk close to full, so that what has a copy elsewhere should leave it.
+  bool is_filling() const noexcept { return is_filling_; }
+
   void note_refusal() { was_refused_ = true; }
   /// Gives up that much of the reserve, or the rest. False if none is left.
   bool release(std::uint64_t size_bytes);
@@ -77,6 +80,7 @@ private:
   const watched_disk_options options_;
   std::atomic<std::uint64_t> reserved_bytes_{0};
   std::atomic<bool> is_low_{false};
+  std::atomic<bool> is_filling_{false};
   std::atomic<bool> was_refused_{false};
   std::mutex mutex_;             ///< guards all that follows
   std::vector<pending> pending_; ///< oldest first

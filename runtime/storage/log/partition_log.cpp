@@ -46,6 +46,21 @@ partition_log::partition_log(topic_partition name, const log_options& options, r
 
 std::uint64_t partition_log::size_bytes() const noexcept { return segments_size_bytes_ + tail_.unflushed_bytes(); }
 
+partition_log::size_from partition_log::size_above(offset from) const noexcept {
+  auto share = [from](std::uint64_t size_bytes, offset base, offset end) {
+    auto fraction = from >= end ? 0.0 : static_cast<double>(end - from) / static_cast<double>(end - base);
+    return static_cast<std::uint64_t>(static_cast<double>(size_bytes) * fraction);
+  };
+  if (from > flushed_end_)
+    return {0, share(tail_.unflushed_bytes(), flushed_end_, log_end_)};
+  auto whole_bytes = tail_.unflushed_bytes();
+  auto i = segments_.size();
+  for (; i > 0 && segments_[i - 1].base >= from; --i)
+    whole_bytes += segments_[i - 1].size_bytes;
+  auto part_bytes = i == 0 ? 0 : share(segments_[i - 1].size_bytes, segments_[i - 1].base, segment_end(i - 1));
+  return {whole_bytes, whole_bytes + part_bytes};
+}
+
 void partition_log::append(bytes batch, const batch_facts& facts, timestamp_ms now) {
   auto holds_start = log_start_ == log_end_ && facts.last >= log_start_;
   CHECK((facts.base >= log_end_ || holds_start) && facts.last >= facts.base,

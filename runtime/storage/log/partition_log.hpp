@@ -19,6 +19,7 @@
 #include "runtime/storage/log/compaction_plan.hpp"
 #include "runtime/storage/log/epoch_cache.hpp"
 #include "runtime/storage/log/log_options.hpp"
+#include "runtime/storage/log/log_origin.hpp"
 #include "runtime/storage/log/log_tail.hpp"
 #include "runtime/storage/log/log_types.hpp"
 #include "runtime/storage/log/producer_state.hpp"
@@ -85,6 +86,12 @@ public:
   offset flushed_end() const noexcept { return flushed_end_; }
   /// Everything from log_start's segment to log_end.
   std::uint64_t size_bytes() const noexcept;
+  /// The size of the batches from `from` on. Of the segment that holds `from`, only a share is known.
+  struct size_from {
+    std::uint64_t at_least_bytes = 0;
+    std::uint64_t estimated_bytes = 0;
+  };
+  size_from size_above(offset from) const noexcept;
   std::uint64_t unflushed_bytes() const noexcept { return tail_.unflushed_bytes(); }
   /// Flushed and still in memory: what `evict` can free.
   const log_tail& tail() const noexcept { return tail_; }
@@ -136,7 +143,12 @@ public:
   void on_cut(const result<segment_cut_result>& done);
   /// Drops everything: the log begins and ends at `start`. On the same conditions; the order is one for on_flushed().
   /// `last_epoch`: of the record before, if that is known.
-  flush_request begin_at(offset start, leader_epoch last_epoch = no_leader_epoch);
+  flush_request begin_at(offset start, leader_epoch last_epoch = no_leader_epoch) {
+    return begin_with(start, log_origin::after(last_epoch, start));
+  }
+  flush_request begin_with(offset start, log_origin origin);
+  /// As of log_start.
+  log_origin origin() const;
 
   // --- reading ---
 
@@ -178,6 +190,10 @@ public:
   /// `high_watermark`. log_start moves with the answer, when it is durable: so it
   /// never goes back, whatever happens.
   std::optional<flush_request> expire(timestamp_ms now, offset high_watermark);
+  /// Ends the active segment if its first record is past retention.ms, so that steady writes do not keep it forever.
+  void seal_expired(timestamp_ms now) noexcept;
+  /// Where the log would start under other limits.
+  offset retained_start(retention_limits limits, timestamp_ms now, offset high_watermark) const noexcept;
   /// Forgets idempotent producers that were silent for too long; whoever leads.
   void expire_producers(timestamp_ms now) { producers_.expire(now, options_.producer_expiration_ms, transactions_); }
   /// The part of it that `delete_records_before` asked for.
@@ -194,6 +210,7 @@ public:
   result<void> delete_records_before(offset before, offset high_watermark, offset accepted_end = {});
   /// What has not been ordered yet, or whose order failed, is not to be deleted any more.
   void forget_deletions() noexcept { log_start_wanted_ = log_start_; }
+  bool is_deleting() const noexcept { return log_start_wanted_ > log_start_ || is_removing(); }
 
   // --- compaction ---
 

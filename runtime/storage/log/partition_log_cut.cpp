@@ -53,7 +53,13 @@ void partition_log::on_cut(const result<segment_cut_result>& done) {
   transactions_ = transactions_.as_of(log_end_);
 }
 
-flush_request partition_log::begin_at(offset start, leader_epoch last_epoch) {
+log_origin partition_log::origin() const {
+  auto epochs = epochs_;
+  epochs.truncate_back(log_start_);
+  return {epochs.starts(), producers_.snapshot(log_start_), transactions_.as_of(log_start_)};
+}
+
+flush_request partition_log::begin_with(offset start, log_origin origin) {
   CHECK(durable_end_ == log_end_ && !flush_outstanding(), "nothing is on its way to the disk");
   flush_request order;
   order.moves_log_start = true;
@@ -74,10 +80,9 @@ flush_request partition_log::begin_at(offset start, leader_epoch last_epoch) {
   compaction_.reset();
   compacted_.clear();
   tail_ = log_tail{start};
-  epochs_ = {};
-  epochs_.add(last_epoch, start - 1);
-  producers_ = {};
-  transactions_ = {};
+  epochs_ = epoch_cache{std::move(origin.epochs)};
+  producers_ = producer_state{std::move(origin.producers)};
+  transactions_ = std::move(origin.transactions);
   segments_.clear();
   segments_size_bytes_ = 0;
   log_start_ = log_start_wanted_ = flushed_end_ = durable_end_ = log_end_ = start;

@@ -202,6 +202,17 @@ std::optional<flush_request> partition_log::expire(timestamp_ms now, offset high
              : order_removal(removable({options_.retention_ms, options_.retention_bytes}, now, high_watermark));
 }
 
+void partition_log::seal_expired(timestamp_ms now) noexcept {
+  if (!segments_.empty() && segments_.back().first_timestamp != no_timestamp
+      && retention_limits{options_.retention_ms}.expires(segments_.back().first_timestamp, 0, 0, now))
+    seal(segments_.back().name());
+}
+
+offset partition_log::retained_start(retention_limits limits, timestamp_ms now, offset high_watermark) const noexcept {
+  auto count = removable(limits, now, high_watermark);
+  return count == 0 ? log_start_ : std::max(log_start_, segment_end(count - 1));
+}
+
 std::optional<flush_request> partition_log::next_deletion(offset high_watermark) {
   if (flush_outstanding() || deletable_end() == log_start_)
     return std::nullopt;

@@ -1,0 +1,119 @@
+// One leadership's work with the object store: uploads, retention and the changes of a partition's tier_state.
+//
+//   data objects and pages -> manifest -> commit in the metadata log -> head -> removal of what was dropped
+//
+// Nothing counts before its commit shows in the metadata. A step that fails is dropped and planned again from there.
+#pragma once
+
+#include "runtime/base/random.hpp"
+#include "runtime/metadata/commands.hpp"
+#include "runtime/storage/log/partition_log.hpp"
+#include "runtime/tier/manifest_draft.hpp"
+#include "runtime/tier/sweeper.hpp"
+#include "runtime/tier/upload_schedule.hpp"
+
+namespace troupe::tier {
+
+/// Completions run as those of tier_ports::store do.
+struct archiver_ports {
+  /// Whole batches from the one that contains `from`, at least one, that end at or below `limit`.
+  std::function<void(offset from, offset limit, std::size_t max_bytes, objects::completion<std::vector<bytes>>)> read;
+  /// Waits for memory for an object.
+  std::function<void(std::size_t size_bytes, objects::completion<std::shared_ptr<void>>)> reserve;
+  std::function<void(metadata::tier_commit)> commit;
+};
+
+struct archiver_start {
+  topic_partition name;
+  std::string folder;
+  leader_epoch epoch;
+  std::uint64_t seed = 0;
+};
+
+/// What the topic and the node ask for at the moment.
+struct archiver_goal {
+  metadata::tier_kind kind = metadata::tier_kind::none;
+  bool uploads = true;
+  bool removes_restored = false;
+  storage::retention_limits retention{};
+  offset stable_end{0};   ///< durable, committed and free of open transactions
+  offset start{0};        ///< DeleteRecords asks for it
+  bool is_urgent = false; ///< the disk needs the space
+};
+
+/// Whether the log reaches the end of `state`, with the same history as far as can be told.
+bool continues(const storage::partition_log& log, const metadata::tier_state& state);
+
+class archiver {
+public:
+  /// `log` outlives it.
+  archiver(const tier_ports& ports, archiver_ports partition, const storage::partition_log& log, archiver_start start);
+
+  /// Takes the next step. To be called after any change, and at due_ms().
+  void advance(const metadata::shared_tier_state& committed, const archiver_goal& goal);
+  std::int64_t due_ms() const;
+  /// Applies retention once, as soon as the manifest is known.
+  void check_retention() { is_retention_due_ = true; }
+
+  /// The committed one; null until it is loaded.
+  manifest_ptr known_manifest() const { return manifest_key_ == state_->manifest ? manifest_ : nullptr; }
+  partition_report report() const;
+
+private:
+  struct proposal {
+    metadata::tier_state state;
+    std::uint64_t previous = 0;
+    manifest_ptr content{}; ///< null: it keeps the manifest
+    std::vector<std::string> dropped{};
+  };
+  /// A draft on its way to the store. It ends with the step that fails.
+  struct upload;
+  using upload_ptr = std::shared_ptr<upload>;
+
+  void settle_proposal();
+  void send_commit();
+  void take_step();
+  void propose(metadata::tier_state state, manifest_ptr content = {}, std::vector<std::string> dropped = {});
+  void change_kind();
+  void check_heads();
+  void load_committed_manifest();
+  void write_head();
+  void apply_retention();
+  bool is_restored() const;
+  bool needs_rewrite() const;
+  bool needs_trimming() const;
+  bool may_upload() const;
+  bool is_upload_due() const;
+  void begin_upload(bool with_data);
+  void continue_upload(const upload_ptr& work);
+  void read_more(const upload_ptr& work);
+  void put_object(const upload_ptr& work);
+  object_id next_id(const upload& work);
+
+  const tier_ports& ports_;
+  archiver_ports partition_;
+  const storage::partition_log& log_;
+  archiver_start start_;
+  random_source random_;
+  metadata::shared_tier_state state_;
+  archiver_goal goal_;
+  offset wanted_start_{0};
+  manifest_ptr manifest_;
+  std::string manifest_key_;
+  bool is_manifest_lost_ = false;
+  bool has_checked_heads_ = false;
+  std::string head_; ///< the last one written
+  bool has_stable_end_ = false;
+  bool is_retention_due_ = false;
+  bool may_leave_objects_ = false; ///< an upload has begun since the last commit
+  std::optional<proposal> proposal_;
+  std::optional<std::pair<std::uint64_t, offset>> sent_; ///< the sequence and start in the last commit
+  std::int64_t resend_at_ms_ = 0;
+  std::int64_t rewrite_at_ms_ = 0;
+  std::int64_t urgent_at_ms_ = 0;
+  upload_schedule schedule_;
+  step_pacer pacer_{ports_};
+  sweeper sweeper_;
+};
+
+} // namespace troupe::tier

@@ -1,0 +1,53 @@
+// The keys in the object store. docs/formats.md has their grammar.
+#pragma once
+
+#include "runtime/metadata/tier_state.hpp"
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace troupe::tier {
+
+/// Makes a key unique, so that no object is ever overwritten.
+struct object_id {
+  std::uint64_t sequence = 0; ///< of the commit for which the object was written
+  leader_epoch epoch;
+  std::uint64_t nonce = 0;
+
+  friend bool operator==(const object_id&, const object_id&) = default;
+};
+
+constexpr std::string_view data_suffix = ".data";
+constexpr std::string_view page_suffix = ".page";
+constexpr std::string_view manifest_suffix = ".list";
+
+/// Folders end in '/'.
+std::string cluster_folder(std::string_view cluster_id);
+std::string topic_folder(std::string_view cluster_id, const topic_id& topic);
+std::string partition_folder(std::string_view cluster_id, const topic_partition& partition);
+std::string heads_folder(const std::string& of_partition);
+std::string snapshots_folder(std::string_view cluster_id);
+std::string brokers_folder(std::string_view cluster_id);
+/// Whether partition_folder() could have returned it.
+bool is_partition_folder(std::string_view folder);
+
+std::string object_key(const std::string& of_partition, const object_id& id, std::string_view suffix);
+/// Nothing unless `key` is an object_key() in that folder.
+std::optional<object_id> id_of(const std::string& of_partition, std::string_view key);
+
+/// The keys of a partition's heads sort like their commits.
+std::string head_key(const std::string& of_partition, const metadata::tier_state& state);
+/// Nothing unless `key` is a head_key() in that folder.
+std::optional<std::uint64_t> sequence_of_head(const std::string& of_partition, std::string_view key);
+
+/// A copy of the cluster's metadata. The keys sort by `number`.
+struct snapshot_name {
+  std::uint64_t number = 0;
+  timestamp_ms taken_at;
+};
+
+std::string snapshot_key(std::string_view cluster_id, const snapshot_name& name);
+std::optional<snapshot_name> snapshot_of(std::string_view cluster_id, std::string_view key);
+
+} // namespace troupe::tier

@@ -1,0 +1,102 @@
+#include "runtime/tier/manifest_draft.hpp"
+
+#include "runtime/base/check.hpp"
+
+#include <algorithm>
+
+namespace troupe::tier {
+
+manifest_draft::manifest_draft(manifest committed, metadata::tier_state state, const std::string& folder)
+    : content_(std::move(committed)), state_(std::move(state)) {
+  auto& folders = content_.folders;
+  own_folder_ = static_cast<std::uint32_t>(std::ranges::find(folders, folder) - folders.begin());
+  if (own_folder_ == folders.size())
+    folders.push_back(folder);
+  if (!state_.manifest.empty())
+    dropped_.push_back(state_.manifest);
+  drop_below(state_.has_records() ? state_.start : offset{INT64_MAX});
+}
+
+void manifest_draft::drop_below(offset start) {
+  auto& parts = content_.parts;
+  auto kept = std::ranges::upper_bound(parts, start, {}, &part::end);
+  for (const auto& one : std::span{parts.begin(), kept})
+    dropped_.push_back(content_.key_of(one));
+  parts.erase(parts.begin(), kept);
+  storage::epoch_cache epochs{std::move(content_.epochs)};
+  epochs.truncate_front(start);
+  content_.epochs = parts.empty() ? std::vector<storage::epoch_start>{} : epochs.starts();
+}
+
+void manifest_draft::restart(offset start, offset compacted_end) {
+  drop_below(offset{INT64_MAX});
+  content_.compacted_end = compacted_end;
+  state_.start = state_.end = start;
+  state_.last_epoch = no_leader_epoch;
+}
+
+void manifest_draft::add(part object, const std::vector<storage::epoch_start>& epochs) {
+  CHECK(object.base == state_.end, "an upload starts at the tiered end");
+  object.folder = own_folder_;
+  content_.parts.push_back(object);
+  storage::epoch_cache history{std::move(content_.epochs)};
+  for (const auto& [epoch, start] : epochs)
+    history.add(epoch, start);
+  content_.epochs = history.starts();
+  state_.end = object.end;
+  state_.last_epoch = history.last();
+  state_.uploaded_at = object.uploaded_at;
+}
+
+std::span<const part> manifest_draft::sealable(std::size_t page_objects) const {
+  const std::span parts{content_.parts};
+  auto loose = static_cast<std::size_t>(std::find_if(parts.rbegin(), parts.rend(), std::mem_fn(&part::is_page))
+                                        - parts.rbegin());
+  auto needed = loose == parts.size() ? 2 * page_objects : page_objects;
+  return parts.last(loose >= needed ? page_objects : 0);
+}
+
+void manifest_draft::seal(std::size_t page_objects, const object_id& page) {
+  auto entry = summary_of(sealable(page_objects));
+  entry.id = page;
+  entry.folder = own_folder_;
+  content_.parts.resize(content_.parts.size() - page_objects);
+  content_.parts.push_back(entry);
+}
+
+const part* manifest_draft::front_page() const {
+  return !content_.parts.empty() && content_.parts.front().is_page ? &content_.parts.front() : nullptr;
+}
+
+void manifest_draft::unseal(const part_list& objects) {
+  auto& parts = content_.parts;
+  dropped_.push_back(content_.key_of(parts.front()));
+  parts.insert(parts.erase(parts.begin()), objects.begin(), objects.end());
+  drop_below(state_.start);
+}
+
+metadata::tier_state manifest_draft::state(std::string key) const {
+  auto all = content_.parts.empty() ? part{} : summary_of(content_.parts);
+  auto next = state_;
+  ++next.sequence;
+  next.manifest = std::move(key);
+  next.size_bytes = static_cast<std::int64_t>(all.data_bytes);
+  next.max_timestamp = all.max_timestamp;
+  return next;
+}
+
+offset retained_start(const manifest& listed, offset start, storage::retention_limits limits, std::uint64_t local_bytes,
+                      timestamp_ms now) {
+  auto parts = parts_from(listed.parts, start);
+  auto log_bytes = local_bytes + (parts.empty() ? 0 : summary_of(parts).data_bytes);
+  for (const auto& one : parts) {
+    auto newest = one.max_timestamp == no_timestamp ? one.uploaded_at : one.max_timestamp;
+    if (one.is_page || !limits.expires(newest, one.data_bytes, log_bytes, now))
+      break;
+    start = one.end;
+    log_bytes -= one.data_bytes;
+  }
+  return start;
+}
+
+} // namespace troupe::tier

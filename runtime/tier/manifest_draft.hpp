@@ -1,0 +1,46 @@
+// The next manifest of a partition, while its leader prepares a commit. Pure.
+#pragma once
+
+#include "runtime/storage/log/retention.hpp"
+#include "runtime/tier/data_object.hpp"
+
+namespace troupe::tier {
+
+class manifest_draft {
+public:
+  /// Keeps the parts of `committed` that have records in `state`. `folder` is the partition's own.
+  manifest_draft(manifest committed, metadata::tier_state state, const std::string& folder);
+
+  /// Drops all parts, for a backup that is written again from `start`.
+  void restart(offset start, offset compacted_end);
+  void add(part object, const std::vector<storage::epoch_start>& epochs);
+
+  /// The newest data objects, if there are enough for a page. Those at the front stay, because retention needs them.
+  std::span<const part> sealable(std::size_t page_objects) const;
+  void seal(std::size_t page_objects, const object_id& page);
+  /// Null unless the first part is a page, which is then to be replaced by its objects.
+  const part* front_page() const;
+  void unseal(const part_list& objects);
+
+  const manifest& content() const { return content_; }
+  offset end() const { return state_.end; }
+  /// The state to commit once the manifest is stored as `key`.
+  metadata::tier_state state(std::string key) const;
+  /// The keys that the committed manifest refers to and this one does not, except for the objects in dropped pages.
+  const std::vector<std::string>& dropped() const { return dropped_; }
+
+private:
+  void drop_below(offset start);
+
+  manifest content_;
+  metadata::tier_state state_;
+  std::uint32_t own_folder_ = 0;
+  std::vector<std::string> dropped_;
+};
+
+/// Where the partition starts once its expired data objects are gone. Stops at the first page. `local_bytes`: of what
+/// the log has beyond the store.
+offset retained_start(const manifest& listed, offset start, storage::retention_limits limits, std::uint64_t local_bytes,
+                      timestamp_ms now);
+
+} // namespace troupe::tier

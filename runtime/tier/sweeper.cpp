@@ -1,0 +1,99 @@
+#include "runtime/tier/sweeper.hpp"
+
+#include "runtime/tier/catalog.hpp"
+
+#include <set>
+
+namespace troupe::tier {
+
+namespace {
+
+constexpr std::size_t keys_per_removal = 1'000;
+
+} // namespace
+
+struct sweeper::search {
+  metadata::tier_state state;
+  std::vector<std::string> folders;
+  std::set<std::string> referenced;
+};
+
+void sweeper::discard(std::string key) {
+  if (removes_restored_ || key.starts_with(folder_))
+    garbage_.push_back({std::move(key), ports_.now_ms() + ports_.options.grace_ms()});
+}
+
+void sweeper::search_soon() { search_at_ms_ = std::min(search_at_ms_, ports_.now_ms() + ports_.options.grace_ms()); }
+
+void sweeper::set_removes_restored(bool removes) {
+  if (std::exchange(removes_restored_, removes) == removes)
+    return;
+  search_soon();
+  std::erase_if(garbage_, [this](const garbage& one) { return !one.key.starts_with(folder_); });
+}
+
+// Removals are gathered for a while, since one request takes many keys.
+std::int64_t sweeper::due_ms() const {
+  auto removal_ms = garbage_.empty() ? INT64_MAX : garbage_.front().due_ms + ports_.options.grace_ms() / 4;
+  return pacer_.earliest_ms(std::min(search_at_ms_, removal_ms));
+}
+
+void sweeper::advance(const metadata::tier_state& state, const manifest_ptr& listed) {
+  auto now_ms = ports_.now_ms();
+  if (now_ms < due_ms())
+    return;
+  if (!garbage_.empty() && garbage_.front().due_ms <= now_ms) {
+    remove_due();
+    return;
+  }
+  load_all_parts(ports_.store, listed, pacer_.then<part_list>([this, state, listed](const part_list& parts) {
+    auto current = std::make_shared<search>(search{state, {folder_}, {state.manifest}});
+    for (const auto& one : parts)
+      current->referenced.insert(listed->key_of(one));
+    for (const auto& folder : listed->folders)
+      if (removes_restored_ && folder != folder_)
+        current->folders.push_back(folder);
+    list_folder(current, 0);
+  }));
+}
+
+void sweeper::remove_due() {
+  std::vector<std::string> keys;
+  for (const auto& one : garbage_) {
+    if (one.due_ms > ports_.now_ms() || keys.size() == keys_per_removal)
+      break;
+    keys.push_back(one.key);
+  }
+  const std::set<std::string> removed{keys.begin(), keys.end()};
+  ports_.store.remove(std::move(keys), pacer_.then<void>([this, removed] {
+    std::erase_if(garbage_, [&](const garbage& one) { return removed.contains(one.key); });
+    ports_.board.removed_objects.add(removed.size());
+    pacer_.clear();
+  }));
+}
+
+void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t index) {
+  if (index == current->folders.size()) {
+    search_at_ms_ = ports_.now_ms() + ports_.options.sweep_interval_ms();
+    pacer_.clear();
+    return;
+  }
+  using listing = std::vector<objects::listed_object>;
+  ports_.store.list(current->folders[index], pacer_.then<listing>([this, current, index](const listing& found) {
+    for (const auto& one : found)
+      if (is_orphan(*current, current->folders[index], one.key))
+        discard(one.key);
+    list_folder(current, index + 1);
+  }));
+}
+
+bool sweeper::is_orphan(const search& current, const std::string& folder, const std::string& key) const {
+  auto is_own = folder == folder_;
+  if (sequence_of_head(folder, key))
+    return !is_own || key < head_key(folder_, current.state);
+  auto id = id_of(folder, key);
+  return id && !current.referenced.contains(key)
+         && (!is_own || id->sequence <= current.state.sequence || id->epoch < epoch_);
+}
+
+} // namespace troupe::tier

@@ -1,0 +1,52 @@
+// Removes a partition's objects that no commit refers to any more, or ever will.
+//
+// Whether an object can still be committed follows from its key and from one committed state. So even a leader that has
+// been deposed and does not know it removes nothing that its successor needs.
+#pragma once
+
+#include "runtime/tier/manifest.hpp"
+#include "runtime/tier/tier_ports.hpp"
+
+#include <deque>
+
+namespace troupe::tier {
+
+class sweeper {
+public:
+  sweeper(const tier_ports& ports, std::string folder, leader_epoch epoch)
+      : ports_(ports), folder_(std::move(folder)), epoch_(epoch),
+        search_at_ms_(ports.now_ms() + ports.options.grace_ms()) {}
+
+  /// A commit has dropped its reference to `key`.
+  void discard(std::string key);
+  /// Objects may have been left behind.
+  void search_soon();
+  /// Whether the objects of a restored partition's sources are removed too.
+  void set_removes_restored(bool removes);
+
+  /// Only with a state whose head has been written, so that a restore never follows one to a removed object.
+  void advance(const metadata::tier_state& state, const manifest_ptr& listed);
+  std::int64_t due_ms() const;
+  const std::string& problem() const { return pacer_.problem(); }
+
+private:
+  struct search;
+  struct garbage {
+    std::string key;
+    std::int64_t due_ms = 0;
+  };
+
+  void remove_due();
+  void list_folder(const std::shared_ptr<search>& current, std::size_t index);
+  bool is_orphan(const search& current, const std::string& folder, const std::string& key) const;
+
+  const tier_ports& ports_;
+  std::string folder_;
+  leader_epoch epoch_;
+  bool removes_restored_ = false;
+  std::int64_t search_at_ms_;
+  std::deque<garbage> garbage_;
+  step_pacer pacer_{ports_};
+};
+
+} // namespace troupe::tier

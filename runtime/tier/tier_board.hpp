@@ -1,0 +1,69 @@
+// How a node's work with the object store is going, for metrics and status pages. Safe from any thread.
+#pragma once
+
+#include "runtime/base/types.hpp"
+#include "runtime/metrics/registry.hpp"
+
+#include <map>
+#include <mutex>
+
+namespace troupe::tier {
+
+/// Of a partition that this node leads.
+struct partition_report {
+  std::string topic{};
+  offset local_start{0};
+  offset stable_end{0};            ///< what lies below is to be uploaded
+  std::uint64_t pending_bytes = 0; ///< an estimate of what is not uploaded yet
+  /// On the monotonic clock: the oldest record that waits for its upload came after this time.
+  std::optional<std::int64_t> pending_since_ms{};
+  bool is_loading = false; ///< a backup is being loaded into the log, which serves no client meanwhile
+  std::string problem{};   ///< the last failure, until the work succeeds again
+};
+
+class tier_board {
+public:
+  metrics::counter uploaded_bytes;
+  metrics::counter uploaded_objects;
+  metrics::counter downloaded_bytes;
+  metrics::counter removed_objects;
+  metrics::counter write_failures;
+  metrics::counter read_failures;
+  metrics::counter damaged_reads; ///< of those: the object was missing or corrupt
+  metrics::gauge cached_bytes;
+  metrics::gauge snapshot_at_ms; ///< of the last copy of the metadata that this node wrote
+
+  /// The last failure of a read, and the current problem of the cluster-wide work; empty: none.
+  struct problems {
+    std::string reading;
+    std::string cluster;
+  };
+
+  void set(const topic_partition& name, partition_report report) {
+    const std::lock_guard lock{mutex_};
+    partitions_.insert_or_assign(name, std::move(report));
+  }
+  void erase(const topic_partition& name) {
+    const std::lock_guard lock{mutex_};
+    partitions_.erase(name);
+  }
+  std::map<topic_partition, partition_report> partitions() const {
+    const std::lock_guard lock{mutex_};
+    return partitions_;
+  }
+  void set_problem(std::string problems::*which, std::string text) {
+    const std::lock_guard lock{mutex_};
+    problems_.*which = std::move(text);
+  }
+  problems current_problems() const {
+    const std::lock_guard lock{mutex_};
+    return problems_;
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::map<topic_partition, partition_report> partitions_;
+  problems problems_;
+};
+
+} // namespace troupe::tier
