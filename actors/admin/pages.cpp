@@ -178,6 +178,7 @@ void pages_state::advance(std::uint64_t number, search& of) {
     order.max_bytes = recent_records::read_max_bytes;
     order.at_least_one = true;
     order.is_counted = false;
+    order.awaits_download = true;
     order.reply_to = self_;
     self_->send(*partition, std::move(order));
   }

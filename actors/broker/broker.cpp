@@ -9,6 +9,8 @@
 #include "actors/supervision/stable_address.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"
+#include "actors/tier/tier_reader.hpp"
+#include "runtime/base/cluster_lineage.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 
 #include <utility>
@@ -86,6 +88,9 @@ private:
     shared.disk = children_.adopt(tree::disk, first.disk);
     shared.reader = children_.adopt(tree::reader_keeper, first.reader);
     shared.flusher = children_.adopt(tree::flusher, first.flusher);
+    shared.watched = first.watched;
+    if (plan_.tier.resources)
+      shared.tier = start_tier();
     auto& directories = settings.directories;
     directories.actors = {first};
     for (const auto& extra : plan_.extra_directories)
@@ -95,6 +100,21 @@ private:
                                spawn_partition_manager(self_->system(), std::move(settings), plan_.recovered));
     self_->send(plan_.registration.cache, metadata_subscription{manager_});
     self_->send(manager_, view_subscription{self_});
+  }
+
+  std::shared_ptr<const tier_service> start_tier() {
+    auto& settings = plan_.tier;
+    settings.plays_from = stored_.version;
+    auto reader =
+        children_.adopt(tree::tier_reader, spawn_tier_reader(self_->system(), settings.resources, *settings.clock));
+    supervision::stable_address commits{self_->system()};
+    auto spawn = [commits, this]() mutable {
+      return commits.point_to(spawn_tier_manager(self_->system(), plan_.tier));
+    };
+    children_.add(tree::tier_manager, {.start = spawn});
+    return std::make_shared<tier_service>(tier_service{settings.resources,
+                                                       cluster_lineage::parse(stored_.cluster_id).cluster_id, reader,
+                                                       commits.as<tier_commit_sink>()});
   }
 
   directory_actors start_extra_directory(const directory_plan& plan, const std::shared_ptr<directory_board>& board,

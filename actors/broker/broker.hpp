@@ -16,6 +16,7 @@
 #include "actors/share/share_metrics.hpp"
 #include "actors/storage/log_scanner.hpp"
 #include "actors/supervision/child_spec.hpp"
+#include "actors/tier/tier_manager.hpp"
 
 #include <chrono>
 #include <functional>
@@ -90,6 +91,7 @@ struct broker_plan : directory_plan {
   log_scanner_settings scanner{};
   load_reporter_settings load_reports;
   std::vector<directory_plan> extra_directories{}; ///< numbers 1 and up on the board in `partitions`
+  tier_manager_settings tier{};
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

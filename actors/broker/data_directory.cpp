@@ -22,7 +22,7 @@ directory_actors spawn_directory_actors(caf::actor_system& system, const directo
                                         const supervision_log_ptr& supervision) {
   auto disk = plan.spawn_disk();
   const reader_actor reader = system.spawn(reader_pool, plan.spawn_reader, supervision, plan.readers);
-  return {disk, plan.spawn_flusher(disk, reader), reader, plan.scheduler};
+  return {disk, plan.spawn_flusher(disk, reader), reader, plan.scheduler, plan.watched};
 }
 
 caf::actor supervise_extra_directory(caf::actor_system& system, std::string path, directory_actors children,

@@ -13,6 +13,7 @@ struct directory_plan {
   std::function<flusher_actor(const disk_actor&, const reader_actor&)> spawn_flusher;
   std::size_t readers = 1;
   storage::io_scheduler_ptr scheduler = std::make_shared<storage::io_scheduler>();
+  std::shared_ptr<const storage::watched_disk> watched = {};
 };
 
 directory_actors spawn_directory_actors(caf::actor_system& system, const directory_plan& plan,

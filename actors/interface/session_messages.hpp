@@ -173,6 +173,8 @@ struct fetch_request {
   /// Called on the reader's thread: how many bytes it may load now. At 0 the reply is empty. May be null.
   std::function<std::size_t()> response_room = nullptr;
   bool is_counted = true; ///< in the partition's traffic metrics
+  /// The reply waits for records that must be downloaded. Otherwise it is empty, and a fetch_wakeup follows.
+  bool awaits_download = false;
 };
 
 struct list_offset_request {

@@ -212,6 +212,8 @@ void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts
       system, parts, {parts.options.data_directory, parts.sizes, parts.journal, parts.segments, parts.storage_metrics});
   for (const auto& extra : parts.extra_directories)
     plan.extra_directories.push_back(directory_plan_of(system, parts, extra));
+  for (std::size_t i = 0; i < parts.ports.disks.size() && i <= plan.extra_directories.size(); ++i)
+    (i == 0 ? plan.watched : plan.extra_directories[i - 1].watched) = parts.ports.disks[i];
   auto* files = parts.ports.files;
   auto compaction = parts.sizes.compaction;
   compaction.directory = parts.options.data_directory;
@@ -250,6 +252,8 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   plan.store_level = [meta](metadata::metadata_level level) { meta->store_level(level); };
   plan.partitions = partition_settings_of(*parts, shared, cluster);
   plan.load_reports = load_reporter_settings_of(*parts, cluster);
+  plan.tier = {parts->ports.tier, node_id{options.node_id},         parts->ports.clock, cluster.controller,
+               cluster.cache,     plan.partitions.environment.lease};
   plan.recovered = parts->recovered;
   auto configs = std::make_shared<dynamic_configs>(system, options);
   plan.apply_configs = [configs](const auto& image, auto* network) { configs->apply(image, network); };

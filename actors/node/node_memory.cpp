@@ -12,7 +12,8 @@ memory::memory_plan memory_plan_of(const config::node_options& options, const me
   auto cleaner_bytes = options.log_cleaner_dedupe_buffer_size;
   if (cleaner_bytes == config::node_options{}.log_cleaner_dedupe_buffer_size)
     cleaner_bytes = 0;
-  auto plan = memory::plan_memory({options.memory_bytes, options.cache_bytes, cleaner_bytes}, process);
+  auto plan = memory::plan_memory(
+      {options.memory_bytes, options.cache_bytes, cleaner_bytes, !options.object_store.empty()}, process);
   spdlog::info("node: memory budget of {} MiB, from {}; up to {} MiB of it for the cache", plan.budget_bytes >> 20,
                plan.source, plan.cache_bytes >> 20);
   if (plan.cache_bytes < options.cache_bytes)

@@ -4,6 +4,7 @@
 #include "actors/node/node_health_checks.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
+#include "actors/node/node_tier.hpp"
 #include "actors/partition/cached_topics.hpp"
 #include "actors/storage/disk_scheduler.hpp"
 #include "config/node/admin_listener.hpp"
@@ -149,6 +150,8 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   if (auto may = recovery::check_may_start(*ports.files, options.data_directory); !may)
     return fail(std::move(may));
   if (auto opened = open_directories(parts, std::move(lock)); !opened)
+    return fail(std::move(opened));
+  if (auto opened = open_tier(parts); !opened)
     return fail(std::move(opened));
   parts.watch = watch_of(parts);
   parts.cache = pools->cache;

@@ -39,6 +39,7 @@ struct node_sizes {
   storage::segment_reader_options reading; ///< all but the directory
   storage::segment_store_options segments; ///< all but the directory
   storage::compaction_options compaction;  ///< step_bytes
+  std::size_t tier_page_objects = tier::tier_options{}.page_objects;
 };
 
 /// The machine, or a simulated one. All of it outlives the node.
@@ -63,6 +64,8 @@ struct node_ports {
   std::shared_ptr<storage::file_system> watched_files{};
   storage::watched_disks disks{};                         ///< one for each data directory
   std::shared_ptr<worker::state_backends> actor_states{}; ///< null: RocksDB, in the data directory
+  std::shared_ptr<objects::object_store> object_store{};  ///< null: the one that the options name
+  std::shared_ptr<tier_resources> tier{};                 ///< set by open_node() if the broker has an object store
 };
 
 /// A data directory besides the first. One that had failed at the start has only its path.

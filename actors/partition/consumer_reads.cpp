@@ -23,7 +23,7 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
   reply.tag = request.tag;
   reply.code = refusal;
   reply.high_watermark = replica_.high_watermark();
-  reply.log_start = log().log_start();
+  reply.log_start = replica_.log_start();
   reply.last_stable = replica_.last_stable();
   if (reply.code != errc::none) {
     context_.self->send(request.reply_to, std::move(reply));
@@ -33,6 +33,10 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
     context_.counters->fetches.add_alone();
   if (diverges(request, reply)) {
     context_.self->send(request.reply_to, std::move(reply));
+    return;
+  }
+  if (request.from < std::max(reply.log_start, log().log_start())) {
+    fetch_below_local(request, std::move(reply));
     return;
   }
   auto limit = request.read_committed ? reply.last_stable : reply.high_watermark;
@@ -64,12 +68,32 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
     wait_for_more(request, leader);
 }
 
+void consumer_reads::fetch_below_local(const fetch_request& request, fetch_reply reply) {
+  const auto& service = context_.environment.tier;
+  if (!replica_.is_remote(request.from)) {
+    reply.code = errc::offset_out_of_range;
+  } else if (request.from >= context_.tier().end) { // the metadata here lag behind the leader's
+    reply.code = errc::offset_not_available;
+  } else if (!service) {
+    reply.code = errc::io_error;
+    reply.message = "the records are in the object store, but this broker has no object_store";
+  } else {
+    context_.self->send(service->reader,
+                        remote_read_order{context_.name, replica_.remote(), log().log_start(), request,
+                                          std::move(reply), true, request.is_counted ? context_.counters : nullptr,
+                                          context_.self});
+    return;
+  }
+  context_.self->send(request.reply_to, std::move(reply));
+}
+
 /// Whether the reader has read what is not in this log, or is not any more; the reply says where that begins. What a
 /// follower lacks of the latest epoch may yet come.
 bool consumer_reads::diverges(const fetch_request& request, fetch_reply& reply) const {
-  if (request.last_epoch == no_leader_epoch || request.from < log().log_start())
+  if (request.last_epoch == no_leader_epoch || request.from < replica_.log_start()
+      || (request.from < log().log_start() && !replica_.knows_remote_epochs()))
     return false;
-  auto here = log().end_offset_for(request.last_epoch);
+  auto here = replica_.end_offset_for(request.last_epoch);
   if (here.end == no_offset || (here.epoch == request.last_epoch && here.end >= request.from))
     return false;
   reply.diverging_epoch = here.epoch;

@@ -34,6 +34,7 @@ private:
   };
 
   void fetch(const fetch_request& request, errc refusal, replication::leader_core* leader);
+  void fetch_below_local(const fetch_request& request, fetch_reply reply);
   bool diverges(const fetch_request& request, fetch_reply& reply) const;
   void wait_for_more(const fetch_request& request, replication::leader_core* leader);
   const storage::partition_log& log() const { return replica_.log(); }

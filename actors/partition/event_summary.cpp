@@ -16,7 +16,7 @@ struct event_kind {
 };
 
 /// In the order of partition_event.
-constexpr std::array<event_kind, 7> event_kinds{{
+constexpr std::array<event_kind, 9> event_kinds{{
     {spdlog::level::info, "truncations to match the leader"},
     {spdlog::level::warn, "full truncations to match the leader"},
     {spdlog::level::info, "copies restarted from a new leader"},
@@ -24,6 +24,8 @@ constexpr std::array<event_kind, 7> event_kinds{{
     {spdlog::level::err, "followers that lost acknowledged records"},
     {spdlog::level::err, "invalid fetch responses"},
     {spdlog::level::warn, "partitions that may have lost cached records"},
+    {spdlog::level::err, "partitions that cannot use the object store"},
+    {spdlog::level::info, "partitions that resumed from the object store"},
 }};
 
 const event_kind& kind_of_event(partition_event event) { return event_kinds.at(static_cast<std::size_t>(event)); }

@@ -18,6 +18,8 @@ enum class partition_event : std::uint8_t {
   follower_lost_records,
   invalid_response,
   led_unsynced,
+  tier_failed,
+  resumed_from_store,
 };
 
 /// Shared by the partitions of a node. Safe from any thread.

@@ -2,7 +2,6 @@
 
 #include "actors/partition/replicated_batches.hpp"
 #include "runtime/base/compact_bytes.hpp"
-#include "runtime/record/thin_batch.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 
 #include <algorithm>
@@ -63,18 +62,6 @@ void follower_role::options_changed() {
   carry_out(core_.release(until_ms, context_.now_ms()));
 }
 
-/// One empty batch may stand for all that the leader has compacted away, below the end of this log and behind it.
-void follower_role::take_rest_of_empty(std::vector<storage::tail_batch>& batches) const {
-  auto end = log().log_end();
-  if (batches.empty() || batches.front().facts.base >= end || batches.front().facts.last < end)
-    return;
-  auto& [data, facts] = batches.front();
-  if (record::batch_view::parse(data.view())->record_count() > 0)
-    return;
-  data = record::empty_batch(end, facts.last, facts.epoch);
-  facts = storage::facts_of(*record::batch_view::parse(data.view()));
-}
-
 void follower_role::on_answer(const replica_answered& message) {
   auto& answer = message.answer;
   auto is_notice = answer.code == replication::replica_code::ask_again;
@@ -94,12 +81,16 @@ void follower_role::on_answer(const replica_answered& message) {
     carry_out(core_.answered(dropped, {}, {}, context_.now_ms()));
     return;
   }
+  if (answer.code == replication::replica_code::offset_out_of_range && !message.body.empty()) {
+    on_origin(message);
+    return;
+  }
   auto batches = split_replicated(compacted(message.body), answer.batches);
   if (!batches) {
     carry_out(core_.unreadable(answer, context_.now_ms()));
     return;
   }
-  take_rest_of_empty(*batches);
+  take_rest_of_empty(*batches, log().log_end());
   auto extents = extents_of(*batches);
   replication::epoch_end own;
   if (answer.code == replication::replica_code::diverged) {
@@ -117,6 +108,17 @@ void follower_role::on_answer(const replica_answered& message) {
   carry_out(core_.answered(answer, extents, own, context_.now_ms()), *batches);
   if (!extents.empty() && core_.state() == replication::follower_state::storing && replica_.caches())
     on_durable(replica_.accepted_end());
+}
+
+void follower_role::on_origin(const replica_answered& message) {
+  auto origin = storage::decode_origin(message.body.view());
+  if (!origin) {
+    carry_out(core_.unreadable(message.answer, context_.now_ms()));
+    return;
+  }
+  origin_ = std::move(*origin);
+  carry_out(core_.answered(message.answer, {}, {}, context_.now_ms()));
+  origin_.reset();
 }
 
 /// The last response of a move delays only the next moves.
@@ -212,7 +214,10 @@ void follower_role::begin_cut(offset at, bool anew) {
                      fmt::format("{} offset {} (log end offset {}) to match the leader of epoch {}",
                                  anew ? "truncating fully and starting at" : "truncating to", at.value(),
                                  log().log_end().value(), context_.role.state.leader_epoch.value()));
-  truncation_.begin(at, anew);
+  if (anew && origin_)
+    truncation_.begin_with(at, std::move(*origin_));
+  else
+    truncation_.begin(at, anew);
 }
 
 } // namespace troupe

@@ -35,7 +35,7 @@ public:
 
 private:
   void carry_out(replication::follower_effects effects, std::span<storage::tail_batch> batches = {});
-  void take_rest_of_empty(std::vector<storage::tail_batch>& batches) const;
+  void on_origin(const replica_answered& message);
   bool is_up_to_date(offset end, offset high_watermark) const;
   bool is_moved_here() const { return context_.throttles_move(context_.environment.self); }
   void pay_for_move(offset end, offset high_watermark, std::size_t size_bytes);
@@ -49,9 +49,10 @@ private:
   consumer_reads& reads_;
   replication::follower_core core_;
   replication::backlog_meter backlog_;
-  offset leader_high_watermark_;             ///< in the last response
-  std::int64_t fetched_ms_ = 0;              ///< when the last fetch was sent
-  std::optional<std::int64_t> caught_up_ms_; ///< the log has all that was committed before this time
+  std::optional<storage::log_origin> origin_; ///< of the response that is being handled
+  offset leader_high_watermark_;              ///< in the last response
+  std::int64_t fetched_ms_ = 0;               ///< when the last fetch was sent
+  std::optional<std::int64_t> caught_up_ms_;  ///< the log has all that was committed before this time
   deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
 };
 

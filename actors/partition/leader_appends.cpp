@@ -31,7 +31,7 @@ leader_appends::leader_appends(const partition_context& context, local_replica& 
 leader_appends::outcome leader_appends::append(append_request& request) {
   append_reply reply;
   reply.tag = request.tag;
-  reply.log_start = log().log_start();
+  reply.log_start = replica_.log_start();
   replica_.touch();
   reply.code = validate(request, reply);
   if (reply.code == errc::none)
@@ -46,7 +46,7 @@ void leader_appends::refuse_unverified(append_request& request, const error& why
   append_reply reply;
   reply.tag = request.tag;
   reply.code = why.code;
-  reply.log_start = log().log_start();
+  reply.log_start = replica_.log_start();
   reply.message = why.detail;
   if (why == errc::not_enough_replicas)
     note_refused(request, why.code);

@@ -14,6 +14,9 @@ namespace {
 constexpr std::uint64_t follower_cache_bytes = 4 * limits::mib;
 /// What a batch in memory costs beyond its size: its entry in the tail, and the headers of its request and allocation.
 constexpr std::uint64_t batch_overhead_bytes = 256;
+/// Disk space is freed by whole segments.
+constexpr std::uint64_t tiered_segment_max_bytes = 256 * limits::mib;
+constexpr std::int64_t eviction_pause_ms = 600;
 
 std::uint64_t unsigned_size(std::int64_t value) { return static_cast<std::uint64_t>(std::max<std::int64_t>(value, 0)); }
 
@@ -28,6 +31,13 @@ storage::log_options log_options_of(const metadata::topic_options& topic, storag
   // Without "delete" in cleanup.policy nothing expires.
   options.retention_ms = topic.cleanup_delete ? topic.retention_ms : -1;
   options.retention_bytes = topic.cleanup_delete ? topic.retention_bytes : -1;
+  if (topic.remote_storage) {
+    options.retention_ms = topic.cleanup_delete ? topic.local_retention_ms : -1;
+    options.retention_bytes = topic.cleanup_delete ? topic.local_retention_bytes : -1;
+    auto local_bytes = options.retention_bytes < 0 ? UINT64_MAX : unsigned_size(options.retention_bytes);
+    options.segment_bytes = std::min(options.segment_bytes,
+                                     std::clamp<std::uint64_t>(local_bytes / 4, limits::mib, tiered_segment_max_bytes));
+  }
   options.compacts = topic.cleanup_compact;
   options.dirty_ratio_min = topic.min_cleanable_dirty_ratio;
   options.compaction_lag_min_ms = topic.min_compaction_lag_ms;
@@ -69,7 +79,7 @@ void local_replica::options_changed() {
 }
 
 void local_replica::attach() {
-  context_.counters->log_start.set(log_->log_start().value());
+  context_.counters->log_start.set(log_start().value());
   flush_until_ = log_->flushed_end();
   memory_ = context_.environment.cache->join(context_.self->address());
   touch();
@@ -88,6 +98,56 @@ bool local_replica::may_miss_markers() const {
   auto is_among = [this](const auto& nodes) { return std::ranges::count(nodes, context_.environment.self) > 0; };
   return context_.expires_markers() && (is_new_ || is_among(state.adding)) && !is_among(state.isr)
          && !is_among(state.elr) && source_ != state.leader && !log_->transactions().open().empty();
+}
+
+// --- the whole log ---
+
+offset local_replica::log_start() const {
+  const auto& tier = context_.tier();
+  if (tier.kind == metadata::tier_kind::none)
+    return std::max(tier.start, log_->log_start());
+  return tier.is_tiered() ? tier.start : log_->log_start();
+}
+
+storage::epoch_end local_replica::end_offset_for(leader_epoch epoch) const {
+  auto found = knows_remote_epochs() && epoch < manifest_->epochs.back().epoch
+                   ? storage::epoch_cache{manifest_->epochs}.end_offset_for(epoch, context_.tier().end)
+                   : log_->end_offset_for(epoch);
+  if (found.end != no_offset)
+    found.end = std::max(found.end, log_start());
+  return found;
+}
+
+leader_epoch local_replica::epoch_at(offset at) const {
+  if (at < log_->log_start() && knows_remote_epochs())
+    return storage::epoch_cache{manifest_->epochs}.epoch_at(at);
+  return log_->epoch_at(at);
+}
+
+offset local_replica::removable_end() const {
+  if (!context_.is_tiered())
+    return high_watermark_;
+  const auto& service = context_.environment.tier;
+  auto is_uploaded = context_.tier().is_tiered() && service && service->resources->is_store_shared;
+  return std::min(high_watermark_, is_uploaded ? context_.tier().end : log_start());
+}
+
+void local_replica::follow_tier(bool leads) {
+  if (!context_.role.state.tier)
+    return;
+  auto before = log_start();
+  if (context_.tier().is_tiered() && context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
+    if (auto oldest = log_->segment_at(log_->log_start()); oldest && oldest->end <= removable_end()) {
+      before = std::max(before, oldest->end);
+      evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
+    }
+  if (before > log_->log_start() && delete_before(std::min(before, high_watermark_)) && !flush_failed_)
+    delete_if_due();
+  if (context_.tier().is_tiered() && std::exchange(tiered_end_, context_.tier().end) < context_.tier().end) {
+    retention_ = retention_ == retention_check::idle ? retention_check::due : retention_;
+    expire_if_due(leads);
+  }
+  publish_metrics();
 }
 
 // --- the journal and the flusher ---
@@ -213,6 +273,8 @@ result<void> local_replica::delete_before(offset before) {
 void local_replica::schedule_housekeeping(const housekeep& message) {
   if (message.expire)
     log_->expire_producers(context_.wall());
+  if (context_.options.remote_storage)
+    log_->seal_expired(context_.wall());
   if (retention_ == retention_check::failed || (message.expire && retention_ != retention_check::flushing))
     retention_ = retention_check::due;
 }
@@ -238,7 +300,7 @@ void local_replica::expire_if_due(bool leads) {
     if (log_->flush_outstanding())
       return;
   }
-  auto order = log_->expire(now, high_watermark());
+  auto order = log_->expire(now, removable_end());
   retention_ = order ? retention_check::removing : retention_check::idle;
   send_order(std::move(order));
 }
@@ -303,10 +365,10 @@ void local_replica::account_for_memory(bool leads) {
 
 void local_replica::publish_metrics() const {
   auto& counters = *context_.counters;
-  auto log_start = log_->log_start().value();
-  if (auto shown = counters.log_start.value(); log_start > shown)
-    counters.expired_records.add_alone(static_cast<std::uint64_t>(log_start - shown));
-  counters.log_start.set(log_start);
+  auto start = log_start().value();
+  if (auto shown = counters.log_start.value(); start > shown)
+    counters.expired_records.add_alone(static_cast<std::uint64_t>(start - shown));
+  counters.log_start.set(start);
   counters.high_watermark.set(high_watermark().value());
   counters.last_stable.set(last_stable().value());
   counters.log_end.set(log_->log_end().value());

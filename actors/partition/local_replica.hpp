@@ -29,6 +29,21 @@ public:
   void assignment_changed();
   const storage::partition_log& log() const { return *log_; }
 
+  // --- the whole log, with what only the object store has ---
+
+  /// As clients see it.
+  offset log_start() const;
+  /// Whether a client's read from `from` is one for the object store.
+  bool is_remote(offset from) const { return from >= log_start() && from < log_->log_start(); }
+  tier::remote_log remote() const { return {context_.role.state.tier, manifest_}; }
+  /// The manifest of the current tier state, or null. Without it, epochs below the local log are unknown.
+  void set_manifest(tier::manifest_ptr committed) { manifest_ = std::move(committed); }
+  bool knows_remote_epochs() const { return manifest_ && !manifest_->epochs.empty() && context_.tier().is_tiered(); }
+  storage::epoch_end end_offset_for(leader_epoch epoch) const;
+  leader_epoch epoch_at(offset at) const;
+  /// Removes what the metadata say is deleted, and uploaded segments while the disk is filling.
+  void follow_tier(bool leads);
+
   // --- replication ---
 
   /// Maintained by the current role, and kept between roles.
@@ -98,7 +113,7 @@ public:
 
   std::optional<storage::segment_cut> truncate(offset end) { return log_->truncate(end); }
   void on_truncated(const cut_done& message) { log_->on_cut(message.outcome); }
-  void begin_at(offset start, leader_epoch last_epoch) { send_order(log_->begin_at(start, last_epoch)); }
+  void begin_at(offset start, storage::log_origin origin) { send_order(log_->begin_with(start, std::move(origin))); }
 
   // --- memory and metrics ---
 
@@ -112,6 +127,7 @@ private:
   void request_sync();
   void send_order(std::optional<storage::flush_request> order);
   void expire_if_due(bool leads);
+  offset removable_end() const;
   void compact_if_due();
   void account_for_unflushed();
   std::uint64_t cache_footprint() const;
@@ -119,6 +135,9 @@ private:
   const partition_context& context_;
   std::optional<storage::partition_log> log_;
   std::unique_ptr<write_cache> write_cache_;
+  tier::manifest_ptr manifest_;
+  offset tiered_end_;            ///< at the last follow_tier()
+  std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before another segment goes
   offset high_watermark_;
   offset replicated_end_;
   node_id source_ = metadata::no_leader; ///< of the last replicated batch, if this process knows it

@@ -7,8 +7,12 @@
 
 namespace troupe {
 
-void log_truncation::begin(offset at, bool whole_log) {
-  cutting_ = cutting{at, whole_log};
+void log_truncation::begin(offset at, bool whole_log) { start({at, whole_log}); }
+
+void log_truncation::begin_with(offset at, storage::log_origin origin) { start({at, true, std::move(origin)}); }
+
+void log_truncation::start(cutting cut) {
+  cutting_ = std::move(cut);
   context_.counters->truncation_steps.add_alone();
   repair_.cancel();
   advance(); // the first step always waits for a response
@@ -51,7 +55,7 @@ log_truncation::progress log_truncation::advance() {
     context_.self->send(context_.environment.disk, journal_append{context_.name, end, end, {}, context_.self});
   } else if (cut.where == cutting::step::in_journal && cut.anew) {
     cut.where = cutting::step::in_segments;
-    replica_.begin_at(cut.at, cut.last_epoch);
+    replica_.begin_at(cut.at, std::move(cut.origin));
   } else if (cut.where == cutting::step::in_journal && cut.order) {
     cut.where = cutting::step::in_segments;
     context_.self->send(context_.environment.flusher, cut_order{std::move(*cut.order), context_.self});
@@ -84,11 +88,13 @@ log_truncation::progress log_truncation::fail(const error& why) const {
 /// a batch that was cut off, is durable then. Leaders still compare the epoch of what was there.
 log_truncation::progress log_truncation::finish() {
   if (!cutting_->anew && log().log_end() == log().log_start() && !is_clean()) {
-    cutting_ = cutting{log().log_start(), true, log().last_record_epoch()};
+    auto origin = context_.is_tiered() ? log().origin()
+                                       : storage::log_origin::after(log().last_record_epoch(), log().log_start());
+    cutting_ = cutting{log().log_start(), true, std::move(origin)};
     return advance();
   }
   if (cutting_->anew) // what it never had has not expired here
-    context_.counters->log_start.set(log().log_start().value());
+    context_.counters->log_start.set(replica_.log_start().value());
   cutting_.reset();
   context_.counters->truncation_steps.add_alone();
   if (auto how = std::exchange(deferred_flush_, std::nullopt))

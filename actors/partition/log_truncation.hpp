@@ -23,6 +23,8 @@ public:
 
   /// Removes the records from `at` on. With `whole_log`, removes all: the log then starts and ends at `at`.
   void begin(offset at, bool whole_log);
+  /// Removes all records. The log then starts at `at`, with what its earlier records had left behind.
+  void begin_with(offset at, storage::log_origin origin);
   /// Begins to remove all records if this node is no longer a replica and no write is in flight.
   void empty_former_replica();
 
@@ -37,12 +39,13 @@ private:
   /// What is to go from the end of the log, step by step.
   struct cutting {
     offset at;
-    bool anew = false;                         ///< all goes: the log begins and ends at `at`
-    leader_epoch last_epoch = no_leader_epoch; ///< then: of the record before, if that is known
+    bool anew = false;               ///< all goes: the log begins and ends at `at`
+    storage::log_origin origin = {}; ///< then: what is known of the records before
     enum class step { waits, in_journal, in_segments } where = step::waits;
     std::optional<storage::segment_cut> order = {}; ///< for the flusher, once the journal has it
   };
 
+  void start(cutting cut);
   progress advance();
   progress finish();
   progress fail(const error& why) const;

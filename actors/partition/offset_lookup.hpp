@@ -21,6 +21,13 @@ public:
 
 private:
   errc check_epoch(leader_epoch asked) const;
+  void locate(offset at, list_offset_reply& reply) const;
+  bool may_be_remote(timestamp_ms timestamp) const;
+  template <class Order>
+  void ask_store(Order order, request_tag tag, const partition_client& reply_to);
+  void find_time_anywhere(const list_offset_request& request);
+  void find_max_timestamp_anywhere(list_offset_request request);
+  void search_locally(const search_missed& message);
   void find_time(request_tag tag, timestamp_ms timestamp, offset from, offset limit, const partition_client& reply_to);
   void find_nothing(request_tag tag, const partition_client& reply_to);
   void find_max_timestamp(const list_offset_request& request);

@@ -2,8 +2,6 @@
 
 #include "actors/partition/cached_topics.hpp"
 #include "actors/partition/late_answer.hpp"
-#include "actors/scheduler/migrating_actor.hpp"
-#include "actors/supervision/monitor.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -45,7 +43,7 @@ void partition_state::play(const partition_role& role) {
   }
   if (role.state.leader_epoch < context_.role.state.leader_epoch)
     return;
-  auto goes_on = (leader_ || follower_) && is_same_part(role);
+  auto goes_on = (leader_ || follower_ || tier_.is_loading()) && is_same_part(role);
   if (!goes_on) {
     leave_role();
     replica_.sync(); // another replica may have failed
@@ -58,11 +56,30 @@ void partition_state::play(const partition_role& role) {
     if (leader_)
       leader_->metadata_changed();
   } else if (role.state.leader == context_.environment.self) {
-    leader_.emplace(context_, replica_, reads_, std::exchange(resumes_, false));
+    prepare_to_lead();
   } else if (role.state.leader != metadata::no_leader && context_.environment.gate) {
     follower_.emplace(context_, replica_, truncation_, reads_, rounds_);
   }
   truncation_.empty_former_replica();
+  review_tier();
+}
+
+void partition_state::prepare_to_lead() {
+  auto readiness = tier_.prepare_to_lead();
+  if (readiness == partition_tier::readiness::ready)
+    lead();
+  else if (readiness == partition_tier::readiness::truncating)
+    next_role_ = context_.role;
+}
+
+void partition_state::lead() { leader_.emplace(context_, replica_, reads_, std::exchange(resumes_, false)); }
+
+void partition_state::review_tier() {
+  if (truncation_.active())
+    return;
+  if (tier_.has_loaded())
+    lead();
+  tier_.review(leader_.has_value());
 }
 
 void partition_state::report_lost_cache() {
@@ -85,6 +102,7 @@ bool partition_state::is_same_part(const partition_role& role) const {
 void partition_state::leave_role() {
   replica_.set_replicated_end(offset{0});
   forwarder_.give_up();
+  tier_.resign();
   if (follower_) {
     rounds_ = follower_->resign();
     follower_.reset();
@@ -111,6 +129,7 @@ void partition_state::change(const options_changed& message) {
     leader_->options_changed();
   if (follower_)
     follower_->options_changed();
+  review_tier();
 }
 
 void partition_state::on_down(const caf::down_msg& down) {
@@ -143,7 +162,7 @@ void partition_state::append(append_request& request) {
     append_reply reply;
     reply.tag = request.tag;
     reply.code = errc::not_leader;
-    reply.log_start = log().log_start();
+    reply.log_start = replica_.log_start();
     replica_.touch();
     context_.counters->refused_batches.add_alone();
     context_.self->send(request.reply_to, std::move(reply));
@@ -158,7 +177,9 @@ void partition_state::fetch(const fetch_request& request) {
 }
 
 void partition_state::delete_records(const delete_records_request& request) {
-  if (leader_)
+  if (leader_ && context_.is_tiered())
+    tier_.delete_records(request);
+  else if (leader_)
     leader_->delete_records(request);
   else
     context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::not_leader});
@@ -279,6 +300,8 @@ void partition_state::durable(const journal_durable& message) {
   write_out();
   replica_.flush_if_due();
   truncation_.empty_former_replica();
+  if (tier_.is_loading())
+    review_tier();
 }
 
 void partition_state::flushed(flush_done& message) {
@@ -307,6 +330,7 @@ void partition_state::flushed(flush_done& message) {
   repair_.advance();
   replica_.continue_flushing(message.outcome.has_value(), leader_.has_value());
   truncation_.empty_former_replica();
+  review_tier();
 }
 
 void partition_state::on_truncation(log_truncation::progress progress) {
@@ -339,8 +363,10 @@ void partition_state::flush_wanted(flush_now how) {
 void partition_state::keep_house(const housekeep& message) {
   replica_.schedule_housekeeping(message);
   replica_.review_caching();
-  if (truncation_.awaits_log())
+  if (truncation_.awaits_log()) {
+    replica_.follow_tier(false);
     replica_.run_housekeeping(false);
+  }
   if (truncation_.active())
     return;
   if (leader_) {
@@ -349,6 +375,9 @@ void partition_state::keep_house(const housekeep& message) {
   }
   rescan_.advance();
   repair_.advance();
+  if (message.expire)
+    tier_.check_retention();
+  review_tier();
   replica_.run_housekeeping(leader_.has_value());
   account_for_memory();
 }
@@ -399,6 +428,16 @@ void partition_state::on_rescanned(const fetch_reply& reply) {
     rescan_.on_read(reply);
 }
 
+void partition_state::on_own_read(fetch_reply& reply) {
+  if (reply.tag.part == static_cast<std::uint32_t>(own_read::transactions)) {
+    on_rescanned(reply);
+    return;
+  }
+  tier_.on_read(reply);
+  if (tier_.is_loading())
+    review_tier();
+}
+
 void partition_state::give_back(const give_back_memory& message) {
   replica_.evict(message.size_bytes);
   account_for_memory();
@@ -417,86 +456,6 @@ void partition_state::account_for_memory() {
     leader_->publish_metrics();
   else
     replica_.publish_metrics();
-}
-
-partition_internal::behavior_type partition(partition_internal::stateful_pointer<partition_state> self,
-                                            partition_environment environment, std::shared_ptr<partition_start> from) {
-  auto* state = &self->state;
-  supervision::monitor_address(self, from->manager);
-  self->set_down_handler([state](caf::down_msg& down) { state->on_down(down); });
-  state->start(std::move(environment), std::move(*from));
-  self->set_exit_handler([state](caf::exit_msg& message) { state->stop(message.reason); });
-  // CAF tries one after the other: what comes with each batch stands first.
-  return {
-      [state](append_request& m) { state->append(m); },
-      [state](const journal_durable& m) { state->durable(m); },
-      [state](const fetch_request& m) { state->fetch(m); },
-      [state](const replica_asked& m) { state->on_fetch(m); },
-      [state](const replica_answered& m) { state->on_answer(m); },
-      [state](const transaction_reply& m) { state->on_verified(m); },
-      [state](const list_offset_request& m) { state->list_offset(m); },
-      [state](const epoch_end_request& m) { state->epoch_end(m); },
-      [state](const delete_records_request& m) { state->delete_records(m); },
-      [state](const partition_size_request& m) { state->tell_size(m); },
-      [state](const active_producers_request& m) { state->tell_producers(m); },
-      [state](const journal_room& m) { state->room(m); },
-      [state](flush_done& m) { state->flushed(m); },
-      [state](const search_missed& m) { state->search_missed_on(m); },
-      [state](const max_timestamp_known& m) { state->find_max_timestamp(m); },
-      [state](flush_now m) { state->flush_wanted(m); },
-      [state](const housekeep& m) { state->keep_house(m); },
-      [state](const partition_role& m) { state->play(m); },
-      [state](const options_changed& m) { state->change(m); },
-      [state](const give_back_memory& m) { state->give_back(m); },
-      [state](const replica_connection& m) { state->on_connection(m); },
-      [state](const isr_answered& m) { state->on_proposal(m); },
-      [state](const cut_done& m) { state->on_cut(m); },
-      [state](const rot_found& m) { state->on_rot(m); },
-      [state](const fetch_reply& m) { state->on_rescanned(m); },
-      [state](const repair_asked& m) { state->on_repair_fetch(m); },
-      [state](const repair_answered& m) { state->on_repair(m); },
-      [state](const repair_late& m) { state->on_late_repair(m); },
-      [state](const patch_done& m) { state->on_patch(m); },
-      [state](const scan_step& m) { state->on_scan(m); },
-      [state](const check_done& m) { state->on_checked(m); },
-      [state](segment_compacted& m) { state->on_compacted(m); },
-      [state](const late_append_asked& m) { state->on_late_append(m); },
-      [state](const late_append_answered& m) { state->on_late_answer(m.answer); },
-      [state](late_append_overdue m) { state->on_late_overdue(m); },
-      [state](const replicated_end_told& m) { state->on_replicated_end(m.what); },
-  };
-}
-
-namespace {
-
-/// Up to these sizes, checking the batches takes about as long as waking a worker. A follower never decompresses.
-constexpr std::size_t small_append_bytes = 32 * limits::kib;
-constexpr std::size_t small_replicated_bytes = 128 * limits::kib;
-
-struct partition_wake_policy {
-  static wake_on of(const caf::type_erased_tuple& content) {
-    if (content.match_elements<journal_durable>())
-      return wake_on::home_loop;
-    return is_small_request(content) ? wake_on::sending_loop : wake_on::scheduler;
-  }
-
-  static bool is_small_request(const caf::type_erased_tuple& content) {
-    if (content.match_elements<append_request>())
-      return content.get_as<append_request>(0).batch.size() <= small_append_bytes;
-    if (content.match_elements<replica_answered>())
-      return content.get_as<replica_answered>(0).body.size() <= small_replicated_bytes;
-    return content.match_elements<fetch_request>() || content.match_elements<replica_asked>();
-  }
-};
-
-} // namespace
-
-partition_internal spawn_partition(caf::actor_system& system, partition_environment environment,
-                                   std::shared_ptr<partition_start> from) {
-  using actor = migrating_actor<partition_internal::stateful_base<partition_state>, partition_wake_policy>;
-  return system.spawn([environment = std::move(environment), from = std::move(from)](actor* self) {
-    return partition(self, environment, from);
-  });
 }
 
 } // namespace troupe

@@ -10,6 +10,7 @@
 #include "actors/partition/log_truncation.hpp"
 #include "actors/partition/offset_lookup.hpp"
 #include "actors/partition/partition_context.hpp"
+#include "actors/partition/partition_tier.hpp"
 #include "actors/partition/segment_repair.hpp"
 #include "actors/partition/transaction_rescan.hpp"
 #include "runtime/record/validator.hpp"
@@ -80,6 +81,7 @@ public:
   void on_late_overdue(late_append_overdue message) { forwarder_.on_timeout(message); }
   void on_verified(const transaction_reply& reply);
   void on_rescanned(const fetch_reply& reply);
+  void on_own_read(fetch_reply& reply);
   void change(const options_changed& message);
   void give_back(const give_back_memory& message);
   void on_down(const caf::down_msg& down);
@@ -87,6 +89,9 @@ public:
 
 private:
   bool is_same_part(const partition_role& role) const;
+  void prepare_to_lead();
+  void lead();
+  void review_tier();
   void leave_role();
   void report_lost_cache();
   void on_truncation(log_truncation::progress progress);
@@ -105,6 +110,7 @@ private:
   log_truncation truncation_{context_, replica_, repair_};
   append_forwarder forwarder_{context_};
   transaction_rescan rescan_{context_, replica_};
+  partition_tier tier_{context_, replica_, truncation_};
   /// At most one role is set, and none while the partition has no leader.
   std::optional<leader_role> leader_;
   std::optional<follower_role> follower_;

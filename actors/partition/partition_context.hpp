@@ -8,10 +8,12 @@
 #include "actors/partition/replication_quota.hpp"
 #include "actors/storage/cache_budget.hpp"
 #include "actors/storage/disk_messages.hpp"
+#include "actors/tier/tier_service.hpp"
 #include "runtime/base/clock.hpp"
-#include "runtime/metadata/configs/topic_config.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metrics/corruption_table.hpp"
 #include "runtime/metrics/partition_table.hpp"
+#include "runtime/storage/fs/watched_disk.hpp"
 #include "runtime/storage/log/partition_log.hpp"
 
 #include <algorithm>
@@ -49,7 +51,11 @@ struct partition_environment {
   std::shared_ptr<std::atomic<bool>> expires_markers = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<event_summary> events = std::make_shared<event_summary>();
   std::shared_ptr<metrics::corruption_table> corruption = std::make_shared<metrics::corruption_table>();
-  std::shared_ptr<cached_topics> cached = {}; ///< null: no topic uses write caching
+  std::shared_ptr<cached_topics> cached = {};    ///< null: no topic uses write caching
+  std::shared_ptr<const tier_service> tier = {}; ///< null: the node has no object store
+  /// Whether metadata.version allows using the object store. Set by the partition manager.
+  std::shared_ptr<std::atomic<bool>> allows_tiering = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<const storage::watched_disk> watched = {}; ///< the disk of its data directory; may be null
 };
 
 /// Written only by the partition actor. Its components hold a const reference.
@@ -79,6 +85,11 @@ struct partition_context {
   bool is_replicated() const { return role.state.replicas.size() > 1; }
   bool is_replica() const { return std::ranges::count(role.state.replicas, environment.self) > 0; }
   bool expires_markers() const { return options.cleanup_compact && *environment.expires_markers; }
+  const metadata::tier_state& tier() const { return *role.state.tier; }
+  metadata::tier_kind wanted_tier() const { return metadata::wanted_tier(options, topic_name, tier().kind); }
+  /// Whether the metadata decide where the log starts, or are about to.
+  bool is_tiered() const { return options.remote_storage || tier().is_tiered(); }
+  bool is_disk_filling() const { return environment.watched && environment.watched->is_filling(); }
   bool is_connected(node_id node) const { return std::ranges::count(connected, node) > 0; }
 
   /// Whether `replicas`, the value of a *.replication.throttled.replicas option, lists the replica on `node`.
@@ -98,6 +109,9 @@ struct partition_context {
                peer_send{to, peer_service::replication, replication::encode(message), std::move(batches)});
   }
 };
+
+/// The request_tag::part of the reads whose replies come back to the partition.
+enum class own_read : std::uint8_t { transactions, upload, backup };
 
 /// Compares the leader epoch of a request, which is optional, with the replica's.
 inline errc check_leader_epoch(leader_epoch asked, leader_epoch own) {

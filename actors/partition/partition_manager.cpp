@@ -54,6 +54,7 @@ void partition_manager_state::update(const metadata_update& update) {
   auto before = std::exchange(next_.image, update.image);
   *settings_.environment.large_batches = update.image->level() >= metadata::metadata_level::large_batches;
   *settings_.environment.expires_markers = update.image->level() >= metadata::metadata_level::release_0_3;
+  *settings_.environment.allows_tiering = update.image->level() >= metadata::metadata_level::release_0_3;
   if (!plays_ || update.delta->everything || update.delta->broker_configs)
     set_quotas();
   find_cached_topics(update,

@@ -280,6 +280,7 @@ partition_environment replica_directories::environment_of(const topic_partition&
   common.disk = actors.disk;
   common.flusher = actors.flusher;
   common.reader = actors.reader;
+  common.watched = actors.watched;
   if (common.log.prefers_bypass)
     common.log.prefers_bypass = [scheduler = actors.scheduler] { return scheduler->prefers_bypass(); };
   return common;

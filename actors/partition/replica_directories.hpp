@@ -21,6 +21,7 @@ struct directory_actors {
   flusher_actor flusher;
   reader_actor reader;
   storage::io_scheduler_ptr scheduler = std::make_shared<storage::io_scheduler>();
+  std::shared_ptr<const storage::watched_disk> watched = {};
 };
 
 struct directory_settings {

@@ -1,6 +1,7 @@
 #include "actors/partition/replicated_batches.hpp"
 
 #include "runtime/record/batch_view.hpp"
+#include "runtime/record/thin_batch.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 
 namespace troupe {
@@ -16,6 +17,16 @@ std::optional<std::vector<storage::tail_batch>> split_replicated(const bytes& bo
   if (cursor.position() != body.size() || batches.size() != count)
     return std::nullopt;
   return batches;
+}
+
+void take_rest_of_empty(std::vector<storage::tail_batch>& batches, offset log_end) {
+  if (batches.empty() || batches.front().facts.base >= log_end || batches.front().facts.last < log_end)
+    return;
+  auto& [data, facts] = batches.front();
+  if (record::batch_view::parse(data.view())->record_count() > 0)
+    return;
+  data = record::empty_batch(log_end, facts.last, facts.epoch);
+  facts = storage::facts_of(*record::batch_view::parse(data.view()));
 }
 
 std::vector<replication::batch_extent> extents_of(const std::vector<storage::tail_batch>& batches) {

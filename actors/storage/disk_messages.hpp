@@ -192,6 +192,11 @@ struct give_back_memory {
   std::int64_t size_bytes = 0;
 };
 
+/// Work that another thread hands to an actor, such as the completion of a request to the object store.
+struct posted_job {
+  std::function<void()> run;
+};
+
 /// INTERNAL: everything that partitions are told.
 using partition_internal = partition_actor::extend<
     caf::reacts_to<journal_durable>, caf::reacts_to<journal_room>, caf::reacts_to<flush_done>,
@@ -204,7 +209,7 @@ using partition_internal = partition_actor::extend<
     caf::reacts_to<repair_late>, caf::reacts_to<patch_done>, caf::reacts_to<segment_compacted>,
     caf::reacts_to<late_append_asked>, caf::reacts_to<late_append_answered>, caf::reacts_to<late_append_overdue>,
     caf::reacts_to<replicated_end_told>, caf::reacts_to<check_done>, caf::reacts_to<scan_step>,
-    caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>>;
+    caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>, caf::reacts_to<posted_job>>;
 
 /// A partition as it is on disk, for an actor that takes the place of one that died.
 struct partition_recalled {
@@ -393,6 +398,7 @@ using partition_manager_actor =
 } // namespace troupe
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::journal_durable)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::posted_job)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::journal_room)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::flush_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_missed)

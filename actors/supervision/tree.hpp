@@ -43,6 +43,8 @@ inline constexpr child_spec
       reader_keeper        {"reader_keeper",       &broker,            restart_all, 1},
         reader             {"reader",              &reader_keeper,     restart},
       flusher              {"flusher",             &broker,            exit,        1},
+      tier_reader          {"tier_reader",         &broker,            restart_all, 1},
+      tier_manager         {"tier_manager",        &broker,            restart,     1},
       data_directory       {"data_directory",      &broker,            temporary,   1, subtree},
         extra_disk         {"disk",                &data_directory,    escalate,    0, dynamic},
         extra_reader_keeper {"reader_keeper",      &data_directory,    escalate,    0, dynamic},
@@ -78,7 +80,7 @@ inline constexpr child_spec
 /// The rows that exist for each [[actor]]. Its definition sets the back-off and the restart limit of its handlers.
 inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_instance, &actor_client, &actor_handler};
 
-/// Every other row below the root, except those that only a node with several data directories has.
+/// Every other row below the root, except those that need several data directories or an object store.
 inline constexpr std::array all{
   &native_listener, &native_connection, &metrics_sampler, &worker, &admin_relay, &disk_prober, &health_monitor,
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,

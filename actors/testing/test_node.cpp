@@ -130,7 +130,9 @@ public:
     run();
     while (auto* actor = find(topic, partition)) {
       answers_->fetch.reset();
-      caf::anon_send(*actor, fetch_request{{}, next, no_leader_epoch, read_size_bytes, true, 0, reader_});
+      fetch_request request{{}, next, no_leader_epoch, read_size_bytes, true, 0, reader_};
+      request.awaits_download = true;
+      caf::anon_send(*actor, std::move(request));
       if (!run_until([this] { return answers_->fetch.has_value(); }, answer_time))
         break;
       auto& reply = *answers_->fetch;

@@ -13,7 +13,7 @@ ROOMS = {
     "runtime/record": ["runtime/base"],
     "runtime/storage": ["runtime/directories", "runtime/base", "runtime/record"],
     "runtime/object_store": ["runtime/base", "runtime/net", "runtime/security", "runtime/storage:fs/"],
-    "runtime/tier": ["runtime/base", "runtime/memory", "runtime/metadata", "runtime/metrics",
+    "runtime/tier": ["runtime/base", "runtime/metadata", "runtime/metrics",
                      "runtime/object_store:object_store", "runtime/record", "runtime/storage"],
     "runtime/simulated": ["runtime/base", "runtime/object_store:object_store", "runtime/storage"],
     "runtime/wire": ["runtime/base", "runtime/record"],
@@ -41,7 +41,9 @@ ROOMS = {
                           "runtime/storage", "runtime/record", "runtime/metrics"],
     "actors/storage": ["actors/interface", "actors/scheduler", "actors/supervision", "runtime/base", "runtime/record",
                        "runtime/replication", "runtime/storage", "runtime/metadata", "runtime/metrics"],
-    "actors/partition": ["runtime/directories", "actors/storage", "actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/replication",
+    "actors/tier": ["actors/interface", "actors/scheduler", "actors/storage", "runtime/base", "runtime/memory", "runtime/metadata",
+                    "runtime/metrics", "runtime/object_store:object_store", "runtime/tier"],
+    "actors/partition": ["actors/tier", "runtime/tier", "runtime/directories", "actors/storage", "actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/replication",
                          "runtime/storage", "runtime/metadata", "runtime/metrics", "actors/supervision"],
     "actors/coordinator": ["actors/scheduler", "actors/interface", "runtime/base", "runtime/record", "runtime/coordinator",
                            "runtime/metadata", "runtime/metrics", "actors/supervision"],
@@ -59,7 +61,7 @@ ROOMS = {
     "actors/admin_client": ["runtime/metadata", "runtime/worker",
                             "runtime/security", "actors/interface", "actors/remote", "runtime/base", "runtime/client", "runtime/wire"],
     "actors/http": ["actors/interface:certificate_reload", "actors/scheduler", "runtime/base", "runtime/net"],
-    "actors/broker": ["actors/share", "actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
+    "actors/broker": ["actors/tier", "actors/share", "actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
                       "actors/partition", "runtime/base", "runtime/storage"],
     "actors/node": ["*"],
     "runtime/monitoring": ["runtime/base", "runtime/metadata", "runtime/metrics", "runtime/wire", "runtime/worker:report"],
@@ -97,7 +99,7 @@ PUBLIC = {
 # What no public header may include, directly or not.
 SERVER_ONLY = ("runtime/metadata/controller/controller_core", "runtime/raft/", "runtime/replication/", "actors/broker/",
                "actors/controller/", "actors/coordinator/", "actors/kafka/", "actors/node/", "actors/partition/",
-               "actors/peer/", "actors/storage/")
+               "actors/peer/", "actors/storage/", "actors/tier/")
 
 # A module, and a plain struct of a higher one that it includes without linking that library.
 HEADER_ONLY = {("runtime/metadata", "config/node_options.hpp")}

@@ -19,6 +19,8 @@ struct list_offsets_api : questions_by_name {
   static response::list_offsets_partition_response unanswered(const request::list_offsets_partition& wanted) {
     return {wanted.partition_index, 0, -1, -1, -1};
   }
+  /// It bounds a search in the object store. Versions before 10 have no such field.
+  static std::int32_t timeout_ms(const request& asked) { return asked.timeout_ms > 0 ? asked.timeout_ms : 30'000; }
   // Each of these meanings came with a version of its own (KIP-734, KIP-405, KIP-1005, KIP-1023).
   static errc check(const request::list_offsets_partition& wanted, wire::api_version version) {
     using namespace list_offset;

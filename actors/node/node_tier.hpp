@@ -1,0 +1,17 @@
+// Opens a broker's object store.
+#pragma once
+
+#include "actors/node/node_parts.hpp"
+#include "runtime/object_store/open_store.hpp"
+
+namespace troupe {
+
+objects::store_settings store_settings_of(const config::node_options& options);
+
+/// Creates `parts.ports.tier` if the node needs one and has none yet. The data directory is open.
+///
+/// A store that is misconfigured stops a node that has never used it. Once the node has, it starts regardless, so that
+/// an expired key or a wrong clock cannot keep a cluster down.
+result<void> open_tier(node_parts& parts);
+
+} // namespace troupe

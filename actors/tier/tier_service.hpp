@@ -1,0 +1,68 @@
+// What a broker with an object store offers its partitions, and the messages of its two actors.
+#pragma once
+
+#include "actors/storage/disk_messages.hpp"
+#include "runtime/memory/byte_semaphore.hpp"
+#include "runtime/tier/remote_reader.hpp"
+#include "runtime/tier/tier_ports.hpp"
+
+namespace troupe {
+
+/// Completes `reply` with batches from the store, and sends it as `request` says.
+struct remote_read_order {
+  topic_partition partition;
+  tier::remote_log log;
+  offset local_start;
+  fetch_request request;
+  fetch_reply reply;
+  bool for_consumer = true;
+  metrics::partition_counters_ptr counters = nullptr;
+  partition_internal owner = {}; ///< gets the request back if the batches were all empty
+};
+
+/// Finds a record by time below `miss.next`, and answers `miss.reply_to`. If there is none, `owner` gets `miss`.
+struct remote_search_order {
+  tier::remote_log log;
+  search_missed miss;
+  partition_internal owner;
+};
+
+/// Finds the record with the largest timestamp in the store.
+struct remote_max_timestamp_order {
+  tier::remote_log log;
+  request_tag tag;
+  partition_client reply_to;
+};
+
+using tier_reader_actor = caf::typed_actor<caf::reacts_to<remote_read_order>, caf::reacts_to<remote_search_order>,
+                                           caf::reacts_to<remote_max_timestamp_order>, caf::reacts_to<posted_job>>;
+
+/// Forwards commits to the controller, many in one request. A partition's newer one replaces its older one.
+using tier_commit_sink = caf::typed_actor<caf::reacts_to<metadata::tier_commit>>;
+
+/// Survives a restart of all the node's actors.
+struct tier_resources {
+  tier_resources(std::shared_ptr<objects::object_store> opened, const tier::tier_options& chosen,
+                 std::size_t upload_bytes)
+      : store(std::move(opened)), options(chosen), uploads(upload_bytes) {}
+
+  const std::shared_ptr<objects::object_store> store;
+  const tier::tier_options options;
+  const std::shared_ptr<tier::tier_board> board = std::make_shared<tier::tier_board>();
+  memory::byte_semaphore uploads;
+  std::atomic<bool> is_store_shared{true}; ///< see tier::cluster_keeper
+};
+
+struct tier_service {
+  std::shared_ptr<tier_resources> resources;
+  std::string cluster_id;
+  tier_reader_actor reader;
+  tier_commit_sink commits;
+};
+
+} // namespace troupe
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote_read_order)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote_search_order)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote_max_timestamp_order)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata::tier_commit)
