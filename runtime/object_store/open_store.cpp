@@ -4,10 +4,12 @@
 #include "runtime/net/address.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/object_store/file_store.hpp"
+#include "runtime/object_store/s3/s3_store.hpp"
 #include "runtime/object_store/store_url.hpp"
 #include "runtime/security/crypto.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 
 namespace troupe::objects {
 
@@ -15,6 +17,11 @@ namespace {
 
 constexpr std::chrono::seconds check_limit{5};
 constexpr std::int64_t timeout_max_ms = 86'400'000;
+
+std::string process_variable(const char* name) {
+  const char* value = std::getenv(name);
+  return value ? value : "";
+}
 
 result<void> check_choice(const std::string& option, const std::string& value,
                           std::initializer_list<std::string_view> choices) {
@@ -84,7 +91,8 @@ result<std::shared_ptr<object_store>> open_store(const store_settings& settings)
   auto url = *parse_store_url(settings.url);
   if (const auto* directory = std::get_if<directory_url>(&url))
     return open_file_store(directory->path);
-  return fail(errc::invalid_argument, "object_store: this build supports only file:///DIRECTORY");
+  static const system_clock clock;
+  return open_s3_store(settings, std::get<bucket_url>(url), process_variable, clock);
 }
 
 result<void> check_store(object_store& store) {

@@ -1,0 +1,89 @@
+#include "runtime/object_store/s3/s3_store.hpp"
+
+#include "runtime/base/limits.hpp"
+#include "runtime/object_store/object_store_checks.hpp"
+#include "runtime/object_store/s3/client.hpp"
+#include "runtime/object_store/s3/listing.hpp"
+#include "runtime/object_store/s3/removal.hpp"
+#include "runtime/object_store/s3/responses.hpp"
+
+namespace troupe::objects {
+
+namespace {
+
+constexpr std::size_t whole_object_max_bytes = 1'024 * limits::mib;
+
+class s3_store final : public object_store {
+public:
+  s3_store(const store_settings& settings, bucket_location location, environment variable, const clock_port& clock)
+      : client_(settings, std::move(location), std::move(variable), clock) {}
+
+  void put(std::string key, std::vector<bytes> content, completion<void> done) override {
+    if (refuse(check_key(key), done))
+      return;
+    client_.send({.label = "put " + client_.location().name_of(key),
+                  .permission = "s3:PutObject",
+                  .head = {"PUT", client_.location().path_of(key), {}, {{"content-type", "application/octet-stream"}}},
+                  .body = std::move(content),
+                  .read = [](const http_outcome& response) { return check_empty(response.body.view()); }},
+                 std::move(done));
+  }
+
+  void get(std::string key, std::optional<byte_range> range, completion<bytes> done) override {
+    if (refuse(check_key(key), done))
+      return;
+    auto content = std::make_shared<bytes>();
+    // Without s3:ListBucket, a missing object is reported as access denied.
+    s3_request request{.label = "get " + client_.location().name_of(key),
+                       .permission = "s3:GetObject and s3:ListBucket",
+                       .head = {"GET", client_.location().path_of(key)},
+                       .object_max_bytes = range ? range->size_bytes : whole_object_max_bytes,
+                       .read = [content, range](const http_outcome& response) {
+                         return read_object(response, range).map([&](bytes read) { *content = std::move(read); });
+                       }};
+    if (range)
+      request.head.headers["range"] =
+          "bytes=" + std::to_string(range->position) + '-' + std::to_string(range->position + range->size_bytes - 1);
+    client_.send(std::move(request), [content, done = std::move(done)](result<void> outcome) {
+      done(outcome.map([&] { return std::move(*content); }));
+    });
+  }
+
+  void list(std::string folder, completion<std::vector<listed_object>> done) override {
+    if (!refuse(check_folder(folder), done))
+      list_bucket_objects(client_, std::move(folder), std::move(done));
+  }
+
+  void list_folders(std::string folder, completion<std::vector<std::string>> done) override {
+    if (!refuse(check_folder(folder), done))
+      list_bucket_folders(client_, std::move(folder), std::move(done));
+  }
+
+  void remove(std::vector<std::string> keys, completion<void> done) override {
+    if (!refuse(check_keys(keys), done))
+      remove_from_bucket(client_, lacks_bulk_delete_, std::move(keys), std::move(done));
+  }
+
+private:
+  template <class T>
+  bool refuse(result<void> valid, completion<T>& done) {
+    if (!valid)
+      client_.post([why = valid.error(), done = std::move(done)] { done(tl::unexpected{why}); });
+    return !valid;
+  }
+
+  std::atomic<bool> lacks_bulk_delete_{false};
+  s3_client client_;
+};
+
+} // namespace
+
+result<std::shared_ptr<object_store>> open_s3_store(const store_settings& settings, bucket_url url,
+                                                    environment variable, const clock_port& clock) {
+  auto location = locate_bucket(settings, std::move(url), variable);
+  if (!location)
+    return fail(std::move(location));
+  return std::make_shared<s3_store>(settings, std::move(*location), std::move(variable), clock);
+}
+
+} // namespace troupe::objects
