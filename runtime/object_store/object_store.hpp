@@ -43,7 +43,8 @@ public:
   virtual void get(std::string key, std::optional<byte_range> range, completion<bytes> done) = 0;
   /// All objects below `folder`, at any depth and sorted. `folder` is empty or ends in '/'.
   virtual void list(std::string folder, completion<std::vector<listed_object>> done) = 0;
-  /// The names of the folders directly below `folder`, without slashes and sorted.
+  /// The names of the folders directly below `folder`, without slashes and sorted. SeaweedFS includes
+  /// folders whose objects were removed recently.
   virtual void list_folders(std::string folder, completion<std::vector<std::string>> done) = 0;
   /// Missing objects are no error. After an error, any of the objects may remain.
   virtual void remove(std::vector<std::string> keys, completion<void> done) = 0;

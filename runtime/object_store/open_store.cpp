@@ -100,6 +100,9 @@ result<void> check_store(object_store& store) {
   const std::string folder = "probe/";
   auto content = bytes::copy_of(security::random_text(24));
   listed_object probe{folder + std::string{content.view()}, content.size()};
+  // Before the put, with which SeaweedFS would create a misspelled bucket.
+  if (auto listed = calls.list(folder); !listed)
+    return fail(std::move(listed));
   if (auto stored = calls.put(probe.key, {content}); !stored)
     return stored;
   auto read = read_probe(calls, folder, probe, content);
