@@ -1,0 +1,136 @@
+#define CAF_SUITE stores
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/object_store/open_store.hpp"
+#include "tests/integration/object_store/contract.hpp"
+#include "tests/integration/object_store/s3_fixture.hpp"
+#include "tests/support/virtual_bucket.hpp"
+
+#include <future>
+
+using namespace troupe;
+using namespace troupe::objects;
+using namespace troupe::test;
+
+namespace {
+
+/// Runs virtual time to its end after each call.
+class driven_store final : public object_store {
+public:
+  void put(std::string key, std::vector<bytes> content, completion<void> done) override {
+    store_.put(key, content, done);
+    world_.run();
+  }
+  void get(std::string key, std::optional<byte_range> range, completion<bytes> done) override {
+    store_.get(key, range, done);
+    world_.run();
+  }
+  void list(std::string folder, completion<std::vector<listed_object>> done) override {
+    store_.list(folder, done);
+    world_.run();
+  }
+  void list_folders(std::string folder, completion<std::vector<std::string>> done) override {
+    store_.list_folders(folder, done);
+    world_.run();
+  }
+  void remove(std::vector<std::string> keys, completion<void> done) override {
+    store_.remove(keys, done);
+    world_.run();
+  }
+
+private:
+  virtual_bucket world_;
+  simulated_object_store store_{world_.bucket};
+};
+
+std::shared_ptr<object_store> store_in(const std::string& directory) {
+  return open_store({.url = "file://" + directory}).value();
+}
+
+void check_destruction_in_a_completion(std::shared_ptr<object_store> store) {
+  std::promise<void> returned;
+  std::promise<void> destroyed;
+  store->list("", [&](const auto&) {
+    returned.get_future().wait();
+    store.reset();
+    destroyed.set_value();
+  });
+  returned.set_value();
+  CAF_CHECK(destroyed.get_future().wait_for(std::chrono::seconds{20}) == std::future_status::ready);
+}
+
+} // namespace
+
+CAF_TEST(the_simulated_store_keeps_the_contract) {
+  driven_store store;
+  check_contract(store);
+}
+
+CAF_TEST(the_directory_store_keeps_the_contract_and_prunes_its_folders) {
+  scratch_directory parent;
+  check_contract(*store_in(parent.path + "/" + "new"));
+  for (const auto& entry : std::filesystem::recursive_directory_iterator{parent.path + "/" + "new"})
+    CAF_CHECK_EQUAL(entry.path().filename().string(), "~uploads");
+}
+
+CAF_TEST(s3_keeps_the_contract_over_few_connections) {
+  s3_fixture s3;
+  check_contract(*s3.open());
+  CAF_CHECK_LESS_OR_EQUAL(s3.server.connections(), 64u);
+}
+
+CAF_TEST(s3_keeps_the_contract_with_virtual_hosts_and_no_prefix) {
+  s3_fixture s3;
+  // libcurl resolves *.localhost to loopback by itself.
+  s3.settings = {.url = "s3://bucket", .endpoint = s3.endpoint_at("localhost"), .addressing = "virtual"};
+  check_contract(*s3.open());
+  CAF_CHECK_EQUAL(s3.server.requests().front().path, "/");
+}
+
+CAF_TEST(a_completion_may_destroy_its_store) {
+  scratch_directory directory;
+  check_destruction_in_a_completion(store_in(directory.path));
+  s3_fixture s3;
+  check_destruction_in_a_completion(s3.open());
+}
+
+CAF_TEST(an_unusable_directory_is_named) {
+  scratch_directory directory;
+  auto orphan = store_in(directory.path + "/a/b");
+  auto checked = check_store(*orphan);
+  CHECK_FAILS(checked, "cannot use " + directory.path + "/a, the parent");
+  CAF_CHECK(is_misconfigured(checked.error()));
+  CHECK_FAILS(blocking_store{*orphan}.get("key"), "invalid_config");
+  CHECK_FAILS(blocking_store{*orphan}.list(""), "invalid_config");
+  CHECK_FAILS(check_store(*store_in(directory.write("file", ""))), "file is not a directory");
+}
+
+CAF_TEST(leftovers_are_hidden_and_stale_uploads_removed) {
+  scratch_directory directory;
+  auto stale = directory.write("~uploads/stale", "x");
+  auto fresh = directory.write("~uploads/fresh", "x");
+  std::filesystem::last_write_time(stale, std::filesystem::last_write_time(stale) - std::chrono::hours{2});
+  std::filesystem::create_directories(directory.path + "/a/b");
+  auto store = store_in(directory.path);
+  CAF_CHECK(blocking_store{*store}.list("").value().empty());
+  CAF_CHECK(blocking_store{*store}.list_folders("").value().empty());
+  CHECK_OK(check_store(*store));
+  CAF_CHECK(!std::filesystem::exists(stale) && std::filesystem::exists(fresh));
+}
+
+CAF_TEST(nodes_that_share_a_directory_do_not_prune_each_others_folders) {
+  scratch_directory directory;
+  auto churn = [&directory](const std::string& key) {
+    auto store = store_in(directory.path);
+    blocking_store calls{*store};
+    result<void> outcome;
+    for (int i = 0; i < 150 && outcome; ++i)
+      outcome = calls.put(key, {}).and_then([&] { return calls.list("").map([](auto) {}); }).and_then([&] {
+        return calls.remove({key});
+      });
+    return outcome;
+  };
+  auto other = std::async(std::launch::async, churn, "a/b/c/d/1");
+  CHECK_OK(churn("a/b/c/d/2"));
+  CHECK_OK(other.get());
+}
