@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout ecosystem clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout object-stores ecosystem clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
 
 JOBS ?= $(shell nproc)
 install := scripts/install-dependencies.sh
@@ -66,6 +66,12 @@ deploy-test: build ## test the image's files in namespaces (as root), the manife
 rollout: build ## test rollouts of the StatefulSet with Kubernetes' own controller manager (as root, with micromamba)
 	@$(install) deploy
 	@tests/system/deploy/rollout.sh $(CASES)
+
+object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with micromamba); CASES=minio for one
+	@$(install) test
+	@mkdir -p build && $(call configure,release)
+	@cmake --build --preset release -j $(JOBS) --target object-store-client
+	@PYTHONPATH=tests/support python3 -B tests/system/object_store/servers.py $(CASES)
 
 ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafka Streams
 	@$(install) ecosystem
