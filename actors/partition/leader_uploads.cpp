@@ -16,7 +16,7 @@ tier::archiver_start archiver_start_of(const partition_context& context) {
 } // namespace
 
 struct leader_uploads::reservation {
-  std::shared_ptr<tier_resources> owner;
+  std::shared_ptr<memory::byte_semaphore> owner;
   memory::byte_semaphore::permit permit;
 };
 
@@ -124,8 +124,8 @@ void leader_uploads::on_read(fetch_reply& reply) {
 
 void leader_uploads::reserve(std::size_t size_bytes, const objects::completion<std::shared_ptr<void>>& done) {
   auto granted = store_.in_actor<void>([this, done](const result<void>&) { done(std::exchange(queued_, nullptr)); });
-  queued_ = std::make_shared<reservation>(reservation{service_.resources, {}});
-  queued_->permit = service_.resources->uploads.acquire(size_bytes, [granted] { granted({}); });
+  queued_ = std::make_shared<reservation>(reservation{service_.resources->uploads, {}});
+  queued_->permit = queued_->owner->acquire(size_bytes, [granted] { granted({}); });
   if (!queued_->permit.was_queued())
     granted({});
 }

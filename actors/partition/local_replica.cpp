@@ -132,16 +132,20 @@ offset local_replica::removable_end() const {
   return std::min(high_watermark_, is_uploaded ? context_.tier().end : log_start());
 }
 
+bool local_replica::evict_uploaded(offset end) {
+  if (!context_.tier().is_tiered() || end > removable_end() || !delete_before(end))
+    return false;
+  delete_if_due();
+  return true;
+}
+
 void local_replica::follow_tier(bool leads) {
   if (!context_.role.state.tier)
     return;
-  auto before = log_start();
-  if (context_.tier().is_tiered() && context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
-    if (auto oldest = log_->segment_at(log_->log_start()); oldest && oldest->end <= removable_end()) {
-      before = std::max(before, oldest->end);
+  if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
+    if (auto oldest = log_->segment_at(log_->log_start()); oldest && evict_uploaded(oldest->end))
       evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
-    }
-  if (before > log_->log_start() && delete_before(std::min(before, high_watermark_)) && !flush_failed_)
+  if (log_start() > log_->log_start() && delete_before(std::min(log_start(), high_watermark_)) && !flush_failed_)
     delete_if_due();
   if (context_.tier().is_tiered() && std::exchange(tiered_end_, context_.tier().end) < context_.tier().end) {
     retention_ = retention_ == retention_check::idle ? retention_check::due : retention_;

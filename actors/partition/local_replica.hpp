@@ -43,6 +43,8 @@ public:
   leader_epoch epoch_at(offset at) const;
   /// Removes what the metadata say is deleted, and uploaded segments while the disk is filling.
   void follow_tier(bool leads);
+  /// Starts to remove the local records below `end`. False unless the object store has them all.
+  bool evict_uploaded(offset end);
 
   // --- replication ---
 

@@ -44,12 +44,13 @@ using tier_commit_sink = caf::typed_actor<caf::reacts_to<metadata::tier_commit>>
 struct tier_resources {
   tier_resources(std::shared_ptr<objects::object_store> opened, const tier::tier_options& chosen,
                  std::size_t upload_bytes)
-      : store(std::move(opened)), options(chosen), uploads(upload_bytes) {}
+      : store(std::move(opened)), options(chosen), uploads(std::make_shared<memory::byte_semaphore>(upload_bytes)) {}
 
   const std::shared_ptr<objects::object_store> store;
   const tier::tier_options options;
   const std::shared_ptr<tier::tier_board> board = std::make_shared<tier::tier_board>();
-  memory::byte_semaphore uploads;
+  /// Shared on its own: a permit may end on the store's thread, which must not destroy the store.
+  const std::shared_ptr<memory::byte_semaphore> uploads;
   std::atomic<bool> is_store_shared{true}; ///< see tier::cluster_keeper
 };
 

@@ -35,7 +35,7 @@ void sweeper::set_removes_restored(bool removes) {
 // Removals are gathered for a while, since one request takes many keys.
 std::int64_t sweeper::due_ms() const {
   auto removal_ms = garbage_.empty() ? INT64_MAX : garbage_.front().due_ms + ports_.options.grace_ms() / 4;
-  return pacer_.earliest_ms(std::min(search_at_ms_, removal_ms));
+  return pacer_.earliest_ms(owes_search_ ? 0 : std::min(search_at_ms_, removal_ms));
 }
 
 void sweeper::advance(const metadata::tier_state& state, const manifest_ptr& listed) {
@@ -46,6 +46,9 @@ void sweeper::advance(const metadata::tier_state& state, const manifest_ptr& lis
     remove_due();
     return;
   }
+  owes_search_ = true;
+  if (now_ms >= search_at_ms_)
+    search_at_ms_ = now_ms + ports_.options.sweep_interval_ms();
   load_all_parts(ports_.store, listed, pacer_.then<part_list>([this, state, listed](const part_list& parts) {
     auto current = std::make_shared<search>(search{state, {folder_}, {state.manifest}});
     for (const auto& one : parts)
@@ -74,7 +77,7 @@ void sweeper::remove_due() {
 
 void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t index) {
   if (index == current->folders.size()) {
-    search_at_ms_ = ports_.now_ms() + ports_.options.sweep_interval_ms();
+    owes_search_ = false;
     pacer_.clear();
     return;
   }

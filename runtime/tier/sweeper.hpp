@@ -45,6 +45,7 @@ private:
   leader_epoch epoch_;
   bool removes_restored_ = false;
   std::int64_t search_at_ms_;
+  bool owes_search_ = false; ///< one has begun and not succeeded
   std::deque<garbage> garbage_;
   step_pacer pacer_{ports_};
 };

@@ -102,6 +102,7 @@ void session::resume_parked() {
   request.is_memory_tight = [memory = environment_.budget] { return memory->is_tight(); };
   request.response_room = [memory = environment_.budget] { return memory->disk_bytes(); };
   request.is_counted = false;
+  request.awaits_download = true;
   reload_at_ns_ = now_ns() + reload_timeout_ns;
   caf::anon_send(*partition, std::move(request));
 }
