@@ -57,7 +57,7 @@ CAF_TEST(refusals name key and value and what is allowed) {
   CAF_CHECK_EQUAL(refusal("message.timestamp.type", "Now"),
                   "message.timestamp.type = Now: must be one of CreateTime,LogAppendTime");
   CAF_CHECK_EQUAL(refusal("preallocate", "yes"), "preallocate = yes: must be true or false");
-  CAF_CHECK_EQUAL(refusal("remote.storage.enable", "true"), "remote.storage.enable = true: must be false");
+  CAF_CHECK_EQUAL(refusal("remote.storage.enable", "on"), "remote.storage.enable = on: must be true or false");
   CAF_CHECK_EQUAL(refusal("colour", "red"), "there is no topic option colour");
 }
 

@@ -1,0 +1,2 @@
+troupe_test(tier OPTIMIZE
+  ROOMS runtime/tier runtime/simulated)

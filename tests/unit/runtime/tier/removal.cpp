@@ -1,0 +1,175 @@
+#define CAF_SUITE removal
+#include "caf/test/unit_test.hpp"
+
+#include "tests/unit/runtime/tier/tier_rig.hpp"
+
+using namespace troupe;
+using namespace troupe::tier;
+
+CAF_TEST_FIXTURE_SCOPE(removal_tests, tier_rig)
+
+CAF_TEST(failed uploads do not count against retention bytes) {
+  write(200);
+  pass(1'000);
+  goal.retention.size_bytes = state().size_bytes + 20'000;
+  bucket.faults.late_put_one_in = 1;
+  write(60);
+  for (int minute = 0; minute < 180; ++minute) {
+    current().check_retention();
+    pass(60'000);
+  }
+  CAF_CHECK(state().start == offset{0});
+  bucket.faults.late_put_one_in = 0;
+  settle();
+  CAF_CHECK(state().end == log.log_end());
+  CAF_CHECK(store_equals_log());
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(retention by size keeps at least the limit across pages) {
+  write(1'200);
+  pass(1'000);
+  CAF_REQUIRE_GREATER(keys(".page").size(), 3u);
+  goal.retention.size_bytes = 50'000;
+  current().check_retention();
+  settle();
+  CAF_CHECK_GREATER_OR_EQUAL(state().size_bytes, 50'000);
+  CAF_CHECK_LESS(state().size_bytes, 50'000 + 16'300);
+  CAF_CHECK(store_equals_log());
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(retention by age also reaches records that are not uploaded) {
+  write(100);
+  pass(1'000);
+  goal.uploads = false;
+  write(100);
+  goal.retention.age_ms = 5'000;
+  current().check_retention();
+  pass(6'000);
+  CAF_CHECK(state().start == offset{0});
+  current().check_retention();
+  settle();
+  CAF_CHECK(state().start == log.log_end());
+  CAF_CHECK(keys(".data").empty());
+}
+
+CAF_TEST(an object goes only after the start and the head and the grace period) {
+  write(400);
+  pass(1'000);
+  settle();
+  std::int64_t raised_at_ms = 0;
+  bucket.before_remove = [&](const std::string& key) {
+    CAF_CHECK(!reachable().contains(key));
+    CAF_CHECK(state().start == offset{333});
+    CAF_CHECK_GREATER_OR_EQUAL(time_ms(), raised_at_ms + options.grace_ms());
+  };
+  bucket.faults.is_down = true;
+  goal.start = offset{333};
+  pass(10);
+  CAF_CHECK(state().start == offset{333}); // DeleteRecords needs no store
+  pass(30'000);
+  bucket.faults.is_down = false;
+  bucket.faults.partial_remove_one_in = 2;
+  raised_at_ms = time_ms();
+  auto before = keys(".data").size();
+  settle();
+  CAF_CHECK_LESS(keys(".data").size(), before);
+  CAF_CHECK(store_equals_log());
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(a deletion may overtake an upload) {
+  bucket.faults.latency_min_ms = bucket.faults.latency_max_ms = 50;
+  for (int moment_ms = 0; moment_ms < 300; moment_ms += 25) {
+    write(70);
+    pass(moment_ms);
+    write(2);
+    goal.start = log.log_end() - 3;
+    pass(2'000);
+    CAF_CHECK(state().start == goal.start);
+    CAF_CHECK(state().end == log.log_end());
+    CAF_CHECK(store_equals_log());
+  }
+  settle();
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(tiering begins at the local start and again after it was turned off) {
+  goal.kind = metadata::tier_kind::none;
+  write(300);
+  remove_local(offset{101});
+  settle();
+  CAF_CHECK(bucket.objects().empty());
+  for (auto local_start : {offset{101}, offset{400}}) {
+    goal.kind = metadata::tier_kind::tiered;
+    settle();
+    CAF_CHECK(state().start == local_start);
+    CAF_CHECK(state().end == log.log_end());
+    CAF_CHECK(store_equals_log());
+    remove_local(offset{400});
+    goal.kind = metadata::tier_kind::none;
+    settle();
+    CAF_CHECK(keys(".data").empty());
+    CAF_CHECK(keys(".page").empty());
+  }
+}
+
+CAF_TEST(a restored partition leaves its source alone until it owns it) {
+  write(600);
+  settle();
+  auto source = folder();
+  auto source_keys = keys();
+  auto head = state();
+  leaders.clear();
+  auto restored = run<metadata::create_topics_reply>(metadata::restore_topic{
+      {"copy", 1, 1, {}, {{"remote.storage.enable", "true"}}}, {{partition_id{0}, leader_epoch{0}, head}}});
+  name.topic = restored.topics.front().id;
+  leaders.emplace_back(*this, partition().leader, partition().leader_epoch);
+  write(100);
+  goal.start = offset{700};
+  settle();
+  CAF_CHECK(store_equals_log());
+  CAF_CHECK(keys({}, source) == source_keys);
+  goal.removes_restored = true;
+  settle();
+  CAF_CHECK(store_equals_log());
+  auto all = keys({}, source);
+  all.merge(keys());
+  CAF_CHECK(all == reachable());
+}
+
+CAF_TEST(random faults leave a restorable store and no orphan) {
+  bucket.faults = {.latency_max_ms = 80,
+                   .timeout_ms = 3'000,
+                   .failure_one_in = 8,
+                   .late_put_one_in = 10,
+                   .unanswered_put_one_in = 30,
+                   .partial_remove_one_in = 3};
+  goal.retention.size_bytes = 150'000;
+  for (int step = 0; step < 600; ++step) {
+    write(static_cast<int>(random.below(12)));
+    commit_delay_ms = static_cast<std::int64_t>(random.below(random.one_in(10) ? 3'000 : 10));
+    if (random.one_in(25))
+      elect_other();
+    if (random.one_in(10))
+      current().check_retention();
+    if (random.one_in(100))
+      goal.start = std::max(goal.start, offset{static_cast<std::int64_t>(
+                                            random.below(static_cast<std::uint64_t>(log.log_end().value()) + 1))});
+    pass(static_cast<std::int64_t>(random.below(400)));
+    if (leaders.size() > 2)
+      leaders.pop_front();
+    CAF_REQUIRE(is_restorable());
+  }
+  bucket.faults = {};
+  commit_delay_ms = 2;
+  pass(1);
+  leaders.erase(leaders.begin(), std::prev(leaders.end()));
+  settle();
+  CAF_CHECK(state().end == log.log_end());
+  CAF_CHECK(store_equals_log());
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
