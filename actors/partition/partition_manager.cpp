@@ -126,9 +126,9 @@ void partition_manager_state::take_topic(const metadata::topic& topic, bool opti
     if (is_new) {
       child = launch(topic, id, state);
     } else if (child) {
-      self_->send(child, role_of(state));
-      if (options_changed)
+      if (options_changed) // first, or a new leader could drop a tier state that its old options do not ask for
         self_->send(child, troupe::options_changed{options_of(topic)});
+      self_->send(child, role_of(state));
     }
     (state.leader == settings_.environment.self ? *routes : *followers)[i] = child;
   }
