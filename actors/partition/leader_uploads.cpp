@@ -47,7 +47,7 @@ tier::archiver_goal leader_uploads::goal() const {
   wanted.stable_end = std::min(replica_.last_stable(), replica_.log().durable_end());
   for (const auto& one : deletions_)
     wanted.start = std::max(wanted.start, one.before);
-  wanted.is_urgent = context_.is_disk_filling();
+  wanted.is_urgent = replica_.awaits_upload_for_space();
   return wanted;
 }
 

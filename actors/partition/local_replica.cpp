@@ -139,12 +139,20 @@ bool local_replica::evict_uploaded(offset end) {
   return true;
 }
 
+bool local_replica::awaits_upload_for_space() const {
+  auto oldest = context_.is_disk_filling() ? log_->segment_at(log_->log_start()) : std::nullopt;
+  return oldest && context_.tier().is_tiered() && oldest->end > context_.tier().end
+         && oldest->size_bytes >= std::min<std::uint64_t>(limits::mib, log_->options().segment_bytes / 2);
+}
+
 void local_replica::follow_tier(bool leads) {
   if (!context_.role.state.tier)
     return;
   if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
     if (auto oldest = log_->segment_at(log_->log_start()); oldest && evict_uploaded(oldest->end))
       evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
+  if (log_->segment_count() == 1 && awaits_upload_for_space()) // or steady writes would keep its end above the upload
+    seal(log_->segments().front().name());
   if (log_start() > log_->log_start() && delete_before(std::min(log_start(), high_watermark_)) && !flush_failed_)
     delete_if_due();
   if (context_.tier().is_tiered() && std::exchange(tiered_end_, context_.tier().end) < context_.tier().end) {

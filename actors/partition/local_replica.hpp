@@ -45,6 +45,8 @@ public:
   void follow_tier(bool leads);
   /// Starts to remove the local records below `end`. False unless the object store has them all.
   bool evict_uploaded(offset end);
+  /// The disk is filling, and the oldest segment is worth removing but not wholly uploaded.
+  bool awaits_upload_for_space() const;
 
   // --- replication ---
 

@@ -27,6 +27,11 @@ partition_tier::readiness partition_tier::prepare_to_lead() {
     truncation_.begin_with(tier.end, storage::log_origin::after(tier.last_epoch, tier.end));
     return readiness::truncating;
   }
+  if (tier.is_tiered() && tier.has_records() && log.log_start() > tier.end)
+    context_.log_event(partition_event::tier_failed,
+                       "the local log starts at offset " + std::to_string(log.log_start().value())
+                           + ", above the tiered end " + std::to_string(tier.end.value())
+                           + "; the records between are lost unless the object store has a newer head");
   if (!backup_loader::is_needed(context_, replica_)) {
     trust_store();
     return readiness::ready;

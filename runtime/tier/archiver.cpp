@@ -1,5 +1,6 @@
 #include "runtime/tier/archiver.hpp"
 
+#include "runtime/record/thin_batch.hpp"
 #include "runtime/tier/catalog.hpp"
 
 namespace troupe::tier {
@@ -134,6 +135,8 @@ void archiver::take_step() {
     write_head();
   else if (!known_manifest())
     load_committed_manifest();
+  else if (state_->is_tiered() && state_->has_records() && log_.log_start() > state_->end)
+    bridge_gap();
   else if (auto is_due = is_upload_due(); is_due || needs_trimming())
     begin_upload(is_due);
   else
@@ -199,8 +202,7 @@ void archiver::load_committed_manifest() {
 void archiver::apply_retention() {
   if (state_->kind == tier_kind::none || goal_.kind != state_->kind || proposal_)
     return;
-  // A tiered log starts above the tiered end only if retention ran on this replica before tiering began.
-  if (!state_->is_tiered() || log_.log_start() > state_->end)
+  if (!state_->is_tiered() || (log_.log_start() > state_->end && !state_->has_records()))
     wanted_start_ = std::max(wanted_start_, std::min(log_.log_start(), goal_.stable_end));
   if (!is_retention_due_ || !state_->is_tiered())
     return;
@@ -253,10 +255,25 @@ bool archiver::is_upload_due() const {
 
 // --- uploads ---
 
-void archiver::begin_upload(bool with_data) {
+archiver::upload_ptr archiver::new_upload(bool with_data) {
   if (std::exchange(may_leave_objects_, true))
     sweeper_.search_soon();
-  auto work = std::make_shared<upload>(upload{{*manifest_, *state_, start_.folder}, state_->sequence, with_data});
+  return std::make_shared<upload>(upload{{*manifest_, *state_, start_.folder}, state_->sequence, with_data});
+}
+
+// Retention ran on this replica before tiering began, or it has lost segments. Empty batches stand for what is gone,
+// so that the older records in the store are not lost with it.
+void archiver::bridge_gap() {
+  auto work = new_upload(false);
+  auto& builder = work->builder.emplace(state_->end, ports_.options.block_bytes());
+  auto epoch = std::max({state_->last_epoch, log_.epoch_at(log_.log_start() - 1), leader_epoch{0}});
+  while (builder.end() < log_.log_start())
+    builder.add(record::empty_batch(builder.end(), std::min(log_.log_start(), builder.end() + INT32_MAX) - 1, epoch));
+  put_object(work);
+}
+
+void archiver::begin_upload(bool with_data) {
+  auto work = new_upload(with_data);
   work->is_rewrite = with_data && needs_rewrite();
   if (work->is_rewrite) {
     work->draft.restart(log_.log_start(), log_.compacted_end());

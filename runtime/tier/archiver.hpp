@@ -84,6 +84,8 @@ private:
   bool needs_trimming() const;
   bool may_upload() const;
   bool is_upload_due() const;
+  upload_ptr new_upload(bool with_data);
+  void bridge_gap();
   void begin_upload(bool with_data);
   void continue_upload(const upload_ptr& work);
   void read_more(const upload_ptr& work);

@@ -115,6 +115,21 @@ CAF_TEST(tiering begins at the local start and again after it was turned off) {
   }
 }
 
+CAF_TEST(a leader that has lost local segments keeps the older records in the store) {
+  write(100);
+  pass(1'000);
+  write(100);
+  leaders.clear();
+  remove_local(offset{300});
+  elect_other();
+  settle();
+  CAF_CHECK(state().start == offset{0});
+  CAF_CHECK(state().end == log.log_end());
+  CAF_CHECK(joined(read(offset{198}, 1).value().slices) == joined(batches_in(offset{198}, offset{200})));
+  CAF_CHECK(read(offset{200}).value().next == offset{300});
+  CAF_CHECK(joined(read(offset{300}, 1).value().slices) == joined(batches_in(offset{300}, offset{302})));
+}
+
 CAF_TEST(a restored partition leaves its source alone until it owns it) {
   write(600);
   settle();
