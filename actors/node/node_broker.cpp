@@ -152,6 +152,7 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
     options->listener_name = config::effective_listeners(parts.options).front().name;
   options->data_directory = parts.options.data_directory;
   options->directories = parts.directories;
+  options->object_store = parts.options.object_store;
   options->auto_create_topics = parts.options.auto_create_topics_enable;
   options->request_max_bytes = parts.options.socket_request_max_bytes;
   options->fetch_max_bytes = parts.options.fetch_max_bytes;
@@ -168,6 +169,8 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   environment.controller = cluster.controller;
   environment.security = parts.ports.security;
   environment.health = parts.watch.health;
+  if (parts.ports.tier)
+    environment.tiers = parts.ports.tier->board;
   environment.budget = shared.budget;
   environment.workers = shared.workers;
   environment.metrics = shared.kafka_metrics;

@@ -84,6 +84,8 @@ constexpr std::array api_table{
 
 constexpr std::array extension_table{
     api_info{api_key::read_actor,                    "ReadActor",                   0, 0,  0,  0},
+    api_info{api_key::restore_topic,                 "RestoreTopic",                0, 0,  0,  0},
+    api_info{api_key::describe_tiers,                "DescribeTiers",               0, 0,  0,  0},
 };
 // clang-format on
 

@@ -79,7 +79,10 @@ enum class api_key : std::int16_t {
   describe_share_group_offsets = 90,
   alter_share_group_offsets = 91,
   delete_share_group_offsets = 92,
-  read_actor = 16000, ///< Troupe's own
+  // Troupe's own
+  read_actor = 16000,
+  restore_topic = 16001,
+  describe_tiers = 16002,
 };
 
 struct api_info {

@@ -5,8 +5,10 @@
 #include "runtime/wire/describe_configs.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
 #include "runtime/wire/describe_producers.hpp"
+#include "runtime/wire/describe_tiers.hpp"
 #include "runtime/wire/list_config_resources.hpp"
 #include "runtime/wire/read_actor.hpp"
+#include "runtime/wire/restore_topic.hpp"
 
 namespace troupe::wire {
 
@@ -26,5 +28,9 @@ TROUPE_WIRE_MESSAGE(describe_producers_request)
 TROUPE_WIRE_MESSAGE(describe_producers_response)
 TROUPE_WIRE_MESSAGE(read_actor_request)
 TROUPE_WIRE_MESSAGE(read_actor_response)
+TROUPE_WIRE_MESSAGE(restore_topic_request)
+TROUPE_WIRE_MESSAGE(restore_topic_response)
+TROUPE_WIRE_MESSAGE(describe_tiers_request)
+TROUPE_WIRE_MESSAGE(describe_tiers_response)
 
 } // namespace troupe::wire

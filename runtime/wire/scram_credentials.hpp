@@ -1,7 +1,7 @@
 // DescribeUserScramCredentials and AlterUserScramCredentials (keys 50 and 51), version 0.
 //
 // Tags from 1000 are Troupe's own and are sent only on request. With them, `troupe plan` learns whether a password has
-// changed without sending the password or reading a verifier.
+// changed without sending the password or reading a verifier, and `troupe restore` sets a verifier from a backup.
 #pragma once
 
 #include "runtime/wire/message.hpp"
@@ -112,6 +112,9 @@ struct scram_upsertion {
   std::int32_t iterations = 0;
   bytes salt = {};
   bytes salted_password = {};
+  // A verifier's keys, instead of salted_password.
+  bytes stored_key = {};
+  bytes server_key = {};
 
   bool operator==(const scram_upsertion&) const = default;
 };
@@ -123,6 +126,8 @@ void describe(F& f, scram_upsertion& m) {
   f("iterations", m.iterations);
   f("salt", m.salt);
   f("salted_password", m.salted_password);
+  f("stored_key", m.stored_key, always.tagged(1000));
+  f("server_key", m.server_key, always.tagged(1001));
 }
 
 struct alter_user_scram_credentials_request {

@@ -30,7 +30,7 @@ void check(const bytes& body, api_version version) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   fuzz::input in{data, size};
-  auto which = in.number<std::uint8_t>() % catalog().size();
+  auto which = in.number<std::uint8_t>() % (catalog().size() + extensions().size());
   auto kind = in.number<std::uint8_t>();
   auto body = bytes::copy_of(in.rest());
   std::size_t i = 0;

@@ -12,6 +12,7 @@
 #include "runtime/wire/delete_topics.hpp"
 #include "runtime/wire/describe_configs.hpp"
 #include "runtime/wire/describe_producers.hpp"
+#include "runtime/wire/describe_tiers.hpp"
 #include "runtime/wire/list_offsets.hpp"
 #include "runtime/wire/offset_for_leader_epoch.hpp"
 #include "runtime/wire/produce.hpp"
@@ -89,6 +90,21 @@ inline void create_topics(guard<wire::create_topics_request, wire::create_topics
         topic.topic_config_error_code = denial_code(on::topic);
       }
   });
+}
+
+// A restored topic can read any objects in the store, so Create alone is not enough.
+inline void restore_topic(guard<wire::restore_topic_request, wire::restore_topic_response>& call) {
+  if (call.require(op::alter, on::cluster) && !call.client.check_create(call.request.name))
+    call.refuse(on::topic, "Authorization failed: the request needs the Create permission on the topic.");
+}
+
+// The handler filters a listing of all topics.
+inline void describe_tiers(guard<wire::describe_tiers_request, wire::describe_tiers_response>& call) {
+  if (call.request.topics)
+    call.screen(*call.request.topics, &wire::describe_tiers_response::topics, [&](const auto& name, auto& outcome) {
+      outcome.name = name;
+      return call.denial(op::describe, on::topic, name);
+    });
 }
 
 // Unless the client may delete every topic, a topic that this broker does not know yet is not passed on unchecked.

@@ -37,13 +37,19 @@ struct user_alteration {
     scram_hash hash{given.mechanism};
     if (!add(given.name, hash))
       return;
+    const auto digest_bytes = security::digest_bytes(hash);
+    const auto is_verifier = given.salted_password.empty() && given.stored_key.size() == digest_bytes
+                             && given.server_key.size() == digest_bytes;
     if (given.iterations < security::scram_iterations_min || given.iterations > security::scram_iterations_max)
       reject(wire::error_code::unacceptable_credential, "iterations must be from "
                                                             + std::to_string(security::scram_iterations_min) + " to "
                                                             + std::to_string(security::scram_iterations_max));
     else if (given.salt.empty() || given.salt.size() > metadata::security_name_max_bytes
-             || given.salted_password.size() != security::digest_bytes(hash))
+             || (!is_verifier && given.salted_password.size() != digest_bytes))
       reject(wire::error_code::unacceptable_credential, "the salt or the salted password has an invalid length");
+    else if (is_verifier)
+      records.back().credential = {std::string{given.salt.view()}, std::string{given.stored_key.view()},
+                                   std::string{given.server_key.view()}, given.iterations};
     else
       records.back().credential =
           security::make_verifier(hash, given.salted_password.view(), std::string{given.salt.view()}, given.iterations);

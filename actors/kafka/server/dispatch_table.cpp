@@ -111,8 +111,12 @@ constexpr api_row api_rows[] = {
      handle_delete_share_group_offsets},
 };
 
-/// The topics to authorize follow from the actor's definition.
-constexpr api_row read_actor_row{api_key::read_actor, checked_on_lookup, quota_class::fetch, handle_read_actor};
+constexpr api_row extension_rows[] = {
+    // The topics to authorize follow from the actor's definition.
+    {api_key::read_actor, checked_on_lookup, quota_class::fetch, handle_read_actor},
+    {api_key::restore_topic, audited<rules::restore_topic>, quota_class::request, handle_restore_topic},
+    {api_key::describe_tiers, checked<rules::describe_tiers>, quota_class::request, handle_describe_tiers},
+};
 
 constexpr std::size_t keys_max = 128;
 
@@ -131,7 +135,8 @@ const api_row* find_api_row(wire::api_key key) noexcept {
   auto index = static_cast<std::size_t>(key);
   if (index < rows_by_key.size())
     return rows_by_key[index];
-  return key == read_actor_row.key ? &read_actor_row : nullptr;
+  const auto* row = std::ranges::find(extension_rows, key, &api_row::key);
+  return row == std::end(extension_rows) ? nullptr : row;
 }
 
 handler find_handler(wire::api_key key) noexcept {

@@ -93,5 +93,7 @@ result<operation_ptr> handle_list_groups(const operation_context&, const wire::r
 result<operation_ptr> handle_delete_groups(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_offset_delete(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_read_actor(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> handle_restore_topic(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> handle_describe_tiers(const operation_context&, const wire::request_header&, const bytes& body);
 
 } // namespace troupe::kafka

@@ -17,7 +17,7 @@ void collect_by_api(metrics::sink& to, const Array& apis, std::string_view name,
     return;
   for (auto table : {wire::catalog(), wire::extensions()})
     for (auto& info : table) {
-      auto& counted = apis[std::min(static_cast<std::size_t>(info.key), apis.size() - 1)];
+      auto& counted = apis[kafka_metrics::slot_of(info.key)];
       // What nobody asks for is no line.
       if (counted.requests.value() > 0)
         to.sample({{"api", info.name}}, value(counted));

@@ -24,9 +24,14 @@ public:
   /// For sessions of which nobody wants to know: shared by all of them, collected by nobody.
   static const std::shared_ptr<kafka_metrics>& unwatched();
 
-  api_metrics& of(wire::api_key key) noexcept {
+  api_metrics& of(wire::api_key key) noexcept { return apis_[slot_of(key)]; }
+  /// Troupe's own APIs take the last slots.
+  static constexpr std::size_t slot_of(wire::api_key key) noexcept {
+    constexpr std::size_t first_own_slot = slots - 8;
     auto index = static_cast<std::size_t>(key);
-    return apis_[index < apis_.size() ? index : apis_.size() - 1];
+    if (key >= wire::api_key::read_actor)
+      index = first_own_slot + index - static_cast<std::size_t>(wire::api_key::read_actor);
+    return std::min(index, slots - 1);
   }
 
   metrics::counter connections_accepted;
@@ -40,7 +45,8 @@ public:
   void collect(const byte_budget& budget, metrics::sink& to) const;
 
 private:
-  std::array<api_metrics, 128> apis_; ///< by key
+  static constexpr std::size_t slots = 128;
+  std::array<api_metrics, slots> apis_;
 };
 
 } // namespace troupe::kafka

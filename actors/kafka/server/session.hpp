@@ -28,6 +28,10 @@
 #include <string_view>
 #include <vector>
 
+namespace troupe::tier {
+class tier_board;
+}
+
 #include <caf/actor_system.hpp>
 
 namespace troupe::worker {
@@ -94,6 +98,7 @@ struct session_environment {
   std::int64_t fetch_quota_bytes = INT32_MAX; ///< set by the session: what its quota allows a Fetch to return
   std::shared_ptr<share_sessions> shares = {};
   std::shared_ptr<const node_health> health = std::make_shared<node_health>();
+  std::shared_ptr<const tier::tier_board> tiers = {}; ///< null: the broker has no object store
 
   mutable topic_grants readable = {};
   mutable topic_grants writable = {};

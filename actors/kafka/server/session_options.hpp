@@ -29,6 +29,7 @@ struct session_options {
   /// Where the nodes of the cluster's file listen for each other: who is only a controller does not register.
   std::map<node_id, metadata::endpoint> peers;
   std::shared_ptr<directory_board> directories = {}; ///< null: there is only data_directory
+  std::string object_store = {};                     ///< its URL
 };
 
 } // namespace troupe::kafka

@@ -50,6 +50,10 @@ needs needs_of(wire::api_key key, wire::api_version version) {
        {{op::alter, on::cluster}}},
       {"ListConfigResources DescribeClientQuotas", {{op::describe_configs, on::cluster}}},
       {"AlterClientQuotas", {{op::alter_configs, on::cluster}}},
+      // Troupe's own. What ReadActor needs follows from the actor, and there is none here.
+      {"ReadActor", {}},
+      {"RestoreTopic", {{op::alter, on::cluster}, {op::create, on::topic}}},
+      {"DescribeTiers", {{op::describe, on::topic}}},
   };
   if (key == wire::api_key::add_partitions_to_txn && version >= 4)
     return {{op::cluster_action, on::cluster}};
@@ -200,6 +204,8 @@ CAF_TEST(each required permission is necessary) {
       add_acl(operation, resource, security::acl_permission::deny);
       if (api.key == wire::api_key::write_txn_markers) // the alternative
         add_acl(op::alter, resource, security::acl_permission::deny);
+      if (api.key == wire::api_key::restore_topic && resource == on::topic) // the alternative
+        add_acl(op::create, on::cluster, security::acl_permission::deny);
       auto before = core.image();
       check_denied(api, response_to(api), resource);
       CAF_CHECK(core.image() == before);

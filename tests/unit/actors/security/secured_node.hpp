@@ -9,7 +9,8 @@
 namespace troupe {
 
 struct secured_node : kafka_node {
-  secured_node() : environment(session->environment()) {
+  explicit secured_node(metadata::broker_settings settings = {})
+      : kafka_node(std::move(settings)), environment(session->environment()) {
     config::node_options options;
     options.authorizer_enable = true;
     environment.security = security::node_security::create(options, clock).value();

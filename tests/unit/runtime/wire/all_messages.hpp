@@ -22,6 +22,7 @@
 #include "runtime/wire/describe_log_dirs.hpp"
 #include "runtime/wire/describe_producers.hpp"
 #include "runtime/wire/describe_quorum.hpp"
+#include "runtime/wire/describe_tiers.hpp"
 #include "runtime/wire/describe_topic_partitions.hpp"
 #include "runtime/wire/describe_transactions.hpp"
 #include "runtime/wire/elect_leaders.hpp"
@@ -44,6 +45,8 @@
 #include "runtime/wire/partition_reassignments.hpp"
 #include "runtime/wire/produce.hpp"
 #include "runtime/wire/raft_voters.hpp"
+#include "runtime/wire/read_actor.hpp"
+#include "runtime/wire/restore_topic.hpp"
 #include "runtime/wire/sasl.hpp"
 #include "runtime/wire/scram_credentials.hpp"
 #include "runtime/wire/share_fetch.hpp"
@@ -77,9 +80,9 @@ void for_each_api_from_key_68(F& f) {
   f.template operator()<delete_share_group_offsets_request, delete_share_group_offsets_response>();
 }
 
-/// Calls `f.operator()<request, response>()` for each API.
+/// Calls `f.operator()<request, response>()` for each API of Kafka.
 template <class F>
-void for_each_api(F&& f) {
+void for_each_kafka_api(F&& f) {
   f.template operator()<produce_request, produce_response>();
   f.template operator()<fetch_request, fetch_response>();
   f.template operator()<list_offsets_request, list_offsets_response>();
@@ -136,6 +139,15 @@ void for_each_api(F&& f) {
   f.template operator()<describe_transactions_request, describe_transactions_response>();
   f.template operator()<list_transactions_request, list_transactions_response>();
   for_each_api_from_key_68(f);
+}
+
+/// The same, and then for Troupe's own.
+template <class F>
+void for_each_api(F&& f) {
+  for_each_kafka_api(f);
+  f.template operator()<read_actor_request, read_actor_response>();
+  f.template operator()<restore_topic_request, restore_topic_response>();
+  f.template operator()<describe_tiers_request, describe_tiers_response>();
 }
 
 /// Calls `f.operator()<message>(version)` for each message in each of its versions.

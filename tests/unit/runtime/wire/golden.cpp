@@ -102,7 +102,7 @@ void check_response(const golden_frame& frame) {
 
 CAF_TEST(requests of real clients and answers of Kafka come back byte for byte) {
   std::size_t requests = 0;
-  for_each_api([&]<class Request, class Response>() {
+  for_each_kafka_api([&]<class Request, class Response>() {
     std::set<api_version> answered;
     for (auto& frame : golden_frames(file_name<Request>())) {
       if (frame.kind == "request") {

@@ -81,7 +81,7 @@ CAF_TEST(random instances of every message in every version come back) {
       ++messages;
     }
   });
-  CAF_CHECK_EQUAL(labels.size(), 2 * catalog().size());
+  CAF_CHECK_EQUAL(labels.size(), 2 * (catalog().size() + extensions().size()));
   CAF_CHECK_GREATER(messages, 200'000u);
 }
 

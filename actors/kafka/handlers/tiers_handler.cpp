@@ -1,0 +1,163 @@
+// RestoreTopic and DescribeTiers.
+#include "actors/kafka/access/permissions.hpp"
+#include "actors/kafka/handlers/controller_operation.hpp"
+#include "actors/kafka/server/handlers.hpp"
+#include "runtime/metadata/topic_name.hpp"
+#include "runtime/tier/layout.hpp"
+#include "runtime/tier/tier_board.hpp"
+#include "runtime/tier/wire_state.hpp"
+#include "runtime/wire/describe_tiers.hpp"
+
+#include <set>
+
+namespace troupe::kafka {
+
+namespace {
+
+template <class Response>
+Response without_store(const operation_context& context) {
+  return {.error_code = wire::number(wire::error_code::invalid_config),
+          .error_message = "broker " + std::to_string(context.environment.options->self.value())
+                           + " has no object store: set object_store on every node"};
+}
+
+bool is_manifest_key(const std::string& key) {
+  auto folder = key.substr(0, key.rfind('/') + 1);
+  return tier::is_partition_folder(folder) && key.ends_with(tier::manifest_suffix) && tier::id_of(folder, key);
+}
+
+/// Empty if the controller can judge the rest.
+std::string restore_problem(const wire::restore_topic_request& request) {
+  if (metadata::is_internal_topic(request.name))
+    return "an internal topic cannot be restored";
+  for (const auto& one : request.partitions) {
+    auto state = tier::state_from_wire(one.state);
+    auto name = "partition " + std::to_string(one.partition_index);
+    if (!state.is_valid() || state.end > offset{INT64_MAX / 2} || state.last_epoch < no_leader_epoch
+        || std::min(state.max_timestamp, state.uploaded_at) < no_timestamp)
+      return name + " has an invalid state";
+    if (!state.manifest.empty() && !is_manifest_key(state.manifest))
+      return name + " names an object that is not a partition's manifest";
+  }
+  return {};
+}
+
+class restore_operation final : public controller_operation<wire::restore_topic_response> {
+public:
+  void start(const operation_context& context, const wire::restore_topic_request& request) {
+    metadata::restore_topic what{{request.name, request.num_partitions, request.replication_factor, {}, {}}};
+    for (const auto& [name, value] : request.configs)
+      what.topic.configs.push_back({name, value});
+    for (const auto& [index, epoch, state] : request.partitions)
+      what.partitions.push_back({partition_id{index}, leader_epoch{epoch}, tier::state_from_wire(state)});
+    what.next_producer_id = producer_id{request.next_producer_id};
+    what.validate_only = request.validate_only;
+    ask(context, std::move(what), request.timeout_ms);
+  }
+
+private:
+  void fill(const operation_context&, controller_reply& reply) override {
+    const auto* made = std::get_if<metadata::create_topics_reply>(&reply.what);
+    if (reply.code != errc::none || !made || made->topics.size() != 1)
+      return refuse_all(reply.code == errc::none ? errc::malformed : reply.code);
+    const auto& topic = made->topics.front();
+    response_ = {0, controller_error_number(topic.what.code), message_of(topic.what), topic.id};
+  }
+
+  void refuse_all(errc why) override { response_ = {0, controller_error_number(why), message_of({why, {}})}; }
+};
+
+class tier_description {
+public:
+  tier_description(const operation_context& context, bool with_details)
+      : reports_(context.environment.tiers->partitions()), self_(context.environment.options->self),
+        now_ms_(context.environment.clock->monotonic_ns() / ns_per_ms), with_details_(with_details) {}
+
+  wire::describe_tiers_response::topic of(const metadata::topic& topic) const {
+    wire::describe_tiers_response::topic described{topic.name};
+    for (const auto& one : topic.partitions) {
+      const partition_id id{static_cast<std::int32_t>(described.partitions.size())};
+      described.partitions.push_back({id.value(), one.leader.value(), tier::state_to_wire(*one.tier)});
+      if (auto report = reports_.find({topic.id, id}); report != reports_.end() && one.leader == self_)
+        add_report(report->second, described.partitions.back());
+    }
+    return described;
+  }
+
+private:
+  void add_report(const tier::partition_report& report, wire::describe_tiers_response::partition& to) const {
+    to.has_report = true;
+    to.local_start_offset = report.local_start.value();
+    to.stable_offset = report.stable_end.value();
+    to.pending_bytes = static_cast<std::int64_t>(report.pending_bytes);
+    to.lag_ms = std::max<std::int64_t>(now_ms_ - report.pending_since_ms.value_or(now_ms_), 0);
+    to.is_loading = report.is_loading;
+    to.problem = with_details_ || report.problem.empty()
+                     ? report.problem
+                     : "a request to the object store failed; the details need Describe on the cluster";
+  }
+
+  std::map<topic_partition, tier::partition_report> reports_;
+  node_id self_;
+  std::int64_t now_ms_;
+  bool with_details_;
+};
+
+bool uses_store(const metadata::topic& topic) {
+  return std::ranges::any_of(topic.partitions,
+                             [](const auto& one) { return one.tier->kind != metadata::tier_kind::none; });
+}
+
+} // namespace
+
+result<operation_ptr> handle_restore_topic(const operation_context& context, const wire::request_header& header,
+                                           const bytes& body) {
+  using response = wire::restore_topic_response;
+  auto request = wire::decode<wire::restore_topic_request>(body, header.version);
+  if (!request)
+    return fail(std::move(request));
+  if (!context.environment.tiers)
+    return answer(without_store<response>(context));
+  if (context.view.image->level() < metadata::metadata_level::release_0_3) // the controller may not know the command
+    return answer(response{0, wire::number(wire::error_code::unsupported_version),
+                           "a restore needs metadata.version 9: " + std::string{metadata::finalize_upgrade_hint}});
+  if (auto problem = restore_problem(*request); !problem.empty())
+    return answer(response{0, wire::number(wire::error_code::invalid_request), std::move(problem)});
+  auto work = std::make_unique<restore_operation>();
+  work->start(context, *request);
+  return work;
+}
+
+result<operation_ptr> handle_describe_tiers(const operation_context& context, const wire::request_header& header,
+                                            const bytes& body) {
+  auto request = wire::decode<wire::describe_tiers_request>(body, header.version);
+  if (!request)
+    return fail(std::move(request));
+  if (!context.environment.tiers)
+    return answer(without_store<wire::describe_tiers_response>(context));
+  const permissions client{context, header.key};
+  const auto with_details = client.has(acl_operation::describe, acl_resource::cluster);
+  const tier_description description{context, with_details};
+  wire::describe_tiers_response response;
+  if (with_details) {
+    response.object_store = context.environment.options->object_store;
+    auto [reading, cluster] = context.environment.tiers->current_problems();
+    response.problems = {std::move(cluster), std::move(reading)};
+    std::erase(response.problems, "");
+  }
+  if (request->topics) {
+    for (const auto& name : std::set<std::string>{request->topics->begin(), request->topics->end()})
+      if (const auto* topic = client.image().find_topic(name))
+        response.topics.push_back(description.of(*topic));
+      else
+        response.topics.push_back({name, wire::number(wire::error_code::unknown_topic_or_partition)});
+  } else {
+    client.image().for_each_topic([&](const metadata::topic& topic) {
+      if (uses_store(topic) && client.has(acl_operation::describe, acl_resource::topic, topic.name))
+        response.topics.push_back(description.of(topic));
+    });
+  }
+  return answer(std::move(response));
+}
+
+} // namespace troupe::kafka

@@ -1,0 +1,93 @@
+// DescribeTiers (key 16002), version 0, which only Troupe has: what partitions have in the object store, and how the
+// uploads of those that this broker leads are going.
+#pragma once
+
+#include "runtime/wire/restore_topic.hpp"
+
+namespace troupe::wire {
+
+struct describe_tiers_request {
+  static constexpr auto api = api_key::describe_tiers;
+  static constexpr std::string_view label = "describe_tiers_request";
+
+  std::optional<std::vector<std::string>> topics{}; ///< null: all that use the store
+
+  bool operator==(const describe_tiers_request&) const = default;
+};
+
+template <class F>
+void describe(F& f, describe_tiers_request& m) {
+  f("topics", m.topics);
+}
+
+/// Errors: INVALID_CONFIG if the broker has no object store. Of a topic: UNKNOWN_TOPIC_OR_PARTITION,
+/// TOPIC_AUTHORIZATION_FAILED.
+struct describe_tiers_response {
+  static constexpr auto api = api_key::describe_tiers;
+  static constexpr std::string_view label = "describe_tiers_response";
+
+  struct partition {
+    std::int32_t partition_index = 0;
+    std::int32_t leader_id = -1;
+    tier_state_fields state{};
+    bool has_report = false; ///< this broker leads it, and has filled in the rest
+    std::int64_t local_start_offset = -1;
+    std::int64_t stable_offset = -1; ///< uploads go up to it; while a backup loads, how far that has come
+    std::int64_t pending_bytes = 0;
+    std::int64_t lag_ms = 0; ///< how long the oldest pending record has waited, at most
+    bool is_loading = false;
+    std::string problem{}; ///< has details only with Describe on the cluster
+
+    bool operator==(const partition&) const = default;
+  };
+  struct topic {
+    std::string name{};
+    std::int16_t error_code = 0;
+    std::vector<partition> partitions{};
+
+    bool operator==(const topic&) const = default;
+  };
+
+  std::int32_t throttle_time_ms = 0;
+  std::int16_t error_code = 0;
+  std::optional<std::string> error_message{};
+  // These two need Describe on the cluster.
+  std::optional<std::string> object_store{};
+  std::vector<std::string> problems{};
+  std::vector<topic> topics{};
+
+  bool operator==(const describe_tiers_response&) const = default;
+};
+
+template <class F>
+void describe(F& f, describe_tiers_response& m) {
+  f("throttle_time_ms", m.throttle_time_ms);
+  f("error_code", m.error_code);
+  f("error_message", m.error_message);
+  f("object_store", m.object_store);
+  f("problems", m.problems);
+  f("topics", m.topics);
+}
+
+template <class F>
+void describe(F& f, describe_tiers_response::topic& m) {
+  f("name", m.name);
+  f("error_code", m.error_code);
+  f("partitions", m.partitions);
+}
+
+template <class F>
+void describe(F& f, describe_tiers_response::partition& m) {
+  f("partition_index", m.partition_index);
+  f("leader_id", m.leader_id);
+  f("state", m.state);
+  f("has_report", m.has_report);
+  f("local_start_offset", m.local_start_offset);
+  f("stable_offset", m.stable_offset);
+  f("pending_bytes", m.pending_bytes);
+  f("lag_ms", m.lag_ms);
+  f("is_loading", m.is_loading);
+  f("problem", m.problem);
+}
+
+} // namespace troupe::wire

@@ -1,0 +1,111 @@
+// RestoreTopic (key 16001), version 0, which only Troupe has: creates a topic whose partitions continue from manifests
+// in the cluster's object store.
+#pragma once
+
+#include "runtime/wire/message.hpp"
+
+namespace troupe::wire {
+
+/// See metadata::tier_state.
+struct tier_state_fields {
+  std::int8_t kind = 0; ///< 0: none; 1: tiered; 2: backup
+  std::int64_t start_offset = 0;
+  std::int64_t end_offset = 0;
+  std::int32_t last_epoch = -1;
+  std::string manifest{};
+  std::int64_t size_bytes = 0;
+  std::int64_t max_timestamp = -1;
+  std::int64_t uploaded_at_ms = -1;
+
+  bool operator==(const tier_state_fields&) const = default;
+};
+
+template <class F>
+void describe(F& f, tier_state_fields& m) {
+  f("kind", m.kind);
+  f("start_offset", m.start_offset);
+  f("end_offset", m.end_offset);
+  f("last_epoch", m.last_epoch);
+  f("manifest", m.manifest);
+  f("size_bytes", m.size_bytes);
+  f("max_timestamp", m.max_timestamp);
+  f("uploaded_at_ms", m.uploaded_at_ms);
+}
+
+struct restore_topic_request {
+  static constexpr auto api = api_key::restore_topic;
+  static constexpr std::string_view label = "restore_topic_request";
+
+  struct config {
+    std::string name;
+    std::string value;
+
+    bool operator==(const config&) const = default;
+  };
+  struct partition {
+    std::int32_t partition_index = 0;
+    std::int32_t leader_epoch = -1; ///< the source's last one
+    tier_state_fields state{};
+
+    bool operator==(const partition&) const = default;
+  };
+
+  std::string name{};
+  std::int32_t num_partitions = 0;
+  std::int16_t replication_factor = 0;
+  std::vector<config> configs{};
+  std::vector<partition> partitions{}; ///< ascending; the others start empty
+  std::int64_t next_producer_id = 0;   ///< no lower id is allocated afterwards
+  std::int32_t timeout_ms = 60'000;
+  bool validate_only = false;
+
+  bool operator==(const restore_topic_request&) const = default;
+};
+
+template <class F>
+void describe(F& f, restore_topic_request& m) {
+  f("name", m.name);
+  f("num_partitions", m.num_partitions);
+  f("replication_factor", m.replication_factor);
+  f("configs", m.configs);
+  f("partitions", m.partitions);
+  f("next_producer_id", m.next_producer_id);
+  f("timeout_ms", m.timeout_ms);
+  f("validate_only", m.validate_only);
+}
+
+template <class F>
+void describe(F& f, restore_topic_request::config& m) {
+  f("name", m.name);
+  f("value", m.value);
+}
+
+template <class F>
+void describe(F& f, restore_topic_request::partition& m) {
+  f("partition_index", m.partition_index);
+  f("leader_epoch", m.leader_epoch);
+  f("state", m.state);
+}
+
+/// Errors: those of CreateTopics; CLUSTER_AUTHORIZATION_FAILED; INVALID_CONFIG without an object store.
+struct restore_topic_response {
+  static constexpr auto api = api_key::restore_topic;
+  static constexpr std::string_view label = "restore_topic_response";
+
+  std::int32_t throttle_time_ms = 0;
+  std::int16_t error_code = 0;
+  std::optional<std::string> error_message{};
+  troupe::topic_id topic_id{};
+
+  bool operator==(const restore_topic_response&) const = default;
+};
+
+template <class F>
+void describe(F& f, restore_topic_response& m) {
+  f("throttle_time_ms", m.throttle_time_ms);
+  f("error_code", m.error_code);
+  f("error_message", m.error_message);
+  f("topic_id", m.topic_id);
+}
+
+} // namespace troupe::wire
