@@ -15,6 +15,8 @@ namespace troupe::admin {
 namespace {
 
 constexpr std::chrono::duration<double> search_budget{2};
+/// Only offsets below the end are fetched, so only records in the object store make a fetch wait.
+constexpr std::int32_t record_download_wait_ms = 2'000;
 constexpr std::size_t whole_record_max_bytes = 4 * limits::mib;
 constexpr std::size_t whole_record_headers_max = 1'000;
 
@@ -25,6 +27,8 @@ result<std::vector<client::record_batch>> fetch_batches(api_call& call, const ad
   wanted.fetch_offset = from.value();
   wanted.partition_max_bytes = recent_records::read_max_bytes;
   wire::fetch_request request;
+  request.min_bytes = 1;
+  request.max_wait_ms = record_download_wait_ms;
   request.isolation_level = !call.arguments.flag("uncommitted");
   request.topics.push_back({topic.name, topic.id, {wanted}});
   auto leader = std::ranges::find(topic.partitions, partition, &admin_client::partition_info::partition)->leader;
