@@ -65,6 +65,8 @@ void add_all_commands(CLI::App& app, invocation& chosen) {
   add_log_commands(app, chosen);
   add_bootstrap_command(app, chosen);
   add_recover_command(app, chosen);
+  add_tier_commands(app, chosen);
+  add_restore_command(app, chosen);
   add_bench_commands(app, chosen);
   add_help_commands(app, chosen);
   add_config_aliases(app);

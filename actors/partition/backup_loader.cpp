@@ -103,6 +103,8 @@ void backup_loader::append(const std::vector<bytes>& slices) {
   auto is_foreign = is_restored();
   for (const auto& slice : slices)
     for (record::batch_cursor cursor{slice.view()}; auto batch = cursor.next();) {
+      if (batch->base_offset() >= context_.tier().end) // a restore may take only the front of a backup
+        break;
       auto data = is_foreign ? tier::restored_batch(*batch) : bytes::copy_of(batch->data());
       batches.push_back({data, storage::facts_of(*record::batch_view::parse(data.view()))});
     }

@@ -2,6 +2,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/common/outcome.hpp"
+#include "cli/tier/tier_problems.hpp"
 #include "runtime/security/http_client.hpp"
 #include "runtime/topology/actor_status.hpp"
 
@@ -130,6 +131,8 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
   if (auto actors = list_actors(connected.admin()); actors && !actors->empty())
     if (auto workers = list_workers(connected.admin()))
       status.actor_problems = topology::actor_problems(*workers, *actors);
+  if (auto tiers = describe_tiers(connected.admin(), std::nullopt)) // fails without an object store
+    status.tier_problems = tier_problems_of(*tiers);
   if (admin)
     status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());
   return status;

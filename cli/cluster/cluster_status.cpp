@@ -24,13 +24,9 @@ bool is_nearly_full(const disk_status& disk) {
 
 std::string size_text(std::int64_t bytes) { return bytes_for_people(static_cast<double>(bytes)); }
 
-std::string plural(std::int64_t count, const std::string& one) {
-  return with_commas(static_cast<std::uint64_t>(count)) + ' ' + one + (count == 1 ? "" : "s");
-}
-
 /// "2 partitions have no leader: a/0, a/1"
 std::string tally_sentence(const partition_tally& tally, const std::string& one, const std::string& several) {
-  auto text = plural(tally.count, "partition") + (tally.count == 1 ? one : several) + ": ";
+  auto text = counted(tally.count, "partition") + (tally.count == 1 ? one : several) + ": ";
   for (std::size_t i = 0; i < tally.examples.size(); ++i)
     text += (i == 0 ? "" : ", ") + tally.examples[i];
   return static_cast<std::size_t>(tally.count) > tally.examples.size() ? text + ", ..." : text;
@@ -162,13 +158,14 @@ std::vector<std::string> problems_of(const cluster_status& status) {
   if (status.under_replicated.count > 0)
     problems.push_back(tally_sentence(status.under_replicated, " is under-replicated", " are under-replicated"));
   problems.insert(problems.end(), status.actor_problems.begin(), status.actor_problems.end());
+  problems.insert(problems.end(), status.tier_problems.begin(), status.tier_problems.end());
   if (status.admin)
     problems.insert(problems.end(), status.admin->corruption.begin(), status.admin->corruption.end());
   if (status.admin && !(status.admin->is_live && status.admin->is_ready))
     problems.push_back("the admin listener at " + status.admin->address + " reports that the node is not "
                        + (status.admin->is_live ? "ready" : "live"));
   if (status.admin && status.admin->restarting > 0)
-    problems.push_back(plural(status.admin->restarting, "actor")
+    problems.push_back(counted(status.admin->restarting, "actor")
                        + " failed and will be restarted: see /v1/supervision at " + status.admin->address);
   return problems;
 }
@@ -188,11 +185,11 @@ std::string status_as_text(const cluster_status& status) {
   }
   for (auto& node : status.missing)
     table.row({"node " + std::to_string(node.id), address_of(node) + "  offline"});
-  table.row({"topics", plural(status.topics, "topic") + ", " + plural(status.partitions, "partition") + ", "
+  table.row({"topics", counted(status.topics, "topic") + ", " + counted(status.partitions, "partition") + ", "
                            + std::to_string(status.leaderless.count) + " without a leader, "
                            + std::to_string(status.under_replicated.count) + " under-replicated"});
   table.row({"admin", status.admin ? admin_text(*status.admin) : "unreachable, so corruption was not checked"});
-  table.row({"health", problems.empty() ? "good" : plural(static_cast<std::int64_t>(problems.size()), "problem")});
+  table.row({"health", problems.empty() ? "good" : counted(problems.size(), "problem")});
   return table.str();
 }
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
+#include <ctime>
 #include <thread>
 
 namespace troupe::command {
@@ -24,6 +26,17 @@ std::int64_t monotonic_ms() noexcept { return monotonic_ns() / ns_per_ms; }
 timestamp_ms wall_time() noexcept {
   static const system_clock clock;
   return clock.wall();
+}
+
+std::string utc_text(timestamp_ms time) {
+  auto seconds = static_cast<std::time_t>(time.value() / 1000);
+  std::tm parts{};
+  ::gmtime_r(&seconds, &parts);
+  char text[32];
+  auto size = std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", &parts);
+  char fraction[8];
+  std::snprintf(fraction, sizeof fraction, ".%03dZ", static_cast<int>(time.value() % 1000));
+  return std::string{text, size} + fraction;
 }
 
 int remaining_ms(std::int64_t deadline_ms, std::int64_t at_most) noexcept {

@@ -4,6 +4,7 @@
 #include "runtime/base/types.hpp"
 
 #include <cstdint>
+#include <string>
 
 namespace troupe::command {
 
@@ -11,6 +12,8 @@ namespace troupe::command {
 std::int64_t monotonic_ns() noexcept;
 std::int64_t monotonic_ms() noexcept;
 timestamp_ms wall_time() noexcept;
+/// "2026-01-31T12:00:00.123Z", as in the logs of nodes.
+std::string utc_text(timestamp_ms time);
 
 /// The milliseconds that are left until a deadline, at least 0 and at most `at_most`: for poll().
 int remaining_ms(std::int64_t deadline_ms, std::int64_t at_most = 1000) noexcept;

@@ -15,7 +15,7 @@ namespace {
 /// What an option takes that has a few words only. A test holds the names to the command line.
 struct word_choice {
   std::string_view option;
-  std::array<std::string_view, 5> words;
+  std::array<std::string_view, 6> words;
 };
 
 constexpr word_choice word_choices[] = {
@@ -28,6 +28,8 @@ constexpr word_choice word_choices[] = {
     {"--isolation", {"read_committed", "read_uncommitted"}},
     {"--input-format", {"lines", "json", "whole"}},
     {"--admin", {"none"}},
+    {"--addressing", {"auto", "path", "virtual"}},
+    {"--credentials", {"auto", "file", "environment", "web_identity", "container", "instance"}},
 };
 
 /// How far the words before the last one have come.
@@ -76,6 +78,8 @@ std::vector<std::string> names_of_group(std::string_view group, const std::strin
 }
 
 std::vector<std::string> values_of(const CLI::Option& option, const place_in_command& at, const topic_source& topics) {
+  if (option.get_type_name() == "URL")
+    return {};
   for (auto& choice : word_choices)
     if (option.check_name(std::string{choice.option})) {
       std::vector<std::string> words(choice.words.begin(), choice.words.end());

@@ -1,4 +1,5 @@
 // troupe topic describe
+#include "actors/admin_client/tier_admin.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/node_list_text.hpp"
 #include "cli/common/offsets.hpp"
@@ -25,7 +26,13 @@ struct topic_description {
   offset_map end;   ///< of those whose leader knows the high watermark
   /// Nothing: the node does not tell.
   std::optional<std::vector<admin_client::config_entry>> options;
+  std::vector<tier_partition> tiers; ///< empty unless the topic is tiered and the node tells
 };
+
+const tier_partition* tier_of(partition_id partition, const topic_description& about) {
+  auto found = std::ranges::find(about.tiers, partition.value(), &tier_partition::partition_index);
+  return found != about.tiers.end() && found->has_report ? &*found : nullptr;
+}
 
 json partition_as_json(const partition_info& partition, const topic_description& about) {
   auto number = partition.partition;
@@ -36,6 +43,8 @@ json partition_as_json(const partition_info& partition, const topic_description&
             {"in_sync", partition.in_sync}};
   if (about.end.contains(number))
     line.update({{"first_offset", about.first.at(number).value()}, {"end_offset", about.end.at(number).value()}});
+  if (const auto* tier = tier_of(number, about))
+    line.update({{"local_start", tier->local_start_offset}, {"tiered_end", tier->state.end_offset}});
   return line;
 }
 
@@ -71,6 +80,12 @@ std::string offsets_text(partition_id of, const topic_description& about) {
   return std::to_string(about.first.at(of).value()) + " to " + std::to_string(about.end.at(of).value());
 }
 
+std::string tiered_offsets_text(const tier_partition* tier) {
+  return tier ? "  local from " + std::to_string(tier->local_start_offset) + "  tiered to "
+                    + std::to_string(tier->state.end_offset)
+              : "";
+}
+
 std::string to_text(const topic_description& about, bool with_all_options) {
   auto& topic = about.topic;
   auto text =
@@ -79,7 +94,8 @@ std::string to_text(const topic_description& about, bool with_all_options) {
     text += "  partition " + std::to_string(partition.partition.value()) + "  leader "
             + std::to_string(partition.leader) + " (epoch " + std::to_string(partition.leader_epoch) + ")  replicas "
             + node_list_text(partition.replicas) + "  in sync " + node_list_text(partition.in_sync) + "  offsets "
-            + offsets_text(partition.partition, about) + '\n';
+            + offsets_text(partition.partition, about) + tiered_offsets_text(tier_of(partition.partition, about))
+            + '\n';
   if (about.options)
     text += options_text(*about.options, with_all_options);
   return text;
@@ -132,6 +148,10 @@ result<topic_description> look_at(admin_client& client, const std::string& name,
   if (!end)
     return fail(std::move(end));
   about.end = std::move(*end);
+  auto is_tiering = [](const auto& one) { return one.name == "remote.storage.enable" && one.value == "true"; };
+  if (about.options && std::ranges::any_of(*about.options, is_tiering))
+    if (auto tiers = describe_tiers(client, std::vector{name}))
+      about.tiers = std::move(tiers->topics[name].partitions);
   return about;
 }
 

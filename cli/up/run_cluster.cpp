@@ -9,7 +9,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <ctime>
 #include <ostream>
 
 #include <poll.h>
@@ -70,19 +69,6 @@ private:
   sigset_t before_{};
   void (*pipe_before_)(int) = SIG_DFL;
 };
-
-/// "2026-01-31T12:00:00.123Z", as in the logs of nodes.
-std::string time_of_day() {
-  auto ms = wall_time().value();
-  auto seconds = static_cast<std::time_t>(ms / 1000);
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  char text[32];
-  auto size = std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", &parts);
-  char fraction[8];
-  std::snprintf(fraction, sizeof fraction, ".%03dZ", static_cast<int>(ms % 1000));
-  return std::string{text, size} + fraction;
-}
 
 winsize terminal_size() {
   winsize size{};
@@ -242,7 +228,7 @@ private:
     if (lines_drawn_ > 0)
       to_.out << redraw({}, lines_drawn_, 0);
     lines_drawn_ = 0;
-    to_.out << time_of_day() << ' ' << text << std::endl;
+    to_.out << utc_text(wall_time()) << ' ' << text << std::endl;
   }
 
   void show_table() {

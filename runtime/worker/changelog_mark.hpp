@@ -17,18 +17,32 @@ inline std::string changelog_mark(const topic_id& changelog, offset end) {
   return changelog.to_string() + "@" + std::to_string(end.value());
 }
 
+struct parsed_changelog_mark {
+  topic_id changelog;
+  offset end;
+  std::string words; ///< what follows the mark
+};
+
+inline std::optional<parsed_changelog_mark> parse_changelog_mark(std::string_view metadata) {
+  auto at = metadata.find('@');
+  auto id = at == std::string_view::npos ? std::nullopt : topic_id::parse(metadata.substr(0, at));
+  if (!id)
+    return std::nullopt;
+  std::int64_t end = 0;
+  const auto* last = metadata.data() + metadata.size();
+  auto [rest, problem] = std::from_chars(metadata.data() + at + 1, last, end);
+  if (problem != std::errc{})
+    return std::nullopt;
+  return parsed_changelog_mark{*id, offset{end}, {rest, last}};
+}
+
 /// The largest end among the marks of this changelog or, with `of_others`, among those of all other topics.
 inline offset marked_changelog_end(const topic_id& changelog, const client::offset_map& commit,
                                    bool of_others = false) {
-  auto id = changelog.to_string();
   offset largest{0};
-  for (const auto& [input, position] : commit) {
-    std::int64_t end = 0;
-    const auto& mark = position.metadata;
-    if (mark.find('@') == id.size() && mark.starts_with(id) != of_others)
-      std::from_chars(mark.data() + id.size() + 1, mark.data() + mark.size(), end);
-    largest = std::max(largest, offset{end});
-  }
+  for (const auto& [input, position] : commit)
+    if (auto mark = parse_changelog_mark(position.metadata); mark && (mark->changelog == changelog) != of_others)
+      largest = std::max(largest, mark->end);
   return largest;
 }
 

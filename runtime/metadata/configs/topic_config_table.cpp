@@ -155,6 +155,13 @@ constexpr topic_row topic_table[] = {
      &topic_options::remote_delete_restored,
      {},
      metadata_level::release_0_3},
+    {words("remote.log.restored.from", text, "", "", full,
+           "Set by `troupe restore` to the source's CLUSTER-ID/TOPIC-ID, by which a repeated restore recognizes the "
+           "topic."),
+     "",
+     {},
+     {},
+     metadata_level::release_0_3},
     {flag("remote.storage.enable", "false", full,
           "Whether records are uploaded to the object store, and read from there once they have left the local disks."),
      "", &topic_options::remote_storage},

@@ -90,6 +90,8 @@ CAF_TEST(words that an option takes) {
   CAF_CHECK_EQUAL(candidates({"produce", "x", "-z", ""}), (words{"gzip", "lz4", "none", "snappy", "zstd"}));
   CAF_CHECK_EQUAL(candidates({"produce", "x", "--acks=a"}), (words{"--acks=all"}));
   CAF_CHECK_EQUAL(candidates({"consume", "x", "--from", "b"}), (words{"beginning"}));
+  CAF_CHECK_EQUAL(candidates({"restore", "--from", ""}), words{});
+  CAF_CHECK_EQUAL(candidates({"tier", "verify", "--addressing", "p"}), (words{"path"}));
   CAF_CHECK_EQUAL(candidates({"topic", "create", "x", "--option", "retention."}),
                   (words{"retention.bytes=", "retention.ms="}));
   CAF_CHECK_EQUAL(candidates({"topic", "alter", "x", "--reset", "retention."}),

@@ -1,0 +1,94 @@
+#include "actors/admin_client/tier_admin.hpp"
+
+#include "actors/admin_client/routing.hpp"
+#include "runtime/wire/scram_credentials.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+error explain_missing_api(error problem) {
+  if (problem == errc::unsupported_version)
+    problem.detail = "the broker does not support Troupe's object store: it is Apache Kafka or an older Troupe node";
+  return problem;
+}
+
+void merge_tier_topic(wire::describe_tiers_response::topic& known, wire::describe_tiers_response::topic more) {
+  if (known.partitions.size() < more.partitions.size() || known.name.empty())
+    std::swap(known, more);
+  for (std::size_t i = 0; i < more.partitions.size(); ++i)
+    if (more.partitions[i].has_report)
+      known.partitions[i] = std::move(more.partitions[i]);
+}
+
+} // namespace
+
+result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vector<std::string>> topics) {
+  auto brokers = admin.live_brokers();
+  if (!brokers)
+    return fail(std::move(brokers));
+  const wire::describe_tiers_request request{std::move(topics)};
+  tier_overview all;
+  auto has_any = false;
+  error last{errc::busy, "the cluster has no active broker"};
+  for (auto broker : *brokers) {
+    auto about = "broker " + std::to_string(broker) + ": ";
+    auto response = admin.call_broker<wire::describe_tiers_response>(broker, request).map_error(explain_missing_api);
+    if (!response) {
+      last = response.error();
+      all.unreachable.push_back(about + last.detail);
+    } else if (auto served = kafka_result(response->error_code); !served) {
+      last = {served.error().code, response->error_message.value_or(served.error().detail)};
+      all.problems.push_back(last.detail);
+    } else {
+      has_any = true;
+      if (response->object_store)
+        all.stores[broker] = *response->object_store;
+      for (const auto& problem : response->problems)
+        all.problems.push_back(about + problem);
+      for (auto& topic : response->topics) {
+        auto& known = all.topics[topic.name];
+        merge_tier_topic(known, std::move(topic));
+      }
+    }
+  }
+  if (!has_any)
+    return tl::unexpected<error>{last};
+  return all;
+}
+
+result<void> restore_topic(admin_client& admin, wire::restore_topic_request request) {
+  request.timeout_ms = admin.options().wire_timeout_ms();
+  result<void> verdict;
+  auto take = [&](const wire::restore_topic_response& response) {
+    verdict = kafka_result(response.error_code, response.error_message);
+    auto has_moved = response.error_code == wire::number(wire::error_code::not_controller);
+    return has_moved ? retriable_result(response.error_code, response.error_message) : result<void>{};
+  };
+  return admin_routing{admin}
+      .to_controller<wire::restore_topic_response>(request, take)
+      .map_error(explain_missing_api)
+      .and_then([&] { return verdict; });
+}
+
+result<void> set_verifiers(admin_client& admin, const std::string& user,
+                           const std::map<metadata::scram_hash, metadata::scram_credential>& verifiers) {
+  wire::alter_user_scram_credentials_request request;
+  for (const auto& [hash, one] : verifiers)
+    request.upsertions.push_back({user,
+                                  static_cast<std::int8_t>(hash),
+                                  one.iterations,
+                                  bytes::copy_of(one.salt),
+                                  {},
+                                  bytes::copy_of(one.stored_key),
+                                  bytes::copy_of(one.server_key)});
+  auto response = admin.call_any<wire::alter_user_scram_credentials_response>(request);
+  if (!response)
+    return fail(std::move(response));
+  for (const auto& one : response->results)
+    if (one.error_code != 0)
+      return kafka_result(one.error_code, one.error_message);
+  return {};
+}
+
+} // namespace troupe::command

@@ -1,0 +1,31 @@
+// The requests behind `troupe restore` and `troupe tier`. Errors: unsupported_version from Apache Kafka and older
+// nodes; invalid_config from a broker without an object store.
+#pragma once
+
+#include "runtime/metadata/security_types.hpp"
+#include "runtime/wire/describe_tiers.hpp"
+
+#include <troupe/admin.hpp>
+
+namespace troupe::command {
+
+using tier_partition = wire::describe_tiers_response::partition;
+
+struct tier_overview {
+  std::map<std::int32_t, std::string> stores; ///< by broker; empty without Describe on the cluster
+  std::vector<std::string> problems;          ///< of brokers
+  std::vector<std::string> unreachable;       ///< a message for each broker that did not respond
+  std::map<std::string, wire::describe_tiers_response::topic> topics;
+};
+
+/// Merges the reports of all live brokers. Without `topics`, has all that use the store.
+result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vector<std::string>> topics);
+
+/// errc::topic_already_exists may also follow a lost response.
+result<void> restore_topic(admin_client& admin, wire::restore_topic_request request);
+
+/// Sets all of a user's SCRAM credentials at once, without the password.
+result<void> set_verifiers(admin_client& admin, const std::string& user,
+                           const std::map<metadata::scram_hash, metadata::scram_credential>& verifiers);
+
+} // namespace troupe::command

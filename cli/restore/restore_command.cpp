@@ -1,0 +1,177 @@
+// troupe restore
+#include "cli/commands.hpp"
+#include "cli/common/confirmation.hpp"
+#include "cli/restore/restore_inputs.hpp"
+#include "cli/restore/restore_report.hpp"
+#include "cli/restore/source_choice.hpp"
+#include "cli/tier/backup_reader.hpp"
+#include "runtime/client/broker_errors.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+struct restore_arguments {
+  connection_arguments connection;
+  store_arguments store;
+  restore_choices choices;
+  std::int64_t stall_timeout_ms = 60'000;
+  bool is_dry_run = false;
+  bool is_confirmed = false;
+  bool is_json = false;
+  bool shows_progress = false;
+};
+
+struct planned_restore {
+  restore_plan plan;
+  std::optional<restore_target> target;
+};
+
+result<void> check_restore_choices(const restore_choices& choices) {
+  if (!choices.new_name.empty() && choices.topics.size() != 1)
+    return fail(errc::invalid_argument, "--as needs exactly one --topic");
+  auto names = choices.topics;
+  if (!choices.new_name.empty())
+    names.push_back(choices.new_name);
+  for (const auto& name : names) {
+    if (auto wrong = metadata::check_new_topic_name(name); wrong != errc::none)
+      return tl::unexpected<error>{wrong};
+    if (metadata::is_internal_topic(name))
+      return fail(errc::invalid_argument,
+                  "'" + name + "' is an internal topic; group offsets are restored with the topics that they are for");
+  }
+  return {};
+}
+
+result<planned_restore> make_restore_plan(const restore_arguments& arguments, const opened_store& store,
+                                          admin_client& admin) {
+  std::optional<restore_target> target;
+  auto reached = admin.describe_cluster();
+  if (reached || !arguments.is_dry_run || !client::is_transient(reached.error().code)) {
+    auto found = reached.and_then([&](const auto& cluster) { return look_at_target(admin, cluster, store); });
+    if (!found)
+      return fail(std::move(found));
+    target = std::move(*found);
+  }
+  auto source =
+      backup_reader{*store.objects}
+          .clusters()
+          .and_then([&](const std::vector<stored_cluster>& clusters) {
+            return choose_source(clusters, store.cluster, target ? target->cluster_id : "", arguments.choices);
+          })
+          .and_then([&](const std::string& cluster) {
+            return read_restore_source(*store.objects, cluster, arguments.choices);
+          });
+  if (!source)
+    return fail(std::move(source));
+  if (auto found = target ? find_existing_topics(admin, source->stored, arguments.choices, *target) : result<void>{};
+      !found)
+    return fail(std::move(found));
+  auto plan = plan_restore(*source, target, arguments.choices);
+  if (!target)
+    plan.notes.push_back("this plan assumes an empty cluster, because none responds: " + sentence_of(reached.error()));
+  return planned_restore{std::move(plan), std::move(target)};
+}
+
+int finish_restore(const restore_arguments& arguments, const streams& to, const planned_restore& planned,
+                   const restore_outcome* outcome) {
+  auto problems = restore_problems(planned.plan, outcome);
+  if (arguments.is_json) {
+    to.out << to_line(restore_json(planned.plan, planned.target, outcome));
+    return problems.empty() ? exit_done : exit_failed;
+  }
+  to.out << (outcome ? restore_outcome_text(planned.plan, *outcome) : "Nothing was changed.\n");
+  for (const auto& problem : problems)
+    report(to, problem);
+  if (outcome && !problems.empty())
+    report(to, "the restore is incomplete; the same command continues it");
+  return problems.empty() ? exit_done : exit_failed;
+}
+
+bool confirm_restore(const restore_arguments& arguments, const streams& to, const planned_restore& planned) {
+  if (arguments.is_json)
+    to.err << restore_plan_text(planned.plan, planned.target);
+  for (const auto& problem : planned.plan.problems)
+    report(to, problem);
+  return ask_for_yes(to, "Type yes to restore this: ");
+}
+
+int restore_from_store(const restore_arguments& arguments, const streams& to, opened_store store, admin_client& admin) {
+  auto refuse = [&](const error& why) {
+    return why == errc::invalid_argument ? report_usage(to, why) : report(to, why);
+  };
+  auto planned = make_restore_plan(arguments, store, admin);
+  if (!planned)
+    return refuse(planned.error());
+  if (!arguments.is_json)
+    to.out << restore_plan_text(planned->plan, planned->target) << std::flush;
+  if (!arguments.is_dry_run && !arguments.is_confirmed && planned->plan.blockers.empty()) {
+    if (!confirm_restore(arguments, to, *planned))
+      return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
+    // A live source may have replaced its manifests while the prompt was waiting.
+    store.cluster = planned->plan.snapshot.image->cluster_id();
+    planned = make_restore_plan(arguments, store, admin);
+    if (!planned)
+      return refuse(planned.error());
+  }
+  if (arguments.is_dry_run || !planned->plan.blockers.empty())
+    return finish_restore(arguments, to, *planned, nullptr);
+  auto outcome = [&] {
+    progress shown{to.err, arguments.shows_progress};
+    return run_restore(admin, planned->plan, arguments.stall_timeout_ms, shown);
+  }();
+  return finish_restore(arguments, to, *planned, &outcome);
+}
+
+int run_restore_command(const restore_arguments& arguments, const streams& to) {
+  if (auto valid = check_restore_choices(arguments.choices); !valid)
+    return report_usage(to, valid.error());
+  auto chosen = choose_store(to, arguments.store);
+  if (!chosen)
+    return exit_usage;
+  auto store = open_backup_store(chosen->settings, arguments.store.cluster);
+  if (!store)
+    return report(to, sentence_of(store.error()));
+  auto connection = arguments.connection;
+  if (connection.servers.empty() && connection.command_config.empty())
+    connection.servers = chosen->servers;
+  return with_client(to, connection,
+                     [&](admin_client& admin) { return restore_from_store(arguments, to, *store, admin); });
+}
+
+} // namespace
+
+void add_restore_command(CLI::App& app, invocation& chosen) {
+  auto arguments = std::make_shared<restore_arguments>();
+  auto& choices = arguments->choices;
+  auto* command =
+      add_command(app, "restore",
+                  "Restore topics, or a whole cluster, from the object store into a running cluster that has the\n"
+                  "same object_store: records at their offsets, configs, group offsets, ACLs, quotas, users and\n"
+                  "actors. Overwrites nothing; after an interruption, the same command continues.",
+                  "  troupe restore --from s3://backups/troupe --dry-run\n"
+                  "  troupe restore --from s3://backups/troupe --server new-cluster:9092 --yes\n"
+                  "  troupe restore --config cluster.toml --topic orders --as orders-old\n");
+  command
+      ->add_option("--topic", choices.topics, "Only this topic, with its groups' offsets and its ACLs; may be repeated")
+      ->allow_extra_args(false);
+  command->add_option("--as", choices.new_name, "Restore the one topic under this name")->type_name("NAME");
+  command->add_flag("--own", choices.owns_objects,
+                    "Delete the source's objects once they expire here; only if the source is gone for good");
+  command->add_flag("--skip-damaged", choices.skips_damaged,
+                    "Restore a partition whose head or manifest is damaged as an empty one");
+  command->add_flag("--dry-run", arguments->is_dry_run, "Show the plan and change nothing; needs no cluster");
+  command->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
+  add_duration(*command, "--stall-timeout", arguments->stall_timeout_ms,
+               "How long to wait for restored partitions that make no progress");
+  add_json_flag(*command, arguments->is_json, "Print one JSON object");
+  add_progress_flag(*command, arguments->shows_progress);
+  arguments->store.add_to(*command);
+  arguments->connection.add_to(*command);
+  command->callback([arguments, &chosen] {
+    chosen = [arguments](const streams& to) { return run_restore_command(*arguments, to); };
+  });
+}
+
+} // namespace troupe::command

@@ -1,0 +1,21 @@
+// Reads what plan_restore() needs from the object store and from the target cluster.
+#pragma once
+
+#include "cli/restore/restore_plan.hpp"
+#include "cli/tier/store_arguments.hpp"
+
+namespace troupe::command {
+
+/// Also checks that the cluster's brokers use `store`. Leaves `topics` empty.
+result<restore_target> look_at_target(admin_client& admin, const admin_client::cluster_info& cluster,
+                                      const opened_store& store);
+/// Adds the topics of the target that have the name of one to restore.
+result<void> find_existing_topics(admin_client& admin, const backup& source, const restore_choices& choices,
+                                  restore_target& target);
+/// The value of restored_from_key; empty if the topic has none.
+result<std::string> restored_from(admin_client& admin, const std::string& topic);
+
+result<restore_source> read_restore_source(objects::object_store& store, const std::string& cluster,
+                                           const restore_choices& choices);
+
+} // namespace troupe::command

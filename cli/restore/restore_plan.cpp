@@ -1,0 +1,217 @@
+#include "cli/restore/restore_plan.hpp"
+
+#include "cli/restore/topic_planning.hpp"
+#include "runtime/metadata/security_image.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+/// The source has allocated more ids since its snapshot, and their batches may be in the store.
+constexpr std::int64_t producer_id_margin = 1'000'000'000;
+
+class group_planner {
+public:
+  group_planner(const restore_source& source, restore_plan& plan) : source_(source), plan_(plan) {
+    for (const auto& topic : plan.topics)
+      if (topic.is_restored())
+        restored_[topic.source_name] = &topic;
+  }
+
+  void add(const std::string& name, const saved_group& saved) {
+    const auto& image = *source_.stored.snapshot.image;
+    group_plan group;
+    auto lacks_state = !plan_.choices.new_name.empty() && image.actors().contains(name);
+    for (const auto& [input, versions] : saved.offsets) {
+      const auto& one = versions.chosen();
+      const auto* topic = find(input.topic, input.partition);
+      if (!topic || one.at < offset{0} || (!one.topic.is_zero() && one.topic != topic->source_id))
+        continue;
+      auto state = state_position_of(source_.stored, input, one.metadata);
+      lacks_state |= state && !restored_.contains(state->changelog);
+      auto at = clamped(*topic, input.partition, one.at);
+      const auto& stored = topic->partitions[static_cast<std::size_t>(input.partition)].state;
+      auto keeps_epoch = at == one.at && at > stored.start && one.epoch <= stored.last_epoch;
+      group.offsets[{topic->name, partition_id{input.partition}}] = {at, keeps_epoch ? one.epoch : no_leader_epoch,
+                                                                     one.metadata};
+    }
+    for (const auto& [input, start] : saved.share_starts)
+      if (const auto* known = image.find_topic(input.topic))
+        if (const auto* topic = find(known->name, input.partition.value()))
+          group.share_starts[{topic->name, input.partition}] = clamped(*topic, input.partition.value(), start);
+    if (group.offsets.empty() && group.share_starts.empty())
+      return;
+    if (lacks_state) {
+      left_out_.push_back(name);
+      return;
+    }
+    plan_.groups[name] = std::move(group);
+  }
+
+  void add_notes() const {
+    if (!left_out_.empty())
+      plan_.notes.push_back("the offsets of these actors are left out, because they fit only together with the rest of "
+                            "the actor: "
+                            + some_names(left_out_));
+    if (lowered_ > 0)
+      plan_.notes.push_back("committed offsets that lie beyond the restored records move back to their end: "
+                            + std::to_string(lowered_));
+  }
+
+private:
+  const topic_plan* find(const std::string& topic, std::int32_t partition) const {
+    auto found = restored_.find(topic);
+    return found != restored_.end() && partition >= 0 && partition < std::ssize(found->second->partitions)
+               ? found->second
+               : nullptr;
+  }
+
+  offset clamped(const topic_plan& topic, std::int32_t partition, offset at) {
+    const auto& one = topic.partitions[static_cast<std::size_t>(partition)];
+    // The source's heads may have gone since the topic was created; then only the cluster knows the range.
+    if (topic.action == topic_action::resume && !one.is_known && stores_records(topic))
+      return at;
+    lowered_ += at > one.state.end;
+    return std::clamp(at, one.state.start, one.state.end);
+  }
+
+  static bool stores_records(const topic_plan& topic) {
+    return topic.kind != metadata::tier_kind::none || topic.configs.contains("remote.storage.enable")
+           || topic.configs.contains("cleanup.policy");
+  }
+
+  const restore_source& source_;
+  restore_plan& plan_;
+  std::map<std::string, const topic_plan*> restored_; ///< by the source's name
+  std::vector<std::string> left_out_;
+  std::size_t lowered_ = 0;
+};
+
+/// False if some offsets are unreadable.
+bool plan_group_offsets(const restore_source& source, restore_plan& plan) {
+  group_planner planner{source, plan};
+  for (const auto& [name, saved] : source.groups)
+    planner.add(name, saved);
+  planner.add_notes();
+  auto topic = source.stored.topics.find(std::string{metadata::offsets_topic_name});
+  auto is_complete = true;
+  for (std::size_t i = 0; topic != source.stored.topics.end() && i < topic->second.partitions.size(); ++i) {
+    const auto& one = topic->second.partitions[i];
+    plan.offsets_uploaded_at = std::max(plan.offsets_uploaded_at, one.state.uploaded_at);
+    if (one.damage.empty())
+      continue;
+    is_complete = false;
+    auto text = partition_label(topic->first, i) + " is damaged, so its groups have no offsets: " + one.damage;
+    if (plan.choices.skips_damaged)
+      plan.notes.push_back(std::move(text));
+    else
+      plan.problems.push_back(text + "; --skip-damaged accepts that, and restores the actors paused");
+  }
+  return is_complete;
+}
+
+void plan_actor_definitions(const restore_source& source, const std::optional<restore_target>& target,
+                            bool has_all_offsets, restore_plan& plan) {
+  if (!has_all_offsets && !plan.choices.skips_damaged)
+    return;
+  for (const auto& [name, configs] : source.stored.snapshot.image->actors()) {
+    if (target && target->actors.contains(name))
+      continue;
+    auto actor = metadata::parse_actor(name, configs);
+    if (!actor) {
+      plan.problems.push_back("actor '" + name + "' is not restored: " + actor.error().detail);
+      continue;
+    }
+    actor_plan one{name, configs, {metadata::changelog_topic(name), metadata::repartition_topic(name)}};
+    one.topics.insert(actor->dead_letter_topic);
+    for (const auto* names : {&actor->inputs, &actor->tables, &actor->outputs})
+      one.topics.insert(names->begin(), names->end());
+    one.is_paused_by_restore = !has_all_offsets || source.unaligned.contains(name);
+    if (one.is_paused_by_restore) {
+      one.configs[std::string{metadata::actor_paused_key}] = "true";
+      plan.notes.push_back("actor '" + name + "' comes back paused, because the backup has no offsets that match its "
+                           + "state: `troupe actor resume " + name + "` accepts that some inputs are missed or count "
+                           + "twice, and `troupe actor reset " + name + "` starts again with empty stores");
+    }
+    plan.actors.push_back(std::move(one));
+  }
+}
+
+/// Such an actor would start as soon as its inputs exist, before their offsets do.
+void check_waiting_actors(const restore_target& target, restore_plan& plan) {
+  for (const auto& [name, actor] : target.actors) {
+    auto is_new_input = [&inputs = actor.inputs](const topic_plan& topic) {
+      return topic.action == topic_action::create && std::ranges::count(inputs, topic.name) > 0;
+    };
+    if (!actor.paused && plan.groups.contains(name) && std::ranges::any_of(plan.topics, is_new_input))
+      plan.blockers.push_back("actor '" + name
+                              + "' already exists and would start before its offsets are restored: run "
+                              + "`troupe actor pause " + name + "` first, and resume it after the restore");
+  }
+}
+
+void plan_restored_acls(const std::optional<restore_target>& target, restore_plan& plan) {
+  const auto& security = plan.snapshot.image->security();
+  if (plan.choices.is_whole_cluster())
+    plan.acls = security.find_acls({});
+  else
+    for (const auto& topic : plan.topics)
+      for (auto acl :
+           security.find_acls({metadata::acl_resource::topic, topic.source_name, metadata::acl_pattern::literal}))
+        if (topic.is_restored()) {
+          acl.name = topic.name;
+          plan.acls.push_back(std::move(acl));
+        }
+  if (!plan.acls.empty() && target && !target->has_authorizer) {
+    plan.acls.clear();
+    plan.notes.emplace_back("the ACLs are not restored, because this cluster has no authorizer: every client can read "
+                            "and write every topic");
+  }
+}
+
+void plan_cluster_settings(const backup& source, restore_plan& plan) {
+  const auto& image = *plan.snapshot.image;
+  image.for_each_broker_config([&](node_id node, metadata::config_overrides configs) {
+    std::erase_if(configs, [](const auto& one) { return is_throttle_config(one.first); });
+    if (node == metadata::every_broker)
+      plan.broker_configs = std::move(configs);
+    else if (!configs.empty())
+      plan.notes.push_back("the configs that were set for broker " + std::to_string(node.value())
+                           + " alone are not restored");
+  });
+  if (image.security().users().size() == 0 && (image.security().had_users() || image.security().acl_count() > 0))
+    plan.notes.emplace_back("the snapshot has no users, which it has only with remote_backup_users = true: create them "
+                            "again with `troupe user`");
+  if (!source.unknown_folders.empty())
+    plan.notes.push_back("these folders are of topics that the snapshot does not know, and are not restored: "
+                         + some_names(source.unknown_folders));
+}
+
+} // namespace
+
+restore_plan plan_restore(const restore_source& source, const std::optional<restore_target>& target,
+                          const restore_choices& choices) {
+  restore_plan plan{choices, source.stored.snapshot};
+  for (const auto& problem : plan.snapshot.unreadable)
+    plan.notes.push_back(problem + "; an older snapshot is used");
+  plan.next_producer_id = plan.snapshot.image->next_producer_id() + producer_id_margin;
+  plan_restored_topics(source.stored, target, plan);
+  auto has_all_offsets = plan_group_offsets(source, plan);
+  plan_restored_acls(target, plan);
+  if (choices.is_whole_cluster()) {
+    plan_cluster_settings(source.stored, plan);
+    plan_actor_definitions(source, target, has_all_offsets, plan);
+  }
+  if (target)
+    check_waiting_actors(*target, plan);
+  if (choices.owns_objects)
+    plan.notes.emplace_back("with --own, this cluster deletes the source's objects when it no longer needs them: the "
+                            "source must never run again, and cannot be restored a second time");
+  else if (std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
+    plan.notes.emplace_back("tiered records stay in the source's folder: while the source runs, its retention or the "
+                            "deletion of a topic there can still delete them");
+  return plan;
+}
+
+} // namespace troupe::command

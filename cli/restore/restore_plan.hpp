@@ -1,0 +1,94 @@
+// Decides what a restore does, from the backup and the state of the target cluster. No I/O.
+#pragma once
+
+#include "cli/restore/saved_offsets.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+
+#include <set>
+#include <troupe/group_types.hpp>
+
+namespace troupe::command {
+
+constexpr std::string_view restored_from_key = "remote.log.restored.from";
+
+struct restore_choices {
+  std::vector<std::string> topics{}; ///< empty: the whole cluster
+  std::string new_name{};            ///< of the only topic
+  bool owns_objects = false;
+  bool skips_damaged = false;
+
+  bool is_whole_cluster() const { return topics.empty(); }
+};
+
+struct restore_source {
+  backup stored;
+  saved_groups groups{};
+  std::set<std::string> unaligned{}; ///< see align_changelogs()
+};
+
+struct restore_target {
+  std::string cluster_id;
+  std::size_t brokers = 0;
+  bool has_authorizer = true;
+  std::map<std::string, std::string> topics{}; ///< those that would be restored and exist, with their restored_from_key
+  std::map<std::string, metadata::actor_definition> actors{};
+};
+
+enum class topic_action : std::uint8_t {
+  create,
+  resume, ///< an earlier run has created it
+  conflict,
+  damaged,
+};
+
+struct partition_plan {
+  metadata::tier_state state{}; ///< unused: it starts empty at offset 0
+  leader_epoch epoch = no_leader_epoch;
+  bool is_known = true; ///< false: its head is unreadable or gone
+};
+
+struct topic_plan {
+  std::string name;
+  std::string source_name;
+  topic_id source_id;
+  topic_action action = topic_action::create;
+  metadata::tier_kind kind = metadata::tier_kind::none;
+  std::int16_t replicas = 1;
+  metadata::config_overrides configs{};
+  std::vector<partition_plan> partitions{};
+
+  bool is_restored() const { return action == topic_action::create || action == topic_action::resume; }
+};
+
+struct group_plan {
+  client::offset_map offsets; ///< their changelog marks still name the source's topics
+  std::map<client::named_partition, offset> share_starts;
+};
+
+struct actor_plan {
+  std::string name;
+  metadata::actor_configs configs;
+  std::set<std::string> topics{}; ///< it must not start without them
+  bool is_paused_by_restore = false;
+};
+
+struct restore_plan {
+  restore_choices choices;
+  cluster_snapshot snapshot;
+  std::vector<topic_plan> topics{};
+  producer_id next_producer_id{0};
+  metadata::config_overrides broker_configs{};
+  std::vector<metadata::acl_binding> acls{};
+  std::map<std::string, group_plan> groups{};
+  timestamp_ms offsets_uploaded_at = no_timestamp;
+  std::vector<actor_plan> actors{};
+  std::vector<std::string> notes{};
+  std::vector<std::string> problems{}; ///< what is left out; the restore fails after doing the rest
+  std::vector<std::string> blockers{}; ///< nothing may be changed
+};
+
+/// Without a target, plans for an empty cluster that is large enough.
+restore_plan plan_restore(const restore_source& source, const std::optional<restore_target>& target,
+                          const restore_choices& choices);
+
+} // namespace troupe::command

@@ -1,0 +1,105 @@
+#include "cli/restore/restore_steps.hpp"
+
+#include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
+#include "cli/restore/restore_inputs.hpp"
+#include "runtime/client/broker_errors.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/tier/wire_state.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+result<void> create_restored_topic(admin_client& admin, const restore_plan& plan, const topic_plan& topic) {
+  wire::restore_topic_request request{topic.name, static_cast<std::int32_t>(topic.partitions.size()), topic.replicas};
+  for (const auto& [key, value] : topic.configs)
+    request.configs.push_back({key, value});
+  for (std::size_t i = 0; i < topic.partitions.size(); ++i)
+    if (const auto& one = topic.partitions[i]; one.state.kind != metadata::tier_kind::none)
+      request.partitions.push_back({static_cast<std::int32_t>(i), one.epoch.value(), tier::state_to_wire(one.state)});
+  request.next_producer_id = plan.next_producer_id.value();
+  auto created = restore_topic(admin, std::move(request));
+  auto is_ours = !created && created.error() == errc::topic_already_exists
+                 && restored_from(admin, topic.name) == topic.configs.at(std::string{restored_from_key});
+  return is_ours ? result<void>{} : created;
+}
+
+/// Nothing if the cluster does not respond, since every further request would wait for its timeout.
+std::optional<std::set<std::string>> create_restored_topics(admin_client& admin, const restore_plan& plan,
+                                                            progress& shown, restore_outcome& outcome) {
+  std::set<std::string> names;
+  for (const auto& topic : plan.topics) {
+    shown.show([&] { return "created " + with_commas(names.size()) + " of " + counted(plan.topics.size(), "topic"); });
+    auto is_new = topic.action == topic_action::create;
+    if (auto created = is_new ? create_restored_topic(admin, plan, topic) : result<void>{}; !created) {
+      outcome.problems.push_back("topic '" + topic.name + "' is not restored: " + sentence_of(created.error()));
+      if (client::is_transient(created.error().code))
+        return std::nullopt;
+    } else if (topic.is_restored()) {
+      names.insert(topic.name);
+      outcome.topics += is_new;
+    }
+  }
+  return names;
+}
+
+result<void> check_actor_may_start(const restore_plan& plan, const actor_plan& actor, const serving_topics& topics,
+                                   const std::set<std::string>& failed_groups) {
+  for (const auto& topic : plan.topics)
+    if (actor.topics.contains(topic.name) && !topics.contains(topic.name))
+      return fail(errc::not_found, "it needs topic '" + topic.name + "'");
+  if (failed_groups.contains(actor.name))
+    return fail(errc::not_found, "it needs its offsets");
+  return {};
+}
+
+void restore_actors(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
+                    const std::set<std::string>& failed_groups, restore_outcome& outcome) {
+  for (const auto& actor : plan.actors) {
+    auto created = check_actor_may_start(plan, actor, topics, failed_groups).and_then([&] {
+      return alter_actor(admin, actor.name, {actor.configs.begin(), actor.configs.end()});
+    });
+    if (created)
+      ++outcome.actors;
+    else
+      outcome.problems.push_back("actor '" + actor.name + "' is not restored: " + sentence_of(created.error()));
+  }
+}
+
+/// Comes last, because a repeated restore needs the source's heads, which the cluster then deletes.
+void take_over_objects(admin_client& admin, const restore_plan& plan, restore_outcome& outcome) {
+  if (!plan.problems.empty() || !outcome.problems.empty()) {
+    outcome.notes.emplace_back("--own takes effect only when a restore completes without a problem");
+    return;
+  }
+  for (const auto& topic : plan.topics) {
+    if (topic.kind == metadata::tier_kind::none)
+      continue;
+    auto set = admin.alter_configs({.name = topic.name}, {{std::string{metadata::delete_restored_key}, "true"}})
+                   .and_then(&admin_client::outcome::to_result);
+    if (!set)
+      outcome.problems.push_back("topic '" + topic.name + "' does not own its objects: " + sentence_of(set.error()));
+  }
+}
+
+} // namespace
+
+restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms,
+                            progress& shown) {
+  restore_outcome outcome;
+  restore_settings(admin, plan, outcome);
+  if (!outcome.problems.empty()) // the topics would have the wrong retention, or lack their ACLs
+    return outcome;
+  auto names = create_restored_topics(admin, plan, shown, outcome);
+  if (!names)
+    return outcome;
+  auto topics = await_restored_topics(admin, *names, stall_timeout_ms, shown, outcome);
+  auto failed_groups = restore_offsets(admin, plan, topics, shown, outcome);
+  restore_actors(admin, plan, topics, failed_groups, outcome);
+  if (plan.choices.owns_objects)
+    take_over_objects(admin, plan, outcome);
+  return outcome;
+}
+
+} // namespace troupe::command

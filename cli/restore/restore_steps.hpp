@@ -1,0 +1,41 @@
+// Carries out a restore plan. Every step adds only what the cluster lacks, so a restore can be repeated.
+#pragma once
+
+#include "cli/common/progress.hpp"
+#include "cli/common/session.hpp"
+#include "cli/restore/restore_plan.hpp"
+
+namespace troupe::command {
+
+/// What this run has added.
+struct restore_outcome {
+  std::size_t topics = 0;
+  std::size_t configs = 0; ///< of brokers, groups and client metrics
+  std::size_t acls = 0;
+  std::size_t users = 0;
+  std::size_t quotas = 0;
+  std::size_t offsets = 0;
+  std::size_t actors = 0;
+  std::vector<std::string> notes{};
+  std::vector<std::string> problems{};
+};
+
+/// Waits for the topics as long as they make progress within `stall_timeout_ms`.
+restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms,
+                            progress& shown);
+
+// The parts of it.
+
+/// ACLs, users, quotas and configs.
+void restore_settings(admin_client& admin, const restore_plan& plan, restore_outcome& outcome);
+
+/// The topics that serve clients, by name.
+using serving_topics = std::map<std::string, topic_info>;
+serving_topics await_restored_topics(admin_client& admin, const std::set<std::string>& names,
+                                     std::int64_t stall_timeout_ms, progress& shown, restore_outcome& outcome);
+
+/// Returns the groups that failed.
+std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
+                                      progress& shown, restore_outcome& outcome);
+
+} // namespace troupe::command

@@ -1,0 +1,155 @@
+#include "cli/restore/topic_planning.hpp"
+
+#include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+using metadata::tier_kind;
+
+constexpr std::size_t names_shown_max = 5;
+
+/// A topic that becomes tiered changes its partitions one by one.
+tier_kind stored_kind(const stored_topic& topic) {
+  auto kind = tier_kind::none;
+  for (const auto& one : topic.partitions)
+    if (one.state.kind != tier_kind::none && kind != tier_kind::tiered)
+      kind = one.state.kind;
+  return kind;
+}
+
+/// The heads may be newer than the snapshot, and the source may have had its cleanup.policy from a node's file.
+metadata::config_overrides restored_configs(const metadata::metadata_image& image, const metadata::topic& topic,
+                                            tier_kind kind) {
+  const std::string policy_key = "cleanup.policy";
+  auto configs = topic.configs;
+  std::erase_if(configs, [](const auto& one) {
+    return is_throttle_config(one.first) || one.first == metadata::delete_restored_key;
+  });
+  configs[std::string{restored_from_key}] = image.cluster_id() + '/' + topic.id.to_string();
+  const auto& shared = image.broker_configs(metadata::every_broker);
+  auto policy = configs.contains(policy_key)            ? configs.at(policy_key)
+                : shared.contains("log.cleanup.policy") ? shared.at("log.cleanup.policy")
+                                                        : "";
+  auto is_compacted = policy.find("compact") != std::string::npos;
+  if (kind == tier_kind::tiered) {
+    configs[std::string{metadata::remote_storage_key}] = "true";
+    if (is_compacted)
+      configs[policy_key] = "delete";
+  } else if (kind == tier_kind::backup) {
+    configs.erase(std::string{metadata::remote_storage_key});
+    configs.erase("remote.log.copy.disable");
+    configs[policy_key] = is_compacted ? policy : "compact";
+  }
+  return configs;
+}
+
+topic_plan plan_one_topic(const backup& source, const stored_topic& stored, const restore_choices& choices) {
+  const auto& topic = *stored.topic;
+  topic_plan plan{choices.new_name.empty() ? topic.name : choices.new_name, topic.name, topic.id};
+  plan.kind = stored_kind(stored);
+  plan.configs = restored_configs(*source.snapshot.image, topic, plan.kind);
+  if (!topic.partitions.empty())
+    plan.replicas = static_cast<std::int16_t>(topic.partitions.front().replication_factor());
+  for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
+    const auto& one = stored.partitions[i];
+    auto& partition = plan.partitions.emplace_back();
+    partition.is_known = one.damage.empty() && !one.folder.empty();
+    if (one.state.kind != plan.kind || plan.kind == tier_kind::none)
+      continue;
+    partition.state = one.state;
+    if (!one.state.has_records())
+      partition.state.manifest.clear();
+    partition.epoch = i < topic.partitions.size() ? topic.partitions[i].leader_epoch : no_leader_epoch;
+    if (one.manifest && !one.manifest->epochs.empty())
+      partition.epoch = std::max(partition.epoch, one.manifest->epochs.back().epoch);
+  }
+  return plan;
+}
+
+void judge_topic(const stored_topic& stored, const std::optional<restore_target>& target, topic_plan& topic,
+                 restore_plan& plan) {
+  if (target && target->topics.contains(topic.name)) {
+    auto is_ours = target->topics.at(topic.name) == topic.configs.at(std::string{restored_from_key});
+    topic.action = is_ours ? topic_action::resume : topic_action::conflict;
+    if (!is_ours)
+      plan.problems.push_back("topic '" + topic.name
+                              + "' already exists and is not restored: delete it, or use --topic " + topic.source_name
+                              + " --as NAME");
+    return;
+  }
+  for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
+    const auto& damage = stored.partitions[i].damage;
+    auto label = partition_label(topic.source_name, i);
+    if (!damage.empty() && plan.choices.skips_damaged) {
+      plan.notes.push_back(label + " is damaged and comes back empty: " + damage);
+    } else if (!damage.empty()) {
+      topic.action = topic_action::damaged;
+      plan.problems.push_back(label + " is damaged, so its topic is not restored: " + damage
+                              + "; --skip-damaged restores the other partitions");
+    }
+  }
+}
+
+struct topic_remarks {
+  std::vector<std::string> reduced;
+  std::vector<std::string> never_stored;
+  std::vector<std::string> not_uploaded;
+  std::vector<std::string> default_retention;
+
+  void add(const topic_plan& topic, const metadata::config_overrides& shared) {
+    auto is_meant_to_be_stored = metadata::is_set(topic.configs, metadata::remote_storage_key)
+                                 || (topic.configs.contains("cleanup.policy")
+                                     && topic.configs.at("cleanup.policy").find("compact") != std::string::npos);
+    if (topic.kind == tier_kind::none)
+      (is_meant_to_be_stored ? not_uploaded : never_stored).push_back(topic.name);
+    if (topic.kind == tier_kind::tiered && !topic.configs.contains("retention.ms")
+        && !shared.contains("log.retention.ms"))
+      default_retention.push_back(topic.name);
+  }
+
+  void add_notes(std::vector<std::string>& notes) const {
+    auto note = [&](const std::string& text, const std::vector<std::string>& names) {
+      if (!names.empty())
+        notes.push_back(text + ": " + some_names(names));
+    };
+    note("these topics get fewer replicas than they had, because the cluster has fewer brokers", reduced);
+    note("these topics were neither tiered nor compacted, so their records are lost and they come back empty",
+         never_stored);
+    note("these topics have nothing in the store, so they come back empty", not_uploaded);
+    note("these topics set no retention.ms, so this cluster's default deletes their older records", default_retention);
+  }
+};
+
+} // namespace
+
+std::string some_names(const std::vector<std::string>& names) {
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), names_shown_max); ++i)
+    text += (i == 0 ? "" : ", ") + names[i];
+  return names.size() > names_shown_max ? text + " and " + std::to_string(names.size() - names_shown_max) + " more"
+                                        : text;
+}
+
+void plan_restored_topics(const backup& source, const std::optional<restore_target>& target, restore_plan& plan) {
+  topic_remarks remarks;
+  for (const auto& [name, stored] : source.topics) {
+    if (metadata::is_internal_topic(name))
+      continue;
+    auto topic = plan_one_topic(source, stored, plan.choices);
+    judge_topic(stored, target, topic, plan);
+    if (target && std::cmp_greater(topic.replicas, target->brokers)) {
+      topic.replicas = static_cast<std::int16_t>(target->brokers);
+      if (topic.action == topic_action::create)
+        remarks.reduced.push_back(topic.name);
+    }
+    if (topic.action == topic_action::create)
+      remarks.add(topic, source.snapshot.image->broker_configs(metadata::every_broker));
+    plan.topics.push_back(std::move(topic));
+  }
+  remarks.add_notes(plan.notes);
+}
+
+} // namespace troupe::command

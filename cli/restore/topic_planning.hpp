@@ -1,0 +1,17 @@
+// The part of plan_restore() that concerns topics.
+#pragma once
+
+#include "cli/restore/restore_plan.hpp"
+
+namespace troupe::command {
+
+/// Adds the topics, and the notes and problems about them.
+void plan_restored_topics(const backup& source, const std::optional<restore_target>& target, restore_plan& plan);
+
+/// Throttles belong to a reassignment of the source, and name its brokers.
+inline bool is_throttle_config(std::string_view key) { return key.find(".throttled.") != std::string_view::npos; }
+
+/// "a, b, c and 4 more"
+std::string some_names(const std::vector<std::string>& names);
+
+} // namespace troupe::command

@@ -1,0 +1,46 @@
+// What a cluster has left in the object store. Only values: backup_reader.hpp loads them.
+#pragma once
+
+#include "runtime/metadata/image.hpp"
+#include "runtime/tier/manifest.hpp"
+
+namespace troupe::command {
+
+struct stored_cluster {
+  std::string id;
+  timestamp_ms snapshot_at = no_timestamp; ///< of the newest one
+};
+
+struct cluster_snapshot {
+  metadata::image_ptr image;
+  timestamp_ms taken_at = no_timestamp;
+  std::vector<std::string> unreadable{}; ///< a message for each newer snapshot
+};
+
+struct stored_partition {
+  std::string folder{}; ///< empty: it has no objects
+  metadata::tier_state state{};
+  tier::manifest_ptr manifest{}; ///< set if the state has records
+  std::string damage{};          ///< why the state is unknown
+};
+
+struct stored_topic {
+  metadata::topic_ptr topic;
+  std::vector<stored_partition> partitions{}; ///< more than the topic's if some were added after the snapshot
+};
+
+struct backup {
+  cluster_snapshot snapshot;
+  std::map<std::string, stored_topic> topics{}; ///< those that were requested
+  std::vector<std::string> unknown_folders{};   ///< of topics that the snapshot does not have
+};
+
+inline std::string kind_name(metadata::tier_kind kind) {
+  return kind == metadata::tier_kind::tiered ? "tiered" : kind == metadata::tier_kind::backup ? "backup" : "none";
+}
+
+inline std::string partition_label(const std::string& topic, std::size_t partition) {
+  return topic + '/' + std::to_string(partition);
+}
+
+} // namespace troupe::command

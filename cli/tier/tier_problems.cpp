@@ -1,0 +1,25 @@
+#include "cli/tier/tier_problems.hpp"
+
+#include "cli/tier/store_arguments.hpp"
+
+namespace troupe::command {
+
+std::vector<std::string> tier_problems_of(const tier_overview& overview) {
+  auto problems = overview.problems;
+  for (const auto& [broker, url] : overview.stores)
+    if (const auto& [first, first_url] = *overview.stores.begin();
+        without_trailing_slash(url) != without_trailing_slash(first_url))
+      problems.push_back("broker " + std::to_string(broker) + " has object_store " + url + ", but broker "
+                         + std::to_string(first) + " has " + first_url);
+  auto is_failing = [](const tier_partition& one) { return !one.problem.empty(); };
+  for (const auto& [name, topic] : overview.topics)
+    if (auto first = std::ranges::find_if(topic.partitions, is_failing); first != topic.partitions.end()) {
+      auto others = std::ranges::count_if(topic.partitions, is_failing) - 1;
+      problems.push_back(name + '/' + std::to_string(first->partition_index)
+                         + (others > 0 ? " and " + std::to_string(others) + " more" : "")
+                         + " cannot use the object store: " + first->problem);
+    }
+  return problems;
+}
+
+} // namespace troupe::command

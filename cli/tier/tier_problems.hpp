@@ -1,0 +1,11 @@
+// Turns the brokers' reports on the object store into messages.
+#pragma once
+
+#include "actors/admin_client/tier_admin.hpp"
+
+namespace troupe::command {
+
+/// One message for each broker with a problem, and one for each topic.
+std::vector<std::string> tier_problems_of(const tier_overview& overview);
+
+} // namespace troupe::command
