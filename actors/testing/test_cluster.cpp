@@ -254,6 +254,7 @@ void test_cluster::start(std::string_view node) {
   auto& host = parts_->host(node);
   node_ports ports{nullptr, &parts_->runtime.clock, parts_->runtime.random.next()};
   ports.actor_types = host.types ? host.types : parts_->types;
+  ports.object_store = parts_->runtime.store.open();
   host.actor_states->disown();
   ports.actor_states = host.actor_states;
   or_throw(host.process.start(host.options, host.disk, std::move(ports)));

@@ -55,6 +55,7 @@ public:
     if (process_.root())
       return fail(errc::in_use, "this node is already running");
     node_ports ports{nullptr, &runtime_.clock, options_.seed * 1'000 + ++lives_};
+    ports.object_store = runtime_.store.open();
     if (auto started = process_.start(options_.node, disk_, std::move(ports), events()); !started)
       return started;
     run_until([this] { return process_.access() || process_.end_reason(); }, answer_time);

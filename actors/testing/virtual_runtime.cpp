@@ -6,7 +6,7 @@ namespace troupe::testing {
 
 virtual_runtime::virtual_runtime(std::uint64_t seed, const std::string& log_level)
     : system(config.set("scheduler.policy", caf::atom("testing"))), jobs(system), clock(jobs.scheduler().clock()),
-      random(seed ^ 0x7e57) {
+      random(seed ^ 0x7e57), store(clock, seed) {
   // As on a machine that has been up for a while: no moment is 0, which some take for "none".
   jobs.scheduler().advance_time(std::chrono::hours{1});
   if (!log_level.empty())
@@ -25,6 +25,7 @@ bool virtual_runtime::run_until(const std::function<bool()>& done, std::chrono::
     if (clock.ms() >= end_ms)
       return false;
     jobs.scheduler().advance_time(std::chrono::milliseconds{1});
+    store.run_due();
   }
   return true;
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/simulated/job_pool.hpp"
-#include "actors/testing/virtual_clock.hpp"
+#include "actors/testing/virtual_store.hpp"
 
 namespace troupe::testing {
 
@@ -23,6 +23,7 @@ struct virtual_runtime {
   simulated::job_pool jobs;
   virtual_clock clock;
   random_source random;
+  virtual_store store; ///< stands in for whatever object_store names
 };
 
 } // namespace troupe::testing

@@ -6,6 +6,8 @@
 //     cluster.advance(std::chrono::seconds{5});
 //     auto counts = cluster.records("order-counts");
 //
+// If the topology sets object_store, the nodes share one in memory instead, whatever it names.
+//
 // The seed decides the order of all events, so a failure replays exactly. Actors run only inside these functions and
 // the waiting calls of client(). Handlers must not block. Every function throws std::runtime_error if it fails.
 #pragma once

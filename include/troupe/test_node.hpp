@@ -35,7 +35,7 @@ namespace troupe::testing {
 
 struct test_node_options {
   std::uint64_t seed = 1;
-  /// What the node is told; the paths are those of the simulated disk.
+  /// What the node is told; the paths are those of the simulated disk. Any object_store stands for one in memory.
   config::node_options node = {};
   /// The node's log on standard output: "off", "error", "warning", "info" ...; process-wide. Empty: as it is.
   std::string log_level = "off";
