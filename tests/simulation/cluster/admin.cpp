@@ -73,6 +73,8 @@ void admin::create(topic_facts& topic, wire_client& by) {
   wanted.num_partitions = topic.partitions;
   wanted.replication_factor = wish->replicas;
   wanted.configs.push_back({"min.insync.replicas", std::to_string(wish->min_insync)});
+  for (const auto& [key, value] : world_.drawn.topic_configs)
+    wanted.configs.push_back({key, value});
   if (world_.drawn.compaction) {
     auto deletes = world_.drawn.retention || world_.drawn.deletions;
     wanted.configs.push_back({"cleanup.policy", deletes ? "compact,delete" : "compact"});

@@ -11,6 +11,7 @@ using wire::error_code;
 namespace {
 
 constexpr int searches_max = 6;
+constexpr std::int32_t download_max_ms = 5'000;
 
 } // namespace
 
@@ -67,6 +68,8 @@ void auditor::ask(wire_client& by, std::int64_t timestamp) {
 
 void auditor::fetch(wire_client& by) {
   wire::fetch_request request;
+  request.min_bytes = 1;
+  request.max_wait_ms = download_max_ms;
   request.max_bytes = 1'000'000;
   request.topics.push_back({left_.front().topic, {}, {}});
   auto& part = request.topics.back().partitions.emplace_back();

@@ -1,6 +1,7 @@
 #include "tests/simulation/cluster/healing/lasting_fault.hpp"
 #include "tests/simulation/cluster/world.hpp"
 #include "tests/simulation/command_line.hpp"
+#include "tests/simulation/tiering/tiering_workload.hpp"
 
 #include <spdlog/fmt/fmt.h>
 
@@ -43,6 +44,11 @@ int main(int argc, char** argv) {
       .add_flag("--caching", caching,
                 "write.caching; the seeds take turns: a minority fails, all replicas fail, and transactions")
       ->excludes("--standalone", "--transactions", "--queues", "--brokers", "--healing");
+  bool tiering = false;
+  line.app()
+      .add_flag("--tiering", tiering,
+                "an object store; the seeds take turns: plain clients, transactions, queues, and compacted topics")
+      ->excludes("--standalone", "--transactions", "--queues", "--brokers", "--healing", "--caching");
   std::string fault;
   line.app()
       .add_option("--fault", fault, "the same lasting fault in every seed")
@@ -57,13 +63,14 @@ int main(int argc, char** argv) {
                 : transactions ? cluster::draw_transaction_plan
                 : queues       ? cluster::draw_queue_plan
                 : caching      ? cluster::draw_caching_plan
+                : tiering      ? cluster::draw_tiering_plan
                                : cluster::draw_plan;
     auto fault_time_ms = fault_time_s * 1'000;
     auto drawn = healing       ? cluster::draw_healing_plan(seed, fault_time_ms, fault)
                  : brokers > 0 ? cluster::draw_large_plan(seed, fault_time_ms, brokers)
                                : draw(seed, fault_time_ms);
     for (auto& node : drawn.nodes)
-      node.memory_bytes = memory_bytes;
+      node.memory_bytes = memory_bytes > 0 ? memory_bytes : node.memory_bytes;
     auto done = cluster::world{drawn, verbose, verbose && messages}.run();
     return seed_result{done.what, done.why, done.trace,
                        fmt::format("{} jobs, {} messages, {} records, {} lives, {} virtual seconds", done.jobs,

@@ -51,7 +51,8 @@ void member::wipe() {
 bool member::start() {
   ++lives_;
   auto opened =
-      process_.start(options(), *disk_, {.clock = &clock_, .seed = random_.next(), .sizes = parts_.drawn.sizes});
+      process_.start(options(), *disk_,
+                     {.clock = &clock_, .seed = random_.next(), .sizes = parts_.drawn.sizes, .object_store = store_});
   if (!opened) {
     why_ = opened.error().message();
     note("life " + std::to_string(lives_) + " does not begin: " + why_);
@@ -95,8 +96,21 @@ void member::settle() {
 void member::kill_an_actor() {
   if (!front_)
     return;
+  if (parts_.drawn.tiering && random_.one_in(3))
+    return kill_child(random_.one_in(3) ? "tier_reader" : "tier_manager");
   note("an actor dies");
   caf::anon_send(front_, kill_partition{random_.next()});
+}
+
+void member::kill_child(const std::string& name) {
+  note(name + " dies");
+  parts_.jobs.as(number_, [&] {
+    parts_.system.spawn([root = process_.root(), name](caf::event_based_actor* self) {
+      self->request(root, caf::infinite, find_child{name})
+          .then([self](const caf::strong_actor_ptr& child) { self->send_exit(child, caf::exit_reason::kill); },
+                [](const caf::error&) {});
+    });
+  });
 }
 
 void member::crash(bool power_cut) {

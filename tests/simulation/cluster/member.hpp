@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/testing/simulated_process.hpp"
+#include "actors/testing/virtual_store.hpp"
 #include "tests/simulation/cluster/blocking_jobs.hpp"
 #include "tests/simulation/cluster/node_clock.hpp"
 #include "tests/simulation/cluster/observer.hpp"
@@ -21,6 +22,7 @@ struct member_parts {
   simulated::job_pool& jobs;
   blocking_jobs& blocking;
   simulated::simulated_network& network;
+  testing::virtual_store& store;
   const virtual_clock& clock;
   const plan& drawn;
   history& report;
@@ -55,6 +57,7 @@ public:
   int lives() const { return lives_; }
   int observers() const { return observers_; } ///< so many so far: one for each time that its actors began
   test::simulated_file_system& disk() { return *disk_; }
+  objects::simulated_object_store& store() { return *store_; }
   node_clock& clock() { return clock_; }
   const config::node_options& options() const { return parts_.drawn.nodes[static_cast<std::size_t>(number_)]; }
 
@@ -63,6 +66,7 @@ public:
 
 private:
   void note(const std::string& line);
+  void kill_child(const std::string& name);
   void end_front();
   void observe();
 
@@ -72,6 +76,7 @@ private:
   random_source random_;
   node_clock clock_;
   std::unique_ptr<test::simulated_file_system> disk_;
+  std::shared_ptr<objects::simulated_object_store> store_ = parts_.store.open();
   testing::simulated_process process_;
   bool was_ready_ = false; ///< at the last settle()
   observer_actor observer_;

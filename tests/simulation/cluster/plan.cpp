@@ -284,6 +284,19 @@ int add_spare(plan& drawn, const std::string& roles) {
   return place;
 }
 
+std::string tiering_plan::to_string() const {
+  auto text = ", tiering with " + std::to_string(local_ms) + " ms of local retention";
+  for (auto [on, what] : {std::pair{is_slow, ", slow store"},
+                          {fails, ", failing store"},
+                          {has_outages, ", store outages"},
+                          {is_late, ", late puts"},
+                          {starts_late, ", enabled late"},
+                          {stops_copying, ", copying stopped"},
+                          {disables, ", disabled"}})
+    text += on ? what : "";
+  return text;
+}
+
 std::string plan::to_string() const {
   std::string text = "seed " + std::to_string(seed) + ": " + std::to_string(nodes.size()) + " nodes, "
                      + std::to_string(nodes.front().voters.size()) + " controllers"
@@ -302,6 +315,7 @@ std::string plan::to_string() const {
             + std::to_string(caching->flush_bytes) + " bytes, disks take " + std::to_string(caching->disk_ms) + " ms";
   add(tests(caching_plan::test::minority), "one cache lost at a time");
   add(caching && caching->toggles, "toggled");
+  text += tiering ? tiering->to_string() : "";
   add(transactions, "transactions");
   add(!direct_disk, "no direct I/O");
   add(topic_changes, "topic changes");

@@ -34,6 +34,25 @@ struct caching_plan {
   bool toggles = false;     ///< a client turns write.caching off and on
 };
 
+/// All nodes share an object store.
+struct tiering_plan {
+  std::int64_t local_ms = 0; ///< local.retention.ms
+
+  bool is_slow = false;
+  bool fails = false;       ///< single requests do
+  bool has_outages = false; ///< for all nodes, or for some
+  bool is_late = false;     ///< puts take effect without a response, or long after they have failed
+
+  bool starts_late = false;   ///< topics are created without tiering or backups
+  bool stops_copying = false; ///< a client sets remote.log.copy.disable for a while
+  bool disables = false;      ///< a client disables tiering for a while, which deletes records
+
+  bool is_always_on() const { return !starts_late && !disables; }
+  std::string to_string() const;
+};
+
+using config_list = std::vector<std::pair<std::string, std::string>>;
+
 struct plan {
   std::uint64_t seed = 0;
   std::int64_t fault_time_ms = 0; ///< until everything is healed
@@ -44,6 +63,7 @@ struct plan {
   bool slow_links = false;
   bool slow_nodes = false; ///< time passes while actors have work to do
   std::vector<topic_wish> topics;
+  config_list topic_configs; ///< of every topic
   int producers = 1;
   int consumers = 1;
   std::uint64_t think_max_ms = 200; ///< of clients
@@ -87,6 +107,7 @@ struct plan {
   std::set<int> spares;      ///< places of nodes that only the lasting fault starts
 
   std::optional<caching_plan> caching;
+  std::optional<tiering_plan> tiering;
 
   bool tests(caching_plan::test kind) const { return caching && caching->kind == kind; }
   bool removes_records() const { return deletions || retention; }

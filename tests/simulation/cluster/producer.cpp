@@ -272,10 +272,11 @@ void producer::acknowledged(lane& from, const produce_response::partition_produc
 }
 
 // As in Kafka, a replica that restarts at the leader's log start offset loses the producer state below it. It cannot
-// recognize a retry of a batch that was committed and then deleted.
+// recognize a retry of a batch that was committed and then deleted. A tiered partition's leader sends that state.
 bool producer::is_deleted_duplicate(const lane& from, const batch& what) {
   auto leader = world_.nodes[static_cast<std::size_t>(from.node)]->id();
-  return idempotent_ && !world_.drawn.standalone && what.sent > 1
+  auto gets_state = world_.drawn.tiering && world_.drawn.tiering->is_always_on() && !world_.drawn.compaction;
+  return idempotent_ && !world_.drawn.standalone && !gets_state && what.sent > 1
          && world_.disks.restarted_after(leader, from.where, producer_id{id_}, what.sequence);
 }
 

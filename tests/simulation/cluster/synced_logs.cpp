@@ -94,6 +94,7 @@ void synced_logs::take_flushed(node_id node, const storage::journal_entry_header
 member& synced_logs::member_of(node_id node) const { return **std::ranges::find(nodes_, node, &member::id); }
 
 void synced_logs::learn(const metadata::metadata_image& image) {
+  std::erase_if(names_, [&](const auto& one) { return !image.find_topic(one.first); });
   image.for_each_topic([this](const metadata::topic& topic) {
     ids_[topic.name] = topic.id;
     names_[topic.id] = topic.name;

@@ -8,6 +8,7 @@
 #include "tests/simulation/cluster/peer_words.hpp"
 #include "tests/simulation/cluster/producer.hpp"
 #include "tests/simulation/cluster/tail_reader.hpp"
+#include "tests/simulation/tiering/tiering_workload.hpp"
 
 #include <algorithm>
 
@@ -22,6 +23,8 @@ constexpr int writes_when_whole = 3;
 constexpr std::int64_t audit_record_ms = 5;
 /// For a slow disk to finish what write caching has given it.
 constexpr std::int64_t sync_max_ms = 3'000;
+/// For an upload and its commit, which take a tenth of the interval only if that is not tiny.
+constexpr std::int64_t upload_max_ms = 1'000;
 /// It takes about as long as everything else in a second.
 constexpr std::int64_t look_interval_ms = 30'000;
 /// As on machines that have been up for a while: no moment is 0, which some take for "none".
@@ -60,14 +63,16 @@ world::world(const plan& drawn, bool verbose, bool messages)
     cluster_checks_.on(log_cut{node, where, at});
   });
   make_nodes();
+  if (plan_.tiering)
+    tiering_.emplace(parts(), store_);
   network_.on_send([this](node_id from, const peer_send& what, bool is_lost) { overhear(from, what, is_lost); });
   make_clients();
 }
 
 void world::make_nodes() {
   for (int i = 0; i < static_cast<int>(plan_.nodes.size()); ++i)
-    nodes_.push_back(std::make_unique<member>(member_parts{system_, jobs_, blocking_, network_, clock_, plan_, report_},
-                                              i, watch(i)));
+    nodes_.push_back(std::make_unique<member>(
+        member_parts{system_, jobs_, blocking_, network_, store_, clock_, plan_, report_}, i, watch(i)));
 }
 
 observations world::watch(int node) {
@@ -79,6 +84,8 @@ observations world::watch(int node) {
         report_.note(describe(*image));
       told_.learn(*image);
       disks_.learn(*image);
+      if (tiering_)
+        tiering_->learn(image);
     }
     cluster_checks_.on(metadata_seen{node, observer, image, id, clock_.ms()});
   };
@@ -93,6 +100,8 @@ observations world::watch(int node) {
   };
   watched.wiped = [this, id] {
     disks_.wiped(id);
+    if (tiering_)
+      tiering_->wiped(id);
     cluster_checks_.on(node_wiped{id});
   };
   watched.failed = [this, node, id] {
@@ -138,6 +147,8 @@ void world::make_clients() {
     clients_.push_back(std::make_unique<consumer>(parts(), i, random_.next()));
   if (plan_.caching)
     add_caching_clients(clients_, parts(), window_, random_);
+  if (plan_.tiering)
+    clients_.push_back(make_tier_operator(parts(), random_.next()));
   if (plan_.queues)
     add_queue_clients(clients_, parts(), queue_, false, random_);
   if (!plan_.transactions)
@@ -183,6 +194,7 @@ bool world::let_a_client_act() {
 void world::let_time_pass() {
   auto& scheduler = jobs_.scheduler();
   auto now = clock_.ms();
+  auto was_idle = !jobs_.has_job();
   using std::chrono::microseconds;
   if (plan_.standalone) {
     if (plan_.slow_nodes || !jobs_.has_job())
@@ -191,7 +203,7 @@ void world::let_time_pass() {
     if (plan_.slow_nodes)
       scheduler.advance_time(microseconds{1 + random_.below(400)});
   } else {
-    auto until_ms = std::min(faults_.next_ms(), blocking_.next_ms());
+    auto until_ms = std::min({faults_.next_ms(), blocking_.next_ms(), store_.next_ms()});
     for (auto& one : clients_)
       until_ms = std::min(until_ms, one->next_ms());
     caf::actor_clock::duration_type wait = std::chrono::milliseconds{std::max<std::int64_t>(until_ms - now, 1)};
@@ -201,6 +213,9 @@ void world::let_time_pass() {
     scheduler.advance_time(std::max<caf::actor_clock::duration_type>(wait, microseconds{1}));
   }
   report_.now(clock_.ms());
+  if (tiering_)
+    tiering_->tick(was_idle);
+  store_.run_due();
   if (clock_.ms() >= faults_.next_ms())
     faults_.tick();
   if (!plan_.standalone && clock_.ms() >= look_at_ms_) {
@@ -248,6 +263,8 @@ void world::write_everywhere() {
 
 void world::recover() {
   faults_.heal();
+  if (tiering_)
+    tiering_->heal();
   cluster_checks_.on(cluster_healed{});
   for (auto& one : clients_)
     one->finish();
@@ -269,6 +286,17 @@ void world::recover() {
     write_everywhere();
     settle("a write to every partition, and reading it", settle_max_ms);
   }
+}
+
+void world::settle_store() {
+  auto take_turn = [this] { turn(); };
+  tiering_->await_uploads(settle_max_ms, take_turn);
+  if (plan_.producers > 0 && !report_.failed()) {
+    write_everywhere();
+    settle("a write to every partition", settle_max_ms);
+    tiering_->await_uploads(plan_.nodes.front().remote_upload_interval_ms + upload_max_ms, take_turn);
+  }
+  tiering_->await_cleanup(take_turn);
 }
 
 void world::audit() {
@@ -326,6 +354,8 @@ run_result world::run() {
     live_through_lasting_fault();
   if (!report_.failed())
     recover();
+  if (tiering_ && !report_.failed())
+    settle_store();
   if (!report_.failed())
     audit();
   audit_after_blackout();
@@ -333,6 +363,8 @@ run_result world::run() {
     survive_journal_corruption();
   if (!plan_.standalone && !report_.failed())
     look_at_disks();
+  if (tiering_ && !report_.failed())
+    tiering_->check_records(transactions_);
   return sum_up();
 }
 

@@ -6,6 +6,7 @@
 #include "tests/simulation/cluster/faults.hpp"
 #include "tests/simulation/cluster/synced_logs.hpp"
 #include "tests/simulation/queues/queue_workload.hpp"
+#include "tests/simulation/tiering/tiering_run.hpp"
 #include "tests/simulation/transactions/workload.hpp"
 #include "tests/simulation/write_caching/caching_workload.hpp"
 
@@ -54,6 +55,8 @@ private:
   /// Nothing goes wrong any more: all that is under way comes to its end, and every partition takes writes, which a
   /// consumer then has at once.
   void recover();
+  /// The backlog is uploaded, then a new write within the interval; and all orphans are removed.
+  void settle_store();
   void audit();
   void audit_after_blackout();
   /// The node must report the corrupt group, skip it and keep everything after it.
@@ -70,6 +73,7 @@ private:
   caf::actor_system system_;
   simulated::job_pool jobs_;
   virtual_clock clock_;
+  testing::virtual_store store_{clock_, plan_.seed ^ 0xb0c4e7};
   blocking_jobs blocking_{jobs_, clock_};
   simulated::simulated_network network_;
   random_source random_;
@@ -87,6 +91,7 @@ private:
   transaction_checker transactions_{report_, plan_.compaction};
   queue_run queue_{queue_checker{report_}};
   window_checker window_{report_, window_promise_of(plan_)};
+  std::optional<tiering_run> tiering_;
   std::vector<std::unique_ptr<client>> clients_;
 };
 

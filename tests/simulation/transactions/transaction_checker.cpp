@@ -12,8 +12,6 @@ std::string position_text(log_position where) {
   return "partition " + std::to_string(where.partition) + " offset " + std::to_string(where.at);
 }
 
-bool took_effect(const observed_transaction& one) { return one.was_read || one.now == transaction_phase::committed; }
-
 bool writes_before(const observed_transaction& a, const observed_transaction& b) {
   return std::ranges::any_of(a.writes, [&](log_position x) {
     return std::ranges::any_of(b.writes, [&](log_position y) { return x.partition == y.partition && x.at < y.at; });
@@ -84,7 +82,7 @@ void transaction_checker::drained(const observed_reader& by, const std::map<std:
     check_reads(other, false);
   for (auto& [group, committed_offset] : group_offsets)
     check_exactly_once(group, committed_offset);
-  report_.note(std::to_string(std::ranges::count_if(transactions_, took_effect)) + " of "
+  report_.note(std::to_string(std::ranges::count_if(transactions_, &observed_transaction::took_effect)) + " of "
                + std::to_string(transactions_.size()) + " transactions committed; " + std::to_string(write_cycles())
                + " write cycles (G0), which Kafka allows");
 }
@@ -94,7 +92,7 @@ void transaction_checker::check_reads(const observed_reader& by, bool is_drained
   std::set<std::pair<std::int32_t, std::string>> later_keys;
   for (auto i = records_.rbegin(); i != records_.rend(); ++i) {
     auto& [where, record] = *i;
-    if (!took_effect(*record.in) || (!later_keys.emplace(where.partition, record.content.key).second && is_compacted_))
+    if (!record.in->took_effect() || (!later_keys.emplace(where.partition, record.content.key).second && is_compacted_))
       continue;
     auto position = by.positions.find(where.partition);
     if (by.seen.contains(where) || (!is_drained && (position == by.positions.end() || position->second <= where.at)))
@@ -112,7 +110,7 @@ void transaction_checker::check_exactly_once(const std::string& group, std::int6
   for (std::int64_t input = 0; input < committed_offset; ++input)
     outputs[input] = 0;
   for (auto& one : transactions_)
-    if (one.input && one.input->first == group && took_effect(one))
+    if (one.input && one.input->first == group && one.took_effect())
       ++outputs[one.input->second];
   for (auto [input, count] : outputs)
     if (count != 1 || input >= committed_offset)
@@ -126,7 +124,7 @@ std::size_t transaction_checker::write_cycles() const {
   for (std::size_t i = 1; i < transactions_.size(); ++i) {
     auto& a = transactions_[i - 1];
     auto& b = transactions_[i];
-    count += took_effect(a) && took_effect(b) && writes_before(a, b) && writes_before(b, a);
+    count += a.took_effect() && b.took_effect() && writes_before(a, b) && writes_before(b, a);
   }
   return count;
 }

@@ -41,6 +41,13 @@ struct observed_transaction {
   std::optional<std::pair<std::string, std::int64_t>> input = {}; ///< the group, and the input offset that it processes
   std::vector<log_position> writes = {};
   bool was_read = false;
+
+  bool took_effect() const { return was_read || now == phase::committed; }
+};
+
+struct written_record {
+  observed_transaction* in;
+  keyed_value content;
 };
 
 /// One consumer, which reads every partition from its start.
@@ -76,13 +83,9 @@ public:
   /// For a reader that started after the last producer stopped, and has reached the ends.
   void drained(const observed_reader& by, const std::map<std::string, std::int64_t>& group_offsets);
   std::size_t record_count() const { return records_.size(); }
+  const std::map<log_position, written_record>& records() const { return records_; }
 
 private:
-  struct written_record {
-    observed_transaction* in;
-    keyed_value content;
-  };
-
   void check_reads(const observed_reader& by, bool is_drained);
   void check_exactly_once(const std::string& group, std::int64_t committed_offset);
   std::size_t write_cycles() const;

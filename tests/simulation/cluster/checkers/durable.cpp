@@ -28,6 +28,7 @@ public:
     if (event.image->version() <= newest_->version())
       return;
     newest_ = event.image;
+    std::erase_if(known_, [this](const auto& one) { return !newest_->find_topic(one.first.topic); });
     newest_->for_each_topic([this](const metadata::topic& topic) {
       for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
         auto& now = topic.partitions[i];

@@ -1,0 +1,157 @@
+#include "tests/simulation/tiering/store_checker.hpp"
+
+#include "runtime/base/cluster_lineage.hpp"
+
+namespace troupe::simulation::cluster {
+
+namespace {
+
+/// Empty for the cluster's own objects.
+std::string partition_folder_of(const std::string& key) {
+  auto end = std::string::npos;
+  for (int slashes = 0; slashes < 3 && (slashes == 0 || end != std::string::npos); ++slashes)
+    end = key.find('/', end + 1);
+  return key.substr(0, end + 1);
+}
+
+} // namespace
+
+void store_checker::learn(const metadata::image_ptr& image) {
+  cluster_id_ = cluster_lineage::parse(image->cluster_id()).cluster_id;
+  std::set<std::string> live;
+  image->for_each_topic([&](const metadata::topic& topic) {
+    for (std::int32_t i = 0; const auto& one : topic.partitions) {
+      const auto& folder = *live.insert(tier::partition_folder(cluster_id_, {topic.id, partition_id{i++}})).first;
+      auto& known = partitions_[folder];
+      auto previous_epoch = std::exchange(known.epoch, one.leader_epoch);
+      if (auto id = tier::id_of(folder, one.tier->manifest);
+          id && id->epoch < previous_epoch && one.tier->manifest != known.committed.manifest)
+        wrong(one.tier->manifest + " is committed in the later epoch " + std::to_string(previous_epoch.value()));
+      if (std::exchange(known.committed, *one.tier) == *one.tier)
+        continue;
+      if (auto found = references_of(known.committed))
+        known.of_committed = std::move(found->keys);
+      else
+        wrong("commit " + std::to_string(known.committed.sequence) + " is unreadable: " + found.error().message());
+    }
+  });
+  for (const auto& [folder, known] : partitions_)
+    if (!live.contains(folder) && known.committed.sequence > 0)
+      deleted_.insert(folder);
+}
+
+bool store_checker::is_deleted(const std::string& key) const { return deleted_.contains(partition_folder_of(key)); }
+
+result<std::string_view> store_checker::content_of(const std::string& key) const {
+  auto found = objects_.find(key);
+  if (found == objects_.end())
+    return fail(errc::not_found, key);
+  return found->second.view();
+}
+
+result<store_checker::references> store_checker::references_of(const metadata::tier_state& state) const {
+  references found;
+  if (!state.has_records())
+    return found;
+  auto listed = content_of(state.manifest).and_then(tier::decode_manifest);
+  if (!listed)
+    return fail(std::move(listed));
+  found.keys.insert(state.manifest);
+  auto end = state.start;
+  for (const auto& part : tier::parts_from(listed->parts, state.start)) {
+    result<tier::part_list> entries = tier::part_list{part};
+    if (part.is_page)
+      entries = content_of(*found.keys.insert(listed->key_of(part)).first).and_then([&](std::string_view page) {
+        return tier::decode_page(page, part, listed->folders.size());
+      });
+    if (!entries)
+      return fail(std::move(entries));
+    for (const auto& entry : tier::parts_from(*entries, state.start)) {
+      const auto& key = *found.keys.insert(listed->key_of(entry)).first;
+      if (auto content = content_of(key); !content)
+        return fail(std::move(content));
+      found.data.emplace_back(key, entry);
+      end = entry.base <= end ? entry.end : end;
+    }
+  }
+  if (end != state.end)
+    return fail(errc::corrupt, state.manifest + " has records up to offset " + std::to_string(end.value())
+                                   + " instead of " + std::to_string(state.end.value()));
+  return found;
+}
+
+result<void> store_checker::follow_head(partition_objects& partition, const std::string& key,
+                                        std::string_view content) {
+  auto state = tier::decode_head(content);
+  auto found = state.and_then([this](const metadata::tier_state& one) { return references_of(one); });
+  if (!found)
+    return fail(std::move(found));
+  partition.head = key;
+  partition.of_head = std::move(found->keys);
+  partition.of_head.insert(key);
+  stored_range backup{key, true, state->start.value(), state->end.value()};
+  for (const auto& [name, entry] : found->data) {
+    auto& records = records_[name];
+    if (!records) {
+      auto read = read_object(objects_.at(name).view(), entry);
+      if (!read)
+        return fail(errc::corrupt, name + ": " + read.error().message());
+      records = std::make_shared<const object_records>(std::move(*read));
+      if (state->is_tiered())
+        partition.ranges.push_back(
+            {name, false, std::max(entry.base, state->start).value(), entry.end.value(), {records}});
+    }
+    backup.objects.push_back(records);
+  }
+  if (state->kind == metadata::tier_kind::backup)
+    partition.ranges.push_back(std::move(backup));
+  return {};
+}
+
+void store_checker::before_put(const std::string& key, const bytes& content) {
+  if (auto old = content_of(key); old && *old != content.view())
+    wrong(key + " is overwritten with other bytes");
+  auto folder = partition_folder_of(key);
+  if (!tier::sequence_of_head(folder, key) || is_deleted(key) || key <= partitions_[folder].head)
+    return;
+  if (auto followed = follow_head(partitions_[folder], key, content.view()); !followed)
+    wrong("a restore from " + key + " fails: " + followed.error().message());
+}
+
+void store_checker::before_remove(const std::string& key) {
+  auto found = partitions_.find(partition_folder_of(key));
+  if (found == partitions_.end() || is_deleted(key))
+    return;
+  if (found->second.of_committed.contains(key))
+    wrong(key + " is removed, but commit " + std::to_string(found->second.committed.sequence) + " needs it");
+  if (found->second.of_head.contains(key))
+    wrong(key + " is removed, but a restore from " + found->second.head + " needs it");
+}
+
+void store_checker::check_records(const topic_partition& partition, const known_log& known) {
+  for (const auto& range : partitions_[tier::partition_folder(cluster_id_, partition)].ranges)
+    if (auto difference = first_difference(range, known); !difference.empty())
+      return wrong("in " + range.name + ", from " + std::to_string(range.start) + " to " + std::to_string(range.end)
+                   + ", " + difference);
+}
+
+std::string store_checker::first_orphan() const {
+  for (const auto& [key, content] : objects_) {
+    auto folder = partition_folder_of(key);
+    auto found = partitions_.find(folder);
+    auto is_needed = found != partitions_.end() && !is_deleted(key)
+                     && (found->second.of_head.contains(key) || key == found->second.committed.manifest);
+    if (!folder.empty() && !is_needed)
+      return key;
+  }
+  return {};
+}
+
+std::string store_checker::first_stale_head() const {
+  for (const auto& [folder, known] : partitions_)
+    if (known.committed.sequence > 0 && !is_deleted(folder) && known.head != tier::head_key(folder, known.committed))
+      return folder;
+  return {};
+}
+
+} // namespace troupe::simulation::cluster

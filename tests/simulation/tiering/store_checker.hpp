@@ -1,0 +1,60 @@
+// What must hold in the bucket. No object changes, and no deposed leader commits one. At every moment, both the
+// committed state and the highest head of a partition lead only to objects that exist, and those have the records that
+// clients know.
+#pragma once
+
+#include "runtime/metadata/image.hpp"
+#include "tests/simulation/history.hpp"
+#include "tests/simulation/tiering/stored_records.hpp"
+
+#include <set>
+
+namespace troupe::simulation::cluster {
+
+class store_checker {
+public:
+  using bucket_objects = std::map<std::string, bytes>;
+
+  store_checker(history& report, const bucket_objects& objects) : report_(report), objects_(objects) {}
+
+  /// The newest committed metadata.
+  void learn(const metadata::image_ptr& image);
+  void before_put(const std::string& key, const bytes& content);
+  void before_remove(const std::string& key);
+
+  /// Compares all that a head has ever led to with the partition's records, now that their outcomes are known.
+  void check_records(const topic_partition& partition, const known_log& known);
+  /// An object that nothing refers to; empty if there is none.
+  std::string first_orphan() const;
+  /// A partition whose highest head is not its committed state; empty if there is none.
+  std::string first_stale_head() const;
+
+private:
+  struct references {
+    std::set<std::string> keys;
+    std::vector<std::pair<std::string, tier::part>> data; ///< with their keys
+  };
+  struct partition_objects {
+    leader_epoch epoch;
+    metadata::tier_state committed;
+    std::set<std::string> of_committed;
+    std::string head;
+    std::set<std::string> of_head;
+    std::vector<stored_range> ranges;
+  };
+
+  result<std::string_view> content_of(const std::string& key) const;
+  result<references> references_of(const metadata::tier_state& state) const;
+  result<void> follow_head(partition_objects& partition, const std::string& key, std::string_view content);
+  bool is_deleted(const std::string& key) const;
+  void wrong(const std::string& why) { report_.fail(outcome::correctness, "store: " + why); }
+
+  history& report_;
+  const bucket_objects& objects_;
+  std::string cluster_id_;
+  std::map<std::string, partition_objects> partitions_;                  ///< by folder
+  std::set<std::string> deleted_;                                        ///< folders of partitions
+  std::map<std::string, std::shared_ptr<const object_records>> records_; ///< by key
+};
+
+} // namespace troupe::simulation::cluster
