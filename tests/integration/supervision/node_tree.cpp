@@ -37,6 +37,14 @@ bool eventually(F condition) {
   return true;
 }
 
+std::vector<const child_spec*> with_object_store() {
+  std::vector<const child_spec*> all{tree::all.begin(), tree::all.end()};
+  all.insert(all.end(), {&tree::tier_reader, &tree::tier_manager});
+  return all;
+}
+
+const auto all_kinds = with_object_store();
+
 bool is_within(const child_spec* spec, const child_spec& ancestor) {
   return spec && (spec == &ancestor || is_within(spec->parent, ancestor));
 }
@@ -44,7 +52,7 @@ bool is_within(const child_spec* spec, const child_spec& ancestor) {
 /// The kinds of actors that terminate when this one fails.
 names declared_casualties(const child_spec& failed) {
   names all;
-  for (const auto* spec : tree::all)
+  for (const auto* spec : all_kinds)
     if (is_within(spec, failed) || failed.policy == restart_policy::exit
         || (failed.policy == restart_policy::restart_all && !is_within(spec, tree::admin_listener)))
       all.emplace(spec->name);
@@ -54,7 +62,7 @@ names declared_casualties(const child_spec& failed) {
 names casualties_since(const test::actors_by_name& before) {
   names all;
   auto now = actor_census::running();
-  for (const auto* spec : tree::all)
+  for (const auto* spec : all_kinds)
     for (std::string name{spec->name}; const auto& actor : before.at(name))
       if (!now[name].contains(actor))
         all.insert(name);
@@ -76,6 +84,8 @@ struct fixture {
   fixture() {
     CAF_REQUIRE(::mkdtemp(path.data()) != nullptr);
     options.data_directory = path + "/data";
+    options.object_store = "file://" + path + "/objects";
+    std::filesystem::create_directory(path + "/objects");
     options.journal_file_bytes = 32 << 20;
     options.offsets_topic_num_partitions = 1;
     options.transaction_state_log_num_partitions = 1;
@@ -186,7 +196,7 @@ struct fixture {
       caf::anon_send(find(tree::peer_gate), peers_wanted{{other.address()}, {{"127.0.0.1", other.port()}}});
       caf::anon_send(find(tree::peer_gate), peers_wanted{{other.address()}});
     }
-    return std::ranges::none_of(tree::all, lacks);
+    return std::ranges::none_of(all_kinds, lacks);
   }
 
   /// Waits until the tree is complete, the peer is connected, and a write lands behind all earlier ones.
@@ -274,9 +284,9 @@ CAF_TEST(killing each kind of actor causes exactly the declared restarts) {
   check_healthy();
   for (const auto& [kind, actors] : actor_census::running())
     if (!actors.empty() && kind != tree::node.name && kind != "scheduled_actor") // CAF's default name
-      if (std::ranges::count(tree::all, std::string_view{kind}, &child_spec::name) != 1)
+      if (std::ranges::count(all_kinds, std::string_view{kind}, &child_spec::name) != 1)
         CAF_CHECK(kind == "config_server" || kind == "spawn_server" || kind == "middleman_actor"); // CAF's own
-  for (const auto* victim : tree::all) {
+  for (const auto* victim : all_kinds) {
     CAF_MESSAGE("killing " << std::string{victim->name});
     check_failure_of(*victim);
   }

@@ -1,0 +1,1 @@
+troupe_test(tiering ROOMS actors/testing runtime/tier runtime/simulated runtime/base)

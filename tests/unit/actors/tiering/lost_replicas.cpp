@@ -1,0 +1,156 @@
+// A leader that lacks what the object store has.
+#define CAF_SUITE lost_replicas
+#include "caf/test/unit_test.hpp"
+
+#include "tests/unit/actors/tiering/tiered_cluster.hpp"
+
+#include <troupe/blocking.hpp>
+#include <troupe/transactional_producer.hpp>
+
+using namespace troupe;
+using namespace troupe::test;
+using namespace std::chrono_literals;
+
+namespace {
+
+using lines = tiered_cluster::lines;
+
+tiered_cluster::configs tiered_with_one_in_sync() {
+  auto configs = tiered_cluster::tiered();
+  configs["min.insync.replicas"] = "1";
+  return configs;
+}
+
+class transactional_writer {
+public:
+  transactional_writer(const tiered_cluster& cluster, const std::string& id)
+      : access_(cluster.client().access()),
+        producer_(client::spawn_transactional_producer(access_.system(), access_, {.topic = "t"}, {id}).value()) {}
+  ~transactional_writer() { caf::anon_send_exit(producer_, caf::exit_reason::user_shutdown); }
+
+  void write(const std::string& key) {
+    caf::anon_send(producer_, client::send_records{0, {client::make_record(key, "v")}});
+    CAF_REQUIRE(client::ask<client::producer_flushed>(access_, producer_, client::flush_producer{}));
+  }
+
+  void end(bool commits) {
+    auto ended = commits ? client::ask<client::transaction_result>(access_, producer_, client::commit_transaction{})
+                         : client::ask<client::transaction_result>(access_, producer_, client::abort_transaction{});
+    CAF_REQUIRE(ended && ended->what == errc::none);
+  }
+
+private:
+  cluster_access access_;
+  client::transactional_producer_actor producer_;
+};
+
+} // namespace
+
+CAF_TEST(after an unclean election the store wins over a replica that is behind) {
+  tiered_cluster cluster{3};
+  cluster.start();
+  cluster.create("t", {{1, 2}}, tiered_with_one_in_sync());
+  cluster.write("t", 3);
+  cluster.node(2).process.crash();
+  cluster.write("t", 4);
+  CAF_REQUIRE(cluster.uploads("t", 7));
+  cluster.node(1).process.crash();
+  cluster.restart(2);
+  CAF_REQUIRE(cluster.elects("t", 2));
+  CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::latest), 7);
+  cluster.write("t", 2);
+  CAF_CHECK(cluster.has_all_records("t"));
+  cluster.restart(1);
+  CAF_CHECK(cluster.eventually([&] { return cluster.partition(2, "t").isr_nodes.size() == 2; }));
+  CAF_CHECK(cluster.evicts("t", 9));
+  CAF_CHECK(cluster.has_all_records("t"));
+}
+
+CAF_TEST(after an unclean election the store wins over a replica with another history) {
+  tiered_cluster cluster{3};
+  cluster.start();
+  cluster.create("t", {{1, 2}}, tiered_with_one_in_sync());
+  cluster.write("t", 2);
+  CAF_REQUIRE(cluster.uploads("t", 2));
+  cluster.node(2).process.crash();
+  cluster.node(1).store->is_disconnected = true;
+  producer writer{cluster.client()};
+  for (int i = 0; i < 5; ++i)
+    writer.send("t", "lost", "");
+  CAF_REQUIRE(writer.flush());
+  cluster.node(1).process.crash();
+  cluster.node(1).store->is_disconnected = false;
+  cluster.restart(2);
+  CAF_REQUIRE(cluster.elects("t", 2));
+  cluster.write("t", 2);
+  CAF_REQUIRE(cluster.uploads("t", 4));
+  cluster.node(2).process.crash();
+  cluster.restart(1);
+  CAF_REQUIRE(cluster.elects("t", 1));
+  cluster.write("t", 1);
+  CAF_CHECK_EQUAL(cluster.keys("t"), (lines{"0", "1", "2", "3", "4"}));
+}
+
+CAF_TEST(a wiped only replica gets its records back) {
+  for (const auto& configs : {tiered_cluster::tiered(), tiered_cluster::compacted()}) {
+    tiered_cluster cluster{3};
+    cluster.start();
+    cluster.create("t", {{1}}, configs);
+    cluster.write("t", 5);
+    cluster.runtime.advance(2s);
+    cluster.wipe(1);
+    CAF_REQUIRE(cluster.elects("t", 1));
+    cluster.write("t", 2);
+    CAF_CHECK(cluster.has_all_records("t"));
+    CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::latest), 7);
+  }
+}
+
+CAF_TEST(a transaction whose marker was not uploaded keeps its outcome) {
+  for (const auto& configs : {tiered_cluster::tiered(), tiered_cluster::compacted()})
+    for (auto commits : {false, true}) {
+      tiered_cluster cluster{3};
+      cluster.start();
+      cluster.create("t", {{1}}, configs);
+      transactional_writer first{cluster, "first"};
+      transactional_writer blocker{cluster, "blocker"};
+      first.write("early");
+      blocker.write("open"); // uploads stop here
+      first.end(commits);
+      cluster.runtime.advance(3s);
+      cluster.wipe(1);
+      CAF_REQUIRE(cluster.elects("t", 1));
+      blocker.end(false);
+      first.write("late");
+      first.end(true);
+      cluster.runtime.advance(1s);
+      CAF_CHECK_EQUAL(cluster.keys("t"), commits ? (lines{"early", "late"}) : lines{"late"});
+    }
+}
+
+CAF_TEST(a broker with another store keeps every replica from removing segments) {
+  tiered_cluster cluster{3};
+  testing::virtual_store other{cluster.runtime.clock, 2};
+  cluster.node(3).store = other.open();
+  cluster.start();
+  auto advance = [&] {
+    for (int i = 0; i < 1'000; ++i) {
+      cluster.runtime.advance(10ms);
+      other.run_due();
+    }
+  };
+  advance();
+  cluster.create("t", {{1, 3}, {3, 1}}, tiered_cluster::tiered());
+  for (std::int32_t partition : {0, 1}) {
+    producer writer{cluster.client()};
+    writer.send("t", {.key = "k", .value = "v", .partition = partition});
+    CAF_REQUIRE(writer.flush());
+  }
+  advance();
+  for (std::int32_t partition : {0, 1}) {
+    CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::latest_tiered, partition), 0);
+    CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::earliest_local, partition), 0);
+  }
+  cluster.node(3).process.crash();
+  CAF_CHECK(cluster.evicts("t", 1));
+}
