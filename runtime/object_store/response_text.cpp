@@ -40,9 +40,17 @@ std::string describe(int status, const server_error& reported, std::initializer_
 bool is_transient(int status, std::string_view code) {
   constexpr std::array statuses{408, 429, 500, 502, 503, 504};
   // A wrong digest or an incomplete body means that the payload was damaged on its way.
-  constexpr std::array codes{
-      "BadDigest",        "IDPCommunicationError", "IncompleteBody",     "InternalError", "InvalidDigest",
-      "OperationAborted", "RequestTimeout",        "ServiceUnavailable", "SlowDown",      "Throttling"};
+  constexpr std::array codes{"BadDigest",
+                             "IDPCommunicationError",
+                             "IncompleteBody",
+                             "InternalError",
+                             "InvalidDigest",
+                             "OperationAborted",
+                             "RequestTimeout",
+                             "ServiceUnavailable",
+                             "SlowDown",
+                             "Throttling",
+                             "XAmzContentChecksumMismatch"};
   return std::ranges::count(statuses, status) > 0 || std::ranges::count(codes, code) > 0;
 }
 

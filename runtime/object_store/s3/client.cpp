@@ -19,6 +19,11 @@ bool is_worth_retrying(const error& why) {
   return why == errc::io_error || why == errc::busy || why == errc::timed_out || why == errc::malformed;
 }
 
+/// As Amazon, Garage and MinIO name it.
+bool is_checksum_mismatch(std::string_view code) {
+  return code == "BadDigest" || code == "InvalidDigest" || code == "XAmzContentChecksumMismatch";
+}
+
 std::int64_t backoff_ms(int attempts) {
   auto half_ms = static_cast<std::uint64_t>(first_backoff_ms << (attempts - 1)) / 2;
   return static_cast<std::int64_t>(half_ms + random_source{system_seed()}.below(half_ms + 1));
@@ -71,13 +76,18 @@ void s3_client::send(s3_request request, completion<void> done) {
   attempt(pending, 0);
 }
 
-/// An object is hashed once, with MD5: every server tried verifies it, and the signature covers the header.
+/// An object is hashed once. The server verifies the checksum, and the signature covers its header.
 void s3_client::hash_body(const pending_ptr& pending) {
   auto& request = pending->request;
-  auto md5 = content_md5(request.body);
-  if (!md5)
-    return finish_later(pending, md5.error());
-  request.head.headers["content-md5"] = *md5;
+  if (request.checksum != body_checksum::crc32c) {
+    auto md5 = content_md5(request.body);
+    if (!md5)
+      return finish_later(pending, md5.error());
+    request.head.headers["content-md5"] = *md5;
+  }
+  if (request.checksum != body_checksum::md5)
+    request.head.headers["x-amz-checksum-crc32c"] =
+        content_crc32c(request.checksum == body_checksum::crc32c ? request.body : std::vector<bytes>{});
   request.head.headers["x-amz-content-sha256"] =
       request.head.method == "PUT" ? "UNSIGNED-PAYLOAD" : sha256_text(request.body.front().view());
   attempt(pending, 0);
@@ -124,6 +134,8 @@ result<void> s3_client::evaluate(const pending_request& pending, const http_outc
   auto reported = parse_server_error(outcome.body.view());
   if (outcome.is_success() && !reported)
     return request.read(outcome);
+  if (request.checksum == body_checksum::wrong_crc32c && reported && is_checksum_mismatch(reported->code))
+    return fail(errc::corrupt, "the checksum does not match");
   return tl::unexpected{explain_refusal({location_, pending.keys, request.permission, clock_.wall().value()}, outcome,
                                         reported.value_or(server_error{}))};
 }

@@ -7,11 +7,19 @@
 
 namespace troupe::objects {
 
+enum class body_checksum : std::uint8_t {
+  md5,
+  crc32c,
+  /// The right MD5 and a wrong CRC. The request fails with errc::corrupt if the server notices.
+  wrong_crc32c,
+};
+
 struct s3_request {
   std::string label;           ///< for errors: "put s3://BUCKET/KEY"
   std::string_view permission; ///< a literal, for errors
   request_head head;
   std::vector<bytes> body{};
+  body_checksum checksum = body_checksum::md5;
   /// Set if a successful response is an object's content, which may look like an error document.
   std::optional<std::size_t> object_max_bytes{};
   /// Reads a successful response. After errc::malformed the request is retried.

@@ -6,12 +6,14 @@
 #include "runtime/object_store/s3/listing.hpp"
 #include "runtime/object_store/s3/removal.hpp"
 #include "runtime/object_store/s3/responses.hpp"
+#include "runtime/security/crypto.hpp"
 
 namespace troupe::objects {
 
 namespace {
 
 constexpr std::size_t whole_object_max_bytes = 1'024 * limits::mib;
+constexpr std::size_t large_object_bytes = limits::mib;
 
 class s3_store final : public object_store {
 public:
@@ -21,12 +23,18 @@ public:
   void put(std::string key, std::vector<bytes> content, completion<void> done) override {
     if (refuse(check_key(key), done))
       return;
-    client_.send({.label = "put " + client_.location().name_of(key),
-                  .permission = "s3:PutObject",
-                  .head = {"PUT", client_.location().path_of(key), {}, {{"content-type", "application/octet-stream"}}},
-                  .body = std::move(content),
-                  .read = [](const http_outcome& response) { return check_empty(response.body.view()); }},
-                 std::move(done));
+    std::size_t size_bytes = 0;
+    for (const auto& part : content)
+      size_bytes += part.size();
+    if (size_bytes < large_object_bytes)
+      return send_put(key, std::move(content), body_checksum::md5, std::move(done));
+    auto send = [this, key = std::move(key), content = std::move(content), done = std::move(done)] {
+      send_put(key, content, large_checksum_, done);
+    };
+    if (has_probed_.exchange(true))
+      send();
+    else
+      probe_crc32c(std::move(send));
   }
 
   void get(std::string key, std::optional<byte_range> range, completion<bytes> done) override {
@@ -65,6 +73,32 @@ public:
   }
 
 private:
+  void send_put(const std::string& key, std::vector<bytes> content, body_checksum checksum, completion<void> done) {
+    client_.send({.label = "put " + client_.location().name_of(key),
+                  .permission = "s3:PutObject",
+                  .head = {"PUT", client_.location().path_of(key), {}, {{"content-type", "application/octet-stream"}}},
+                  .body = std::move(content),
+                  .checksum = checksum,
+                  .read = [](const http_outcome& response) { return check_empty(response.body.view()); }},
+                 std::move(done));
+  }
+
+  /// MD5 would be most of the CPU time of an upload, but some servers ignore or refuse a CRC. So the CRC
+  /// replaces it only for a server that has rejected a wrong one.
+  void probe_crc32c(std::function<void()> next) {
+    auto key = "probe/" + security::random_text(24);
+    send_put(key, {bytes::copy_of("troupe\n")}, body_checksum::wrong_crc32c,
+             [this, key, next = std::move(next)](const result<void>& stored) {
+               if (stored)
+                 return remove({key}, [next](const result<void>&) { next(); });
+               if (stored.error() == errc::corrupt)
+                 large_checksum_ = body_checksum::crc32c;
+               else if (stored.error() != errc::invalid_request)
+                 has_probed_ = false;
+               next();
+             });
+  }
+
   template <class T>
   bool refuse(result<void> valid, completion<T>& done) {
     if (!valid)
@@ -73,6 +107,8 @@ private:
   }
 
   std::atomic<bool> lacks_bulk_delete_{false};
+  std::atomic<bool> has_probed_{false};
+  std::atomic<body_checksum> large_checksum_{body_checksum::md5};
   s3_client client_;
 };
 

@@ -1,5 +1,7 @@
 #include "runtime/object_store/s3/signature.hpp"
 
+#include "runtime/base/crc32c.hpp"
+#include "runtime/base/cursor.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/openssl_handles.hpp"
 
@@ -71,6 +73,15 @@ result<std::string> content_md5(const std::vector<bytes>& content) {
   std::string digest(16, '\0');
   if (!is_good || EVP_DigestFinal_ex(context.get(), reinterpret_cast<unsigned char*>(digest.data()), nullptr) != 1)
     return security::openssl_failed("cannot compute Content-MD5");
+  return security::to_base64(digest);
+}
+
+std::string content_crc32c(const std::vector<bytes>& content) {
+  std::uint32_t crc = 0;
+  for (const auto& part : content)
+    crc = crc32c(part.view(), crc);
+  std::string digest(sizeof crc, '\0');
+  store_be(digest.data(), crc);
   return security::to_base64(digest);
 }
 

@@ -24,6 +24,8 @@ std::string encode_query(const query_map& query);
 std::string sha256_text(std::string_view data);
 /// The value of the Content-MD5 header. Fails where OpenSSL is configured without MD5.
 result<std::string> content_md5(const std::vector<bytes>& content);
+/// The value of the x-amz-checksum-crc32c header.
+std::string content_crc32c(const std::vector<bytes>& content);
 
 /// All headers to send. Every one of them is signed.
 header_map sign(request_head request, const credentials& keys, const std::string& region, std::int64_t now_ms);

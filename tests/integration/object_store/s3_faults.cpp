@@ -68,6 +68,31 @@ CAF_TEST(transient_failures_of_a_put_are_retried) {
   }
 }
 
+CAF_TEST(large_objects_get_a_crc_only_if_the_server_rejects_a_wrong_one) {
+  const auto large = bytes::copy_of(std::string(1 << 20, 'x'));
+  auto checksums_after = [&](const mock_response& to_probe) {
+    server.script({to_probe, {}, {}, {}});
+    auto store = open();
+    blocking_store direct{*store, std::chrono::seconds{30}};
+    CHECK_OK(direct.put("a", {large}));
+    CHECK_OK(direct.put("b", {large.slice(0, 5), large.slice(5, large.size() - 5)}));
+    std::string text;
+    for (const auto& request : server.requests()) {
+      text += request.method + (request.headers.contains("content-md5") ? " md5" : "");
+      if (auto crc = request.headers.find("x-amz-checksum-crc32c"); crc != request.headers.end())
+        text += ' ' + crc->second;
+      text += "; ";
+    }
+    return text;
+  };
+  const std::string probe = "PUT md5 AAAAAA==; ";
+  CAF_CHECK_EQUAL(checksums_after(s3_error(400, "BadDigest")), probe + "PUT NTsr9A==; PUT NTsr9A==; ");
+  CAF_CHECK_EQUAL(checksums_after({}), probe + "DELETE; PUT md5; PUT md5; ");
+  CAF_CHECK_EQUAL(checksums_after(s3_error(400, "InvalidArgument")), probe + "PUT md5; PUT md5; ");
+  CAF_CHECK_EQUAL(checksums_after(s3_error(501, "NotImplemented")), probe + "PUT md5; PUT md5; ");
+  CAF_CHECK_EQUAL(checksums_after(s3_error(403, "AccessDenied")), probe + "PUT md5; " + probe + "DELETE; PUT md5; ");
+}
+
 CAF_TEST(a_retry_has_a_new_signature) {
   settings.timeout_ms = 3'600;
   server.script({withheld});
