@@ -6,6 +6,7 @@
 #include "config/kafka/kafka_properties.hpp"
 #include "config/node/environment.hpp"
 #include "config/node/listener.hpp"
+#include "config/node/store_checks.hpp"
 #include "config/text/overlay.hpp"
 #include "config/text/text.hpp"
 #include "runtime/metadata/security_image.hpp"
@@ -346,6 +347,7 @@ std::string select_member(topology_reading& state, const topology_request& reque
 void read_cluster(topology_reading& state, const topology_request& request, topology& into) {
   check_top_of_cluster(state);
   derive_members(state.members, state.cluster, request.data_base);
+  state.add(check_same_store(state.members));
   auto selected = into.selected = select_member(state, request);
   for (auto& member : state.members) {
     auto& node = member.node;
@@ -473,6 +475,8 @@ checked<topology> parse_topology(std::string_view text, const std::string& sourc
   put_in_order(made.warnings);
   put_in_order(made.ignored);
   state.add(check_topics(state.topics, request.for_running_cluster ? std::vector<node_options>{} : made.nodes));
+  if (made.declares_nodes && !request.for_running_cluster)
+    state.add(check_tiered_topics(state.topics, made.nodes));
   for (auto& topic : state.topics)
     made.topics.push_back(std::move(topic.topic));
   auto& wanted = request.name.empty() ? made.selected : request.name;

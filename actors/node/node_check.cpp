@@ -4,6 +4,7 @@
 #include "actors/node/node_peers.hpp"
 #include "actors/peer/tls.hpp"
 #include "actors/security/node_security.hpp"
+#include "config/node/store_settings.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/security/http_client.hpp"
 
@@ -18,6 +19,9 @@ result<void> check_node_credentials(config::node_options options) {
     if (!loaded)
       return fail(std::move(loaded));
   }
+  if (options.is_broker())
+    if (auto read = objects::check_credentials_file(config::store_settings_of(options)); !read)
+      return read;
   options.audit_log_file.clear();
   if (!security::path_of_url(options.sasl_oauthbearer_jwks_endpoint_url)) { // a node starts without a remote JWKS, too
     options.sasl_oauthbearer_jwks_endpoint_url.clear();

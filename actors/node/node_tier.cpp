@@ -1,6 +1,7 @@
 #include "actors/node/node_tier.hpp"
 
 #include "actors/node/node_memory.hpp"
+#include "config/node/store_settings.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -13,11 +14,13 @@ constexpr std::size_t concurrent_uploads = 4;
 
 result<std::shared_ptr<objects::object_store>> open_checked_store(const node_parts& parts) {
   const auto& url = parts.options.object_store;
-  auto store = objects::open_store(store_settings_of(parts.options));
-  if (!store)
-    return store;
   auto path = parts.options.data_directory + "/object_store";
   auto used = storage::read_file(*parts.ports.files, path, store_url_max_bytes).value_or("");
+  auto settings = config::store_settings_of(parts.options);
+  settings.was_used = used == url;
+  auto store = objects::open_store(settings);
+  if (!store)
+    return store;
   if (!used.empty() && used != url)
     spdlog::warn("node: object_store was {} before; tiered records are readable only if its objects were copied", used);
   auto checked = objects::check_store(**store);
@@ -32,17 +35,6 @@ result<std::shared_ptr<objects::object_store>> open_checked_store(const node_par
 }
 
 } // namespace
-
-objects::store_settings store_settings_of(const config::node_options& options) {
-  return {options.object_store,
-          options.object_store_endpoint,
-          options.object_store_region,
-          options.object_store_addressing,
-          options.object_store_ca_file,
-          options.object_store_credentials,
-          options.object_store_credentials_file,
-          options.object_store_timeout_ms};
-}
 
 result<void> open_tier(node_parts& parts) {
   auto& ports = parts.ports;

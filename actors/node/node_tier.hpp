@@ -2,11 +2,8 @@
 #pragma once
 
 #include "actors/node/node_parts.hpp"
-#include "runtime/object_store/open_store.hpp"
 
 namespace troupe {
-
-objects::store_settings store_settings_of(const config::node_options& options);
 
 /// Creates `parts.ports.tier` if the node needs one and has none yet. The data directory is open.
 ///

@@ -1,7 +1,7 @@
 #include "cli/tier/store_arguments.hpp"
 
-#include "actors/node/node_tier.hpp"
 #include "cli/config/cluster_file.hpp"
+#include "config/node/store_settings.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/layout.hpp"
 
@@ -35,7 +35,7 @@ std::optional<store_choice> choose_store(const streams& to, const store_argument
     }
     for (const auto& node : file->nodes) {
       if (chosen.settings.url.empty())
-        chosen.settings = store_settings_of(node);
+        chosen.settings = config::store_settings_of(node);
       if (auto address = file->declares_nodes && node.is_broker() ? client_address(node) : std::nullopt)
         chosen.servers.push_back(to_string(*address));
     }

@@ -43,6 +43,8 @@ metadata::broker_settings broker_settings_of(const config::node_options& options
     settings.set["log.dirs"] += "," + path;
   if (!options.rack.empty())
     settings.set["replica.selector.class"] = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+  if (!options.object_store.empty())
+    settings.set["remote.log.storage.system.enable"] = "true";
   if (!options.is_worker_only()) // Kafka has no such role
     settings.set["process.roles"] =
         options.is_broker() && options.is_controller() ? "broker,controller" : options.roles;

@@ -3,6 +3,7 @@
 #include "config/node/admin_listener.hpp"
 #include "config/node/data_directories.hpp"
 #include "config/node/listener_security.hpp"
+#include "config/node/store_settings.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/security/http_client.hpp"
 
@@ -28,6 +29,15 @@ std::optional<mistake> check_foreign_data_in(const std::string& directory) {
                      "Troupe cannot read it; choose another directory with --data or log.dirs, and copy the topics "
                      "with MirrorMaker 2"};
   return std::nullopt;
+}
+
+/// Of the directory, or of the one in which it would be created. Sets errno.
+bool is_writable(const std::string& directory) {
+  std::error_code unused;
+  auto existing = std::filesystem::absolute(directory, unused);
+  while (existing.has_relative_path() && !std::filesystem::exists(existing, unused))
+    existing = existing.parent_path();
+  return ::access((existing / ".").c_str(), W_OK) == 0;
 }
 
 } // namespace
@@ -77,14 +87,11 @@ mistakes check_local_files(const node_options& node) {
   mistakes found;
   if (auto foreign = check_foreign_data(node))
     found.push_back(std::move(*foreign));
-  for (const auto& directory : data_directories_of(node)) {
-    std::error_code unused;
-    auto existing = std::filesystem::absolute(directory, unused);
-    while (existing.has_relative_path() && !std::filesystem::exists(existing, unused))
-      existing = existing.parent_path();
-    if (::access((existing / ".").c_str(), W_OK) != 0)
+  for (const auto& directory : data_directories_of(node))
+    if (!is_writable(directory))
       found.push_back({{}, "this user cannot write to the data directory " + directory, std::strerror(errno)});
-  }
+  if (auto store = store_directory_of(node); store && node.is_broker() && !is_writable(*store))
+    found.push_back({{}, "this user cannot write to the object store " + *store, std::strerror(errno)});
   append(found, unreadable_files(node));
   return found;
 }
@@ -94,6 +101,8 @@ mistakes unreadable_files(const node_options& node) {
   std::set<std::string> files{node.tls_ca_file, node.tls_certificate_file, node.tls_key_file,
                               node.bootstrap_password_file, node.sasl_oauthbearer_jwks_ca_file};
   files.insert(security::path_of_url(node.sasl_oauthbearer_jwks_endpoint_url).value_or(""));
+  if (node.is_broker() && !node.object_store.empty() && !store_directory_of(node))
+    files.insert({node.object_store_ca_file, node.object_store_credentials_file});
   auto listeners = effective_listeners(node);
   if (auto admin = parse_admin_listener(node.admin_listener, {}); admin && *admin)
     listeners.push_back(admin_security(**admin, node));

@@ -5,6 +5,7 @@
 #include "config/node/listener_security.hpp"
 #include "config/node/node_reading.hpp"
 #include "config/node/security_checks.hpp"
+#include "config/node/store_checks.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 #include "runtime/directories/directory_paths.hpp"
@@ -183,6 +184,7 @@ void node_reading::check() {
   for (auto& problem : check_security_options(options))
     found.push_back({where(problem.option), "'" + std::string{problem.option} + "' is invalid", problem.message});
   check_cluster();
+  check_store_options(*this);
   for (auto& listener : options.listeners)
     listener.insecure |= options.allow_insecure_listeners;
   auto of_listeners = check_listeners(effective_listeners(options), listener_places);

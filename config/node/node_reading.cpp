@@ -5,6 +5,7 @@
 #include "config/node/data_directories.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
+#include "config/node/store_checks.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
@@ -291,6 +292,7 @@ bool node_reading::take_kafka_key(const setting& given) {
   if (!rule)
     return false;
   if (rule->ignores(given.value)) {
+    note_kafka_store_key(*this, key, given);
     ignored.push_back({given.at, key, std::string{rule->reason}});
     return true;
   }

@@ -10,6 +10,9 @@ data:
     tls_directory = "/etc/troupe/certs"
     log_format = "json"
     auto_balance = true
+    # For tiered storage and backups. Give the pods AWS_* variables from a Secret, or a service account with web identity.
+    # A file:// store needs one ReadWriteMany volume, mounted in every pod outside /var/lib/troupe.
+    # object_store = "s3://BUCKET/PREFIX"
 
     [[node]]
     name = "troupe-"

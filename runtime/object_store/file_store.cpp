@@ -9,7 +9,7 @@ namespace {
 
 class file_store final : public object_store {
 public:
-  explicit file_store(std::string directory) : directory_(std::move(directory)) {}
+  file_store(std::string directory, bool was_used) : directory_(std::move(directory), was_used) {}
 
   void put(std::string key, std::vector<bytes> content, completion<void> done) override {
     writers_.post([this, key = std::move(key), content = std::move(content), done = std::move(done)] {
@@ -49,8 +49,8 @@ private:
 
 } // namespace
 
-std::shared_ptr<object_store> open_file_store(std::string directory) {
-  return std::make_shared<file_store>(std::move(directory));
+std::shared_ptr<object_store> open_file_store(std::string directory, bool was_used) {
+  return std::make_shared<file_store>(std::move(directory), was_used);
 }
 
 } // namespace troupe::objects

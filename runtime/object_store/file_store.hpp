@@ -7,6 +7,6 @@
 
 namespace troupe::objects {
 
-std::shared_ptr<object_store> open_file_store(std::string directory);
+std::shared_ptr<object_store> open_file_store(std::string directory, bool was_used);
 
 } // namespace troupe::objects

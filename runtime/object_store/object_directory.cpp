@@ -66,6 +66,9 @@ result<void> object_directory::check_parent() const {
   std::error_code code;
   if (auto root = fs::status(root_, code); fs::exists(root) && !fs::is_directory(root))
     return fail(errc::invalid_config, root_ + " is not a directory: correct object_store");
+  if (auto uploads = path_of(uploads_folder); was_used_ && !fs::exists(uploads, code) && (!code || is_absent(code)))
+    return fail(errc::invalid_config, root_ + " has lost the content that this node wrote to it: mount its file system"
+                                          + ", or create the directory " + uploads + " to use it as it is");
   auto parent = folder_above(root_);
   if (fs::is_directory(parent, code))
     return {};
@@ -89,6 +92,7 @@ result<void> object_directory::prepare_uploads() {
     if (auto synced = is_new ? sync_folder(folder_above(path)) : result<void>{}; !synced)
       return synced;
   }
+  was_used_ = true;
   if (auto now_ms = system_clock{}.wall().value(); now_ms >= next_cleanup_ms_) {
     next_cleanup_ms_ = now_ms + upload_stale_ms;
     remove_stale_uploads(uploads, now_ms);

@@ -8,9 +8,10 @@
 namespace troupe::objects {
 
 /// The calls of object_store. The first put creates the directory, but not its parent, which may be a mount point.
+/// Once it has been used, every call fails while it is missing or empty, because its file system is then not mounted.
 class object_directory {
 public:
-  explicit object_directory(std::string root) : root_(std::move(root)) {}
+  object_directory(std::string root, bool was_used) : root_(std::move(root)), was_used_(was_used) {}
 
   result<void> put(const std::string& key, const std::vector<bytes>& content);
   result<bytes> get(const std::string& key, std::optional<byte_range> range) const;
@@ -33,6 +34,7 @@ private:
   result<void> collect(const std::string& folder, std::size_t enough, std::vector<listed_object>& found) const;
 
   std::string root_;
+  std::atomic<bool> was_used_;
   std::atomic<std::int64_t> next_cleanup_ms_{0};
 };
 

@@ -3,6 +3,7 @@
 #include "runtime/base/text.hpp"
 #include "runtime/net/address.hpp"
 #include "runtime/object_store/blocking_store.hpp"
+#include "runtime/object_store/credentials/sources.hpp"
 #include "runtime/object_store/file_store.hpp"
 #include "runtime/object_store/s3/s3_store.hpp"
 #include "runtime/object_store/store_url.hpp"
@@ -85,12 +86,20 @@ result<void> validate(const store_settings& settings) {
       .and_then([&] { return check_credential_options(settings); });
 }
 
+result<void> check_credentials_file(const store_settings& settings) {
+  if (!settings.url.starts_with("s3://") || settings.credentials_file.empty()
+      || (settings.credentials != "auto" && settings.credentials != "file"))
+    return {};
+  return obtain_credentials({"file", settings.credentials_file, settings.region, process_variable, nullptr})
+      .map([](const auto&) {});
+}
+
 result<std::shared_ptr<object_store>> open_store(const store_settings& settings) {
   if (auto valid = validate(settings); !valid)
     return fail(std::move(valid));
   auto url = *parse_store_url(settings.url);
   if (const auto* directory = std::get_if<directory_url>(&url))
-    return open_file_store(directory->path);
+    return open_file_store(directory->path, settings.was_used);
   static const system_clock clock;
   return open_s3_store(settings, std::get<bucket_url>(url), process_variable, clock);
 }

@@ -17,10 +17,14 @@ struct store_settings {
   std::string credentials = "auto"; ///< or "file", "environment", "web_identity", "container" or "instance"
   std::string credentials_file{};
   std::int64_t timeout_ms = 30'000; ///< without progress, for one request and its retries
+  bool was_used = false;            ///< by this node, so a directory must exist
 };
 
 /// errc::invalid_argument with a message that names the option. Uses neither the network nor the disk.
 result<void> validate(const store_settings& settings);
+
+/// Reads object_store_credentials_file, if the settings use it.
+result<void> check_credentials_file(const store_settings& settings);
 
 /// Starts the store's threads, and sends no request yet. Errors as validate().
 result<std::shared_ptr<object_store>> open_store(const store_settings& settings);

@@ -105,6 +105,22 @@ CAF_TEST(an_unusable_directory_is_named) {
   CHECK_FAILS(check_store(*store_in(directory.write("file", ""))), "file is not a directory");
 }
 
+CAF_TEST(a_directory_that_was_used_is_not_created_again) {
+  scratch_directory mount;
+  const auto root = mount.path + "/" + "store";
+  auto running = store_in(root);
+  CHECK_OK(check_store(*running));
+  std::filesystem::remove_all(root);
+  auto restarted = open_store({.url = "file://" + root, .was_used = true}).value();
+  for (const auto& store : {running, restarted}) {
+    CHECK_FAILS(blocking_store{*store}.put("key", {bytes::copy_of("x")}), "mount its file system");
+    CHECK_FAILS(blocking_store{*store}.get("key"), "invalid_config");
+  }
+  CAF_CHECK(!std::filesystem::exists(root));
+  std::filesystem::create_directories(root + "/~uploads");
+  CHECK_OK(check_store(*restarted));
+}
+
 CAF_TEST(leftovers_are_hidden_and_stale_uploads_removed) {
   scratch_directory directory;
   auto stale = directory.write("~uploads/stale", "x");

@@ -179,7 +179,7 @@ CAF_TEST(what cannot be honoured safely is refused) {
                   {"ssl.clent.auth=required", "did you mean 'ssl_client_auth'"},
                   {"listener.name.other.ssl.client.auth=required", "names no listener"},
                   {"log.cleaner.enable=false", "always compacted"},
-                  {"remote.log.storage.system.enable=true", "tiered storage"},
+                  {"remote.log.storage.system.enable=true", "set object_store"},
                   {"transaction.state.log.min.isr=3", "min.insync.replicas"},
                   {"[[node]]", "invalid property name at line 1"},
                   {"listeners=localhost:9092", "NAME://HOST:PORT"},

@@ -22,7 +22,7 @@ constexpr node_row tier_rows[] = {
              "The source of the S3 credentials; auto never uses container or instance."},
     node_row{"object_store_credentials_file", text, &node_options::object_store_credentials_file, 0, 0, "",
              "A file in the format of ~/.aws/credentials; it is read again when it changes."},
-    node_row{"object_store_timeout_ms", duration, &node_options::object_store_timeout_ms, 100, int32_max, "",
+    node_row{"object_store_timeout_ms", duration, &node_options::object_store_timeout_ms, 100, 86'400'000, "",
              "How long a request to the object store and its retries may go without progress."},
     node_row{"remote_upload_interval_ms", duration, &node_options::remote_upload_interval_ms, 100, int32_max, "",
              "The longest time that a record waits for its upload, which bounds what a restore can lose.", described},

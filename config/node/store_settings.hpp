@@ -1,0 +1,16 @@
+// A node's options for the object store.
+#pragma once
+
+#include "config/node_options.hpp"
+#include "runtime/object_store/open_store.hpp"
+
+#include <optional>
+
+namespace troupe::config {
+
+objects::store_settings store_settings_of(const node_options& options);
+
+/// Nothing unless object_store is a valid file:// URL.
+std::optional<std::string> store_directory_of(const node_options& options);
+
+} // namespace troupe::config
