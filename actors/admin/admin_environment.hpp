@@ -25,6 +25,10 @@ namespace troupe::security {
 class node_security;
 }
 
+namespace troupe::tier {
+class tier_board;
+}
+
 namespace troupe::admin {
 
 /// starting -> ready -> stopping
@@ -86,6 +90,7 @@ struct admin_environment {
   std::shared_ptr<const directory_board> directories{}; ///< null until they are open
   /// Why the node has known no quorum leader for seconds, and what to do; else empty.
   std::shared_ptr<shared_text> quorum_problem = std::make_shared<shared_text>();
+  std::shared_ptr<const tier::tier_board> tier{}; ///< null without an object store
 };
 
 } // namespace troupe::admin

@@ -1,6 +1,7 @@
 #include "actors/node/node_memory.hpp"
 
 #include "actors/kafka/server/session.hpp"
+#include "actors/tier/tier_service.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -61,7 +62,7 @@ void node_memory::limit(node_sizes& sizes) const {
   sizes.compaction.memory_bytes = static_cast<std::size_t>(plan.cleaner_bytes);
 }
 
-void node_memory::collect(metrics::sink& to) const {
+void node_memory::collect(const tier_resources* tier, metrics::sink& to) const {
   const auto& requests = *clients->requests;
   auto sample = [&to](const char* pool, auto size_bytes) {
     to.sample({{"pool", pool}}, static_cast<double>(size_bytes));
@@ -73,6 +74,10 @@ void node_memory::collect(metrics::sink& to) const {
     sample("requests", requests.used_bytes());
     sample("responses", clients->unsent.load());
     sample("replication", catching_up->total_bytes() + catching_up_slowly->total_bytes());
+    if (tier) {
+      sample("uploads", tier->uploads->used_bytes());
+      sample("downloads", tier->board->cached_bytes.value());
+    }
   }
   if (to.family("troupe_memory_pool_limit_bytes", metrics::family_kind::gauge, "The current limit of each pool.")) {
     sample("cache", cache->current_limit_bytes());
@@ -82,6 +87,10 @@ void node_memory::collect(metrics::sink& to) const {
     sample("replication", plan.replication_bytes);
     sample("readers", plan.read_bytes);
     sample("cleaner", plan.cleaner_bytes);
+    if (tier) {
+      sample("uploads", plan.upload_bytes);
+      sample("downloads", plan.download_bytes);
+    }
   }
   to.gauge("troupe_memory_waiting_requests", "Requests that are waiting for memory.",
            static_cast<double>(requests.waiting()));

@@ -16,7 +16,8 @@ struct node_memory {
 
   /// Fits the buffers of the readers, the flusher and the log cleaner into their pools.
   void limit(node_sizes& sizes) const;
-  void collect(metrics::sink& to) const;
+  /// `tier` is null without an object store.
+  void collect(const tier_resources* tier, metrics::sink& to) const;
 
   const memory::process_limits process;
   const memory::memory_plan plan;

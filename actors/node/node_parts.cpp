@@ -7,6 +7,7 @@
 #include "actors/node/node_tier.hpp"
 #include "actors/partition/cached_topics.hpp"
 #include "actors/storage/disk_scheduler.hpp"
+#include "actors/tier/tier_service.hpp"
 #include "config/node/admin_listener.hpp"
 #include "config/node/broker_settings.hpp"
 #include "config/node/data_directories.hpp"
@@ -124,6 +125,8 @@ admin::admin_environment watch_of(const node_parts& parts) {
   watch.own_thread = parts.ports.own_threads;
   watch.supervision = std::make_shared<supervision_log>(*parts.ports.clock);
   watch.security = parts.ports.security;
+  if (parts.ports.tier)
+    watch.tier = parts.ports.tier->board;
   // A broker reports its rules to the other nodes even if its own admin listener is off.
   auto listener = config::parse_admin_listener(parts.options.admin_listener, {}).value_or(std::nullopt);
   watch.access = admin::access_policy::of(listener.value_or(config::admin_address{}), parts.options);

@@ -2,6 +2,7 @@
 
 #include "actors/node/node_memory.hpp"
 #include "config/node/store_settings.hpp"
+#include "runtime/tier/tier_metrics.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -54,6 +55,14 @@ result<void> open_tier(node_parts& parts) {
   chosen.backs_up_users = options.remote_backup_users;
   ports.tier = std::make_shared<tier_resources>(std::move(*store), chosen, upload_bytes);
   return {};
+}
+
+void watch_tier(const node_parts& parts) {
+  if (!parts.ports.tier)
+    return;
+  parts.watch.registry->add([resources = parts.ports.tier, clock = parts.ports.clock](metrics::sink& to) {
+    tier::collect_metrics(*resources->board, resources->is_store_shared, clock->monotonic_ns() / ns_per_ms, to);
+  });
 }
 
 } // namespace troupe

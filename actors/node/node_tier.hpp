@@ -11,4 +11,7 @@ namespace troupe {
 /// an expired key or a wrong clock cannot keep a cluster down.
 result<void> open_tier(node_parts& parts);
 
+/// Registers its metrics, if the node has an object store.
+void watch_tier(const node_parts& parts);
+
 } // namespace troupe

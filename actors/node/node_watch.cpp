@@ -2,6 +2,7 @@
 
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
+#include "actors/node/node_tier.hpp"
 
 #include "runtime/metrics/process.hpp"
 
@@ -47,7 +48,9 @@ void watch_node(const node_parts& parts, std::shared_ptr<kafka::kafka_metrics> k
   auto& registry = *parts.watch.registry;
   watch_process(parts.watch);
   registry.add([certificates = parts.ports.certificates](metrics::sink& to) { certificates->collect(to); });
-  registry.add([pools = parts.ports.pools](metrics::sink& to) { pools->collect(to); });
+  registry.add(
+      [pools = parts.ports.pools, tier = parts.ports.tier](metrics::sink& to) { pools->collect(tier.get(), to); });
+  watch_tier(parts);
   registry.add(
       [kafka = std::move(kafka), budget = std::move(budget)](metrics::sink& to) { kafka->collect(*budget, to); });
   registry.add(

@@ -25,8 +25,10 @@ public:
 
   caf::behavior make_behavior() override {
     store_.emplace(*resources_->store, address(), [this] { retry_all(); });
-    reader_.emplace(*store_, clock_, resources_->options.cache_bytes,
-                    [this](const auto& loaded) { resources_->board->downloaded_bytes.add(loaded.value_or(0)); });
+    reader_.emplace(*store_, clock_, resources_->options.cache_bytes, [this](const auto& loaded) {
+      resources_->board->downloads.add();
+      resources_->board->downloaded_bytes.add(loaded.value_or(0));
+    });
     return {
         [this](remote_read_order& m) { fetch(std::move(m)); },
         [this](remote_search_order& m) { begin(std::move(m)); },

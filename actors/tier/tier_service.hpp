@@ -44,7 +44,9 @@ using tier_commit_sink = caf::typed_actor<caf::reacts_to<metadata::tier_commit>>
 struct tier_resources {
   tier_resources(std::shared_ptr<objects::object_store> opened, const tier::tier_options& chosen,
                  std::size_t upload_bytes)
-      : store(std::move(opened)), options(chosen), uploads(std::make_shared<memory::byte_semaphore>(upload_bytes)) {}
+      : store(std::move(opened)), options(chosen), uploads(std::make_shared<memory::byte_semaphore>(upload_bytes)) {
+    board->upload_interval_ms.set(options.upload_interval_ms);
+  }
 
   const std::shared_ptr<objects::object_store> store;
   const tier::tier_options options;

@@ -239,3 +239,42 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Actor {{ $labels.actor }} has sent records to its dead letter topic."
+  - name: troupe-object-store
+    rules:
+      - alert: TroupeUploadsBehind
+        expr: max by (job, instance) (troupe_tier_upload_lag_seconds) > on (job, instance) 2 * troupe_tier_upload_interval_seconds + 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Uploads of {{ $labels.instance }} are late: a restore would lose more than planned."
+      - alert: TroupeObjectStoreWritesFailing
+        expr: increase(troupe_tier_write_failures_total[5m]) > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write to the object store, so its disks will fill. See its log."
+      - alert: TroupeObjectStoreReadsFailing
+        expr: increase(troupe_tier_read_failures_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot read tiered records. See its log."
+      - alert: TroupeObjectDamaged
+        expr: increase(troupe_tier_damaged_reads_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} found a missing or corrupt object. Run troupe tier verify."
+      - alert: TroupeObjectStoreNotShared
+        expr: troupe_tier_store_shared == 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not see every broker in its object store, and removes no tiered segments."
+      - alert: TroupeMetadataBackupOld
+        expr: >-
+          time() - max by (job) (troupe_tier_snapshot_timestamp_seconds)
+          > 2 * max by (job) (troupe_tier_upload_interval_seconds) + 60
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The metadata in the object store is old: a restore could miss topics and configs."

@@ -393,3 +393,66 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: troupe, instance: n1}
             exp_annotations: {summary: "The background scan of n1 has completed no pass in two intervals."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_tier_upload_lag_seconds{job="troupe",instance="n1",topic="orders"}', values: 290x30 300+60x60}
+      - {series: 'troupe_tier_upload_interval_seconds{job="troupe",instance="n1"}', values: 300x90}
+    alert_rule_test:
+      - {alertname: TroupeUploadsBehind, eval_time: 30m}
+      - alertname: TroupeUploadsBehind
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "Uploads of n1 are late: a restore would lose more than planned."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_tier_write_failures_total{job="troupe",instance="n1"}', values: 0x20 1x10 2+1x60}
+    alert_rule_test:
+      - {alertname: TroupeObjectStoreWritesFailing, eval_time: 30m}
+      - alertname: TroupeObjectStoreWritesFailing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 cannot write to the object store, so its disks will fill. See its log."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_tier_read_failures_total{job="troupe",instance="n1"}', values: 0x20 1x10 2+1x60}
+    alert_rule_test:
+      - {alertname: TroupeObjectStoreReadsFailing, eval_time: 30m}
+      - alertname: TroupeObjectStoreReadsFailing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 cannot read tiered records. See its log."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_tier_damaged_reads_total{job="troupe",instance="n1"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeObjectDamaged, eval_time: 30m}
+      - alertname: TroupeObjectDamaged
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 found a missing or corrupt object. Run troupe tier verify."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_tier_store_shared{job="troupe",instance="n1"}', values: 1x25 0x60}
+    alert_rule_test:
+      - {alertname: TroupeObjectStoreNotShared, eval_time: 30m}
+      - alertname: TroupeObjectStoreNotShared
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, instance: n1}
+            exp_annotations: {summary: "n1 does not see every broker in its object store, and removes no tiered segments."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_tier_snapshot_timestamp_seconds{job="troupe",instance="n1"}', values: 0+60x30 1800x60}
+      - {series: 'troupe_tier_snapshot_timestamp_seconds{job="troupe",instance="n2"}', values: 0x90}
+      - {series: 'troupe_tier_upload_interval_seconds{job="troupe",instance="n1"}', values: 300x90}
+    alert_rule_test:
+      - {alertname: TroupeMetadataBackupOld, eval_time: 30m}
+      - alertname: TroupeMetadataBackupOld
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe}
+            exp_annotations: {summary: "The metadata in the object store is old: a restore could miss topics and configs."}

@@ -80,6 +80,7 @@ partition_report archiver::report() const {
     report.pending_bytes = log_.size_above(state_->end).estimated_bytes;
     report.pending_since_ms = schedule_.since_ms();
   }
+  report.remote_bytes = state_->size_bytes;
   report.problem = pacer_.problem().empty() ? sweeper_.problem() : pacer_.problem();
   return report;
 }

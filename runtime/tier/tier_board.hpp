@@ -19,6 +19,11 @@ struct partition_report {
   std::optional<std::int64_t> pending_since_ms{};
   bool is_loading = false; ///< a backup is being loaded into the log, which serves no client meanwhile
   std::string problem{};   ///< the last failure, until the work succeeds again
+  std::int64_t remote_bytes = 0;
+
+  std::int64_t lag_ms(std::int64_t now_ms) const {
+    return now_ms - std::min(pending_since_ms.value_or(now_ms), now_ms);
+  }
 };
 
 class tier_board {
@@ -26,11 +31,13 @@ public:
   metrics::counter uploaded_bytes;
   metrics::counter uploaded_objects;
   metrics::counter downloaded_bytes;
+  metrics::counter downloads;
   metrics::counter removed_objects;
   metrics::counter write_failures;
   metrics::counter read_failures;
   metrics::counter damaged_reads; ///< of those: the object was missing or corrupt
   metrics::gauge cached_bytes;
+  metrics::gauge upload_interval_ms;
   metrics::gauge snapshot_at_ms; ///< of the last copy of the metadata that this node wrote
 
   /// The last failure of a read, and the current problem of the cluster-wide work; empty: none.

@@ -56,6 +56,7 @@ class MonitoredCluster(cluster.Cluster):
         super().__init__(process.workdir("monitored"), settings={**SETTINGS, "broker_session_timeout_ms": 10000})
         issue_certificates(self.folder / "certs", (1, 2, 3))
         self.settings["tls_directory"] = f'"{self.folder}/certs"'
+        self.settings["object_store"] = f'"file://{self.folder}/store"'
         self.settings.update(authorizer_enable="true", super_users='"User:ANONYMOUS;User:native"')  # the sampler needs no ACL
         for member in self.members:
             member.admin = f"127.0.0.1:{self.fresh_port()}"
@@ -71,4 +72,5 @@ class MonitoredCluster(cluster.Cluster):
         (self.folder / "actor.toml").write_text(ACTOR)
         first.command("apply", self.folder / "actor.toml")
         await_sum(self.members, 0, "troupe_group_lag", group="copier")
+        await_sum(self.members, 0, "troupe_tier_failing_partitions", topic="__consumer_offsets")
         return self

@@ -57,6 +57,7 @@ result<json> get_cluster(api_call& call) {
                        {"connections", node.connections},
                        {"restarts", node.restarts},
                        {"corruption", node.corruption},
+                       {"store_problems", node.store_problems},
                        {"rates", traffic_json(node.per_second)}});
     else
       nodes.push_back({{"node", id.value()}, {"error", node.problem}});

@@ -1,6 +1,7 @@
 #include "actors/admin/console/cluster_stats.hpp"
 
 #include "actors/admin/console/security_probe.hpp"
+#include "actors/admin/console/tier_stats.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -22,6 +23,8 @@ node_stats read_node_stats(const json& page, std::map<std::string, topic_stats>&
   page.at("time_ms").get_to(node.time_ms);
   page.at("traffic").get_to(node.counters);
   node.corruption = page.value("corruption", node.corruption);
+  if (auto tier = page.find("tier"); tier != page.end() && !tier->is_null())
+    read_node_tier(*tier, node, topics);
   for (const auto& topic : page.at("led").items())
     for (const auto& row : topic.value()) {
       auto [partition, start, end, size_bytes] = row.get<std::array<std::int64_t, 4>>();
@@ -77,6 +80,7 @@ std::string node_stats_page(const admin_environment& environment, const metadata
               {"traffic", std::move(counters)},
               {"client_rules", client_rules_json(environment.access.own)},
               {"corruption", environment.corruption->messages()},
+              {"tier", node_tier_json(environment)},
               {"led", std::move(led)}}
       .dump(-1, ' ', false, json::error_handler_t::replace);
 }

@@ -28,9 +28,18 @@ struct partition_stats {
   std::int64_t lag_of(offset next) const { return std::max<std::int64_t>(end - std::max(start, next.value()), 0); }
 };
 
+/// A partition's work with the object store.
+struct upload_stats {
+  std::int64_t local_start = 0;
+  std::int64_t lag_ms = 0;
+  std::string state; ///< "ok", "late", "failing" or "loading"
+};
+
 struct topic_stats {
   std::map<std::int32_t, partition_stats> partitions; ///< those whose leader has reported
   std::optional<traffic> per_second;
+  std::map<std::int32_t, upload_stats> uploads{}; ///< by partition
+  std::vector<std::string> store_problems{};      ///< at most one from each node
 };
 
 struct node_stats {
@@ -44,6 +53,7 @@ struct node_stats {
   std::map<std::string, traffic> counters;
   std::optional<traffic> per_second;
   std::vector<std::string> corruption{};
+  std::vector<std::string> store_problems{};
 };
 
 struct cluster_stats {

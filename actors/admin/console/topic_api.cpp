@@ -2,6 +2,7 @@
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/config_changes.hpp"
 #include "actors/admin/console/relay.hpp"
+#include "actors/admin/console/tier_stats.hpp"
 #include "actors/admin/v1_cluster.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -111,6 +112,9 @@ result<json> get_topic(api_call& call) {
   auto out = topic_summary(*topic, call.stats());
   out["list"] = partition_rows(call, {name, false, call.arguments.integer<std::uint64_t>("skip"),
                                       call.arguments.integer<std::uint64_t>("limit", topic_rows_default)});
+  out["tier"] = topic_tier_json(*topic, call.stats());
+  for (auto& row : out["list"])
+    row["tier"] = partition_tier_json(*topic, row.at("partition").get<std::int32_t>(), call.stats());
   return out;
 }
 

@@ -26,7 +26,7 @@ interface Broker {
   endpoints: { listener: string; host: string; port: number }[];
 }
 interface NodeStats { node: number; error?: string; version?: string; size_bytes?: number; connections?: number; restarts?: number; rates?: Rates | null;
-  corruption?: string[] }
+  corruption?: string[]; store_problems?: string[] }
 interface QuorumMember { node: number; role: string; lag: number | null; caught_up_ms_ago: number | null }
 interface Move {
   topic: string; partition: number; cause: string; adding: number[]; removing: number[];
@@ -63,7 +63,12 @@ interface Topic {
   unreachable: number; records: number | null; size_bytes: number | null; rates: Rates | null;
 }
 interface Replica { node: number; in_sync: boolean; alive: boolean; reachable: boolean; lag: number | null }
-interface Partition { partition: number; leader: number; leader_epoch: number; replicas: Replica[]; start?: number; end?: number; size_bytes?: number }
+interface TopicTier { kind: "tiered" | "backup"; size_bytes: number; lag_ms: number | null; problems: string[] }
+interface PartitionTier { end: number; size_bytes: number; local_start?: number; lag_ms?: number; state?: string }
+interface Partition {
+  partition: number; leader: number; leader_epoch: number; replicas: Replica[]; start?: number; end?: number; size_bytes?: number;
+  tier: PartitionTier | null;
+}
 interface Config { name: string; value: string | null; source: string; read_only: boolean; documentation: string | null }
 
 type Bytes = { size_bytes: number; text?: string; hex?: string } | null;
@@ -101,7 +106,7 @@ interface Routes {
   node: NodeDetails;
   configs: { configs: Config[] };
   topics: { topics: Topic[]; count: number };
-  topic: Topic & { list: Partition[] };
+  topic: Topic & { list: Partition[]; tier: TopicTier | null };
   groups: { groups: Group[]; omitted: number };
   group: GroupDetails;
   transactions: { transactions: Transaction[]; count: number };

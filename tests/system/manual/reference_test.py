@@ -29,6 +29,7 @@ SECTIONS = {
     "Transactions": "transaction open_transactions oldest_open_",
     "Placed actors": "placed_actor_",
     "Storage": "disk_ journal_ flush segment_ removed_ checkpoints_ compact recovery_ data_directory_",
+    "Object store": "tier_",
     "Corruption": "corrupt scan_",
     "Memory": "memory_ cache_",
     "Peers": "peer_",

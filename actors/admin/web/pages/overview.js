@@ -66,6 +66,7 @@ export const overviewPage = poll => page("Overview", null, loaded(poll, cluster 
     !cluster.has_quorum && problem("The metadata quorum has no leader. Leaders and replicas are shown as they were last known."),
     cluster.brokers.map(({ node, sickness }) => problem(sickness && `Broker ${node} is sick: ${sickness.message}`)),
     cluster.nodes.flatMap(({ node, corruption }) => (corruption ?? []).map(message => problem(`Broker ${node}: ${message}`))),
+    cluster.nodes.flatMap(({ node, store_problems: messages }) => (messages ?? []).map(text => problem(`Broker ${node}, object store: ${text}`))),
     unreported.map(({ node, error }) => problem(error && `Sizes and rates leave out broker ${node}: ${error}`)),
     tiles({
       "Live brokers": flagged(`${live.length} of ${cluster.brokers.length}`, live.length < cluster.brokers.length),

@@ -1,11 +1,11 @@
 // One topic: its records, partitions, consumers and configs.
-import { badge, card, loaded, nodeLink, note, page, tabs, tiles } from "../components/basics.js";
+import { badge, card, loaded, nodeLink, note, page, problem, tabs, tiles } from "../components/basics.js";
 import { trafficCharts } from "../components/chart.js";
 import { Configs } from "../components/configs.js";
 import { Action, checkbox, input, numberInput, parsePairs, textArea } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { change, usePoll } from "../core/api.js";
-import { byteRate, bytes, count, plain } from "../core/format.js";
+import { byteRate, bytes, count, duration, plain } from "../core/format.js";
 import { sampleRates } from "../core/history.js";
 import { h, useState } from "../core/preact.js";
 import { navigate } from "../core/router.js";
@@ -59,20 +59,43 @@ const PARTITION_COLUMNS = [
   { title: "Size", width: 7, numeric: true, cell: one => bytes(one.size_bytes) },
 ];
 
+/** @type {Record<string, Tone>} */
+const UPLOAD_TONES = { ok: "good", failing: "bad" };
+
+/** @type {import("../components/table.js").Column<Partition>[]} */
+const TIER_COLUMNS = [
+  { title: "Partition", width: 6, cell: one => one.partition },
+  { title: "State", cell: ({ tier }) => badge(tier?.state ?? "unknown", UPLOAD_TONES[tier?.state ?? ""] ?? "warn") },
+  { title: "Start offset", width: 9, numeric: true, cell: one => plain(one.start) },
+  { title: "Local start", width: 9, numeric: true, cell: one => plain(one.tier?.local_start) },
+  { title: "Tiered end", width: 9, numeric: true, cell: one => plain(one.tier?.end) },
+  { title: "End offset", width: 9, numeric: true, cell: one => plain(one.end) },
+  { title: "Remote size", width: 8, numeric: true, cell: one => bytes(one.tier?.size_bytes) },
+  { title: "Upload lag", width: 8, numeric: true, cell: one => duration(one.tier?.lag_ms) },
+];
+
+/** @param {TopicTier | null} tier @returns {Fields} */
+const tierTiles = tier => (tier ? { [tier.kind === "tiered" ? "Remote size" : "Backup size"]: bytes(tier.size_bytes), "Upload lag": duration(tier.lag_ms) } : {});
+
 /** @param {{query: Fields}} props */
 export function TopicPage({ query }) {
   const { name } = query;
   const [view, setView] = useState({ skip: 0 });
   const poll = usePoll("topic", { name, ...view }, topic => sampleRates(`topic ${name}`, topic.rates));
   return page(name, poll.data && !poll.data.internal && topicActions(poll.data), loaded(poll, topic => [
+    topic.tier?.problems.map(text => problem(`Object store: ${text}`)),
     tiles({
       Partitions: count(topic.partitions), Replicas: topic.replication_factor, Records: count(topic.records), Size: bytes(topic.size_bytes),
+      ...tierTiles(topic.tier),
       In: byteRate(topic.rates?.bytes_in), Out: byteRate(topic.rates?.bytes_out), Health: badge(...topicHealth(topic)),
     }),
     tabs("topic", query, {
       Records: h(RecordBrowser, { topic }),
       Partitions: [trafficCharts(`topic ${name}`),
         card("Partitions", table("Partitions", topic.list, PARTITION_COLUMNS, { remote: { view, setView, total: topic.partitions } }))],
+      ...topic.tier && {
+        Tiering: card("Object store", table("Object store", topic.list, TIER_COLUMNS, { remote: { view, setView, total: topic.partitions } })),
+      },
       Consumers: h(GroupList, { title: "Groups", query: { topic: name } }),
       Configuration: h(Configs, { type: "topic", name }),
     }),
