@@ -74,9 +74,6 @@ const TIER_COLUMNS = [
   { title: "Upload lag", width: 8, numeric: true, cell: one => duration(one.tier?.lag_ms) },
 ];
 
-/** @param {TopicTier | null} tier @returns {Fields} */
-const tierTiles = tier => (tier ? { [tier.kind === "tiered" ? "Remote size" : "Backup size"]: bytes(tier.size_bytes), "Upload lag": duration(tier.lag_ms) } : {});
-
 /** @param {{query: Fields}} props */
 export function TopicPage({ query }) {
   const { name } = query;
@@ -86,7 +83,7 @@ export function TopicPage({ query }) {
     topic.tier?.problems.map(text => problem(`Object store: ${text}`)),
     tiles({
       Partitions: count(topic.partitions), Replicas: topic.replication_factor, Records: count(topic.records), Size: bytes(topic.size_bytes),
-      ...tierTiles(topic.tier),
+      ...topic.tier && { [topic.tier.kind === "tiered" ? "Remote size" : "Backup size"]: bytes(topic.tier.size_bytes) },
       In: byteRate(topic.rates?.bytes_in), Out: byteRate(topic.rates?.bytes_out), Health: badge(...topicHealth(topic)),
     }),
     tabs("topic", query, {
@@ -94,7 +91,8 @@ export function TopicPage({ query }) {
       Partitions: [trafficCharts(`topic ${name}`),
         card("Partitions", table("Partitions", topic.list, PARTITION_COLUMNS, { remote: { view, setView, total: topic.partitions } }))],
       ...topic.tier && {
-        Tiering: card("Object store", table("Object store", topic.list, TIER_COLUMNS, { remote: { view, setView, total: topic.partitions } })),
+        Tiering: card("Object store", note(`Largest upload lag: ${duration(topic.tier.lag_ms)}`),
+          table("Object store", topic.list, TIER_COLUMNS, { remote: { view, setView, total: topic.partitions } })),
       },
       Consumers: h(GroupList, { title: "Groups", query: { topic: name } }),
       Configuration: h(Configs, { type: "topic", name }),
