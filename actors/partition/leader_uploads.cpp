@@ -48,6 +48,7 @@ tier::archiver_goal leader_uploads::goal() const {
   for (const auto& one : deletions_)
     wanted.start = std::max(wanted.start, one.before);
   wanted.is_urgent = replica_.awaits_upload_for_space();
+  wanted.is_held = !service_.resources->may_upload;
   return wanted;
 }
 

@@ -63,6 +63,7 @@ private:
     auto is_current = !settings_.lease || settings_.lease->holds(settings_.clock->monotonic_ns());
     keeper_->advance(is_current);
     settings_.resources->is_store_shared = keeper_->is_store_shared();
+    settings_.resources->may_upload = keeper_->may_upload();
     if (auto problem = keeper_->problem(); problem != problem_) {
       if (problem.empty())
         spdlog::info("tier_manager: the object store works again");

@@ -54,6 +54,7 @@ struct tier_resources {
   /// Shared on its own: a permit may end on the store's thread, which must not destroy the store.
   const std::shared_ptr<memory::byte_semaphore> uploads;
   std::atomic<bool> is_store_shared{true}; ///< see tier::cluster_keeper
+  std::atomic<bool> may_upload{false};     ///< likewise
 };
 
 struct tier_service {

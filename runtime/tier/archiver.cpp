@@ -128,7 +128,7 @@ void archiver::send_commit() {
 void archiver::take_step() {
   if (goal_.kind != state_->kind)
     change_kind();
-  else if (!state_)
+  else if (!state_ || goal_.is_held)
     return;
   else if (!has_checked_heads_)
     check_heads();

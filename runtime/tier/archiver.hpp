@@ -39,6 +39,7 @@ struct archiver_goal {
   offset stable_end{0};   ///< durable, committed and free of open transactions
   offset start{0};        ///< DeleteRecords asks for it
   bool is_urgent = false; ///< the disk needs the space
+  bool is_held = false;   ///< the store may not be the one that the other brokers use
 };
 
 /// Whether the log reaches the end of `state`, with the same history as far as can be told.

@@ -68,8 +68,10 @@ std::string cluster_keeper::problem() const {
   if (strangers_.empty() || ports_.now_ms() < strangers_since_ms_ + stranger_patience_ms)
     return purge_pacer_.problem();
   return "broker " + std::to_string(strangers_.front().value())
-         + " has written nothing to this object store, so local segments are kept: give every node the same "
-           "object_store, which for file:// is a shared file system";
+         + " has written nothing to this object store, so local segments are kept"
+         + (may_upload_ ? "" : " and nothing is uploaded")
+         + ": give every node the same object_store, "
+           "which for file:// is a shared file system";
 }
 
 std::int64_t cluster_keeper::due_ms() const {
@@ -129,10 +131,16 @@ void cluster_keeper::check_markers(const listing& markers) {
   if (strangers_.empty())
     strangers_since_ms_ = ports_.now_ms();
   strangers_.clear();
+  std::size_t sharing = 0;
   image_->for_each_broker([&](const metadata::broker& one) {
-    if (!one.fenced && !keys.contains(marker_of(one)))
+    if (one.fenced)
+      return;
+    if (keys.contains(marker_of(one)))
+      ++sharing;
+    else
       strangers_.push_back(one.node);
   });
+  may_upload_ = sharing > strangers_.size();
   markers_at_ms_ = ports_.now_ms() + (strangers_.empty() ? ports_.options.sweep_interval_ms() : marker_recheck_ms);
   pacer_.clear();
   if (!outdated.empty())

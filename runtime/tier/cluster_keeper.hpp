@@ -27,6 +27,8 @@ public:
 
   /// False once a broker's marker is missing. Then no replica may rely on another broker's uploads.
   bool is_store_shared() const { return strangers_.empty(); }
+  /// Whether most live brokers have a marker. Otherwise a commit could name objects that no other broker can read.
+  bool may_upload() const { return may_upload_; }
   std::string problem() const;
 
 private:
@@ -54,6 +56,7 @@ private:
   std::string marker_; ///< the last one written
   std::int64_t markers_at_ms_ = 0;
   std::vector<node_id> strangers_; ///< unfenced brokers without a marker
+  bool may_upload_ = false;
   std::int64_t strangers_since_ms_ = 0;
   std::int64_t snapshot_at_ms_ = 0;
   bool is_snapshot_stale_ = false; ///< the image has changed since the last one was encoded

@@ -100,6 +100,7 @@ CAF_TEST(a broker with another store is noticed) {
   for (const auto& one : brokers) {
     CAF_CHECK(!one.keeper.is_store_shared());
     CAF_CHECK(one.keeper.problem().empty());
+    CAF_CHECK_EQUAL(one.keeper.may_upload(), &one != &brokers.back());
   }
   pass(11'000);
   CAF_CHECK(brokers.front().keeper.problem().starts_with("broker 3 has written nothing"));
