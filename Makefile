@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout object-stores ecosystem clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout object-stores tiering ecosystem clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
 
 JOBS ?= $(shell nproc)
 install := scripts/install-dependencies.sh
@@ -77,10 +77,14 @@ ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafk
 	@$(install) ecosystem
 	@PYTHONPATH=tests/support python3 -B tests/system/ecosystem/ecosystem.py $(CASES)
 
-# CASES selects cases of clients, dashboard, faults, failover and fuzz by name.
+# CASES selects cases of clients, tiering, dashboard, faults, failover and fuzz by name.
 clients: build ## test unmodified clients from PyPI, npm, Go and Maven; CASES=--sample for a short run
 	@$(install) $(if $(filter --sample,$(CASES)),clients-sample,clients)
 	@tests/system/clients/run.sh $(CASES)
+
+tiering: build ## test tiered storage with MinIO, SeaweedFS and Garage (with micromamba); CASES=--sample for MinIO alone
+	@$(install) $(if $(filter --sample,$(CASES)),tiering-sample,tiering)
+	@PYTHONPATH=tests/support python3 -B tests/system/tiering/servers.py $(CASES)
 
 dashboard: build ## test the console in headless Chromium
 	@$(install) dashboard

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb image deploy ecosystem clients dashboard faults fuzz compat compare profile format lint upgrade
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb image deploy ecosystem clients tiering dashboard faults fuzz compat compare profile format lint upgrade
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -26,6 +26,8 @@ packages_of() {
     ecosystem) echo "${build[@]}" kcat default-jdk-headless maven ;;
     clients-sample) echo "${build[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
     clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
+    tiering-sample) echo "${build[@]}" kcat openssl libfaketime ;;
+    tiering) echo "$(packages_of tiering-sample)" default-jdk-headless maven ;;
     upgrade) echo "${build[@]}" git kcat python3-venv ;;
     lint) echo "${build[@]}" git clang-tidy-22 shellcheck python3-venv golang-go nodejs npm ;;
     dashboard) echo "${build[@]}" chromium ;;

@@ -1,9 +1,7 @@
 """Another program takes the last byte of a node's disk. The disks are small tmpfs mounts in a namespace of the test's own."""
 import contextlib
 import json
-import os
 import pathlib
-import sys
 import urllib.request
 
 from cli import cases, rows, run, troupe
@@ -11,19 +9,9 @@ import cluster
 import node
 import process
 from report import check, check_equal, main
+from small_disks import enter_mount_namespace, small_disk
 
-UNSHARE = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--mount"]
 RECORDS = (b"x" * 99_999 + b"\n") * 30
-
-
-@contextlib.contextmanager
-def small_disk(path):
-    path.mkdir()
-    check_equal(process.run(["mount", "-t", "tmpfs", "-o", "size=120m", "troupe-test", str(path)]).returncode, 0, "mount")
-    try:
-        yield path
-    finally:
-        process.run(["umount", "--lazy", str(path)])
 
 
 def fill(disk):
@@ -113,9 +101,5 @@ def a_full_controller_steps_aside_and_a_full_cluster_frees_space(folder):
 
 
 if __name__ == "__main__":
-    if not os.environ.get("TROUPE_TEST_OWN_MOUNTS"):
-        if process.run([*UNSHARE, "true"]).returncode != 0:
-            print("skipped: a mount namespace cannot be created")
-            sys.exit(77)
-        os.execvpe("unshare", [*UNSHARE, sys.executable, "-B", *sys.argv], {**os.environ, "TROUPE_TEST_OWN_MOUNTS": "1"})
+    enter_mount_namespace()
     main(cases, pathlib.Path(process.workdir("full-disk")))

@@ -17,6 +17,7 @@ import node  # noqa: E402
 import process  # noqa: E402
 import secure_node  # noqa: E402
 import shop  # noqa: E402
+import tiered  # noqa: E402
 import transaction_wire  # noqa: E402
 import wire  # noqa: E402
 from console_page import ConsolePage  # noqa: E402
@@ -405,6 +406,32 @@ def another_origin_changes_nothing(bench):
             {{mode, method: 'POST', headers: {{'Content-Type': 'application/json'}}, body: '{{"name": "orders"}}'}})))""")
     with wire.Connection(bench.node.port) as c:
         check("orders" in c.metadata()[1], "the topic was deleted")
+
+
+@cases.case
+def a_tiered_topic_shows_its_uploads_and_their_errors(bench):
+    """Two of the three partitions are led by other nodes. The store's errors name its path, which has markup."""
+    with tiered.TieredCluster(process.workdir("tiered"), mount_name="<img src=x onerror=alert(1)>") as brokers:
+        brokers.create_tiered_topic("history", 3)
+        for partition in range(3):
+            brokers.offload("history", partition=partition)
+        page = bench.open(int(brokers.members[0].admin.split(":")[1])).go("topic", name="history", tab="tiering")
+        end = str(tiered.RECORDS)
+        page.rows("Object store", lambda rows: [(*row[1:3], int(row[3]) > 0, *row[4:6]) for row in rows] == [("ok", "0", True, end, end)] * 3)
+        page.tile("Remote size", f"{brokers.metric('troupe_tier_remote_bytes') / 2**20:.1f} MiB")
+        page.shows("Largest upload lag: 0 ms")
+        check_nothing_is_clipped(page)
+        check_themes_and_phone(page)
+        page.screenshot("tiering")
+        with brokers.store_unavailable():
+            brokers.produce("history", range(1), partition=1)
+            page.rows("Object store", lambda rows: rows[1][1] == "failing")
+            page.shows("<img src=x", ".problem")
+            page.go("overview").shows("object store: requests fail for")
+            page.shows("<img src=x")
+            check_equal(page.value("document.querySelectorAll('main img').length"), 0, "images")
+        page.until("!document.querySelector('.problem')")
+        page.tab.call("Page.navigate", url="about:blank")  # before its node stops
 
 
 @cases.case
