@@ -73,6 +73,8 @@ void peer_state::on_reply(proxied_reply& message) {
   auto waits = reply.code == errc::none && reply.diverging_end == no_offset && !reply.nearest
                && reply.size_bytes < request.wake_below_bytes;
   auto end = readable_end(reply, request.read_committed);
+  if (reply.size_bytes == 0) // below the end, the broker is still downloading the records
+    end = std::min(end, request.from);
   self_->send(request.reply_to, std::move(reply));
   if (!waits)
     return;

@@ -171,8 +171,12 @@ partition_reader::fetch_plan partition_reader::ask_records(std::uint64_t number,
 }
 
 void partition_reader::woken(std::uint64_t number) noexcept {
-  if (state_ == state::waiting && number == number_)
+  if (number != number_)
+    return;
+  if (state_ == state::waiting)
     state_ = state::reading;
+  else if (refusal_ == errc::none) // the pause after an empty response: its records have come from the object store
+    retry_at_ms_.reset();
 }
 
 std::optional<std::int64_t> partition_reader::due_at_ms() const noexcept {

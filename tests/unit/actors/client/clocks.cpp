@@ -72,6 +72,19 @@ CAF_TEST(a reader takes less than fetch_min_bytes when more is there) {
   CAF_CHECK(answer(2, 2));
 }
 
+CAF_TEST(a wakeup ends the pause after an empty response but not after an error) {
+  consumer_options options;
+  for (auto code : {errc::none, errc::busy}) {
+    partition_reader reader{"t", partition_id{0}, start_point::at(offset{5}), options};
+    reader.leader_changed(true);
+    reader.ask_records(1, 0);
+    reader.take(partition_reader::fetch_answer{1, {code, {}}, offset{9}}, 0);
+    CAF_CHECK(!reader.has_items() && reader.next_question(0) == partition_reader::question::none);
+    reader.woken(1);
+    CAF_CHECK_EQUAL(reader.next_question(0) == partition_reader::question::records, code == errc::none);
+  }
+}
+
 CAF_TEST(a batch that is to be sent again at zero is) {
   auto queue = queue_of_one();
   auto order = queue.next(-100);
