@@ -1,6 +1,7 @@
 #include "actors/admin_client/tier_admin.hpp"
 
 #include "actors/admin_client/routing.hpp"
+#include "runtime/client/broker_errors.hpp"
 #include "runtime/wire/scram_credentials.hpp"
 
 namespace troupe::command {
@@ -56,6 +57,8 @@ result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vec
     return tl::unexpected<error>{last};
   return all;
 }
+
+bool is_unavailable(const error& why) { return client::is_transient(why.code); }
 
 result<void> restore_topic(admin_client& admin, wire::restore_topic_request request) {
   request.timeout_ms = admin.options().wire_timeout_ms();

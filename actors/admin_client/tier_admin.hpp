@@ -21,6 +21,9 @@ struct tier_overview {
 /// Merges the reports of all live brokers. Without `topics`, has all that use the store.
 result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vector<std::string>> topics);
 
+/// Whether a request has failed for lack of a response, rather than being refused.
+bool is_unavailable(const error& why);
+
 /// errc::topic_already_exists may also follow a lost response.
 result<void> restore_topic(admin_client& admin, wire::restore_topic_request request);
 

@@ -17,6 +17,8 @@ namespace {
 
 /// An admin listener is on this machine or near it.
 constexpr std::int64_t admin_timeout_ms = 2000;
+/// A broker that does not respond has been waited for already.
+constexpr std::int64_t tiers_timeout_ms = 1000;
 
 node_status describe_node(admin_client& client, const broker_row& broker) {
   node_status node{broker.id, broker.host, broker.port,           broker.is_fenced,
@@ -131,7 +133,8 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
   if (auto actors = list_actors(connected.admin()); actors && !actors->empty())
     if (auto workers = list_workers(connected.admin()))
       status.actor_problems = topology::actor_problems(*workers, *actors);
-  if (auto tiers = describe_tiers(connected.admin(), std::nullopt)) // fails without an object store
+  admin_client impatient{connected.admin().access(), {.timeout_ms = tiers_timeout_ms}};
+  if (auto tiers = describe_tiers(impatient, std::nullopt)) // fails without an object store
     status.tier_problems = tier_problems_of(*tiers);
   if (admin)
     status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());

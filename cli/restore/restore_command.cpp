@@ -1,11 +1,11 @@
 // troupe restore
+#include "actors/admin_client/tier_admin.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/restore/restore_inputs.hpp"
 #include "cli/restore/restore_report.hpp"
 #include "cli/restore/source_choice.hpp"
 #include "cli/tier/backup_reader.hpp"
-#include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 namespace troupe::command {
@@ -36,7 +36,7 @@ result<void> check_restore_choices(const restore_choices& choices) {
     names.push_back(choices.new_name);
   for (const auto& name : names) {
     if (auto wrong = metadata::check_new_topic_name(name); wrong != errc::none)
-      return tl::unexpected<error>{wrong};
+      return fail(wrong.code, "'" + name + "' is not a valid topic name: " + wrong.detail);
     if (metadata::is_internal_topic(name))
       return fail(errc::invalid_argument,
                   "'" + name + "' is an internal topic; group offsets are restored with the topics that they are for");
@@ -48,7 +48,7 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
                                           admin_client& admin) {
   std::optional<restore_target> target;
   auto reached = admin.describe_cluster();
-  if (reached || !arguments.is_dry_run || !client::is_transient(reached.error().code)) {
+  if (reached || !arguments.is_dry_run || !is_unavailable(reached.error())) {
     auto found = reached.and_then([&](const auto& cluster) { return look_at_target(admin, cluster, store); });
     if (!found)
       return fail(std::move(found));

@@ -1,7 +1,7 @@
 // Commits the restored offsets of consumer groups, share groups and actors.
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "cli/restore/restore_steps.hpp"
-#include "runtime/client/broker_errors.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 
 namespace troupe::command {
@@ -117,7 +117,7 @@ std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& p
     if (done)
       continue;
     failed.insert(name);
-    is_reachable = !client::is_transient(done.error().code);
+    is_reachable = !is_unavailable(done.error());
     auto is_active = done.error() == errc::group_not_empty || done.error() == errc::unknown_member;
     auto text = "the offsets of group '" + name + "'" + (is_reachable ? "" : " and the following groups")
                 + " are not restored: " + (is_active ? "it has members; stop them first" : sentence_of(done.error()));

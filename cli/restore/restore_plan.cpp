@@ -70,15 +70,10 @@ private:
   offset clamped(const topic_plan& topic, std::int32_t partition, offset at) {
     const auto& one = topic.partitions[static_cast<std::size_t>(partition)];
     // The source's heads may have gone since the topic was created; then only the cluster knows the range.
-    if (topic.action == topic_action::resume && !one.is_known && stores_records(topic))
+    if (topic.action == topic_action::resume && !one.is_known && is_meant_to_be_stored(topic))
       return at;
     lowered_ += at > one.state.end;
     return std::clamp(at, one.state.start, one.state.end);
-  }
-
-  static bool stores_records(const topic_plan& topic) {
-    return topic.kind != metadata::tier_kind::none || topic.configs.contains("remote.storage.enable")
-           || topic.configs.contains("cleanup.policy");
   }
 
   const restore_source& source_;

@@ -3,7 +3,6 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "cli/restore/restore_inputs.hpp"
-#include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/tier/wire_state.hpp"
 
@@ -34,7 +33,7 @@ std::optional<std::set<std::string>> create_restored_topics(admin_client& admin,
     auto is_new = topic.action == topic_action::create;
     if (auto created = is_new ? create_restored_topic(admin, plan, topic) : result<void>{}; !created) {
       outcome.problems.push_back("topic '" + topic.name + "' is not restored: " + sentence_of(created.error()));
-      if (client::is_transient(created.error().code))
+      if (is_unavailable(created.error()))
         return std::nullopt;
     } else if (topic.is_restored()) {
       names.insert(topic.name);

@@ -100,11 +100,8 @@ struct topic_remarks {
   std::vector<std::string> default_retention;
 
   void add(const topic_plan& topic, const metadata::config_overrides& shared) {
-    auto is_meant_to_be_stored = metadata::is_set(topic.configs, metadata::remote_storage_key)
-                                 || (topic.configs.contains("cleanup.policy")
-                                     && topic.configs.at("cleanup.policy").find("compact") != std::string::npos);
     if (topic.kind == tier_kind::none)
-      (is_meant_to_be_stored ? not_uploaded : never_stored).push_back(topic.name);
+      (is_meant_to_be_stored(topic) ? not_uploaded : never_stored).push_back(topic.name);
     if (topic.kind == tier_kind::tiered && !topic.configs.contains("retention.ms")
         && !shared.contains("log.retention.ms"))
       default_retention.push_back(topic.name);
@@ -124,6 +121,12 @@ struct topic_remarks {
 };
 
 } // namespace
+
+bool is_meant_to_be_stored(const topic_plan& topic) {
+  auto policy = topic.configs.find("cleanup.policy");
+  return metadata::is_set(topic.configs, metadata::remote_storage_key)
+         || (policy != topic.configs.end() && policy->second.find("compact") != std::string::npos);
+}
 
 std::string some_names(const std::vector<std::string>& names) {
   std::string text;

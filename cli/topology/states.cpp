@@ -1,4 +1,6 @@
 #include "cli/topology/states.hpp"
+#include "cli/restore/restore_plan.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
@@ -54,6 +56,9 @@ struct cluster_state_reader {
       if (!entries)
         return fail(std::move(entries));
       for (auto& entry : *entries) {
+        auto is_of_restore = entry.name == restored_from_key || entry.name == metadata::delete_restored_key;
+        if (is_of_restore && !desired.topics.at(name).configs.contains(entry.name))
+          continue; // `troupe restore` has set it, so the file does not reset it
         auto is_override = entry.source == config_source::topic;
         if (is_override)
           topic.overrides[entry.name] = entry.value.value_or("");

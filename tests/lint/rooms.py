@@ -14,7 +14,7 @@ ROOMS = {
     "runtime/storage": ["runtime/directories", "runtime/base", "runtime/record"],
     "runtime/object_store": ["runtime/base", "runtime/net", "runtime/security", "runtime/storage:fs/"],
     "runtime/tier": ["runtime/base", "runtime/metadata", "runtime/metrics",
-                     "runtime/object_store:object_store", "runtime/record", "runtime/storage"],
+                     "runtime/object_store:object_store", "runtime/record", "runtime/storage", "runtime/wire:restore_topic"],
     "runtime/simulated": ["runtime/base", "runtime/object_store:object_store", "runtime/storage"],
     "runtime/wire": ["runtime/base", "runtime/record"],
     "runtime/client": ["runtime/base", "runtime/record", "runtime/wire", "runtime/metadata:image",
@@ -53,7 +53,7 @@ ROOMS = {
     "actors/kafka": ["runtime/directories", "runtime/share:request", "runtime/client:stream_head", "actors/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/security",
                      "runtime/metadata", "runtime/coordinator:group_commands", "runtime/coordinator:shard",
                      "runtime/coordinator:transaction/transaction_rules", "runtime/memory", "runtime/metrics", "runtime/worker:report", "runtime/worker:state_read",
-                     "actors/scheduler", "actors/supervision:latest_value"],
+                     "actors/scheduler", "actors/supervision:latest_value", "runtime/tier:layout", "runtime/tier:tier_board", "runtime/tier:wire_state"],
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/scheduler", "actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
@@ -78,7 +78,8 @@ ROOMS = {
     "actors/testing": ["*"],
     "cli": ["runtime/directories", "actors/application:public", "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
-                            "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker"],
+                            "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
+                            "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier"],
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.

@@ -142,8 +142,10 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
   if (with_details) {
     response.object_store = context.environment.options->object_store;
     auto [reading, cluster] = context.environment.tiers->current_problems();
-    response.problems = {std::move(cluster), std::move(reading)};
-    std::erase(response.problems, "");
+    if (!cluster.empty())
+      response.problems.push_back(std::move(cluster));
+    if (!reading.empty())
+      response.problems.push_back("the last read from the object store failed: " + reading);
   }
   if (request->topics) {
     for (const auto& name : std::set<std::string>{request->topics->begin(), request->topics->end()})
