@@ -1,0 +1,98 @@
+"""Clusters that share a directory as their object store, for the tests of `troupe restore` and `troupe tier`."""
+import json
+import pathlib
+import shutil
+import struct
+import time
+
+import cluster
+import node
+import process
+from report import check, check_equal
+
+PROGRAM = pathlib.Path(node.BINARY).parent / "examples/count_orders"
+TIERED = {"remote.storage.enable": "true", "retention.ms": "-1"}
+COMPACTED = {"cleanup.policy": "compact"}
+
+
+def troupe(*arguments, code=0, lines=None):
+    """Runs a command that must end with `code`. Returns its output, and its error output too unless it succeeds."""
+    done = process.run([node.BINARY, *map(str, arguments)], 90, None if lines is None else "".join(f"{line}\n" for line in lines).encode())
+    check_equal(done.returncode, code, f"exit code of {arguments}: {(done.stdout + done.stderr).decode()[-2500:]}")
+    return (done.stdout + done.stderr if code else done.stdout).decode()
+
+
+def check_in(part, text):
+    check(part in text, f"no {part!r} in: {text[-2500:]}")
+
+
+def new_store():
+    return pathlib.Path(process.workdir("store")) / "objects"
+
+
+def copy_of(store):
+    """No cluster may be writing to it."""
+    return pathlib.Path(shutil.copytree(store, new_store()))
+
+
+def flip_byte(path, position):
+    content = bytearray(path.read_bytes())
+    content[position] ^= 0x55
+    path.write_bytes(content)
+
+
+class StoreCluster(cluster.Cluster):
+    def __init__(self, store, nodes=1, program=node.BINARY, **settings):
+        self.store, self.url = store, f"file://{store}"
+        super().__init__(process.workdir("cluster"), nodes, {
+            **({"object_store": f'"{self.url}"'} if store else {}), "remote_upload_interval_ms": 200, "offsets_topic_num_partitions": 2,
+            "transaction_state_log_num_partitions": 1, "log_retention_check_interval_ms": 200, "group_initial_rebalance_delay_ms": 0, **settings})
+        for member in self.members:
+            member.binary = str(program)
+
+    def run(self, *arguments, **options):
+        return troupe(*arguments, "--server", ",".join(member.address for member in self.alive()), **options)
+
+    def json(self, *arguments, **options):
+        return json.loads(self.run(*arguments, "--json", **options).splitlines()[0])
+
+    def restore(self, *arguments, code=0):
+        return self.json("restore", "--from", self.url, "--yes", *arguments, code=code)
+
+    def cluster_id(self):
+        return self.json("cluster", "status")["cluster"]
+
+    def add_topic(self, name, configs=None, partitions=1):
+        return self.create_topic(name, partitions, len(self.members), configs)
+
+    def folder_of(self, topic, partition=0):
+        return self.store / self.cluster_id() / self.json("topic", "describe", topic)["id"] / str(partition)
+
+    def configs(self, topic):
+        return {one["name"]: one["value"] for one in self.json("topic", "describe", topic, "--options")["options"]}
+
+    def produce(self, topic, numbers, *arguments, keys=7):
+        self.run("produce", topic, "-k", ":", *arguments, lines=[f"k{number % keys}:{number}" for number in numbers])
+
+    def records(self, topic, isolation="read_uncommitted"):
+        """(partition, offset, timestamp, key, value), sorted."""
+        text = self.run("consume", topic, "-o", "beginning", "-e", "--isolation", isolation, "-f", r"%p %o %T %k %s\n")
+        return sorted((*map(int, words[:3]), *words[3:]) for words in map(str.split, text.splitlines()))
+
+    def tiers(self, topic):
+        return self.json("tier", "status", topic)["topics"][0]["partitions"]
+
+    def await_backup(self, *topics):
+        """Waits until the store has the current metadata, and heads for all records of the topics."""
+        own, began_ms = self.store / self.cluster_id(), time.time() * 1000
+        for topic in topics:
+            self.await_heads(topic, self.folder_of(topic).parent)
+        process.wait_until(lambda: any(int(path.stem.split("-")[1]) > began_ms for path in own.glob("cluster/*.snapshot")),
+                           30, "a new snapshot", step_s=0.05)
+
+    def await_heads(self, topic, folder):
+        def has_head(one):
+            heads = sorted(folder.glob(f"{one['partition']}/heads/*.head"))
+            # A head has the start and the end as two adjacent 64-bit integers.
+            return heads and "log_end" in one and struct.pack(">qq", one["start"], one["log_end"]) in heads[-1].read_bytes()
+        process.wait_until(lambda: all(map(has_head, self.tiers(topic))), 90, f"the upload of {topic}", step_s=0.1)

@@ -1,0 +1,261 @@
+#define CAF_SUITE restore_plan
+
+#include "cli/restore/restore_plan.hpp"
+#include "cli/restore/actor_state.hpp"
+#include "cli/restore/source_choice.hpp"
+#include "runtime/worker/changelog_mark.hpp"
+
+#include "caf/test/unit_test.hpp"
+
+using namespace troupe;
+using namespace troupe::command;
+
+namespace {
+
+using metadata::tier_kind;
+
+bool mentions(const std::vector<std::string>& texts, const std::string& part) {
+  return std::ranges::any_of(texts, [&](const std::string& text) { return text.find(part) != std::string::npos; });
+}
+
+/// orders (tiered, two partitions with offsets 10 to 100), plain, and the actor counter that reads orders.
+struct stored_source {
+  stored_source() {
+    change(metadata::cluster_record{"old"});
+    add_topic("orders", 2, {tier_kind::tiered, 5, offset{10}, offset{100}, leader_epoch{3}, "manifest"});
+    add_topic("plain", 1, {});
+    add_topic("counter-changelog", 2, {tier_kind::backup, 5, offset{0}, offset{40}, leader_epoch{3}, "manifest"});
+    add_topic("__consumer_offsets", 1, {});
+  }
+
+  void change(const metadata::record& one) {
+    auto& image = source.stored.snapshot.image;
+    image = metadata::apply(image, {&one, 1}, image->version() + 1).value().image;
+    for (auto& [name, topic] : source.stored.topics)
+      topic.topic = image->share_topic(topic.topic->id);
+  }
+
+  void add_topic(const std::string& name, std::size_t count, const metadata::tier_state& state) {
+    const topic_id id{{static_cast<std::uint8_t>(source.stored.topics.size() + 1)}};
+    change(metadata::topic_record{name, id});
+    const std::vector replicas{node_id{1}, node_id{2}, node_id{3}};
+    for (partition_id number{0}; std::cmp_less(number.value(), count); ++number)
+      change(metadata::partition_record{id, number, replicas, replicas, node_id{1}, leader_epoch{4}, {}});
+    auto listed = std::make_shared<tier::manifest>();
+    listed->epochs = {{leader_epoch{1}, offset{0}}, {leader_epoch{3}, offset{30}}};
+    source.stored.topics[name] = {source.stored.snapshot.image->share_topic(id),
+                                  std::vector(count, stored_partition{state.sequence ? "folder" : "", state, listed})};
+  }
+
+  void add_actor() { change(metadata::actor_record{"counter", {{"inputs", "orders"}, {"type", "count"}}}); }
+  topic_id id_of(const std::string& name) const { return source.stored.topics.at(name).topic->id; }
+  stored_partition& stored(const std::string& name, std::size_t number = 0) {
+    return source.stored.topics.at(name).partitions.at(number);
+  }
+
+  static coordinator::offset_record record_of(const std::string& group, const coordinator::partition_name& of,
+                                              std::int64_t at, std::string metadata = "") {
+    return {group, of, coordinator::stored_offset{offset{at}, leader_epoch{3}, std::move(metadata)}};
+  }
+  void replay(const std::vector<coordinator::group_record>& batch) {
+    replay_offsets(source.stored, batch, source.groups);
+  }
+  std::string mark(std::int64_t end) const { return worker::changelog_mark(id_of("counter-changelog"), offset{end}); }
+  /// Of instance 0; instance 1 is idle at the end.
+  void commit_actor(std::int64_t at, std::int64_t state_end) {
+    replay(
+        {record_of("counter", {"orders", 0}, at, mark(state_end)), record_of("counter", {"orders", 1}, 100, mark(40))});
+  }
+
+  restore_plan plan() {
+    auto probe = [this](const stored_partition&, offset, offset) { return result<bool>{has_compacted_records}; };
+    source.unaligned = align_changelogs(source.stored, source.groups, probe).value();
+    return plan_restore(source, target, choices);
+  }
+  static const topic_plan& topic_in(const restore_plan& made, const std::string& name) {
+    auto found = std::ranges::find(made.topics, name, &topic_plan::name);
+    CAF_REQUIRE(found != made.topics.end());
+    return *found;
+  }
+  static client::group_offset offset_in(const restore_plan& made, const std::string& group, const std::string& topic,
+                                        std::int32_t number = 0) {
+    return made.groups.at(group).offsets.at({topic, partition_id{number}});
+  }
+
+  restore_source source{{{metadata::metadata_image::empty()}}};
+  restore_target target{"new", 3};
+  restore_choices choices;
+  bool has_compacted_records = false;
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(restore_plan_tests, stored_source)
+
+CAF_TEST(topics keep their configs except for throttles and ownership) {
+  for (const auto* key : {"retention.ms", "leader.replication.throttled.replicas", "remote.log.delete.restored"})
+    change(metadata::topic_config_record{id_of("orders"), key, "7"});
+  target.brokers = 2;
+  auto made = plan();
+  CAF_CHECK_EQUAL(made.topics.size(), 3u);
+  const auto& orders = topic_in(made, "orders");
+  const metadata::config_overrides expected{{"remote.log.restored.from", "old/" + id_of("orders").to_string()},
+                                            {"remote.storage.enable", "true"},
+                                            {"retention.ms", "7"}};
+  CAF_CHECK(orders.configs == expected);
+  CAF_CHECK(orders.replicas == 2 && orders.partitions.at(1).epoch == leader_epoch{4});
+  CAF_CHECK_EQUAL(topic_in(made, "counter-changelog").configs.at("cleanup.policy"), "compact");
+  CAF_CHECK(mentions(made.notes, "fewer replicas") && mentions(made.notes, "come back empty: plain"));
+  CAF_CHECK(!mentions(made.notes, "retention.ms") && made.problems.empty());
+  CAF_CHECK_GREATER(made.next_producer_id.value(), 1'000'000);
+}
+
+CAF_TEST(an existing topic is recognized or left alone) {
+  replay({record_of("g", {"orders", 0}, 50), record_of("g", {"plain", 0}, 5)});
+  target.topics = {{"orders", "old/" + id_of("orders").to_string()}, {"plain", ""}};
+  auto made = plan();
+  CAF_CHECK(topic_in(made, "orders").action == topic_action::resume);
+  CAF_CHECK(topic_in(made, "plain").action == topic_action::conflict && mentions(made.problems, "'plain' already"));
+  CAF_CHECK_EQUAL(made.groups.at("g").offsets.size(), 1u);
+}
+
+CAF_TEST(offsets of a resumed topic survive the loss of its heads) {
+  replay({record_of("g", {"orders", 0}, 50)});
+  target.topics = {{"orders", "old/" + id_of("orders").to_string()}};
+  change(metadata::topic_config_record{id_of("orders"), "remote.storage.enable", "true"});
+  stored("orders", 0) = stored("orders", 1) = {.folder = "folder", .damage = "no head"};
+  auto made = plan();
+  CAF_CHECK(made.problems.empty() && offset_in(made, "g", "orders").next == offset{50});
+}
+
+CAF_TEST(damage is reported unless it is accepted) {
+  add_actor();
+  commit_actor(100, 40);
+  stored("orders", 1) = {.folder = "folder", .damage = "bad head"};
+  stored("__consumer_offsets").damage = "bad block";
+  auto made = plan();
+  CAF_CHECK(topic_in(made, "orders").action == topic_action::damaged && made.actors.empty());
+  CAF_CHECK(mentions(made.problems, "orders/1 is damaged") && mentions(made.problems, "bad block"));
+  choices.skips_damaged = true;
+  made = plan();
+  CAF_CHECK(made.problems.empty() && mentions(made.notes, "bad head") && made.actors.at(0).is_paused_by_restore);
+  CAF_CHECK(!topic_in(made, "orders").partitions.at(1).state.has_records());
+}
+
+CAF_TEST(offsets are clamped and lose an epoch that no longer fits) {
+  replay({record_of("in", {"orders", 0}, 50, "note"), record_of("low", {"orders", 0}, 3),
+          record_of("high", {"orders", 0}, 130), record_of("high", {"plain", 0}, 9),
+          record_of("gone", {"orders", 0}, 20), record_of("gone", {"orders", 2}, 20),
+          record_of("gone", {"deleted", 0}, 20)});
+  replay({coordinator::offset_record{"gone", {"orders", 0}, std::nullopt}});
+  auto recreated = record_of("gone", {"orders", 1}, 20);
+  recreated.value->topic = topic_id{{99}};
+  replay({recreated});
+  auto made = plan();
+  CAF_CHECK((offset_in(made, "in", "orders") == client::group_offset{offset{50}, leader_epoch{3}, "note"}));
+  CAF_CHECK(offset_in(made, "low", "orders") == client::group_offset{offset{10}});
+  CAF_CHECK(offset_in(made, "high", "orders") == client::group_offset{offset{100}});
+  CAF_CHECK(offset_in(made, "high", "plain") == client::group_offset{offset{0}});
+  CAF_CHECK(!made.groups.contains("gone"));
+}
+
+CAF_TEST(share groups keep their start offsets) {
+  auto start = [&](std::int32_t number, coordinator::share_value value) {
+    replay({coordinator::share_record{"q", topic_partition{id_of("orders"), partition_id{number}}, std::move(value)}});
+  };
+  start(0, coordinator::share_state{.start = offset{170}});
+  start(1, coordinator::share_state{.start = offset{20}});
+  start(1, {});
+  const std::map<client::named_partition, offset> expected{{{"orders", partition_id{0}}, offset{100}}};
+  CAF_CHECK(plan().groups.at("q").share_starts == expected);
+}
+
+CAF_TEST(one topic brings its offsets and ACLs under the new name) {
+  add_actor();
+  commit_actor(50, 20);
+  replay({record_of("g", {"orders", 0}, 50), record_of("g", {"plain", 0}, 5)});
+  for (const auto* name : {"orders", "plain", "*"})
+    change(metadata::acl_record{{.name = name, .principal = "User:bob"}});
+  std::erase_if(source.stored.topics, [](const auto& one) { return one.first != "orders"; });
+  choices = {{"orders"}, "copy"};
+  auto made = plan();
+  CAF_CHECK(made.topics.size() == 1 && made.actors.empty() && made.groups.size() == 1);
+  CAF_CHECK(offset_in(made, "g", "copy").next == offset{50});
+  CAF_CHECK(made.acls.size() == 1 && made.acls[0].name == "copy");
+  target.has_authorizer = false;
+  made = plan();
+  CAF_CHECK(made.acls.empty() && mentions(made.notes, "no authorizer"));
+}
+
+CAF_TEST(a changelog that is ahead of the offsets is shortened) {
+  add_actor();
+  commit_actor(50, 20);
+  auto made = plan();
+  const auto& partitions = topic_in(made, "counter-changelog").partitions;
+  CAF_CHECK(partitions[0].state.end == offset{20} && partitions[0].state.last_epoch == leader_epoch{1});
+  CAF_CHECK(partitions[1].state.end == offset{40} && !made.actors.at(0).is_paused_by_restore);
+}
+
+CAF_TEST(offsets that are ahead of the changelog go back to an older commit) {
+  add_actor();
+  commit_actor(50, 39);
+  commit_actor(90, 60);
+  auto made = plan();
+  CAF_CHECK(offset_in(made, "counter", "orders").next == offset{50} && !made.actors.at(0).is_paused_by_restore);
+}
+
+CAF_TEST(the offsets of one instance go back together) {
+  source.stored.topics.at("counter-changelog").partitions.resize(1);
+  for (auto [at, end] : {std::pair{50, 39}, {90, 60}})
+    replay({record_of("counter", {"orders", 0}, at, mark(end)), record_of("counter", {"orders", 1}, at, mark(0))});
+  CAF_CHECK(offset_in(plan(), "counter", "orders", 1).next == offset{50});
+}
+
+CAF_TEST(the newest state is kept if no input can be read again) {
+  add_actor();
+  commit_actor(50, 20);
+  stored("orders", 0) = stored("orders", 1) = {};
+  CAF_CHECK(topic_in(plan(), "counter-changelog").partitions[0].state.end == offset{40});
+}
+
+CAF_TEST(an actor without a matching commit comes back paused) {
+  add_actor();
+  CAF_CHECK(plan().actors.at(0).is_paused_by_restore);
+  commit_actor(90, 60);
+  CAF_CHECK_EQUAL(plan().actors.at(0).configs.at("paused"), "true");
+
+  commit_actor(50, 20);
+  auto compacted = *stored("counter-changelog").manifest;
+  compacted.compacted_end = offset{21};
+  stored("counter-changelog").manifest = std::make_shared<tier::manifest>(compacted);
+  has_compacted_records = true;
+  CAF_CHECK(plan().actors.at(0).is_paused_by_restore && stored("counter-changelog").state.end == offset{40});
+  has_compacted_records = false;
+  CAF_CHECK(!plan().actors.at(0).is_paused_by_restore && stored("counter-changelog").state.end == offset{21});
+}
+
+CAF_TEST(an actor that waits for its inputs blocks the restore) {
+  add_actor();
+  commit_actor(50, 20);
+  target.actors["counter"].inputs = {"orders"};
+  CAF_CHECK(mentions(plan().blockers, "troupe actor pause counter"));
+  target.actors["counter"].paused = true;
+  CAF_CHECK(plan().blockers.empty() && plan().actors.empty());
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST(the source is the only other cluster or the one that is named) {
+  const std::vector<stored_cluster> two{{"a", timestamp_ms{0}}, {"b", timestamp_ms{1'000}}};
+  CAF_CHECK_EQUAL(choose_source(two, "", "b", {}).value(), "a");
+  CAF_CHECK_EQUAL(choose_source(two, "b", "c", {}).value(), "b");
+  CAF_CHECK(
+      choose_source(two, "", "c", {})
+          .error()
+          .detail.ends_with("b (snapshot of 1970-01-01T00:00:01.000Z), a (snapshot of 1970-01-01T00:00:00.000Z)"));
+  CAF_CHECK(choose_source(two, "c", "", {}).error() == errc::not_found);
+  CAF_CHECK(choose_source({two[0]}, "", "a", {}).error() == errc::not_found);
+  CAF_CHECK(choose_source(two, "a", "a", {}).error() == errc::invalid_argument);
+  CAF_CHECK(choose_source(two, "a", "a", {{"t"}, "copy"}).has_value());
+  CAF_CHECK(choose_source(two, "a", "a", {{"t"}, "copy", true}).error() == errc::invalid_argument);
+}
