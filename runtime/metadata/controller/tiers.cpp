@@ -24,6 +24,11 @@ tier_state after_commit(const tier_state& current, const tier_commit& commit) {
   return next;
 }
 
+/// Disabling deletes records, so it does not rest on a leader's copy of the configs.
+bool allows_disabling(const topic& of) {
+  return !is_set(of.configs, remote_storage_key) && is_set(of.configs, "remote.log.delete.on.disable");
+}
+
 error check_tier_level(const metadata_image& image) {
   if (image.level() >= metadata_level::release_0_3)
     return {};
@@ -80,6 +85,8 @@ decision controller_core::on(const commit_tiers& what) {
     if (!known || known->leader != what.node || known->leader_epoch != commit.leader_epoch)
       continue;
     auto next = after_commit(*known->tier, commit);
+    if (known->tier->is_tiered() && !next.is_tiered() && !allows_disabling(*tentative_->find_topic(commit.topic)))
+      continue;
     if (next != *known->tier && changed.insert({commit.topic, commit.partition}).second)
       records.push_back(tier_record{commit.topic, commit.partition, std::move(next)});
   }

@@ -119,6 +119,15 @@ CAF_TEST(an upload never lowers a start that was raised meanwhile) {
   CAF_CHECK(*first("t").tier == stored(2, 25, 25));
 }
 
+CAF_TEST(a leader cannot end tiering unless the topic asks for it) {
+  send(1, 0, stored(1, 0, 10), 0);
+  const tier_state off{tier_kind::none, 2, offset{5}, offset{5}};
+  commit({topic_config_record{id, "remote.log.delete.on.disable", "true"}});
+  CAF_CHECK(!send(1, 0, off, 1));
+  commit({topic_config_record{id, "remote.storage.enable", "false"}});
+  CAF_CHECK(send(1, 0, off, 1));
+}
+
 CAF_TEST(a deleted topic is retired until it is purged) {
   send(1, 0, stored(1, 0, 10), 0);
   CAF_CHECK(*decode_snapshot(encode_snapshot(image()).view()).value() == image());

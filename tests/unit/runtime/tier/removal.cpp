@@ -96,6 +96,8 @@ CAF_TEST(a deletion may overtake an upload) {
 }
 
 CAF_TEST(tiering begins at the local start and again after it was turned off) {
+  commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
+          metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
   goal.kind = metadata::tier_kind::none;
   write(300);
   remove_local(offset{101});
