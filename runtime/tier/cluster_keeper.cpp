@@ -172,18 +172,22 @@ void cluster_keeper::write_snapshot(const listing& snapshots) {
                    {encode_backup_image(*image_, ports_.options.backs_up_users)}, std::move(done));
 }
 
-// An old leader's write may still arrive, so the topic is forgotten only after two empty listings, well apart.
+// A leader that is cut off from the controller may still write, and nothing looks at the folder of a forgotten topic.
 void cluster_keeper::purge_topic(const topic_id& topic, bool removes_restored, const listing& objects) {
   auto found = purges_.find(topic);
   if (found == purges_.end())
     return;
-  if (std::exchange(found->second.was_empty, objects.empty()) && objects.empty())
-    on_purged_(topic);
+  auto& [due_ms, empty_since_ms] = found->second;
   if (objects.empty()) {
-    found->second.due_ms = ports_.now_ms() + ports_.options.grace_ms();
+    auto now_ms = ports_.now_ms();
+    empty_since_ms = empty_since_ms.value_or(now_ms);
+    due_ms = now_ms + ports_.options.grace_ms();
     purge_pacer_.clear();
+    if (now_ms - *empty_since_ms >= ports_.options.sweep_interval_ms())
+      on_purged_(topic);
     return;
   }
+  empty_since_ms.reset();
   std::map<std::string, std::string> newest_manifests; // by folder
   for (const auto& one : objects)
     if (removes_restored && one.key.ends_with(manifest_suffix))

@@ -36,7 +36,7 @@ private:
 
   struct purge {
     std::int64_t due_ms = 0;
-    bool was_empty = false; ///< at the last listing
+    std::optional<std::int64_t> empty_since_ms{}; ///< in every listing
   };
 
   bool is_in_charge() const;

@@ -83,6 +83,7 @@ CAF_TEST(a deleted topic is forgotten only after a late write has been removed) 
   run<metadata::delete_topics_reply>(metadata::delete_topics{{{"t", {}}}});
   while (!keys().empty())
     pass(100);
+  pass(10 * options.grace_ms());
   reader_store->put(folder() + "late.data", {bytes::copy_of("late")}, [](const auto&) {});
   pass(100);
   CAF_CHECK(image().retired_topics().find(name.topic) != nullptr);
