@@ -3,6 +3,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/wire/fetch.hpp"
+#include "runtime/wire/offset_for_leader_epoch.hpp"
 #include "tests/unit/actors/tiering/tiered_cluster.hpp"
 
 using namespace troupe;
@@ -122,6 +123,28 @@ CAF_TEST(lookups span the store and the local log) {
   CAF_CHECK_EQUAL(offset_at(61), 7);
   store_faults().is_down = false;
   CAF_CHECK_EQUAL(offset_at(55), 1);
+}
+
+CAF_TEST(the end of an epoch below the local log is unknown until the manifest is loaded) {
+  auto epoch_end = [this](std::int32_t epoch) {
+    wire::offset_for_leader_epoch_request request;
+    request.topics.push_back({"t", {{0, -1, epoch}}});
+    auto part = admin().call_any<wire::offset_for_leader_epoch_response>(request).value().topics.at(0).partitions.at(0);
+    return part.error_code == 0 ? std::to_string(part.end_offset) : wire::name(wire::error_code{part.error_code});
+  };
+  auto first = partition(1, "t").leader_epoch;
+  restart(1);
+  write_at({70});
+  CAF_REQUIRE(evicts("t", 7));
+  auto second = partition(1, "t").leader_epoch;
+  CAF_REQUIRE_LESS(first, second);
+  store_faults().is_down = true;
+  restart(1);
+  CAF_REQUIRE(evicts("t", 7));
+  CAF_CHECK_EQUAL(epoch_end(first), "OFFSET_NOT_AVAILABLE");
+  CAF_CHECK_EQUAL(epoch_end(second), "7");
+  store_faults().is_down = false;
+  CAF_CHECK(eventually([&] { return epoch_end(first) == "6"; }));
 }
 
 CAF_TEST(lookups skip deleted records that are still in an object) {
