@@ -42,6 +42,7 @@ public:
   static inline const place where{"t", 0};
 
   play_metadata() {
+    now_.push_back(metadata::cluster_record{"cluster"});
     for (auto node : all_)
       now_.push_back(metadata::register_broker_record{node, {}, metadata::broker_epoch{node.value()}, {}, {}, false});
     now_.push_back(metadata::topic_record{"t", topic_});
@@ -81,6 +82,18 @@ public:
     now_.push_back(metadata::topic_config_record{topic_, "cleanup.policy", policy});
     return seen();
   }
+
+  metadata_seen stored(metadata::tier_state state) {
+    now_.push_back(metadata::tier_record{topic_, partition_id{0}, std::move(state)});
+    return seen();
+  }
+
+  metadata_seen deleted() {
+    now_.push_back(metadata::remove_topic_record{topic_});
+    return seen();
+  }
+
+  topic_partition name() const { return {topic_, partition_id{0}}; }
 
   metadata_seen fenced(std::int32_t node) {
     now_.push_back(metadata::fence_broker_record{node_id{node}, image_->find_broker(node_id{node})->epoch});

@@ -48,7 +48,7 @@ struct uploaded {
   play_metadata cluster;
   store_checker::bucket_objects objects;
   store_checker checks{report, objects};
-  std::string folder = tier::partition_folder("", cluster.name());
+  std::string folder = tier::partition_folder("cluster", cluster.name());
   tier::object_id id{1, leader_epoch{0}, 0};
   std::string data = tier::object_key(folder, id, tier::data_suffix);
   metadata::tier_state state;
@@ -106,11 +106,11 @@ CAF_TEST(stored records are those that clients know) {
 }
 
 CAF_TEST(orphans are objects without a reference and those of deleted topics) {
-  CAF_CHECK_EQUAL(checks.first_orphan(), "");
+  CAF_CHECK(checks.unreferenced().empty());
   put(folder + "late.data", {});
-  CAF_CHECK_EQUAL(checks.first_orphan(), folder + "late.data");
+  CAF_CHECK_EQUAL(checks.unreferenced(), std::set{folder + "late.data"});
   checks.learn(cluster.deleted().image);
-  CAF_CHECK_EQUAL(checks.first_orphan(), data);
+  CAF_CHECK_EQUAL(checks.unreferenced().size(), objects.size());
 }
 
 CAF_TEST(a replica removes only what is committed to the store) {

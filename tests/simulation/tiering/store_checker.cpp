@@ -135,16 +135,17 @@ void store_checker::check_records(const topic_partition& partition, const known_
                    + ", " + difference);
 }
 
-std::string store_checker::first_orphan() const {
+std::set<std::string> store_checker::unreferenced() const {
+  std::set<std::string> keys;
   for (const auto& [key, content] : objects_) {
     auto folder = partition_folder_of(key);
     auto found = partitions_.find(folder);
     auto is_needed = found != partitions_.end() && !is_deleted(key)
                      && (found->second.of_head.contains(key) || key == found->second.committed.manifest);
     if (!folder.empty() && !is_needed)
-      return key;
+      keys.insert(key);
   }
-  return {};
+  return keys;
 }
 
 std::string store_checker::first_stale_head() const {

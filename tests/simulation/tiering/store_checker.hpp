@@ -24,8 +24,8 @@ public:
 
   /// Compares all that a head has ever led to with the partition's records, now that their outcomes are known.
   void check_records(const topic_partition& partition, const known_log& known);
-  /// An object that nothing refers to; empty if there is none.
-  std::string first_orphan() const;
+  /// The objects that nothing refers to.
+  std::set<std::string> unreferenced() const;
   /// A partition whose highest head is not its committed state; empty if there is none.
   std::string first_stale_head() const;
 

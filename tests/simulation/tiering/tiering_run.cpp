@@ -154,9 +154,12 @@ void tiering_run::await_uploads(std::int64_t limit_ms, const std::function<void(
 
 void tiering_run::await_cleanup(const std::function<void()>& turn) {
   const tier::tier_options options{.upload_interval_ms = world_.drawn.nodes.front().remote_upload_interval_ms};
-  await(late_put_max_ms + options.sweep_interval_ms() + 3 * options.grace_ms(), turn, [this] {
-    auto orphan = objects_.first_orphan();
-    return orphan.empty() ? orphan : "the orphan " + orphan + " is still there";
+  for (auto end_ms = world_.clock.ms() + late_put_max_ms; world_.clock.ms() < end_ms;)
+    turn();
+  auto orphans = objects_.unreferenced(); // compaction may go on, and make more
+  await(options.sweep_interval_ms() + 3 * options.grace_ms(), turn, [&] {
+    std::erase_if(orphans, [this](const std::string& key) { return !bucket_.objects().contains(key); });
+    return orphans.empty() ? "" : "the orphan " + *orphans.begin() + " is still there";
   });
 }
 

@@ -22,7 +22,7 @@ public:
 
   /// Lets time pass with `turn` until all records are in the store, which may take so long.
   void await_uploads(std::int64_t limit_ms, const std::function<void()>& turn);
-  /// Likewise, until the bucket has no orphans.
+  /// Likewise, until the orphans that the faults have left are removed.
   void await_cleanup(const std::function<void()>& turn);
   void check_records(const transaction_checker& transactions);
 
