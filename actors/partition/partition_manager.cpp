@@ -117,6 +117,10 @@ void partition_manager_state::take_topic(const metadata::topic& topic, bool opti
     (*routes)[i] = (*followers)[i] = nullptr;
     if (!may_run({topic.id, id}))
       continue;
+    // Before the role, and to a former replica too: a new leader would drop a tier state that its options do not ask
+    // for.
+    if (auto running = children_.find({topic.id, id}); options_changed && running != children_.end() && running->second)
+      self_->send(running->second, troupe::options_changed{options_of(topic)});
     if (!holds_replica(state, settings_.environment.self)) {
       tell_former_replica(topic, id, state);
       continue;
@@ -126,8 +130,6 @@ void partition_manager_state::take_topic(const metadata::topic& topic, bool opti
     if (is_new) {
       child = launch(topic, id, state);
     } else if (child) {
-      if (options_changed) // first, or a new leader could drop a tier state that its old options do not ask for
-        self_->send(child, troupe::options_changed{options_of(topic)});
       self_->send(child, role_of(state));
     }
     (state.leader == settings_.environment.self ? *routes : *followers)[i] = child;

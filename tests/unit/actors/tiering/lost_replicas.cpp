@@ -128,6 +128,24 @@ CAF_TEST(a transaction whose marker was not uploaded keeps its outcome) {
     }
 }
 
+CAF_TEST(a replica that returns knows that tiering was enabled meanwhile) {
+  tiered_cluster cluster{3};
+  cluster.start();
+  auto moves_to = [&](int id) {
+    return cluster.admin().reassign({{{"t", 0}, {id}}})
+           && cluster.eventually([&] { return cluster.partition(id, "t").replica_nodes == std::vector{id}; });
+  };
+  cluster.create("t", {{1}}, {{"remote.log.delete.on.disable", "true"}});
+  cluster.write("t", 3);
+  CAF_REQUIRE(moves_to(2));
+  auto tiering = tiered_cluster::tiered();
+  CAF_REQUIRE(cluster.admin().alter_configs({.name = "t"}, {tiering.begin(), tiering.end()}).value().ok());
+  CAF_REQUIRE(cluster.evicts("t", 3));
+  CAF_REQUIRE(moves_to(1));
+  cluster.runtime.advance(2s);
+  CAF_CHECK(cluster.has_all_records("t"));
+}
+
 CAF_TEST(a broker with another store keeps every replica from removing segments) {
   tiered_cluster cluster{3};
   testing::virtual_store other{cluster.runtime.clock, 2};
