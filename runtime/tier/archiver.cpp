@@ -29,7 +29,7 @@ struct archiver::upload {
   manifest_draft draft;
   std::uint64_t previous = 0;
   bool wants_data = false;
-  bool is_rewrite = false;
+  offset commit_end{0}; ///< no commit ends below it
   offset limit{0};
   std::optional<object_builder> builder{};
   std::shared_ptr<void> memory{};
@@ -275,8 +275,10 @@ void archiver::bridge_gap() {
 
 void archiver::begin_upload(bool with_data) {
   auto work = new_upload(with_data);
-  work->is_rewrite = with_data && needs_rewrite();
-  if (work->is_rewrite) {
+  // Compaction, here or on the replica that this one copied, may have removed a key in favour of any later record.
+  if (state_->kind == tier_kind::backup)
+    work->commit_end = goal_.stable_end;
+  if (with_data && needs_rewrite()) {
     work->draft.restart(log_.log_start(), log_.compacted_end());
     rewrite_at_ms_ = ports_.now_ms() + ports_.options.upload_interval_ms;
   }
@@ -349,7 +351,8 @@ void archiver::put_object(const upload_ptr& work) {
     ports_.board.uploaded_bytes.add(entry.data_bytes);
     work->memory.reset();
     work->draft.add(entry, epochs);
-    work->wants_data = work->is_rewrite && (entry.end < work->limit || entry.end < log_.compacted_end());
+    work->wants_data =
+        state_->kind == tier_kind::backup && entry.end < std::max(work->commit_end, log_.compacted_end());
     continue_upload(work);
   });
   ports_.store.put(object_key(start_.folder, entry.id, data_suffix), std::move(content), std::move(done));

@@ -140,6 +140,16 @@ CAF_TEST(a head that the metadata have lost is adopted) {
   CAF_CHECK(store_equals_log());
 }
 
+CAF_TEST(a backlog of several objects enters a backup in one commit) {
+  goal.kind = metadata::tier_kind::backup;
+  pass(100);
+  write(1'000);
+  while (!state().has_records())
+    pass(1);
+  CAF_CHECK(keys(".data").size() > 1);
+  CAF_CHECK(state().end == log.log_end());
+}
+
 CAF_TEST(a backup is written again after compaction or the loss of its manifest) {
   goal.kind = metadata::tier_kind::backup;
   write(100);
