@@ -45,10 +45,7 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
   goal_ = goal;
   sweeper_.set_removes_restored(goal.removes_restored);
   settle_proposal();
-  // A new leader learns its stable end only once its followers have fetched, and keeps what it inherited due till then.
-  has_stable_end_ |= goal.stable_end >= log_.log_end() || goal.stable_end > state_->end;
-  if (has_stable_end_)
-    schedule_.observe(goal.stable_end, state_->end, ports_.now_ms());
+  schedule_.observe(log_.log_end(), state_->end, ports_.now_ms()); // records behind an open transaction wait too
   if (state_->is_tiered())
     wanted_start_ = std::max(wanted_start_, goal.start);
   if (!proposal_ && pacer_.may_begin())
@@ -76,7 +73,7 @@ std::int64_t archiver::due_ms() const {
 
 partition_report archiver::report() const {
   partition_report report{.local_start = log_.log_start(), .stable_end = goal_.stable_end};
-  if (may_upload() && goal_.stable_end > state_->end) {
+  if (may_upload() && log_.log_end() > state_->end) {
     report.pending_bytes = log_.size_above(state_->end).estimated_bytes;
     report.pending_since_ms = schedule_.since_ms();
   }

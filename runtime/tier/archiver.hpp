@@ -106,7 +106,6 @@ private:
   bool is_manifest_lost_ = false;
   bool has_checked_heads_ = false;
   std::string head_; ///< the last one written
-  bool has_stable_end_ = false;
   bool is_retention_due_ = false;
   bool may_leave_objects_ = false; ///< an upload has begun since the last commit
   std::optional<proposal> proposal_;

@@ -13,16 +13,16 @@ public:
   upload_schedule(std::int64_t interval_ms, std::int64_t now_ms)
       : wait_ms_(interval_ms - interval_ms / 10), since_ms_(now_ms - wait_ms_) {}
 
-  /// At `now_ms` the log ends at `stable_end`, and the store at `uploaded_end`.
-  void observe(offset stable_end, offset uploaded_end, std::int64_t now_ms) {
+  /// At `now_ms` the log ends at `log_end`, and the store at `uploaded_end`.
+  void observe(offset log_end, offset uploaded_end, std::int64_t now_ms) {
     for (; !marks_.empty() && marks_.front().end <= uploaded_end; marks_.pop_front())
       since_ms_ = marks_.front().at_ms;
-    if (stable_end <= uploaded_end)
+    if (log_end <= uploaded_end)
       since_ms_ = now_ms;
-    else if (!marks_.empty() && marks_.back().end == stable_end)
+    else if (!marks_.empty() && marks_.back().end == log_end)
       marks_.back().at_ms = now_ms;
     else if (marks_.size() < marks_max)
-      marks_.push_back({stable_end, now_ms});
+      marks_.push_back({log_end, now_ms});
   }
 
   /// Everything that the log had at this time is in the store.

@@ -46,6 +46,8 @@ CAF_TEST(an open transaction holds uploads back) {
   write_in_transaction(1, 100);
   pass(5'000);
   CAF_CHECK(state().end == offset{6});
+  CAF_CHECK_GREATER_OR_EQUAL(current().report().lag_ms(time_ms()), 5'000);
+  CAF_CHECK_GREATER(current().report().pending_bytes, 20'000u);
   end_transaction(1, true);
   pass(1'000);
   CAF_CHECK(state().end == log.log_end());
