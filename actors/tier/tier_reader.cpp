@@ -15,6 +15,7 @@ namespace {
 /// Room in the cache also appears as time passes.
 constexpr std::int64_t room_poll_ms = 100;
 constexpr std::int64_t read_error_pause_ms = 10'000;
+constexpr std::int64_t names_pause_ms = 1'000;
 
 class tier_reader final : public caf::event_based_actor {
 public:
@@ -119,7 +120,7 @@ private:
     }
     auto found = reader_->read(what.log, read);
     if (!found) {
-      reply.code = refuse(found.error());
+      reply.code = refuse(found.error(), what.partition);
       reply.message = found.error().detail;
     } else if (!*found) {
       return false;
@@ -174,19 +175,31 @@ private:
     return !found || found->has_value();
   }
 
+  /// Empty for a topic of which this broker leads no partition.
+  std::string label_of(const topic_partition& partition) {
+    if (!topic_names_.contains(partition.topic) && timer_.now_ms() >= names_at_ms_) {
+      names_at_ms_ = timer_.now_ms() + names_pause_ms;
+      topic_names_.clear();
+      for (const auto& [led, report] : resources_->board->partitions())
+        topic_names_[led.topic] = report.topic;
+    }
+    auto found = topic_names_.find(partition.topic);
+    return found == topic_names_.end() ? "" : found->second + '/' + std::to_string(partition.partition.value()) + ": ";
+  }
+
   /// Clients retry KAFKA_STORAGE_ERROR, whereas OFFSET_OUT_OF_RANGE would make them skip records.
-  errc refuse(const error& why) {
+  errc refuse(const error& why, const topic_partition& partition = {}) {
     auto& board = *resources_->board;
     board.read_failures.add();
     if (why == errc::corrupt || why == errc::not_found)
       board.damaged_reads.add();
     failed_at_ms_ = timer_.now_ms();
-    last_error_ = why.message();
+    last_error_ = "cannot read from the object store: " + label_of(partition) + why.detail;
+    board.set_problem(&tier::tier_board::problems::reading, last_error_);
     if (failed_at_ms_ >= log_at_ms_) {
       log_at_ms_ = failed_at_ms_ + read_error_pause_ms;
-      spdlog::error("tier_reader: cannot read from the object store: {}", last_error_);
+      spdlog::error("tier_reader: {}", last_error_);
     }
-    board.set_problem(&tier::tier_board::problems::reading, last_error_);
     return errc::io_error;
   }
 
@@ -199,6 +212,8 @@ private:
   std::uint64_t turns_ = 0;
   std::string last_error_;
   std::int64_t failed_at_ms_ = 0;
+  std::map<topic_id, std::string> topic_names_;
+  std::int64_t names_at_ms_ = INT64_MIN;
   std::int64_t log_at_ms_ = INT64_MIN;
   deadline_timer timer_{this, [this] { retry_all(); }};
 };

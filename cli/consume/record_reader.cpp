@@ -1,5 +1,6 @@
 #include "cli/consume/record_reader.hpp"
 
+#include "actors/admin_client/tier_admin.hpp"
 #include "runtime/base/option_check.hpp"
 
 namespace troupe::command {
@@ -230,7 +231,7 @@ void record_reader::check_cluster() {
     const auto& one = std::next(ends_.begin(), checks_++ % std::ssize(ends_))->first; // any live leader will do
     return select_partitions(probe, one.topic, {one.partition.value()})
         .and_then([&](const topic_info& topic) { return probe.list_offsets(topic, admin_client::latest); })
-        .map(ignore);
+        .map([&](const auto&) { warn_of_store(probe, one.topic); });
   }();
   checked_at_ms_ = monotonic_ms();
   if (served)
@@ -238,6 +239,17 @@ void record_reader::check_cluster() {
   else if (checked_at_ms_ - active_at_ms_ > options_.give_up_ms)
     note(fail(errc::timed_out,
               "giving up after " + std::to_string(options_.give_up_ms / 1000) + " s: " + served.error().detail));
+}
+
+/// The consumer also retries records that a broker cannot read from the object store.
+void record_reader::warn_of_store(admin_client& probe, const std::string& topic) {
+  if (!on_warning_ || !may_have_store_)
+    return;
+  auto overview = describe_tiers(probe, std::vector{topic});
+  may_have_store_ = overview || is_unavailable(overview.error());
+  for (const auto& problem : overview ? overview->problems : std::vector<std::string>{})
+    if (store_problems_.insert(problem).second)
+      on_warning_("old records may be delayed: " + problem);
 }
 
 void record_reader::note(const result<void>& outcome) {

@@ -5,6 +5,8 @@
 
 #include <troupe/group_consumer.hpp>
 
+#include <set>
+
 namespace troupe::command {
 
 struct read_options {
@@ -47,6 +49,7 @@ private:
   void on(const client::partitions_revoked& revoked);
   void advance(const client::named_partition& partition, offset next);
   void check_cluster();
+  void warn_of_store(admin_client& probe, const std::string& topic);
   void note(const result<void>& outcome);
 
   admin_client& admin_;
@@ -67,6 +70,8 @@ private:
   std::int64_t active_at_ms_ = monotonic_ms();
   std::int64_t checked_at_ms_ = 0;
   std::int64_t checks_ = 0;
+  bool may_have_store_ = true;
+  std::set<std::string> store_problems_; ///< already reported
 };
 
 } // namespace troupe::command

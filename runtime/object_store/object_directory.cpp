@@ -136,7 +136,7 @@ result<bytes> object_directory::get(const std::string& key, std::optional<byte_r
   auto path = path_of(key);
   if (std::error_code code; !fs::is_regular_file(path, code) && (!code || is_absent(code))) {
     auto usable = check_parent();
-    return usable ? fail(errc::not_found, path) : fail(std::move(usable));
+    return usable ? fail(errc::not_found, path + ": the object does not exist") : fail(std::move(usable));
   }
   auto file = posix_file_system().open(path, {});
   auto size = file.and_then([](const auto& opened) { return opened->size(); });

@@ -139,8 +139,13 @@ def a_damaged_or_missing_object_is_neither_served_nor_skipped(brokers):
             check_equal(connection.list_offset(topic, 0, 1)[0], KAFKA_STORAGE_ERROR, f"a time search in the {topic} object")
         check(brokers.metric("troupe_tier_damaged_reads_total") > before, f"the {topic} object was not counted")
         process.wait_until(lambda key=key: key.rpartition("/")[2] in str(brokers.store_problems()), 30, f"the name of the {topic} object", step_s=0.2)
+    broker = brokers.alive()[0]
+    log = broker.log.with_name("consume.log")
+    waiting = process.launch([broker.binary, "consume", "missing", "--from", "beginning", "--until-end", "--server", broker.address], log)
+    process.wait_until(lambda: "cannot read from the object store: missing/0" in log.read_text(), 30, "a warning of troupe consume", step_s=0.2)
     for key, content in originals.items():
         brokers.objects.put(key, content)
+    check_equal(waiting.wait(30), 0, "troupe consume, once the object is back")
     for topic in harms:
         check_records(brokers.consume(topic), ALL)
 
