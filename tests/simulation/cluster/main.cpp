@@ -46,8 +46,7 @@ int main(int argc, char** argv) {
       ->excludes("--standalone", "--transactions", "--queues", "--brokers", "--healing");
   bool tiering = false;
   line.app()
-      .add_flag("--tiering", tiering,
-                "an object store; the seeds take turns: plain clients, transactions, queues, and compacted topics")
+      .add_flag("--tiering", tiering, "an object store; the seeds take turns: plain, transactions, queues, compaction")
       ->excludes("--standalone", "--transactions", "--queues", "--brokers", "--healing", "--caching");
   std::string fault;
   line.app()
