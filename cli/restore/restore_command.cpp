@@ -5,7 +5,7 @@
 #include "cli/restore/restore_inputs.hpp"
 #include "cli/restore/restore_report.hpp"
 #include "cli/restore/source_choice.hpp"
-#include "cli/tier/backup_reader.hpp"
+#include "cli/tier/cluster_store.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 namespace troupe::command {
@@ -48,26 +48,28 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
                                           admin_client& admin) {
   std::optional<restore_target> target;
   auto reached = admin.describe_cluster();
+  auto clusters = find_backups(store, reached ? &admin : nullptr);
+  if (!clusters)
+    return fail(std::move(clusters));
   if (reached || !arguments.is_dry_run || !is_unavailable(reached.error())) {
     auto found = reached.and_then([&](const auto& cluster) { return look_at_target(admin, cluster, store); });
     if (!found)
       return fail(std::move(found));
     target = std::move(*found);
   }
-  auto source =
-      backup_reader{*store.objects}
-          .clusters()
-          .and_then([&](const std::vector<stored_cluster>& clusters) {
-            return choose_source(clusters, store.cluster, target ? target->cluster_id : "", arguments.choices);
-          })
-          .and_then([&](const std::string& cluster) {
-            return read_restore_source(*store.objects, cluster, arguments.choices);
-          });
+  auto source = choose_source(*clusters, store.cluster, target ? target->cluster_id : "", arguments.choices)
+                    .and_then([&](const std::string& cluster) {
+                      return read_restore_source(*store.objects, cluster, arguments.choices);
+                    });
   if (!source)
     return fail(std::move(source));
-  if (auto found = target ? find_existing_topics(admin, source->stored, arguments.choices, *target) : result<void>{};
-      !found)
-    return fail(std::move(found));
+  if (target) {
+    auto found = find_existing_topics(admin, source->stored, arguments.choices, *target).and_then([&] {
+      return find_owners(admin, store, source->stored, *target);
+    });
+    if (!found)
+      return fail(std::move(found));
+  }
   auto plan = plan_restore(*source, target, arguments.choices);
   if (!target)
     plan.notes.push_back("this plan assumes an empty cluster, because none responds: " + sentence_of(reached.error()));
@@ -85,7 +87,9 @@ int finish_restore(const restore_arguments& arguments, const streams& to, const 
   for (const auto& problem : problems)
     report(to, problem);
   if (outcome && !problems.empty())
-    report(to, "the restore is incomplete; the same command continues it");
+    report(to, planned.plan.problems.empty()
+                   ? "the restore is incomplete; once the cause is removed, the same command continues it"
+                   : "the restore is incomplete");
   return problems.empty() ? exit_done : exit_failed;
 }
 
@@ -127,17 +131,9 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
 int run_restore_command(const restore_arguments& arguments, const streams& to) {
   if (auto valid = check_restore_choices(arguments.choices); !valid)
     return report_usage(to, valid.error());
-  auto chosen = choose_store(to, arguments.store);
-  if (!chosen)
-    return exit_usage;
-  auto store = open_backup_store(chosen->settings, arguments.store.cluster);
-  if (!store)
-    return report(to, sentence_of(store.error()));
-  auto connection = arguments.connection;
-  if (connection.servers.empty() && connection.command_config.empty())
-    connection.servers = chosen->servers;
-  return with_client(to, connection,
-                     [&](admin_client& admin) { return restore_from_store(arguments, to, *store, admin); });
+  return with_store_and_client(
+      to, arguments.store, arguments.connection,
+      [&](const opened_store& store, admin_client& admin) { return restore_from_store(arguments, to, store, admin); });
 }
 
 } // namespace
@@ -150,17 +146,15 @@ void add_restore_command(CLI::App& app, invocation& chosen) {
                   "Restore topics, or a whole cluster, from the object store into a running cluster that has the\n"
                   "same object_store: records at their offsets, configs, group offsets, ACLs, quotas, users and\n"
                   "actors. Overwrites nothing; after an interruption, the same command continues.",
-                  "  troupe restore --from s3://backups/troupe --dry-run\n"
+                  "  troupe restore --config cluster.toml --dry-run\n"
                   "  troupe restore --from s3://backups/troupe --server new-cluster:9092 --yes\n"
-                  "  troupe restore --config cluster.toml --topic orders --as orders-old\n");
+                  "  troupe restore --config cluster.toml --cluster=ID --topic orders --as orders-old\n");
   command
       ->add_option("--topic", choices.topics, "Only this topic, with its groups' offsets and its ACLs; may be repeated")
       ->allow_extra_args(false);
   command->add_option("--as", choices.new_name, "Restore the one topic under this name")->type_name("NAME");
-  command->add_flag("--own", choices.owns_objects,
-                    "Delete the source's objects once they expire here; only if the source is gone for good");
   command->add_flag("--skip-damaged", choices.skips_damaged,
-                    "Restore a partition whose head or manifest is damaged as an empty one");
+                    "Restore a partition whose head or manifest is missing or damaged as an empty one");
   command->add_flag("--dry-run", arguments->is_dry_run, "Show the plan and change nothing; needs no cluster");
   command->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
   add_duration(*command, "--stall-timeout", arguments->stall_timeout_ms,

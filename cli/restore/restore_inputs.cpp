@@ -1,12 +1,12 @@
 #include "cli/restore/restore_inputs.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
-#include "actors/admin_client/tier_admin.hpp"
 #include "cli/restore/actor_state.hpp"
-#include "cli/tier/backup_reader.hpp"
+#include "cli/restore/topic_planning.hpp"
+#include "cli/tier/cluster_store.hpp"
+#include "cli/tier/folder_use.hpp"
 #include "cli/tier/parallel.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/object_store/blocking_store.hpp"
 
 #include <troupe/security_admin.hpp>
 
@@ -15,37 +15,6 @@ namespace troupe::command {
 namespace {
 
 constexpr std::size_t offsets_readers_max = 16;
-constexpr std::int64_t marker_poll_ms = 100;
-
-result<void> check_store_urls(admin_client& admin, const std::string& url) {
-  auto advice = ": set object_store = \"" + url + "\" on every node and restart them";
-  auto overview = describe_tiers(admin, std::vector<std::string>{});
-  if (!overview && overview.error() == errc::invalid_config)
-    return fail(errc::invalid_config, "the cluster has no object store, and reads restored records from one" + advice);
-  if (!overview)
-    return fail(std::move(overview));
-  if (overview->stores.empty())
-    return fail(errc::permission_denied, "a restore needs the Describe and Alter permissions on the cluster");
-  for (const auto& [broker, own] : overview->stores)
-    if (without_trailing_slash(own) != url)
-      return fail(errc::invalid_config, "broker " + std::to_string(broker) + " has object_store " + own
-                                            + ", and reads restored records only from there" + advice
-                                            + ", or copy the source's folder into " + own);
-  return {};
-}
-
-/// The same URL is another store on another endpoint or machine. A broker writes its marker as it starts.
-result<void> check_store_markers(const opened_store& store, const std::string& cluster, std::int64_t timeout_ms) {
-  for (auto deadline_ms = monotonic_ms() + timeout_ms;; sleep_ms(marker_poll_ms)) {
-    auto markers = objects::blocking_store{*store.objects}.list(tier::brokers_folder(cluster));
-    if (!markers || !markers->empty())
-      return markers.map([](const auto&) {});
-    if (monotonic_ms() >= deadline_ms)
-      return fail(errc::invalid_config, "the brokers have written nothing to " + store.url
-                                            + " as this command sees it: check that both use the same endpoint or "
-                                              "file system, and `troupe tier status`");
-  }
-}
 
 /// A partition that cannot be read to its end yields no offsets, since later records may have replaced any of them.
 result<saved_groups> replay_offsets_topic(const backup_reader& reader, backup& source) {
@@ -75,6 +44,13 @@ result<saved_groups> replay_offsets_topic(const backup_reader& reader, backup& s
   return all;
 }
 
+result<std::string> topic_config_value(admin_client& admin, const std::string& topic, std::string_view key) {
+  return admin.describe_configs({.name = topic}).map([&](const std::vector<admin_client::config_entry>& configs) {
+    auto found = std::ranges::find(configs, key, &admin_client::config_entry::name);
+    return found == configs.end() ? "" : found->value.value_or("");
+  });
+}
+
 result<void> check_chosen_topics(const metadata::metadata_image& image, const restore_choices& choices) {
   for (const auto& name : choices.topics)
     if (!image.find_topic(name))
@@ -87,9 +63,7 @@ result<void> check_chosen_topics(const metadata::metadata_image& image, const re
 
 result<restore_target> look_at_target(admin_client& admin, const admin_client::cluster_info& cluster,
                                       const opened_store& store) {
-  auto actors = check_store_urls(admin, store.url)
-                    .and_then([&] { return check_store_markers(store, cluster.id, admin.options().timeout_ms); })
-                    .and_then([&] { return list_actors(admin); });
+  auto actors = check_cluster_store(admin, cluster.id, store).and_then([&] { return list_actors(admin); });
   if (!actors)
     return fail(std::move(actors));
   auto acls = security_admin{admin}.list_acls({metadata::acl_resource::cluster});
@@ -99,10 +73,7 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
 }
 
 result<std::string> restored_from(admin_client& admin, const std::string& topic) {
-  return admin.describe_configs({.name = topic}).map([](const std::vector<admin_client::config_entry>& configs) {
-    auto found = std::ranges::find(configs, restored_from_key, &admin_client::config_entry::name);
-    return found == configs.end() ? "" : found->value.value_or("");
-  });
+  return topic_config_value(admin, topic, restored_from_key);
 }
 
 result<void> find_existing_topics(admin_client& admin, const backup& source, const restore_choices& choices,
@@ -117,6 +88,26 @@ result<void> find_existing_topics(admin_client& admin, const backup& source, con
     if (!origin)
       return fail(std::move(origin));
     target.topics[topic.name] = std::move(*origin);
+  }
+  return {};
+}
+
+result<void> find_owners(admin_client& admin, const opened_store& store, const backup& source, restore_target& target) {
+  auto uses = find_folder_use(admin, target.cluster_id, backup_reader{*store.objects});
+  if (!uses)
+    return fail(std::move(uses));
+  std::set<std::string> needed;
+  for (const auto& [name, topic] : source.topics)
+    needed.merge(folders_of(source, topic));
+  for (const auto& [name, use] : *uses) {
+    if (std::ranges::none_of(use.foreign, [&](const std::string& folder) { return needed.contains(folder); }))
+      continue;
+    auto deletes = topic_config_value(admin, name, metadata::delete_restored_key);
+    if (!deletes)
+      return fail(std::move(deletes));
+    if (metadata::is_set({{std::string{metadata::delete_restored_key}, *deletes}}, metadata::delete_restored_key))
+      for (const auto& folder : use.foreign)
+        target.owners[folder] = name;
   }
   return {};
 }

@@ -12,6 +12,8 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
 /// Adds the topics of the target that have the name of one to restore.
 result<void> find_existing_topics(admin_client& admin, const backup& source, const restore_choices& choices,
                                   restore_target& target);
+/// Adds the topics of the target that own objects of the topics to restore.
+result<void> find_owners(admin_client& admin, const opened_store& store, const backup& source, restore_target& target);
 /// The value of restored_from_key; empty if the topic has none.
 result<std::string> restored_from(admin_client& admin, const std::string& topic);
 

@@ -70,7 +70,7 @@ private:
   offset clamped(const topic_plan& topic, std::int32_t partition, offset at) {
     const auto& one = topic.partitions[static_cast<std::size_t>(partition)];
     // The source's heads may have gone since the topic was created; then only the cluster knows the range.
-    if (topic.action == topic_action::resume && !one.is_known && is_meant_to_be_stored(topic))
+    if (topic.action == topic_action::resume && !one.is_known && is_meant_to_be_stored(topic.configs))
       return at;
     lowered_ += at > one.state.end;
     return std::clamp(at, one.state.start, one.state.end);
@@ -200,12 +200,12 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
   }
   if (target)
     check_waiting_actors(*target, plan);
-  if (choices.owns_objects)
-    plan.notes.emplace_back("with --own, this cluster deletes the source's objects when it no longer needs them: the "
-                            "source must never run again, and cannot be restored a second time");
-  else if (std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
+  if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)
+    plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since");
+  if (std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
     plan.notes.emplace_back("tiered records stay in the source's folder: while the source runs, its retention or the "
-                            "deletion of a topic there can still delete them");
+                            "deletion of a topic there can still delete them; once it is gone for good, "
+                            "`troupe tier own` lets this cluster delete them");
   return plan;
 }
 

@@ -14,7 +14,6 @@ constexpr std::string_view restored_from_key = "remote.log.restored.from";
 struct restore_choices {
   std::vector<std::string> topics{}; ///< empty: the whole cluster
   std::string new_name{};            ///< of the only topic
-  bool owns_objects = false;
   bool skips_damaged = false;
 
   bool is_whole_cluster() const { return topics.empty(); }
@@ -32,12 +31,14 @@ struct restore_target {
   bool has_authorizer = true;
   std::map<std::string, std::string> topics{}; ///< those that would be restored and exist, with their restored_from_key
   std::map<std::string, metadata::actor_definition> actors{};
+  std::map<std::string, std::string> owners{}; ///< of the source's topic folders: the topic that deletes their objects
 };
 
 enum class topic_action : std::uint8_t {
   create,
   resume, ///< an earlier run has created it
   conflict,
+  owned, ///< another topic deletes its objects
   damaged,
 };
 

@@ -13,9 +13,11 @@ std::string action_name(topic_action action) {
   case topic_action::create:
     return "create";
   case topic_action::resume:
-    return "already restored";
+    return "keep";
   case topic_action::conflict:
     return "exists";
+  case topic_action::owned:
+    return "owned";
   case topic_action::damaged:
     break;
   }
@@ -56,10 +58,12 @@ std::string planned_topics_text(const restore_plan& plan) {
   table.row({"TOPIC", "PARTITIONS", "REPLICAS", "RECORDS", "SIZE", "LAST UPLOAD", "ACTION"});
   for (const auto& topic : plan.topics) {
     auto extent = restored_extent{}.add(topic);
+    auto is_kept = topic.action == topic_action::resume; // the source's heads no longer say what it has
     table.row({topic.name == topic.source_name ? topic.name : topic.source_name + " as " + topic.name,
-               std::to_string(topic.partitions.size()), std::to_string(topic.replicas), kind_name(topic.kind),
-               bytes_for_people(static_cast<double>(extent.size_bytes)), moment_text(extent.last_upload),
-               action_name(topic.action)});
+               std::to_string(topic.partitions.size()), std::to_string(topic.replicas),
+               is_kept ? "already restored" : kind_name(topic.kind),
+               is_kept ? "-" : bytes_for_people(static_cast<double>(extent.size_bytes)),
+               moment_text(is_kept ? no_timestamp : extent.last_upload), action_name(topic.action)});
   }
   return plan.topics.empty() ? "" : table.str() + '\n';
 }

@@ -3,7 +3,6 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "cli/restore/restore_inputs.hpp"
-#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/tier/wire_state.hpp"
 
 namespace troupe::command {
@@ -66,22 +65,6 @@ void restore_actors(admin_client& admin, const restore_plan& plan, const serving
   }
 }
 
-/// Comes last, because a repeated restore needs the source's heads, which the cluster then deletes.
-void take_over_objects(admin_client& admin, const restore_plan& plan, restore_outcome& outcome) {
-  if (!plan.problems.empty() || !outcome.problems.empty()) {
-    outcome.notes.emplace_back("--own takes effect only when a restore completes without a problem");
-    return;
-  }
-  for (const auto& topic : plan.topics) {
-    if (topic.kind == metadata::tier_kind::none)
-      continue;
-    auto set = admin.alter_configs({.name = topic.name}, {{std::string{metadata::delete_restored_key}, "true"}})
-                   .and_then(&admin_client::outcome::to_result);
-    if (!set)
-      outcome.problems.push_back("topic '" + topic.name + "' does not own its objects: " + sentence_of(set.error()));
-  }
-}
-
 } // namespace
 
 restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms,
@@ -96,8 +79,6 @@ restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::
   auto topics = await_restored_topics(admin, *names, stall_timeout_ms, shown, outcome);
   auto failed_groups = restore_offsets(admin, plan, topics, shown, outcome);
   restore_actors(admin, plan, topics, failed_groups, outcome);
-  if (plan.choices.owns_objects)
-    take_over_objects(admin, plan, outcome);
   return outcome;
 }
 

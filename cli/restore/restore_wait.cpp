@@ -30,7 +30,9 @@ std::string partition_delay(const partition_info& partition, const tier_partitio
     return {};
   if (tier.problem.empty())
     return tier.is_loading ? "is still loading" : "has not copied its manifest";
-  return "cannot read the store: " + tier.problem + "; if the source has removed that object, delete the topic first";
+  return "cannot read the store: " + tier.problem + "; if that object is missing or damaged, put it back, "
+         + (is_tiered ? "" : "give up the backup by setting remote.log.copy.disable=true on the topic, ")
+         + "or delete the topic";
 }
 
 class restored_topic_watch {

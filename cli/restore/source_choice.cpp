@@ -20,8 +20,6 @@ std::string clusters_text(std::vector<stored_cluster> clusters) {
 
 result<std::string> choose_source(std::vector<stored_cluster> clusters, const std::string& named,
                                   const std::string& target, const restore_choices& choices) {
-  if (clusters.empty())
-    return fail(errc::not_found, "the store has no cluster's snapshot: check --from");
   if (named.empty()) {
     std::erase_if(clusters, [&](const stored_cluster& one) { return one.id == target; });
     if (clusters.empty())
@@ -39,8 +37,6 @@ result<std::string> choose_source(std::vector<stored_cluster> clusters, const st
   if (named == target && choices.new_name.empty())
     return fail(errc::invalid_argument,
                 "cluster " + named + " is the target itself; to copy one of its topics, add --topic TOPIC --as NAME");
-  if (named == target && choices.owns_objects)
-    return fail(errc::invalid_argument, "--own would delete the objects of the live topic that is copied");
   return named;
 }
 

@@ -69,8 +69,8 @@ topic_plan plan_one_topic(const backup& source, const stored_topic& stored, cons
   return plan;
 }
 
-void judge_topic(const stored_topic& stored, const std::optional<restore_target>& target, topic_plan& topic,
-                 restore_plan& plan) {
+void judge_topic(const backup& source, const stored_topic& stored, const std::optional<restore_target>& target,
+                 topic_plan& topic, restore_plan& plan) {
   if (target && target->topics.contains(topic.name)) {
     auto is_ours = target->topics.at(topic.name) == topic.configs.at(std::string{restored_from_key});
     topic.action = is_ours ? topic_action::resume : topic_action::conflict;
@@ -80,6 +80,13 @@ void judge_topic(const stored_topic& stored, const std::optional<restore_target>
                               + " --as NAME");
     return;
   }
+  for (const auto& folder : folders_of(source, stored))
+    if (target && target->owners.contains(folder)) {
+      topic.action = topic_action::owned;
+      plan.problems.push_back("topic '" + topic.name + "' is not restored, because topic '" + target->owners.at(folder)
+                              + "' owns the objects in " + folder + " and would delete them");
+      return;
+    }
   for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
     const auto& damage = stored.partitions[i].damage;
     auto label = partition_label(topic.source_name, i);
@@ -101,7 +108,7 @@ struct topic_remarks {
 
   void add(const topic_plan& topic, const metadata::config_overrides& shared) {
     if (topic.kind == tier_kind::none)
-      (is_meant_to_be_stored(topic) ? not_uploaded : never_stored).push_back(topic.name);
+      (is_meant_to_be_stored(topic.configs) ? not_uploaded : never_stored).push_back(topic.name);
     if (topic.kind == tier_kind::tiered && !topic.configs.contains("retention.ms")
         && !shared.contains("log.retention.ms"))
       default_retention.push_back(topic.name);
@@ -122,10 +129,13 @@ struct topic_remarks {
 
 } // namespace
 
-bool is_meant_to_be_stored(const topic_plan& topic) {
-  auto policy = topic.configs.find("cleanup.policy");
-  return metadata::is_set(topic.configs, metadata::remote_storage_key)
-         || (policy != topic.configs.end() && policy->second.find("compact") != std::string::npos);
+std::set<std::string> folders_of(const backup& source, const stored_topic& stored) {
+  std::set<std::string> folders{tier::topic_folder(source.snapshot.image->cluster_id(), stored.topic->id)};
+  for (const auto& one : stored.partitions)
+    if (one.manifest)
+      for (const auto& folder : one.manifest->folders)
+        folders.insert(topic_folder_of(folder));
+  return folders;
 }
 
 std::string some_names(const std::vector<std::string>& names) {
@@ -142,7 +152,7 @@ void plan_restored_topics(const backup& source, const std::optional<restore_targ
     if (metadata::is_internal_topic(name))
       continue;
     auto topic = plan_one_topic(source, stored, plan.choices);
-    judge_topic(stored, target, topic, plan);
+    judge_topic(source, stored, target, topic, plan);
     if (target && std::cmp_greater(topic.replicas, target->brokers)) {
       topic.replicas = static_cast<std::int16_t>(target->brokers);
       if (topic.action == topic_action::create)

@@ -8,8 +8,8 @@ namespace troupe::command {
 /// Adds the topics, and the notes and problems about them.
 void plan_restored_topics(const backup& source, const std::optional<restore_target>& target, restore_plan& plan);
 
-/// Whether it is tiered or backed up, even if the store has no head for it.
-bool is_meant_to_be_stored(const topic_plan& topic);
+/// The topic folders whose objects it uses, its own included.
+std::set<std::string> folders_of(const backup& source, const stored_topic& stored);
 
 /// Throttles belong to a reassignment of the source, and name its brokers.
 inline bool is_throttle_config(std::string_view key) { return key.find(".throttled.") != std::string_view::npos; }

@@ -1,6 +1,7 @@
 // What a cluster has left in the object store. Only values: backup_reader.hpp loads them.
 #pragma once
 
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/tier/manifest.hpp"
 
@@ -37,6 +38,21 @@ struct backup {
 
 inline std::string kind_name(metadata::tier_kind kind) {
   return kind == metadata::tier_kind::tiered ? "tiered" : kind == metadata::tier_kind::backup ? "backup" : "none";
+}
+
+inline bool is_meant_to_be_stored(const metadata::config_overrides& configs) {
+  auto policy = configs.find("cleanup.policy");
+  return metadata::is_set(configs, metadata::remote_storage_key)
+         || (policy != configs.end() && policy->second.find("compact") != std::string::npos);
+}
+
+inline std::string topic_folder_of(const std::string& partition_folder) {
+  return partition_folder.substr(0, partition_folder.rfind('/', partition_folder.size() - 2) + 1);
+}
+
+/// For a partition without objects, in a topic whose other partitions have heads.
+inline std::string missing_folder_text(const std::string& folder) {
+  return "folder " + folder + " is missing, unless the partition was too new to have one";
 }
 
 inline std::string partition_label(const std::string& topic, std::size_t partition) {

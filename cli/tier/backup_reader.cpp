@@ -27,6 +27,14 @@ result<T> wait_for_load(const std::function<void(objects::completion<T>)>& start
   return future.get();
 }
 
+/// A store gives only a path, or no name at all.
+template <class T>
+result<T> naming_missing(const std::string& key, result<T> loaded) {
+  if (!loaded && loaded.error() == errc::not_found)
+    return fail(errc::not_found, "object " + key + " is missing");
+  return loaded;
+}
+
 /// Starts no more work after an error, so that an unavailable store is reported after one timeout.
 result<void> try_each_parallel(std::size_t count, const std::function<result<void>(std::size_t)>& work) {
   std::atomic<bool> has_failed{false};
@@ -48,6 +56,16 @@ void add_partition_folders(stored_topic& to, const std::string& cluster, const s
     to.partitions.resize(std::max(to.partitions.size(), index + 1));
     to.partitions[index].folder = tier::partition_folder(cluster, {to.topic->id, partition_id{number}});
   }
+}
+
+/// Every partition of a stored topic gets a head within seconds, also an empty one.
+void mark_missing_folders(stored_topic& stored, const std::string& cluster) {
+  auto is_stored = [](const stored_partition& one) { return one.state.kind != metadata::tier_kind::none; };
+  if (std::ranges::none_of(stored.partitions, is_stored))
+    return;
+  for (partition_id number{0}; std::cmp_less(number.value(), stored.topic->partitions.size()); ++number)
+    if (auto& one = stored.partitions[static_cast<std::size_t>(number.value())]; one.folder.empty())
+      one.damage = missing_folder_text(tier::partition_folder(cluster, {stored.topic->id, number}));
 }
 
 } // namespace
@@ -90,7 +108,7 @@ result<cluster_snapshot> backup_reader::snapshot(const std::string& cluster) con
     if (image && (*image)->cluster_id() == cluster)
       return cluster_snapshot{*image, name->taken_at, std::move(unreadable)};
     unreadable.push_back("snapshot " + one.key + " is unreadable: "
-                         + (image ? "it is of cluster " + (*image)->cluster_id() : sentence_of(image.error())));
+                         + (image ? "it is of cluster " + (*image)->cluster_id() : image.error().message()));
   }
   return fail(errc::corrupt, "cluster " + cluster + " has no readable snapshot"
                                  + (unreadable.empty() ? "" : "; " + unreadable.front()));
@@ -131,7 +149,7 @@ result<void> backup_reader::load_states(backup& into) const {
     for (auto& partition : topic.partitions)
       if (!partition.folder.empty())
         used.push_back(&partition);
-  return try_each_parallel(used.size(), [&](std::size_t index) -> result<void> {
+  auto load = [&](std::size_t index) -> result<void> {
     auto loaded = load_state(*used[index]);
     for (auto attempt = 1; attempt < head_attempts && !loaded && loaded.error() == errc::not_found; ++attempt)
       loaded = load_state(*used[index]);
@@ -139,6 +157,10 @@ result<void> backup_reader::load_states(backup& into) const {
       return loaded;
     used[index]->damage = sentence_of(loaded.error());
     return {};
+  };
+  return try_each_parallel(used.size(), load).map([&] {
+    for (auto& [name, topic] : into.topics)
+      mark_missing_folders(topic, into.snapshot.image->cluster_id());
   });
 }
 
@@ -165,21 +187,22 @@ result<metadata::tier_state> backup_reader::head(const std::string& folder) cons
 }
 
 result<tier::manifest> backup_reader::manifest(const std::string& key) const {
-  return wait_for_load<tier::manifest>([&](auto done) { tier::load_manifest(*store_, key, done); });
+  return naming_missing(key,
+                        wait_for_load<tier::manifest>([&](auto done) { tier::load_manifest(*store_, key, done); }));
 }
 
 result<tier::part_list> backup_reader::page(const tier::manifest& of, const tier::part& entry) const {
-  return wait_for_load<tier::part_list>([&](auto done) { tier::load_page(*store_, of, entry, done); });
+  return naming_missing(of.key_of(entry),
+                        wait_for_load<tier::part_list>([&](auto done) { tier::load_page(*store_, of, entry, done); }));
 }
 
 result<tier::footer> backup_reader::footer(const std::string& key, const tier::part& object) const {
-  return objects::blocking_store{*store_}.get(key, tier::footer_range(object)).and_then([&](const bytes& data) {
-    return tier::in_object(key, tier::decode_footer(data.view(), object));
-  });
+  return naming_missing(key, objects::blocking_store{*store_}.get(key, tier::footer_range(object)))
+      .and_then([&](const bytes& data) { return tier::in_object(key, tier::decode_footer(data.view(), object)); });
 }
 
 result<bytes> backup_reader::block(const std::string& key, const tier::block& which) const {
-  return objects::blocking_store{*store_}.get(key, which.range).and_then([&](const bytes& data) {
+  return naming_missing(key, objects::blocking_store{*store_}.get(key, which.range)).and_then([&](const bytes& data) {
     return tier::in_object(key, tier::verify_block(data.view(), which).map([&] { return data; }));
   });
 }

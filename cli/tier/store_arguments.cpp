@@ -70,7 +70,8 @@ result<opened_store> open_backup_store(objects::store_settings settings, const s
   auto own_folder = tier::cluster_folder(last_part);
   auto found = objects::blocking_store{**store}.list(tier::snapshots_folder(last_part).substr(own_folder.size()));
   if (!found)
-    return fail(std::move(found));
+    return fail(found.error().code,
+                "cannot look for a backup at " + settings.url + " (check --from): " + sentence_of(found.error()));
   auto is_snapshot = [&](const auto& one) { return tier::snapshot_of(last_part, own_folder + one.key).has_value(); };
   if (std::ranges::none_of(*found, is_snapshot))
     return opened_store{*store, settings.url, cluster};

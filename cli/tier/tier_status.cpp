@@ -5,6 +5,7 @@
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/tier/backup.hpp"
+#include "cli/tier/own_command.hpp"
 #include "cli/tier/tier_problems.hpp"
 
 #include <ostream>
@@ -169,7 +170,7 @@ int show_tier_status(const tier_status_arguments& arguments, const streams& to, 
 } // namespace
 
 void add_tier_commands(CLI::App& app, invocation& chosen) {
-  auto* tier = add_command(app, "tier", "Inspect tiered topics and backups in the object store.",
+  auto* tier = add_command(app, "tier", "Inspect and manage tiered topics and backups in the object store.",
                            "  troupe tier status\n  troupe tier verify --from s3://backups/troupe\n");
   tier->require_subcommand(1);
   auto status = add_client_command(*tier, chosen, "status",
@@ -179,6 +180,7 @@ void add_tier_commands(CLI::App& app, invocation& chosen) {
   status->add_option("TOPIC", status.arguments->topic, "Show this topic's partitions");
   add_json_flag(*status.app, status.arguments->is_json, "Print one JSON object");
   add_verify_command(*tier, chosen);
+  add_own_command(*tier, chosen);
 }
 
 } // namespace troupe::command

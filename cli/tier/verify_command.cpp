@@ -1,12 +1,14 @@
 // troupe tier verify
 #include "cli/commands.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/moment.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/tier/parallel.hpp"
 #include "cli/tier/partition_check.hpp"
 #include "cli/tier/store_arguments.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <mutex>
 #include <ostream>
@@ -17,6 +19,9 @@ namespace {
 
 constexpr std::size_t verify_requests_max = 32;
 constexpr std::size_t unreferenced_shown_max = 10;
+/// How long after a snapshot a running cluster may take to write the heads of the partitions that are new in it.
+constexpr std::int64_t first_head_patience_ms = 5'000;
+constexpr std::int64_t first_head_poll_ms = 250;
 
 struct verify_arguments {
   store_arguments store;
@@ -31,7 +36,10 @@ struct checked_partition {
   metadata::topic_ptr topic;
   std::size_t number = 0;
   std::string folder;
+  std::int64_t head_deadline_ms = 0;
   partition_check found{};
+
+  bool is_absent() const { return found.state.sequence == 0 && found.damage.empty() && found.own_objects.empty(); }
 };
 
 struct verification {
@@ -40,12 +48,43 @@ struct verification {
   std::vector<std::string> problems{}; ///< of snapshots
   std::vector<std::string> unknown_folders{};
   std::vector<objects::listed_object> unreferenced{};
+  std::vector<std::pair<std::string, std::string>> absent_topics{}; ///< cluster and topic
 
   bool is_intact() const {
     return problems.empty()
            && std::ranges::all_of(partitions, [](const auto& one) { return one.found.damage.empty(); });
   }
 };
+
+bool expects_heads(const metadata::topic& topic) {
+  return metadata::is_set(topic.configs, metadata::remote_storage_key) || topic.name == metadata::offsets_topic_name
+         || (is_meant_to_be_stored(topic.configs) && !metadata::is_set(topic.configs, "remote.log.copy.disable")
+             && topic.name != metadata::transaction_topic_name);
+}
+
+void add_checked_partitions(const stored_cluster& cluster, const stored_topic& stored, verification& all) {
+  auto has_folder = [](const stored_partition& one) { return !one.folder.empty(); };
+  if (!expects_heads(*stored.topic) && std::ranges::none_of(stored.partitions, has_folder))
+    return;
+  auto age_ms = std::max<std::int64_t>(wall_time().value() - cluster.snapshot_at.value(), 0);
+  for (std::size_t i = 0; i < stored.partitions.size(); ++i)
+    if (i < stored.topic->partitions.size() || has_folder(stored.partitions[i]))
+      all.partitions.push_back(
+          {cluster.id, stored.topic, i,
+           tier::partition_folder(cluster.id, {stored.topic->id, partition_id{static_cast<std::int32_t>(i)}}),
+           monotonic_ms() + first_head_patience_ms - age_ms});
+}
+
+result<void> check_once_written(objects::object_store& store, const check_options& options, checked_partition& one) {
+  for (;; sleep_ms(first_head_poll_ms)) {
+    auto found = check_partition(store, one.folder, options);
+    if (!found)
+      return fail(std::move(found));
+    one.found = std::move(*found);
+    if (!one.is_absent() || monotonic_ms() >= one.head_deadline_ms)
+      return {};
+  }
+}
 
 result<void> find_checked_partitions(const backup_reader& reader, const verify_arguments& arguments,
                                      verification& all) {
@@ -68,9 +107,7 @@ result<void> find_checked_partitions(const backup_reader& reader, const verify_a
     std::ranges::move(found->snapshot.unreadable, std::back_inserter(all.problems));
     std::ranges::move(found->unknown_folders, std::back_inserter(all.unknown_folders));
     for (const auto& [name, topic] : found->topics)
-      for (std::size_t i = 0; i < topic.partitions.size(); ++i)
-        if (!topic.partitions[i].folder.empty())
-          all.partitions.push_back({cluster.id, topic.topic, i, topic.partitions[i].folder});
+      add_checked_partitions(cluster, topic, all);
   }
   if (!unknown.empty() && all.problems.empty())
     return fail(errc::not_found, "no snapshot in the store has a topic '" + *unknown.begin() + "'");
@@ -89,19 +126,17 @@ result<void> check_all_partitions(objects::object_store& store, const verify_arg
   for_each_parallel(partitions.size(), threads, [&](std::size_t index) {
     if (const std::lock_guard lock{mutex}; !outcome)
       return;
-    auto found = check_partition(store, partitions[index].folder, options);
+    auto checked = check_once_written(store, options, partitions[index]);
     const std::lock_guard lock{mutex};
-    if (found)
-      partitions[index].found = std::move(*found);
-    else
-      outcome = fail(std::move(found));
+    if (!checked)
+      outcome = std::move(checked);
     ++done;
     shown.show([&] { return "verified " + with_commas(done) + " of " + counted(partitions.size(), "partition"); });
   });
   return outcome;
 }
 
-/// A restored cluster refers to its source's objects, and with --own it removes the source's heads.
+/// A restored cluster refers to its source's objects, and as their owner it removes the source's heads.
 void judge_references(verification& all) {
   std::set<std::string> referenced;
   for (auto& one : all.partitions)
@@ -127,6 +162,24 @@ void forget_deleted_topics(const backup_reader& reader, verification& all) {
       });
 }
 
+/// A topic without any object may have been new, or its owner may have deleted it, so that is no damage.
+void judge_absent_partitions(verification& all) {
+  std::set<metadata::topic_ptr> stored;
+  std::set<metadata::topic_ptr> seen;
+  for (const auto& one : all.partitions) {
+    if (one.found.state.kind != metadata::tier_kind::none)
+      stored.insert(one.topic);
+    if (!one.is_absent())
+      seen.insert(one.topic);
+  }
+  for (auto& one : all.partitions)
+    if (one.is_absent() && stored.contains(one.topic))
+      one.found.damage.push_back({one.folder, true, no_offset, no_offset, missing_folder_text(one.folder)});
+    else if (expects_heads(*one.topic) && seen.insert(one.topic).second)
+      all.absent_topics.emplace_back(one.cluster, one.topic->name);
+  std::erase_if(all.partitions, std::mem_fn(&checked_partition::is_absent));
+}
+
 result<verification> verify_store(const opened_store& store, const verify_arguments& arguments, const streams& to) {
   const backup_reader reader{*store.objects};
   auto clusters = reader.clusters();
@@ -141,8 +194,9 @@ result<verification> verify_store(const opened_store& store, const verify_argume
       .and_then([&] { return check_all_partitions(*store.objects, arguments, to, all.partitions); })
       .map([&] {
         judge_references(all);
-        if (!all.is_intact())
+        if (!all.is_intact() || std::ranges::any_of(all.partitions, &checked_partition::is_absent))
           forget_deleted_topics(reader, all);
+        judge_absent_partitions(all);
         return std::move(all);
       });
 }
@@ -184,13 +238,13 @@ json verification_json(const verification& all, bool is_full) {
   auto unreferenced = json_array(all.unreferenced, [](const auto& one) {
     return json{{"key", one.key}, {"bytes", one.size_bytes}};
   });
-  return {{"intact", all.is_intact()},
-          {"full", is_full},
-          {"clusters", clusters},
-          {"damage", damage},
-          {"problems", all.problems},
-          {"unreferenced", unreferenced},
-          {"unknown_folders", all.unknown_folders}};
+  auto absent = json_array(all.absent_topics, [](const auto& one) {
+    return json{{"cluster", one.first}, {"topic", one.second}};
+  });
+  return {{"intact", all.is_intact()}, {"full", is_full},
+          {"clusters", clusters},      {"damage", damage},
+          {"problems", all.problems},  {"unreferenced", unreferenced},
+          {"absent_topics", absent},   {"unknown_folders", all.unknown_folders}};
 }
 
 void print_verification(const streams& to, const verification& all, bool is_full) {
@@ -212,6 +266,10 @@ void print_verification(const streams& to, const verification& all, bool is_full
   for (const auto& folder : all.unknown_folders)
     to.out << "Folder " << printable(folder)
            << " is of a topic that the snapshot does not know, and was not checked.\n";
+  for (const auto& [cluster, topic] : all.absent_topics)
+    to.out << "Topic '" << printable(topic) << "' of cluster " << printable(cluster)
+           << " has nothing in the store, and would be restored empty: its folder is missing, unless it was too new "
+              "to have one.\n";
   for (const auto& problem : all.problems)
     report(to, problem);
   for (const auto& partition : all.partitions)
@@ -222,7 +280,8 @@ void print_verification(const streams& to, const verification& all, bool is_full
                                                     + std::to_string(one.end.value() - 1))
                      + ": " + one.message);
   if (all.is_intact())
-    to.out << (is_full ? "No damage found.\n" : "No damage found; --full also reads the records.\n");
+    to.out << (all.absent_topics.empty() ? "No damage found" : "No damage found in the other topics")
+           << (is_full ? ".\n" : "; --full also reads the records.\n");
 }
 
 int run_verify(const verify_arguments& arguments, const streams& to) {

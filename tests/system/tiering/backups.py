@@ -41,6 +41,13 @@ def flip_byte(path, position):
     path.write_bytes(content)
 
 
+def date_snapshots(folder, age_s):
+    """Renames a stopped cluster's snapshots, as if they were that old."""
+    for path in list(folder.glob("cluster/*.snapshot")):
+        number, taken = path.stem.split("-")
+        path.rename(path.with_stem(f"{number}-{int((time.time() - age_s) * 1000):0{len(taken)}}"))
+
+
 class StoreCluster(cluster.Cluster):
     def __init__(self, store, nodes=1, program=node.BINARY, **settings):
         self.store, self.url = store, f"file://{store}"
@@ -58,6 +65,9 @@ class StoreCluster(cluster.Cluster):
 
     def restore(self, *arguments, code=0):
         return self.json("restore", "--from", self.url, "--yes", *arguments, code=code)
+
+    def own(self, *arguments, code=0):
+        return self.run("tier", "own", "--from", self.url, *arguments, code=code)
 
     def cluster_id(self):
         return self.json("cluster", "status")["cluster"]

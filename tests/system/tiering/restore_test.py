@@ -8,7 +8,7 @@ import secure_node
 import share_wire
 import transaction_wire
 import wire
-from backups import COMPACTED, PROGRAM, TIERED, StoreCluster, check_in, copy_of, flip_byte, new_store, troupe
+from backups import COMPACTED, PROGRAM, TIERED, StoreCluster, check_in, copy_of, date_snapshots, flip_byte, new_store, troupe
 from report import check, check_equal
 
 OFFSET_FOR_LEADER_EPOCH, ADD_OFFSETS_TO_TXN, TXN_OFFSET_COMMIT = 23, 25, 28
@@ -133,7 +133,7 @@ def a_lost_cluster_and_then_its_successor():
     check(len({batch.leader_epoch for batch in batches}) > 1, "the source had only one epoch")
     with StoreCluster(store, 3, PROGRAM, **SECURED) as target:
         text = target.run("restore", "--from", target.url, "--yes")
-        for part in ("come back empty: order-counts", "The restore is complete", "group offsets", "while the source runs"):
+        for part in ("come back empty: order-counts", "The restore is complete", "group offsets", "while the source runs", "troupe tier own"):
             check_in(part, text)
         for (topic, level), records in expected.items():
             check_equal(target.records(topic, level), records, f"{topic} with {level}")
@@ -202,9 +202,9 @@ def an_interrupted_restore_continues_with_a_node_down():
     content = hidden.read_bytes()
     hidden.unlink()
     with StoreCluster(store, 3, broker_session_timeout_ms=2000, broker_heartbeat_interval_ms=200) as target:
-        first = target.restore("--stall-timeout", "1s", "--own", code=1)
-        check_in(hidden.name, first["problems"][0])
-        check_equal(target.configs("events")["remote.log.delete.restored"], "false", "ownership after a failure")
+        first = target.restore("--stall-timeout", "1s", code=1)
+        for part in (hidden.name, "put it back", "remote.log.copy.disable=true", "delete the topic"):
+            check_in(part, first["problems"][0])
         target.members[2].kill()
         hidden.write_bytes(content)
         process.wait_until(lambda: target.brokers() == 2, 30, "the fencing of the node", step_s=0.1)
@@ -225,9 +225,9 @@ def a_live_source_and_who_deletes_its_objects():
                 source.produce(name, range(first, first + 10))
                 source.await_backup(name)
         records, folder, kept, own = source.records("events"), source.folder_of("events"), source.folder_of("kept"), source.cluster_id()
-        check_in("--own would delete", source.run("restore", "--from", source.url, f"--cluster={own}", "--topic", "kept", "--as", "copy", "--own", code=2))
         source.restore(f"--cluster={own}", "--topic", "kept", "--as", "copy")
         check_equal(source.records("copy"), source.records("kept"), "the copy of a live topic")
+        check_in("topic 'kept' also uses", source.own("--yes", "--force", code=1))
         copy = source.folder_of("copy")
         source.run("topic", "delete", "copy")
 
@@ -236,6 +236,9 @@ def a_live_source_and_who_deletes_its_objects():
         source.run("topic", "delete-records", "events", "--before", 10)
         source.await_backup("events")
         target.restore("--topic", "events", "--as", "later")
+        text = target.own("--yes", "--force", code=1)
+        for part in ("'events' is refused: topic 'later' also uses", "'later' is refused: topic 'events' also uses", "Nothing was changed"):
+            check_in(part, text)
         process.wait_until(lambda: not oldest.exists() and not any(copy.glob("*.list")), 30, "the source's removals", step_s=0.1)
         check_equal(target.records("later"), records[10:], "a topic that was restored while the source deleted")
         with target.connect_leader("events") as connection:
@@ -245,13 +248,23 @@ def a_live_source_and_who_deletes_its_objects():
         source.stop()
         objects, later = sorted(folder.glob("*.data")), target.folder_of("later")
         target.run("topic", "delete", "later")
-        target.restore("--topic", "kept", "--own")
+        target.restore("--topic", "kept")
+        check_in("may still be running", target.own("--topic", "kept", "--yes", code=1))
+        check_in(kept.parent.name, target.own("--topic", "kept", "--force", "--dry-run"))
+        date_snapshots(store / own, 16 * 60)
+        check_in("add --yes", target.own("--topic", "kept", code=1))
+        check_equal(target.configs("kept")["remote.log.delete.restored"], "false", "ownership after refusals and a dry run")
+        check_in("on 1 topic", target.own("--topic", "kept", "--yes"))
+        check_in("topic 'kept' owns", target.restore("--topic", "kept", "--as", "twin", "--skip-damaged", code=1)["problems"][0])
         (target.folder / "kept.toml").write_text('[[topic]]\nname = "kept"\nremote.storage.enable = true\nretention.ms = -1\n')
         target.run("apply", target.folder / "kept.toml")
         target.run("topic", "delete-records", "kept", "--before", 10)
-        process.wait_until(lambda: len(list(kept.glob("*.data"))) == 1 and not any(later.glob("*.list")), 30, "the removals with --own", step_s=0.1)
-        check_equal(sorted(folder.glob("*.data")), objects, "the source's objects without --own")
-        check_equal((len(target.records("kept")), target.restore("--topic", "kept", "--own")["complete"]), (10, True), "the topic that owns its objects")
+        process.wait_until(lambda: len(list(kept.glob("*.data"))) == 1 and not any(later.glob("*.list")), 30, "the removals by the owner", step_s=0.1)
+        check_equal(sorted(folder.glob("*.data")), objects, "the source's objects without an owner")
+        check_equal(len(target.records("kept")), 10, "the topic that owns its objects")
+        text = target.run("restore", "--from", target.url, "--topic", "kept", "--yes")
+        for part in ("already restored", "also what was deleted since", "The restore is complete"):
+            check_in(part, text)
 
 
 @cases.case
@@ -259,7 +272,7 @@ def mistakes_and_damage():
     store = new_store()
     with StoreCluster(store, **SECURED | {"remote_backup_users": "false"}) as source:
         for name in ("taken", "broken", "fine"):
-            source.produce(source.add_topic(name, TIERED, 2), range(20))
+            source.produce(source.add_topic(name, TIERED, 3 if name == "broken" else 2), range(20))
         source.run("acl", "add", "--user", "bob", "--consumer", "--topic", "fine", "--group", "g")
         source.await_backup("taken", "broken", "fine")
         source.await_backup()  # so that the snapshot before the newest is complete too
@@ -271,7 +284,8 @@ def mistakes_and_damage():
     check_equal(sorted(store.rglob("*")), before, "the store after a dry run")
     for arguments, code, message in (
             (["--from", url, "--yes"], 1, "--server"), ([], 2, "--from is required"), (["--from", store], 2, "file:///DIRECTORY"),
-            (["--from", f"{url}-typo", "--dry-run"], 1, "check --from"), (["--from", url, "--as", "x"], 2, "exactly one --topic"),
+            (["--from", f"{url}-typo", "--dry-run"], 1, "check --from"), (["--from", f"{url}/no/folder", "--dry-run"], 1, "check --from"),
+            (["--from", url, "--as", "x"], 2, "exactly one --topic"),
             (["--from", url, "--topic", OFFSETS], 2, "internal topic"), (["--from", url, "--topic", "a", "--as", "a b"], 2, "'a b' is not"),
             (["--from", url, "--dry-run", "--topic", "nothing"], 1, "no topic 'nothing'"), (["--from", url, "--dry-run", "--cluster", "x"], 1, "only of")):
         check_in(message, troupe("restore", *arguments, "--server", down, code=code))
@@ -279,15 +293,19 @@ def mistakes_and_damage():
         with StoreCluster(other) as wrong:
             check_in(message, wrong.run("restore", "--from", url, "--yes", code=1))
 
+    shutil.rmtree(broken.with_name("2"))
     flip_byte(max(broken.glob("heads/*.head")), 12)
     flip_byte(max(store.glob("*/cluster/*.snapshot")), -1)
     with StoreCluster(store) as target:
         target.produce(target.add_topic("taken"), [7])
+        check_in(f"no backup at {url}-typo: check --from; the cluster's object_store is {url}", target.run("restore", "--from", f"{url}-typo", code=1))
         check_in("--yes", target.run("restore", "--from", url, code=1))
         check_equal(target.run("topic", "list").split(), ["taken"], "the topics without a confirmation")
         text = troupe("restore", "--config", target.file, "--yes", code=1)
-        for part in ("an older snapshot is used", "'taken' already exists", "broken/0 is damaged", "no authorizer", "incomplete"):
+        for part in ("an older snapshot is used", "'taken' already exists", "broken/0 is damaged", "broken/2 is damaged", "too new",
+                     "no authorizer", "incomplete"):
             check_in(part, text)
+        check("continues it" not in text, f"advice that cannot help: {text}")
         check_equal((target.run("topic", "list").split(), len(target.records("taken"))), (["fine", "taken"], 1), "what is restored despite that")
         target.run("topic", "delete", "taken")
         target.restore("--skip-damaged")

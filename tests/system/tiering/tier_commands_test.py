@@ -6,7 +6,7 @@ import threading
 import console_api
 import process
 import report
-from backups import COMPACTED, TIERED, StoreCluster, check_in, copy_of, flip_byte, new_store, troupe
+from backups import COMPACTED, TIERED, StoreCluster, check_in, copy_of, date_snapshots, flip_byte, new_store, troupe
 from report import check, check_equal
 
 cases = report.Cases("tier commands")
@@ -57,16 +57,36 @@ def status_shows_offsets_and_problems():
         check_in("events/1 cannot use the object store", brokers.run("status", "--admin", "none", code=1))
 
 
+def check_missing_folders(store, only_partition, one_of_two):
+    own, aside = store / one_of_two.parts[0], store.parent / "aside"
+    (store / one_of_two).rename(aside)
+    date_snapshots(own, 60)
+    (found,) = verify(store, code=1)["damage"]
+    check_equal((found["topic"], found["partition"]), ("prices", 0), "the partition without a folder")
+    check_in("too new", found["message"])
+
+    date_snapshots(own, 0)
+    late_leader = threading.Timer(0.2, aside.rename, [store / one_of_two])
+    late_leader.start()
+    verify(store)
+    late_leader.join()
+
+    date_snapshots(own, 60)
+    shutil.rmtree(store / only_partition.parent)
+    check_equal(verify(store)["absent_topics"], [{"cluster": own.name, "topic": "events"}], "the topic without a folder")
+    check_in("Topic 'events' of cluster", troupe("tier", "verify", "--from", f"file://{store}"))
+
+
 @cases.case
 def verify_names_what_is_damaged():
     store = new_store()
     with StoreCluster(store) as brokers:
-        brokers.produce(brokers.add_topic("prices", COMPACTED), range(10))
+        brokers.produce(brokers.add_topic("prices", COMPACTED, 2), range(10))
         brokers.add_topic("events", TIERED)
         for first in (0, 10, 20):
             brokers.produce("events", range(first, first + 10))
             brokers.await_backup("events", "prices")
-        folder = brokers.folder_of("events").relative_to(store)
+        folder, prices = (brokers.folder_of(name).relative_to(store) for name in ("events", "prices"))
     check_in("No damage found", troupe("tier", "verify", "--config", brokers.file, "--full"))
     check_equal(verify(store / folder.parts[0], "--topic", "events")["clusters"][0]["data_objects"], 3, "the objects")
     check_in("has a topic 'nothing'", troupe("tier", "verify", "--from", brokers.url, "--topic", "nothing", code=1))
@@ -86,11 +106,14 @@ def verify_names_what_is_damaged():
         (found,) = verify(damaged, *flags, code=1)["damage"]
         check_equal((found["topic"], found["first_offset"], found["end_offset"]), ("events", *offsets), f"the damage of {path.name}")
         check_in(path.name.rstrip("s"), found["message"])
+        if found["missing"] and path.suffix:
+            check_equal(found["message"], f"object {folder / path.name} is missing", "the message")
         verify(damaged, "--topic", "prices", "--full")
         if flags:
             verify(damaged)
             check_in("events/0, offsets 10 to 19", troupe("tier", "verify", "--from", f"file://{damaged}", *flags, code=1))
 
+    check_missing_folders(copy_of(store), folder, prices)
     orphan, stranger = store / folder / f"{99:020}-0-1.data", store / folder.parts[0] / ("A" * 21 + "Q") / "0"
     orphan.write_text("orphan")
     shutil.copytree(store / folder, stranger)
@@ -98,7 +121,8 @@ def verify_names_what_is_damaged():
     check({"key": str(orphan.relative_to(store)), "bytes": 6} in found["unreferenced"], f"the orphan in {found}")
     check_equal((found["unknown_folders"], sorted(store.rglob("*"))), ([f"{stranger.parent.relative_to(store)}/"], before), "the unknown folder")
     flip_byte(max(store.glob("*/cluster/*.snapshot")), -1)
-    check_in("is unreadable", verify(store, code=1)["problems"][0])
+    problem = verify(store, code=1)["problems"][0]
+    check("is unreadable: " in problem and not problem.endswith("unreadable: metadata"), f"no cause in: {problem}")
 
 
 @cases.case
@@ -122,15 +146,15 @@ def verify_tolerates_a_live_cluster():
     with StoreCluster(new_store()) as brokers:
         brokers.add_topic("events", TIERED, 2)
         brokers.await_backup("events")
-        done = threading.Event()
+        done, seen, folder = threading.Event(), set(), brokers.folder_of("events")
 
         def churn():
             while not done.is_set():
                 brokers.produce("events", range(20))
+                brokers.await_heads("events", folder.parent)  # records that are deleted before their upload get no manifest
                 brokers.run("topic", "delete-records", "events", "--before", "end")
         writer = threading.Thread(target=churn)
         writer.start()
-        seen, folder = set(), brokers.folder_of("events")
 
         def has_removed_some():
             verify(brokers.store, "--full")

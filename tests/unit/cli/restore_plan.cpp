@@ -119,6 +119,18 @@ CAF_TEST(an existing topic is recognized or left alone) {
   CAF_CHECK_EQUAL(made.groups.at("g").offsets.size(), 1u);
 }
 
+CAF_TEST(a topic is refused if another owns objects that it needs) {
+  auto listed = *stored("orders").manifest;
+  listed.folders = {"older/topic/0/"};
+  stored("orders").manifest = std::make_shared<tier::manifest>(listed);
+  for (const auto& folder : {tier::topic_folder("old", id_of("orders")), std::string{"older/topic/"}}) {
+    target.owners = {{folder, "owner"}};
+    auto made = plan();
+    CAF_CHECK(topic_in(made, "orders").action == topic_action::owned && mentions(made.problems, "'owner' owns"));
+    CAF_CHECK(topic_in(made, "plain").action == topic_action::create);
+  }
+}
+
 CAF_TEST(offsets of a resumed topic survive the loss of its heads) {
   replay({record_of("g", {"orders", 0}, 50)});
   target.topics = {{"orders", "old/" + id_of("orders").to_string()}};
@@ -257,5 +269,4 @@ CAF_TEST(the source is the only other cluster or the one that is named) {
   CAF_CHECK(choose_source({two[0]}, "", "a", {}).error() == errc::not_found);
   CAF_CHECK(choose_source(two, "a", "a", {}).error() == errc::invalid_argument);
   CAF_CHECK(choose_source(two, "a", "a", {{"t"}, "copy"}).has_value());
-  CAF_CHECK(choose_source(two, "a", "a", {{"t"}, "copy", true}).error() == errc::invalid_argument);
 }

@@ -1,0 +1,76 @@
+#include "cli/tier/cluster_store.hpp"
+
+#include "actors/admin_client/tier_admin.hpp"
+#include "cli/common/moment.hpp"
+#include "cli/tier/backup_reader.hpp"
+#include "runtime/object_store/blocking_store.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::int64_t marker_poll_ms = 100;
+
+result<void> check_store_urls(admin_client& admin, const std::string& url) {
+  auto advice = ": set object_store = \"" + url + "\" on every node and restart them";
+  auto overview = describe_tiers(admin, std::vector<std::string>{});
+  if (!overview && overview.error() == errc::invalid_config)
+    return fail(errc::invalid_config, "the cluster has no object store, and reads restored records from one" + advice);
+  if (!overview)
+    return fail(std::move(overview));
+  if (overview->stores.empty())
+    return fail(errc::permission_denied, "this command needs the Describe permission on the cluster");
+  for (const auto& [broker, own] : overview->stores)
+    if (without_trailing_slash(own) != url)
+      return fail(errc::invalid_config, "broker " + std::to_string(broker) + " has object_store " + own
+                                            + ", and reads restored records only from there" + advice
+                                            + ", or copy the source's folder into " + own);
+  return {};
+}
+
+/// The same URL is another store on another endpoint or machine. A broker writes its marker as it starts.
+result<void> check_store_markers(const opened_store& store, const std::string& cluster, std::int64_t timeout_ms) {
+  for (auto deadline_ms = monotonic_ms() + timeout_ms;; sleep_ms(marker_poll_ms)) {
+    auto markers = objects::blocking_store{*store.objects}.list(tier::brokers_folder(cluster));
+    if (!markers || !markers->empty())
+      return markers.map([](const auto&) {});
+    if (monotonic_ms() >= deadline_ms)
+      return fail(errc::invalid_config, "the brokers have written nothing to " + store.url
+                                            + " as this command sees it: check that both use the same endpoint or "
+                                              "file system, and `troupe tier status`");
+  }
+}
+
+} // namespace
+
+int with_store_and_client(const streams& to, const store_arguments& store, connection_arguments connection,
+                          const std::function<int(const opened_store&, admin_client&)>& run) {
+  auto chosen = choose_store(to, store);
+  if (!chosen)
+    return exit_usage;
+  auto opened = open_backup_store(chosen->settings, store.cluster);
+  if (!opened)
+    return report(to, sentence_of(opened.error()));
+  if (connection.servers.empty() && connection.command_config.empty())
+    connection.servers = chosen->servers;
+  return with_client(to, connection, [&](admin_client& admin) { return run(*opened, admin); });
+}
+
+result<std::vector<stored_cluster>> find_backups(const opened_store& store, admin_client* admin) {
+  auto clusters = backup_reader{*store.objects}.clusters();
+  if (!clusters || !clusters->empty())
+    return clusters;
+  auto message = "there is no backup at " + store.url + ": check --from";
+  if (auto overview = admin ? describe_tiers(*admin, std::vector<std::string>{}) : tier_overview{};
+      overview && !overview->stores.empty())
+    message += "; the cluster's object_store is " + overview->stores.begin()->second;
+  return fail(errc::not_found, message);
+}
+
+result<void> check_cluster_store(admin_client& admin, const std::string& cluster, const opened_store& store) {
+  return check_store_urls(admin, store.url).and_then([&] {
+    return check_store_markers(store, cluster, admin.options().timeout_ms);
+  });
+}
+
+} // namespace troupe::command
