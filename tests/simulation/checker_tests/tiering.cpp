@@ -18,7 +18,7 @@ using enum known_record::outcome;
 /// The partition has the record k=v at offset 0 in the store, with its head.
 struct uploaded {
   uploaded() {
-    record::batch_builder batch{{.epoch = leader_epoch{0}}};
+    record::batch_builder batch{{.compression_level = {}, .epoch = leader_epoch{0}}};
     CAF_REQUIRE(batch.add(timestamp_ms{1}, "k", "v"));
     tier::object_builder builder{offset{0}, 100};
     builder.add(batch.build());

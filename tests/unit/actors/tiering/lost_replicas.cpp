@@ -2,6 +2,8 @@
 #define CAF_SUITE lost_replicas
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/record/builder.hpp"
+#include "runtime/wire/produce.hpp"
 #include "tests/unit/actors/tiering/tiered_cluster.hpp"
 
 #include <troupe/blocking.hpp>
@@ -166,9 +168,35 @@ CAF_TEST(a broker with another store keeps every replica from removing segments)
   }
   advance();
   for (std::int32_t partition : {0, 1}) {
-    CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::latest_tiered, partition), 0);
+    CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::latest_tiered, partition), partition == 0 ? 0 : -1);
     CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::earliest_local, partition), 0);
   }
   cluster.node(3).process.crash();
   CAF_CHECK(cluster.evicts("t", 1));
+}
+
+CAF_TEST(a new replica recognizes a retry of a batch that it has never copied) {
+  tiered_cluster cluster{3};
+  cluster.start();
+  cluster.create("t", {{1}}, tiered_cluster::tiered());
+  auto send_to = [&](int broker) {
+    record::batch_options header;
+    header.producer_id = producer_id{7'000};
+    header.producer_epoch = producer_epoch{0};
+    header.base_sequence = 0;
+    record::batch_builder batch{header};
+    CAF_REQUIRE(batch.add(cluster.runtime.clock.wall(), "once", "v"));
+    const wire::produce_request request{{}, -1, 5'000, {{"t", {}, {{0, batch.build()}}}}};
+    auto response = cluster.admin().call_broker<wire::produce_response>(broker, request, 12).value();
+    return response.responses.at(0).partition_responses.at(0).base_offset;
+  };
+  CAF_CHECK_EQUAL(send_to(1), 0);
+  CAF_REQUIRE(cluster.evicts("t", 1));
+  CAF_REQUIRE(cluster.admin().reassign({{{"t", 0}, {2}}}));
+  CAF_REQUIRE(cluster.eventually([&] { return cluster.partition(2, "t").leader_id == 2; }));
+  CAF_CHECK_EQUAL(send_to(2), 0);
+  cluster.restart(2);
+  CAF_REQUIRE(cluster.admin().await_topic("t"));
+  CAF_CHECK_EQUAL(send_to(2), 0);
+  CAF_CHECK(cluster.keys("t") == tiered_cluster::lines{"once"});
 }
