@@ -29,7 +29,9 @@ public:
       if (existing->contains(input) || !topics_.contains(input.topic))
         continue;
       auto end = end_of(input.topic, input.partition);
-      auto metadata = end ? renamed_mark(input.partition, position.metadata) : fail(std::move(end));
+      if (!end)
+        return fail(std::move(end));
+      auto metadata = renamed_mark(input.partition, position.metadata);
       if (!metadata)
         return fail(std::move(metadata));
       missing[input] = {std::min(position.next, *end), position.next > *end ? no_leader_epoch : position.last_epoch,

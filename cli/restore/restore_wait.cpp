@@ -48,8 +48,8 @@ public:
     for (const auto& [name, reason] : waiting)
       names.push_back(name);
     auto cluster = admin_.describe_cluster();
-    auto topics = cluster ? admin_.list_topics() : fail(std::move(cluster));
-    auto tiers = topics ? describe_tiers(admin_, names) : fail(std::move(topics));
+    auto topics = cluster.and_then([this](const auto&) { return admin_.list_topics(); });
+    auto tiers = topics.and_then([&](const auto&) { return describe_tiers(admin_, names); });
     if (!tiers)
       return fail(std::move(tiers));
     admin_client::broker_ids live;
