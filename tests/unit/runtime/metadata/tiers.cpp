@@ -2,6 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/topic_name.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
 
 using namespace troupe;
