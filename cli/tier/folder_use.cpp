@@ -45,7 +45,9 @@ result<std::vector<std::string>> add_listed_folders(const tier_overview& overvie
 result<std::map<std::string, folder_use>> find_folder_use(admin_client& admin, const std::string& cluster,
                                                           const backup_reader& reader) {
   auto overview = describe_tiers(admin, std::nullopt);
-  auto topics = overview ? admin.list_topics() : fail(std::move(overview));
+  if (!overview)
+    return fail(std::move(overview));
+  auto topics = admin.list_topics();
   if (!topics)
     return fail(std::move(topics));
   std::map<std::string, folder_use> uses;

@@ -2,6 +2,7 @@
 
 #include "cli/common/confirmation.hpp"
 #include "cli/common/moment.hpp"
+#include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/tier/cluster_store.hpp"
 #include "cli/tier/folder_use.hpp"
@@ -76,7 +77,9 @@ result<ownership_plan> judge_ownership(const own_arguments& arguments, const std
 
 result<ownership_plan> plan_ownership(const own_arguments& arguments, const opened_store& store, admin_client& admin) {
   auto cluster = admin.describe_cluster();
-  auto sources = cluster ? find_backups(store, &admin) : fail(std::move(cluster));
+  if (!cluster)
+    return fail(std::move(cluster));
+  auto sources = find_backups(store, &admin);
   if (!sources)
     return fail(std::move(sources));
   if (!store.cluster.empty())
