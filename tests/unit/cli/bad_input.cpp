@@ -122,6 +122,19 @@ std::vector<refusals> with_recovery_refusals(std::vector<refusals> all, const st
   return all;
 }
 
+std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
+  for (auto command : {words{"restore"}, words{"tier", "verify"}, words{"tier", "own"}}) {
+    all.push_back({command, "--from", {"", "bucket", "ftp://host/x", "s3://"}});
+    command.emplace_back("--from=file:///nonexistent");
+    all.push_back({command, "--config", {"/nonexistent.toml"}});
+    all.push_back({command, "--addressing", {"x"}});
+    all.push_back({command, "--credentials", {"x"}});
+    all.push_back({command, "--endpoint", {"ftp://127.0.0.1:1"}});
+  }
+  all.push_back({{"restore"}, "--stall-timeout", no_duration});
+  return all;
+}
+
 std::vector<refusals> all_refusals() {
   std::vector<refusals> all{
       {{"topic", "list"}, "--timeout", no_duration},
@@ -189,7 +202,7 @@ std::vector<refusals> all_refusals() {
     all.push_back({command, "--linger", no_duration});
     all.push_back({command, "--warmup", no_duration});
   }
-  return with_recovery_refusals(with_security_refusals(std::move(all)), file);
+  return with_recovery_refusals(with_store_refusals(with_security_refusals(std::move(all))), file);
 }
 
 /// Options for which every text is a value, as far as a command can know without a node.
@@ -227,6 +240,17 @@ const std::vector<refusals>& free_options() {
       {{"quota"}, "--user", {}},
       {{"quota"}, "--client-id", {}},
       {{"quota"}, "--ip", {}},
+      {{"restore"}, "--as", {}},
+      {{"restore"}, "--topic", {}},
+      {{"restore"}, "--cluster", {}},
+      {{"restore"}, "--region", {}},
+      {{"restore"}, "--ca-file", {}},
+      {{"restore"}, "--credentials-file", {}},
+      {{"tier"}, "--topic", {}},
+      {{"tier"}, "--cluster", {}},
+      {{"tier"}, "--region", {}},
+      {{"tier"}, "--ca-file", {}},
+      {{"tier"}, "--credentials-file", {}},
   };
   return all;
 }
@@ -268,7 +292,8 @@ CAF_TEST(a value that an option cannot have is wrong usage and one sentence) {
         arguments.push_back(option + "=" + value);
       // Nobody listens there: what gets past the check fails with 1.
       auto is_local = command[0] == "log" || command[0] == "cert" || command[0] == "node" || command[0] == "up"
-                      || command[0] == "recover" || command[0] == "bootstrap";
+                      || command[0] == "recover" || command[0] == "bootstrap"
+                      || (command[0] == "tier" && command[1] == "verify");
       if (!is_local && command[0] != "topology" && command[0] != "init" && command[0] != "config"
           && option != "--server")
         arguments.insert(arguments.end(), {"--server", "127.0.0.1:1"});

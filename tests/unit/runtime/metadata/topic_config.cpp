@@ -259,8 +259,8 @@ CAF_TEST(every option refuses what is of another type or beyond its range) {
         CAF_CHECK(!valid(option.name, bad));
       break;
     case option_type::text:
-      for (auto bad : {"", "x", "1"})
-        CAF_CHECK(!valid(option.name, bad));
+      for (auto word : {"", "x", "1"})
+        CAF_CHECK_EQUAL(valid(option.name, word), option.name == "remote.log.restored.from"); // the only free text
       break;
     case option_type::list:
       for (auto bad : {",", "a,,b", "delete,"})
