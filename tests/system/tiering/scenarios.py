@@ -55,6 +55,17 @@ def groups_and_queues_begin_in_the_store(brokers):
 
 
 @scenario
+def one_queue_consumer_is_served_from_many_remote_partitions(brokers):
+    """With two partitions for each broker, every share fetch names several remote ones."""
+    partitions = 2 * len(brokers.members)
+    topic = brokers.create_tiered_topic("many", partitions)
+    for partition in range(partitions):
+        brokers.offload(topic, range(partition * RECORDS, (partition + 1) * RECORDS), partition)
+    taken = native_consume(brokers, topic, "--queue", "-g", "many", "--from-beginning", "-c", partitions * RECORDS)
+    check_records(b"".join(sorted(taken.splitlines(True))), range(partitions * RECORDS))
+
+
+@scenario
 def read_committed_skips_aborted_records_in_the_store(brokers):
     """The second transaction ends in a later object than it began."""
     topic = brokers.create_tiered_topic("transactions")
