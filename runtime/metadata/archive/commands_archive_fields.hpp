@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/metadata/archive/records_archive.hpp"
+#include "runtime/metadata/archive/tier_commands_archive.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 
@@ -408,27 +409,6 @@ void serialize(Archive& archive, describe_moves_reply& r, unsigned version) {
   fields<describe_moves_reply>(archive, version, r.status);
 }
 
-template <class Archive>
-void serialize(Archive& archive, tier_commit& r, unsigned version) {
-  fields<tier_commit>(archive, version, r.topic, r.partition, r.leader_epoch, r.state, r.previous, r.start,
-                      r.epoch_before_start);
-}
-
-template <class Archive>
-void serialize(Archive& archive, commit_tiers& r, unsigned version) {
-  fields<commit_tiers>(archive, version, r.node, r.epoch, r.commits, r.purged);
-}
-
-template <class Archive>
-void serialize(Archive& archive, restore_topic::item& r, unsigned version) {
-  fields<restore_topic::item>(archive, version, r.partition, r.leader_epoch, r.state);
-}
-
-template <class Archive>
-void serialize(Archive& archive, restore_topic& r, unsigned version) {
-  fields<restore_topic>(archive, version, r.topic, r.partitions, r.next_producer_id, r.validate_only);
-}
-
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(config_synonym, 1)
@@ -503,7 +483,3 @@ TROUPE_ARCHIVED_CLASS(describe_moves, 1)
 TROUPE_ARCHIVED_CLASS(move_progress, 1)
 TROUPE_ARCHIVED_CLASS(move_status, 1)
 TROUPE_ARCHIVED_CLASS(describe_moves_reply, 1)
-TROUPE_ARCHIVED_CLASS(tier_commit, 1)
-TROUPE_ARCHIVED_CLASS(commit_tiers, 1)
-TROUPE_ARCHIVED_CLASS(restore_topic::item, 1)
-TROUPE_ARCHIVED_CLASS(restore_topic, 1)
