@@ -20,6 +20,7 @@ ROOMS = {
     "runtime/client": ["runtime/base", "runtime/record", "runtime/wire", "runtime/metadata:image",
                        "runtime/metadata:topic_name"],
     "runtime/raft": ["runtime/base"],
+    "runtime/schema": ["runtime/base"],
     "runtime/metadata": ["runtime/base", "runtime/record"],
     "runtime/topology": ["runtime/base", "runtime/metadata", "runtime/worker"],
     "runtime/recovery": ["runtime/base", "runtime/metadata", "runtime/raft", "runtime/storage"],

@@ -1,0 +1,20 @@
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string_view>
+
+namespace troupe::schema {
+
+/// The enumerator whose upper-case name in `names` is `text` in any letter case.
+template <class Enum, std::size_t Size>
+std::optional<Enum> enumerator_named(const std::array<std::string_view, Size>& names, std::string_view text) noexcept {
+  auto upper = [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; };
+  for (std::size_t i = 0; i < Size; ++i)
+    if (std::ranges::equal(text, names[i], {}, upper))
+      return static_cast<Enum>(i);
+  return std::nullopt;
+}
+
+} // namespace troupe::schema
