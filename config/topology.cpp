@@ -28,6 +28,7 @@ struct section {
 
 constexpr section sections[] = {
     {"actor", take_actor, metadata::actors_max},
+    {"schema", take_schema, 10'000},
     {"user", take_user, metadata::users_max},
     {"acl", take_acl, metadata::acls_max},
     {"quota", take_quota, metadata::quota_entities_max},

@@ -8,6 +8,7 @@
 // What holds for a node: its own [[node]], before the top of the file, before what is derived, before the defaults.
 #pragma once
 
+#include "config/cluster/schema_entry.hpp"
 #include "config/cluster/security_entries.hpp"
 #include "config/cluster_options.hpp"
 #include "config/load.hpp"
@@ -61,6 +62,8 @@ struct topology {
   mistakes ignored = {};
   /// The name of the node that the request selects; empty if it selects none.
   std::string selected = {};
+  std::vector<schema_entry> schemas = {};
+  std::map<std::string, entry_places> schema_places = {}; ///< by subject
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"

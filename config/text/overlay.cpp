@@ -38,7 +38,10 @@ void merge_values(toml::table& base, toml::table& overlay) {
 }
 
 void merge_entries(toml::array& base, toml::array& overlay) {
-  auto name_of = [](const toml::node& entry) { return (*entry.as_table())["name"].value<std::string>(); };
+  auto name_of = [](const toml::node& entry) {
+    const auto& table = *entry.as_table();
+    return table[table.contains("name") ? "name" : "subject"].value<std::string>();
+  };
   std::map<std::string, toml::table*> by_name;
   for (auto& entry : base)
     if (auto name = name_of(entry))
