@@ -97,23 +97,32 @@ void shard_driver::reload(errc why) {
   load();
 }
 
+shard_log::progress shard_driver::replay_records(const fetch_reply& reply) {
+  auto transaction = no_producer_id;
+  auto on_batch = [&](const record::batch_view& one) {
+    transaction = one.is_transactional() ? one.producer_id() : no_producer_id;
+    read_marker(one);
+  };
+  auto on_record = [&](std::string_view key, std::optional<std::string_view> value) {
+    if (auto done = replay({key, value, transaction}); !done && unreadable_++ == 0)
+      spdlog::error("{}: {}-{} has a record that cannot be read: {}", label_, context_.topic, context_.partition,
+                    done.error().message());
+  };
+  return log_.on(reply, on_record, on_batch);
+}
+
 void shard_driver::receive(const fetch_reply& reply) {
   if (!log_.is_current(reply.tag))
     return;
   if (status_ != errc::none) {
-    auto transaction = no_producer_id;
-    auto on_batch = [&](const record::batch_view& one) {
-      transaction = one.is_transactional() ? one.producer_id() : no_producer_id;
-      read_marker(one);
-    };
-    auto on_record = [&](std::string_view key, std::optional<std::string_view> value) {
-      if (auto done = replay({key, value, transaction}); !done && unreadable_++ == 0)
-        spdlog::error("{}: {}-{} has a record that cannot be read: {}", label_, context_.topic, context_.partition,
-                      done.error().message());
-    };
-    advance(log_.on(reply, on_record, on_batch), reply.code);
+    advance(replay_records(reply), reply.code);
   } else if (reply.code != errc::none) {
     reload(reply.code);
+  } else if (!reply.batches.empty() && follows_log()) {
+    if (replay_records(reply) == shard_log::progress::failed)
+      return reload(errc::invalid_record);
+    followed();
+    log_.fetch();
   } else if (!reply.batches.empty()) { // otherwise a fetch_wakeup follows
     is_reading_tail_ = false;
     if (std::ranges::all_of(reply.batches, [this](const bytes& slice) { return read_tail(slice); }))
@@ -203,7 +212,7 @@ void shard_driver::report_committed() {
 // --- markers ---
 
 void shard_driver::follow_tail() {
-  if (awaits_markers() && !std::exchange(is_reading_tail_, true))
+  if ((awaits_markers() || follows_log()) && !std::exchange(is_reading_tail_, true))
     log_.fetch();
 }
 

@@ -83,6 +83,10 @@ protected:
   virtual bool awaits_markers() const { return false; }
   /// In log order with replay() and written().
   virtual void replay_marker(const coordinator::logged_marker&) {}
+  /// For a shard that never appends because a cluster link does: the driver keeps calling replay() after loaded(), and
+  /// followed() after each series of records.
+  virtual bool follows_log() const { return false; }
+  virtual void followed() {}
 
   /// Appends at least one record, atomically. written() follows in a later message. Later writes may overtake one
   /// in a transaction, while the partition verifies it.
@@ -105,6 +109,7 @@ private:
   void load();
   void reload(errc why);
   void advance(shard_log::progress progress, errc code);
+  shard_log::progress replay_records(const fetch_reply& reply);
   void receive(const append_reply& reply);
   void receive(const fetch_reply& reply);
   void receive(const metadata_update& update);
