@@ -279,6 +279,11 @@ struct node_options {
   std::int64_t remote_object_bytes = 64 * limits::mib;
   bool remote_backup_users = false;
 
+  // --- schemas: docs/schemas.md ---
+  std::string schema_registry_listener = "off"; ///< see registry_address()
+  std::string schema_registry_url{};            ///< of an external registry; empty: there is none
+  std::string schema_registry_properties_file{};
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }
@@ -286,6 +291,7 @@ struct node_options {
   const std::string& advertised_peer() const {
     return advertised_peer_listener.empty() ? peer_listener : advertised_peer_listener;
   }
+  bool has_schema_registry() const { return schema_registry_listener != "off"; }
   bool has_tls() const { return !tls_ca_file.empty(); }
 
   bool operator==(const node_options&) const = default;

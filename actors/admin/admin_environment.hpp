@@ -21,6 +21,10 @@ namespace troupe {
 class directory_board;
 }
 
+namespace troupe::registry {
+class gateway;
+}
+
 namespace troupe::security {
 class node_security;
 }
@@ -90,7 +94,10 @@ struct admin_environment {
   std::shared_ptr<const directory_board> directories{}; ///< null until they are open
   /// Why the node has known no quorum leader for seconds, and what to do; else empty.
   std::shared_ptr<shared_text> quorum_problem = std::make_shared<shared_text>();
-  std::shared_ptr<const tier::tier_board> tier{}; ///< null without an object store
+  std::shared_ptr<const tier::tier_board> tier{};       ///< null without an object store
+  std::shared_ptr<troupe::registry::gateway> schemas{}; ///< null unless the built-in schema registry is on
+  std::string schema_registry_url{};                    ///< this and the next as in the options
+  std::string schema_registry_properties_file{};
 };
 
 } // namespace troupe::admin

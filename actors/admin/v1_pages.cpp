@@ -278,6 +278,7 @@ json declared_parents() {
   auto add = [&](const auto* spec) { parents[std::string{spec->name}] = spec->parent->name; };
   std::ranges::for_each(troupe::supervision::tree::all, add);
   std::ranges::for_each(troupe::supervision::tree::placed, add);
+  std::ranges::for_each(troupe::supervision::tree::schemas, add);
   return parents;
 }
 

@@ -31,8 +31,9 @@ enum class peer_service : std::uint8_t {
   transactions = 6, // markers and verifications; from metadata.version 8
   share = 7,        // share-partition state, lag and dead letters; from metadata.version 8
   admin = 8,        // statistics for the console; from protocol 5
+  registry = 9,     // requests to the schema registry; from protocol 6
 };
-constexpr std::size_t peer_service_count = 9;
+constexpr std::size_t peer_service_count = 10;
 
 /// Drawn at random by each process: a restarted node is never taken for the one before.
 using peer_incarnation = named<struct peer_incarnation_tag, std::uint64_t>;

@@ -16,6 +16,7 @@ struct descriptor_budget {
   std::size_t admin_connections = SIZE_MAX;
   std::size_t peer_handshakes = SIZE_MAX;
   std::size_t client_connections = SIZE_MAX; ///< of all Kafka listeners together
+  std::size_t registry_connections = SIZE_MAX;
 };
 
 /// `limit` is RLIMIT_NOFILE. Clients get what the other components leave, which may be nothing.
@@ -31,10 +32,12 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   budget.read_segments = share(16, 256);
   budget.admin_connections = share(16, 64);
   budget.peer_handshakes = share(32, 128);
+  budget.registry_connections = options.has_schema_registry() ? share(8, 10'000) : 0;
   auto peer_links = std::max(2 * options.peers.size(), share(32, 256)); // brokers may join later
   auto reserved = fixed + config::data_directories_of(options).size() * static_cast<std::size_t>(options.journal_files)
                   + 2 * options.listeners.size() + peer_links + 2 * budget.written_segments + budget.read_segments
-                  + budget.admin_connections + budget.peer_handshakes + 3 * client_threads;
+                  + budget.admin_connections + budget.registry_connections + budget.peer_handshakes
+                  + 3 * client_threads;
   budget.client_connections = limit - std::min(limit, reserved);
   return budget;
 }

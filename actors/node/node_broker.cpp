@@ -11,6 +11,7 @@
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader.hpp"
 #include "config/node/listener_security.hpp"
+#include "config/node/registry_listener.hpp"
 
 namespace troupe {
 
@@ -153,6 +154,8 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   options->data_directory = parts.options.data_directory;
   options->directories = parts.directories;
   options->object_store = parts.options.object_store;
+  options->schema_registry_url = config::advertised_registry_url(parts.options);
+  options->has_schema_registry = parts.options.has_schema_registry();
   options->auto_create_topics = parts.options.auto_create_topics_enable;
   options->request_max_bytes = parts.options.socket_request_max_bytes;
   options->fetch_max_bytes = parts.options.fetch_max_bytes;

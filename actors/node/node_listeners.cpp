@@ -1,6 +1,7 @@
 #include "actors/node/node_listeners.hpp"
 
 #include "config/node/listener_security.hpp"
+#include "config/node/registry_listener.hpp"
 #include "runtime/net/socket.hpp"
 
 namespace troupe {
@@ -60,6 +61,8 @@ result<void> check_listener_security(const config::node_options& options) {
   auto listeners = config::effective_listeners(options);
   if (auto admin = config::parse_admin_listener(options.admin_listener, {}); admin && *admin)
     listeners.push_back(config::admin_security(**admin, options));
+  if (auto registry = config::registry_address(options))
+    listeners.emplace_back(config::admin_security(*registry, options)).name = "schema_registry_listener";
   for (const auto& listener : listeners) {
     if (auto problem = config::security_problem(listener); !problem.empty())
       return fail(errc::invalid_config,

@@ -131,6 +131,8 @@ admin::admin_environment watch_of(const node_parts& parts) {
   auto listener = config::parse_admin_listener(parts.options.admin_listener, {}).value_or(std::nullopt);
   watch.access = admin::access_policy::of(listener.value_or(config::admin_address{}), parts.options);
   watch.failed_login_delay_ms = parts.options.connection_failed_authentication_delay_ms;
+  watch.schema_registry_url = parts.options.schema_registry_url;
+  watch.schema_registry_properties_file = parts.options.schema_registry_properties_file;
   return watch;
 }
 

@@ -26,6 +26,7 @@
 namespace troupe {
 
 class cached_topics;
+class schema_id_source;
 
 /// What a partition needs of its node.
 struct partition_environment {
@@ -56,6 +57,7 @@ struct partition_environment {
   /// Whether metadata.version allows using the object store. Set by the partition manager.
   std::shared_ptr<std::atomic<bool>> allows_tiering = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<const storage::watched_disk> watched = {}; ///< the disk of its data directory; may be null
+  std::shared_ptr<schema_id_source> schemas = {};            ///< null unless the built-in schema registry is on
 };
 
 /// Written only by the partition actor. Its components hold a const reference.

@@ -15,6 +15,7 @@ constexpr std::size_t lane_count = 2;
 
 constexpr lane lane_of(peer_service service) noexcept {
   return service == peer_service::replication || service == peer_service::client || service == peer_service::admin
+                 || service == peer_service::registry
              ? lane::bulk
              : lane::urgent;
 }

@@ -37,6 +37,7 @@ inline constexpr child_spec
     disk_prober            {"disk_prober",         &node,              restart,     2},
     health_monitor         {"health_monitor",      &node,              restart,     2},
     admin_relay            {"admin_relay",         &node,              restart,     2},
+    registry_router        {"registry_router",     &node,              restart,     2},
     broker                 {"broker",              &node,              restart_all, 3, subtree},
       broker_registration  {"broker_registration", &broker,            restart_all, 0},
       disk                 {"disk",                &broker,            exit,        1},
@@ -68,6 +69,10 @@ inline constexpr child_spec
       kafka_listener       {"kafka_listener",      &broker,            restart,     3},
         connection         {"connection",          &kafka_listener,    temporary,   0, dynamic},
     metrics_sampler        {"metrics_sampler",     &node,              restart,     4},
+    registry_host          {"registry_host",       &node,              restart,     4},
+      registry_shard       {"registry_shard",      &registry_host,     restart,     0, dynamic},
+    registry_listener      {"registry_listener",   &node,              restart,     4},
+      registry_connection  {"registry_connection", &registry_listener, temporary,   0, dynamic},
     worker                 {"worker",              &node,              restart,     4},
       placed_actor         {"placed_actor",        &worker,            restart,     0, dynamic},
         actor_membership   {"actor_membership",    &placed_actor,      escalate,    0, dynamic},
@@ -79,6 +84,10 @@ inline constexpr child_spec
 
 /// The rows that exist for each [[actor]]. Its definition sets the back-off and the restart limit of its handlers.
 inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_instance, &actor_client, &actor_handler};
+
+/// The rows that exist with schema_registry_listener.
+inline constexpr std::array schemas{
+  &registry_router, &registry_host, &registry_shard, &registry_listener, &registry_connection};
 
 /// Every other row below the root, except those that need several data directories or an object store.
 inline constexpr std::array all{

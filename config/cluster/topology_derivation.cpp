@@ -3,6 +3,7 @@
 #include "config/node/admin_listener.hpp"
 #include "config/node/data_directories.hpp"
 #include "config/node/listener.hpp"
+#include "config/node/registry_listener.hpp"
 #include "config/text/quantity.hpp"
 
 #include <algorithm>
@@ -72,6 +73,9 @@ void derive_addresses(member_reading& member, const cluster_options& cluster, ho
     // Nobody has said that strangers may read what is on these pages.
     options.admin_listener =
         written_address(is_loopback(host) ? host : "127.0.0.1", port_from(cluster.admin_port, place));
+  if (auto registry = registry_address(options); registry && !node.has("schema_registry_listener"))
+    options.schema_registry_listener = written_address(registry->host, port_from(registry->port, place))
+                                       + (registry->tls ? ",tls" : "") + (registry->insecure ? ",insecure" : "");
 }
 
 void fill_in(std::string& file, const node_options& node) {
@@ -101,6 +105,10 @@ std::vector<taken_address> addresses_of(const node_options& node) {
   if (auto admin = parse_admin_listener(node.admin_listener, {}); admin && *admin)
     all.push_back(
         {{(*admin)->host, (*admin)->port}, written_address((*admin)->host, (*admin)->port), "admin_listener"});
+  if (auto registry = registry_address(node))
+    all.push_back({{registry->host, registry->port},
+                   written_address(registry->host, registry->port),
+                   "schema_registry_listener"});
   return all;
 }
 
@@ -216,9 +224,9 @@ void derive_members(std::vector<member_reading>& members, const cluster_options&
     if (!member.node.has("name"))
       options.name = "n" + std::to_string(options.node_id);
     if (member.has_own("count"))
-      for (auto* text :
-           {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
-            &options.data_directory, &options.extra_data_directories, &options.rack, &options.advertised_peer_listener})
+      for (auto* text : {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
+                         &options.schema_registry_listener, &options.data_directory, &options.extra_data_directories,
+                         &options.rack, &options.advertised_peer_listener})
         fill_in(*text, options);
     if (!data_base.empty() || !member.node.has("data_directory"))
       options.data_directory = (data_base.empty() ? options.data_directory : data_base) + "/" + options.name;
@@ -277,6 +285,12 @@ mistakes check_members(const std::vector<member_reading>& members) {
   if (!any([](auto& o) { return o.is_broker() || o.joins(); }))
     found.push_back({first.where("roles"), "no node of this cluster is a broker",
                      "write roles = \"both\" or \"broker\" under the nodes that should host partitions"});
+  auto without = std::ranges::find_if(
+      members, [](auto& m) { return !m.node.options.is_worker_only() && !m.node.options.has_schema_registry(); });
+  if (without != members.end() && any([](auto& o) { return o.has_schema_registry(); }))
+    found.push_back({without->where("schema_registry_listener"),
+                     "node '" + without->node.options.name + "' has no schema_registry_listener, but another node has",
+                     "set it for every broker and controller, or at the top of the file"});
   return found;
 }
 

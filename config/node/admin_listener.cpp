@@ -11,6 +11,11 @@ checked<std::optional<admin_address>> parse_admin_listener(std::string_view text
     return admin_address{};
   if (text == admin_listener_off)
     return std::nullopt;
+  return parse_http_listener(text, where, {"admin_listener", "auto, off,", "127.0.0.1:9644", "read access"});
+}
+
+checked<std::optional<admin_address>> parse_http_listener(std::string_view text, const place& where,
+                                                          const http_listener_option& option) {
   auto comma = text.find(',');
   auto address = parse_address(text.substr(0, comma));
   auto flags = comma == text.npos ? std::string_view{} : text.substr(comma);
@@ -18,13 +23,14 @@ checked<std::optional<admin_address>> parse_admin_listener(std::string_view text
   auto insecure = both || flags == ",insecure";
   auto tls = both || flags == ",tls";
   if (!address || (!flags.empty() && !insecure && !tls))
-    return refuse({where, "'admin_listener' is '" + std::string{text} + "'",
-                   "write auto, off, or HOST:PORT, such as 127.0.0.1:9644"});
+    return refuse({where, "'" + option.name + "' is '" + std::string{text} + "'",
+                   "write " + option.words + " or HOST:PORT, such as " + option.example});
   if (!insecure && !tls && !is_loopback(address->host))
-    return refuse({where,
-                   "'admin_listener' " + std::string{text} + " is reachable from other machines without authentication",
-                   "append ',insecure' to allow unauthenticated read access, ',tls' to require TLS and a login, or "
-                   "listen on 127.0.0.1"});
+    return refuse(
+        {where,
+         "'" + option.name + "' " + std::string{text} + " is reachable from other machines without authentication",
+         "append ',insecure' to allow unauthenticated " + option.access
+             + ", ',tls' to require TLS and a login, or listen on 127.0.0.1"});
   return admin_address{address->host, address->port, false, tls, insecure};
 }
 

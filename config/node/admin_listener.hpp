@@ -25,6 +25,18 @@ struct admin_address {
 /// beyond loopback that has neither flag. The place is filled in by the caller.
 checked<std::optional<admin_address>> parse_admin_listener(std::string_view text, const place& where);
 
+/// The parts of an error message that depend on the option.
+struct http_listener_option {
+  std::string name;
+  std::string words; ///< its values that are not addresses
+  std::string example;
+  std::string access; ///< what `insecure` allows
+};
+
+/// "HOST:PORT[,tls][,insecure]".
+checked<std::optional<admin_address>> parse_http_listener(std::string_view text, const place& where,
+                                                          const http_listener_option& option);
+
 /// The admin listener's TLS settings, in the form of a Kafka listener's.
 listener_options admin_security(const admin_address& admin, const node_options& node);
 

@@ -3,6 +3,7 @@
 #include "config/node/admin_listener.hpp"
 #include "config/node/data_directories.hpp"
 #include "config/node/listener_security.hpp"
+#include "config/node/registry_listener.hpp"
 #include "config/node/store_settings.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/security/http_client.hpp"
@@ -106,6 +107,9 @@ mistakes unreadable_files(const node_options& node) {
   auto listeners = effective_listeners(node);
   if (auto admin = parse_admin_listener(node.admin_listener, {}); admin && *admin)
     listeners.push_back(admin_security(**admin, node));
+  if (auto registry = registry_address(node))
+    listeners.push_back(admin_security(*registry, node));
+  files.insert(node.schema_registry_properties_file);
   for (const auto& listener : listeners)
     if (has_tls(listener))
       files.insert({listener.ssl_certificate_file, listener.ssl_key_file, listener.ssl_ca_file});

@@ -4,6 +4,7 @@
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/node_reading.hpp"
+#include "config/node/registry_listener.hpp"
 #include "config/node/security_checks.hpp"
 #include "config/node/store_checks.hpp"
 #include "config/text/quantity.hpp"
@@ -170,6 +171,7 @@ void node_reading::check() {
     append(found, std::move(admin.error()));
   else if (auto problem = *admin ? security_problem(admin_security(**admin, options)) : ""; !problem.empty())
     found.push_back({where("admin_listener"), "'admin_listener' is misconfigured", problem});
+  append(found, check_registry_options(options, where("schema_registry_listener"), where("schema_registry_url")));
   if (!parse_connection_overrides(options.max_connections_per_ip_overrides))
     found.push_back({where("max_connections_per_ip_overrides"),
                      "'max_connections_per_ip_overrides' is " + quoted_value(options.max_connections_per_ip_overrides),

@@ -61,6 +61,12 @@ public:
     visit(root_.get(), f);
   }
 
+  /// Calls f(key, value) for the keys from `first` on, in order, until it returns false.
+  template <class K, class F>
+  void for_each_from(const K& first, F&& f) const {
+    visit_from(root_.get(), first, f);
+  }
+
   /// Changes one map. Nobody may copy the map as long as its editor lives: what the editor has made it
   /// changes in place.
   class editor {
@@ -189,6 +195,15 @@ private:
     visit(at->left.get(), f);
     f(at->key, at->value);
     visit(at->right.get(), f);
+  }
+
+  template <class K, class F>
+  static bool visit_from(const node* at, const K& first, F& f) {
+    if (!at)
+      return true;
+    if ((first <=> at->key) <= 0 && !(visit_from(at->left.get(), first, f) && f(at->key, at->value)))
+      return false;
+    return visit_from(at->right.get(), first, f);
   }
 
   link root_;

@@ -1,5 +1,6 @@
 // A builder's word for the batch that it has just built: what is known of its records, so that nobody in the same
-// process has to go over them again. Only a builder can give it, it counts for that one batch, and it is never sent.
+// process has to go over them again. Only a builder or a batch_inspector can give it, it counts for that one batch, and
+// it is never sent.
 #pragma once
 
 #include "runtime/base/types.hpp"
@@ -29,6 +30,7 @@ public:
 
 private:
   friend class batch_builder;
+  friend class batch_inspector;
   batch_warrant(std::uint32_t crc, const known_records& records) noexcept
       : is_given_(true), crc_(crc), records_(records) {}
 

@@ -83,6 +83,7 @@ enum class api_key : std::int16_t {
   read_actor = 16000,
   restore_topic = 16001,
   describe_tiers = 16002,
+  find_schema_registry = 16005,
 };
 
 struct api_info {

@@ -6,6 +6,7 @@
 #include "runtime/wire/describe_log_dirs.hpp"
 #include "runtime/wire/describe_producers.hpp"
 #include "runtime/wire/describe_tiers.hpp"
+#include "runtime/wire/find_schema_registry.hpp"
 #include "runtime/wire/list_config_resources.hpp"
 #include "runtime/wire/read_actor.hpp"
 #include "runtime/wire/restore_topic.hpp"
@@ -32,5 +33,7 @@ TROUPE_WIRE_MESSAGE(restore_topic_request)
 TROUPE_WIRE_MESSAGE(restore_topic_response)
 TROUPE_WIRE_MESSAGE(describe_tiers_request)
 TROUPE_WIRE_MESSAGE(describe_tiers_response)
+TROUPE_WIRE_MESSAGE(find_schema_registry_request)
+TROUPE_WIRE_MESSAGE(find_schema_registry_response)
 
 } // namespace troupe::wire

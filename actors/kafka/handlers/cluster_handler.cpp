@@ -1,4 +1,4 @@
-// ApiVersions and DescribeCluster: what a client asks before it begins.
+// ApiVersions, DescribeCluster and FindSchemaRegistry: what a client asks before it begins.
 #include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "actors/kafka/server/handlers.hpp"
@@ -6,6 +6,7 @@
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/describe_cluster.hpp"
 #include "runtime/wire/error_code.hpp"
+#include "runtime/wire/find_schema_registry.hpp"
 
 namespace troupe::kafka {
 
@@ -92,6 +93,14 @@ result<operation_ptr> handle_describe_cluster(const operation_context& context, 
   if (request->include_cluster_authorized_operations)
     response.cluster_authorized_operations = permissions{context, header.key}.operations(acl_resource::cluster);
   return answer(std::move(response));
+}
+
+result<operation_ptr> handle_find_schema_registry(const operation_context& context, const wire::request_header& header,
+                                                  const bytes& body) {
+  if (auto request = wire::decode<wire::find_schema_registry_request>(body, header.version); !request)
+    return fail(std::move(request));
+  const auto& options = *context.environment.options;
+  return answer(wire::find_schema_registry_response{0, options.schema_registry_url, options.has_schema_registry});
 }
 
 } // namespace troupe::kafka

@@ -30,6 +30,8 @@ struct session_options {
   std::map<node_id, metadata::endpoint> peers;
   std::shared_ptr<directory_board> directories = {}; ///< null: there is only data_directory
   std::string object_store = {};                     ///< its URL
+  std::string schema_registry_url = {};              ///< as FindSchemaRegistry returns it
+  bool has_schema_registry = false;                  ///< the URL is that of the built-in one
 };
 
 } // namespace troupe::kafka

@@ -206,6 +206,10 @@ bool topic_defaults::allows_topic_deletion() const {
   return found == node_.set.end() || to_flag(found->second);
 }
 
+bool topic_defaults::is_registry_topic(std::string_view name) const {
+  return name == schemas_topic_name && node_.set.contains("schema.registry.listener");
+}
+
 bool topic_defaults::caches_writes(const topic& t, broker_overrides dynamic) const {
   return resolver{t.configs, dynamic, node_, t.name}.caches_writes();
 }

@@ -42,6 +42,9 @@ enum class timestamp_type : std::uint8_t { create_time, log_append_time };
 /// `producer`: keep what the producer chose.
 enum class compression_option : std::uint8_t { producer, uncompressed, gzip, snappy, lz4, zstd };
 
+/// How the subject of a record's key or value is named.
+enum class subject_strategy : std::uint8_t { topic_name, record_name, topic_record_name };
+
 /// The values that hold for one topic. -1 is "no limit" where an option allows it.
 struct topic_options {
   std::int64_t retention_ms = 0;
@@ -81,6 +84,10 @@ struct topic_options {
   /// They apply only with `remote_storage`, and are then never -2.
   std::int64_t local_retention_ms = -2;
   std::int64_t local_retention_bytes = -2;
+  bool key_schema_validation = false;
+  bool value_schema_validation = false;
+  subject_strategy key_subject_strategy = subject_strategy::topic_name;
+  subject_strategy value_subject_strategy = subject_strategy::topic_name;
 
   friend bool operator==(const topic_options&, const topic_options&) = default;
 };
@@ -102,6 +109,8 @@ public:
   const broker_settings& node() const { return node_; }
   /// The node's delete.topic.enable.
   bool allows_topic_deletion() const;
+  /// Whether the node runs the built-in schema registry, and this is its topic.
+  bool is_registry_topic(std::string_view name) const;
 
   /// What holds for a topic that overrides `topic`, on a broker with these overrides. Values that aren't
   /// valid (written by another version) are ignored.

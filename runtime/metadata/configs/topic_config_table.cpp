@@ -55,6 +55,19 @@ void set_timestamp_type(topic_options& to, std::string_view value) {
       trimmed(value) == "LogAppendTime" ? timestamp_type::log_append_time : timestamp_type::create_time;
 }
 
+constexpr std::string_view topic_name_strategy = "io.confluent.kafka.serializers.subject.TopicNameStrategy";
+constexpr std::string_view subject_strategies = "io.confluent.kafka.serializers.subject.RecordNameStrategy,"
+                                                "io.confluent.kafka.serializers.subject.TopicNameStrategy,"
+                                                "io.confluent.kafka.serializers.subject.TopicRecordNameStrategy";
+
+template <subject_strategy topic_options::*Member>
+void set_subject_strategy(topic_options& to, std::string_view value) {
+  if (trimmed(value).ends_with(".TopicRecordNameStrategy"))
+    to.*Member = subject_strategy::topic_record_name;
+  else if (trimmed(value).ends_with(".RecordNameStrategy"))
+    to.*Member = subject_strategy::record_name;
+}
+
 /// The default is that of the row's member of node_options.
 constexpr std::string_view of_node;
 
@@ -77,6 +90,30 @@ constexpr topic_row topic_table[] = {
     {number("compression.zstd.level", int32, "3", -131072, 22, full,
             "Compression level for recompressing batches when compression.type is zstd."),
      "compression.zstd.level", &topic_options::zstd_level},
+    {flag("confluent.key.schema.validation", "false", full,
+          "Whether each record's key must have the id of a schema that is registered under its subject."),
+     "",
+     &topic_options::key_schema_validation,
+     {},
+     metadata_level::release_0_3},
+    {words("confluent.key.subject.name.strategy", text, topic_name_strategy, subject_strategies, full,
+           "How confluent.key.schema.validation names the subject: after the topic, the record's type, or both."),
+     "",
+     set_subject_strategy<&topic_options::key_subject_strategy>,
+     {},
+     metadata_level::release_0_3},
+    {flag("confluent.value.schema.validation", "false", full,
+          "Whether each record's value must have the id of a schema that is registered under its subject."),
+     "",
+     &topic_options::value_schema_validation,
+     {},
+     metadata_level::release_0_3},
+    {words("confluent.value.subject.name.strategy", text, topic_name_strategy, subject_strategies, full,
+           "How confluent.value.schema.validation names the subject: after the topic, the record's type, or both."),
+     "",
+     set_subject_strategy<&topic_options::value_subject_strategy>,
+     {},
+     metadata_level::release_0_3},
     {number("delete.retention.ms", int64, "86400000", 0, any64, full,
             "How long a tombstone is retained after compaction; slower consumers may miss it."),
      "log.cleaner.delete.retention.ms", &topic_options::delete_retention_ms},

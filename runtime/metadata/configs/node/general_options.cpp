@@ -30,6 +30,15 @@ constexpr node_row general_rows[] = {
     node_row{"admin_allowed_hosts", option_kind::list, &node_options::admin_allowed_hosts, 0, 0, "",
              "Host names that the admin listener accepts besides IP addresses and localhost, as a list or separated by "
              "commas; * accepts any. /metrics and /health accept every name."},
+    node_row{
+        "schema_registry_listener", text, &node_options::schema_registry_listener, 0, 0, "",
+        "Where the built-in schema registry is served over HTTP: off, or HOST:PORT[,tls][,insecure]. At the top of a "
+        "cluster's file, further nodes on the same host take the next ports.",
+        described},
+    node_row{"schema_registry_url", text, &node_options::schema_registry_url, 0, 0, "",
+             "Comma-separated URLs of an external schema registry, for the console and the command line."},
+    node_row{"schema_registry_properties_file", text, &node_options::schema_registry_properties_file, 0, 0, "",
+             "A properties file with the login and the certificates with which the console uses schema_registry_url."},
     node_row{"peer_listener", text, &node_options::peer_listener, 0, 0, "",
              "HOST:PORT for connections from other nodes. A non-loopback address requires TLS."},
     node_row{"join", text, &node_options::join, 0, 0, "",

@@ -54,6 +54,7 @@ needs needs_of(wire::api_key key, wire::api_version version) {
       {"ReadActor", {}},
       {"RestoreTopic", {{op::alter, on::cluster}, {op::create, on::topic}}},
       {"DescribeTiers", {{op::describe, on::topic}}},
+      {"FindSchemaRegistry", {}},
   };
   if (key == wire::api_key::add_partitions_to_txn && version >= 4)
     return {{op::cluster_action, on::cluster}};

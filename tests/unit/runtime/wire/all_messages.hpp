@@ -29,6 +29,7 @@
 #include "runtime/wire/end_txn.hpp"
 #include "runtime/wire/fetch.hpp"
 #include "runtime/wire/find_coordinator.hpp"
+#include "runtime/wire/find_schema_registry.hpp"
 #include "runtime/wire/heartbeat.hpp"
 #include "runtime/wire/init_producer_id.hpp"
 #include "runtime/wire/join_group.hpp"
@@ -148,6 +149,7 @@ void for_each_api(F&& f) {
   f.template operator()<read_actor_request, read_actor_response>();
   f.template operator()<restore_topic_request, restore_topic_response>();
   f.template operator()<describe_tiers_request, describe_tiers_response>();
+  f.template operator()<find_schema_registry_request, find_schema_registry_response>();
 }
 
 /// Calls `f.operator()<message>(version)` for each message in each of its versions.
