@@ -26,7 +26,8 @@ public:
       return token_;
     auto response = http_fetch(request_);
     if (!response)
-      return fail(response.error().code, "cannot reach the token endpoint: " + response.error().detail);
+      return fail(response.error() == errc::timed_out ? errc::timed_out : errc::io_error,
+                  "cannot reach the token endpoint: " + response.error().detail);
     auto document = parse_json(response->body);
     token_ = text_field(document, "access_token");
     refresh_at_ms_ = now_ms + seconds_field_in_ms(document, "expires_in").value_or(0) / 2;
@@ -77,9 +78,10 @@ private:
   }
 
   void reject(const std::string& key, const std::string& why) {
-    auto line = properties_.contains(key) ? ":" + std::to_string(properties_.at(key).line) : "";
+    auto given = properties_.contains(key) ? properties_.at(key) : property{};
+    auto line = given.line > 0 ? ":" + std::to_string(given.line) : "";
     if (error_.empty())
-      error_ = path_ + line + ": " + key + ": " + why;
+      error_ = path_ + line + ": " + (given.written_key.empty() ? key : given.written_key) + ": " + why;
   }
 
   /// Kafka resolves a relative path from the working directory; the file's own directory is the fallback.
@@ -192,13 +194,21 @@ private:
 
 } // namespace
 
-result<client_properties> read_client_properties(const std::string& path) {
+result<property_map> read_properties(const std::string& path) {
   auto text = read_small_file(path);
   if (!text)
     return fail(std::move(text));
   if (text->find('\0') != std::string::npos)
     return fail(errc::invalid_config, path + " is not UTF-8 text");
-  return properties_reader{path, parse_properties(*text)}.read();
+  return parse_properties(*text);
+}
+
+result<client_properties> to_client_properties(const std::string& path, property_map properties) {
+  return properties_reader{path, std::move(properties)}.read();
+}
+
+result<client_properties> read_client_properties(const std::string& path) {
+  return read_properties(path).and_then([&](const property_map& read) { return to_client_properties(path, read); });
 }
 
 } // namespace troupe::security

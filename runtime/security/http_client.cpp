@@ -51,14 +51,49 @@ result<void> set_credentials(CURL* handle, const client_security& settings) {
   return {};
 }
 
-bool is_loopback_url(const std::string& url) {
-  std::unique_ptr<CURLU, freed_by<curl_url_cleanup>> parsed{curl_url()};
+using parsed_url = std::unique_ptr<CURLU, freed_by<curl_url_cleanup>>;
+
+/// Empty if it is absent.
+std::string url_part(const parsed_url& url, CURLUPart which, unsigned flags = 0) {
   char* part = nullptr;
-  if (curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) != CURLUE_OK
-      || curl_url_get(parsed.get(), CURLUPART_HOST, &part, 0) != CURLUE_OK)
+  return curl_url_get(url.get(), which, &part, flags) == CURLUE_OK ? curl_text{part}.get() : std::string{};
+}
+
+bool is_loopback_url(const std::string& url) {
+  parsed_url parsed{curl_url()};
+  if (curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) != CURLUE_OK)
     return false;
-  std::string host = curl_text{part}.get();
+  auto host = url_part(parsed, CURLUPART_HOST);
   return host == "localhost" || host == "[::1]" || net::is_in_range(host, "127.0.0.0/8");
+}
+
+using header_list = std::unique_ptr<curl_slist, freed_by<curl_slist_free_all>>;
+
+/// The result must outlive the transfer.
+header_list set_content(CURL* handle, const http_request& request) {
+  auto* lines = curl_slist_append(nullptr, "Expect:"); // waiting for 100 Continue costs a round trip
+  for (const auto& line : request.header_lines)
+    lines = curl_slist_append(lines, line.c_str());
+  curl_easy_setopt(handle, CURLOPT_HTTPHEADER, lines);
+  if (!request.method.empty())
+    curl_easy_setopt(handle, CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  auto content = request.body;
+  for (const auto& [key, value] : request.form)
+    content += (content.empty() ? "" : "&") + key + "=" + percent_encoded(value);
+  if (!content.empty()) {
+    curl_easy_setopt(handle, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(content.size()));
+    curl_easy_setopt(handle, CURLOPT_COPYPOSTFIELDS, content.data());
+  }
+  return header_list{lines};
+}
+
+error failure_of(CURLcode code, const std::string& cause) {
+  auto is_tls_setting = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE
+                        || code == CURLE_SSL_CERTPROBLEM || cause.find("wrong version number") != std::string::npos
+                        || cause.find("alert certificate required") != std::string::npos;
+  if (is_tls_setting)
+    return {errc::invalid_config, cause};
+  return {code == CURLE_OPERATION_TIMEDOUT ? errc::timed_out : errc::io_error, cause};
 }
 
 result<http_response> follow_redirect(CURL* handle, http_request request, const std::string& target) {
@@ -90,6 +125,37 @@ std::optional<std::string> path_of_url(std::string_view url) {
   return url.find("://") == std::string_view::npos ? std::optional{std::string{url}} : std::nullopt;
 }
 
+std::string percent_encoded(std::string_view text, std::string_view kept) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string encoded;
+  for (auto c : text) {
+    auto byte = static_cast<unsigned char>(c);
+    if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
+        || kept.find(c) != std::string_view::npos)
+      encoded += c;
+    else
+      encoded += {'%', digits[byte >> 4U], digits[byte & 15U]};
+  }
+  return encoded;
+}
+
+result<split_url> split_login(const std::string& url) {
+  parsed_url parsed{curl_url()};
+  if (auto code = curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), CURLU_NON_SUPPORT_SCHEME); code != CURLUE_OK)
+    return fail(errc::invalid_config, curl_url_strerror(code));
+  if (auto scheme = url_part(parsed, CURLUPART_SCHEME); scheme != "http" && scheme != "https")
+    return fail(errc::invalid_config, "expected http:// or https://");
+  if (url.find_first_of(std::string_view{"?#\0", 3}) != std::string::npos)
+    return fail(errc::invalid_config, "expected no query and no fragment");
+  split_url split{"", url_part(parsed, CURLUPART_USER, CURLU_URLDECODE),
+                  url_part(parsed, CURLUPART_PASSWORD, CURLU_URLDECODE)};
+  curl_url_set(parsed.get(), CURLUPART_USER, nullptr, 0);
+  curl_url_set(parsed.get(), CURLUPART_PASSWORD, nullptr, 0);
+  split.base = url_part(parsed, CURLUPART_URL);
+  split.base.erase(split.base.find_last_not_of('/') + 1);
+  return split;
+}
+
 result<http_response> http_fetch(const http_request& request) {
   static const auto initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
   char cause[CURL_ERROR_SIZE] = {};
@@ -109,20 +175,15 @@ result<http_response> http_fetch(const http_request& request) {
   if (!request.url.starts_with("https://") || is_loopback_url(request.url))
     curl_easy_setopt(handle, CURLOPT_PROXY, ""); // only remote HTTPS follows https_proxy
   set_tls_options(handle, request.security);
-  if (is_private_url(request.url))
+  if (request.allows_cleartext_login || is_private_url(request.url))
     if (auto set = set_credentials(handle, request.security); !set)
       return fail(std::move(set));
-  std::string form;
-  for (const auto& [key, value] : request.form)
-    form += (form.empty() ? "" : "&") + key + "=" + curl_text{curl_easy_escape(handle, value.c_str(), 0)}.get();
-  if (!form.empty())
-    curl_easy_setopt(handle, CURLOPT_COPYPOSTFIELDS, form.c_str());
+  auto headers = set_content(handle, request);
   auto code = curl_easy_perform(handle);
   if (body.text.size() > body.max_bytes)
-    return fail(errc::io_error, "the response is larger than " + std::to_string(body.max_bytes) + " bytes");
+    return fail(errc::too_large, "the response is larger than " + std::to_string(body.max_bytes) + " bytes");
   if (code != CURLE_OK)
-    return fail(code == CURLE_OPERATION_TIMEDOUT ? errc::timed_out : errc::io_error,
-                cause[0] != '\0' ? cause : curl_easy_strerror(code));
+    return tl::unexpected{failure_of(code, cause[0] != '\0' ? cause : curl_easy_strerror(code))};
   if (char* target = nullptr;
       request.redirects_max > 0 && curl_easy_getinfo(handle, CURLINFO_REDIRECT_URL, &target) == CURLE_OK && target)
     return follow_redirect(handle, request, target);

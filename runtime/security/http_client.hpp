@@ -18,6 +18,12 @@ struct http_request {
   std::size_t response_max_bytes = std::size_t{64} << 20;
   /// For a GET without credentials. Only redirects that may_redirect() allows are followed.
   int redirects_max = 0;
+  /// Empty: GET, or POST if there is a form or a body.
+  std::string method = {};
+  std::vector<std::string> header_lines = {};
+  std::string body = {};
+  /// Sends the password or token also if the URL is not private.
+  bool allows_cleartext_login = false;
 };
 
 struct http_response {
@@ -31,8 +37,19 @@ bool is_private_url(const std::string& url);
 bool may_redirect(const std::string& from, const std::string& to);
 /// The path of a file: URL, or of a text without a scheme.
 std::optional<std::string> path_of_url(std::string_view url);
+/// Keeps ASCII letters, digits and the characters of `kept`.
+std::string percent_encoded(std::string_view text, std::string_view kept = "-_.~");
 
-/// Errors: timed_out, io_error.
+struct split_url {
+  std::string base; ///< without the login and without a trailing '/'
+  std::string username;
+  secret password;
+};
+
+/// Takes the login out of an http: or https: URL without a query. The error does not quote the URL.
+result<split_url> split_login(const std::string& url);
+
+/// Errors: timed_out, io_error; too_large for the response; invalid_config for a TLS setting.
 result<http_response> http_fetch(const http_request& request);
 
 } // namespace troupe::security

@@ -1,7 +1,7 @@
 // The text formats of a Kafka client's configuration: Java properties, and the JAAS entry inside them.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include "runtime/security/client_security.hpp"
 
 #include <map>
 
@@ -11,12 +11,19 @@ struct property {
   std::string value;    ///< with Java's escapes decoded
   std::string verbatim; ///< as librdkafka reads it
   unsigned line = 0;
+  std::string written_key{}; ///< for errors, if the file has it under another key
 };
 
 using property_map = std::map<std::string, property, std::less<>>;
 
 /// Keys are converted to lower case. The last value of a repeated key counts.
 property_map parse_properties(std::string_view text);
+
+/// Errors name the file.
+result<property_map> read_properties(const std::string& path);
+
+/// As read_client_properties(), for the properties that were read from `path`.
+result<client_properties> to_client_properties(const std::string& path, property_map properties);
 
 /// The options of `LoginModule required key="value" ...;`. The error does not quote the text.
 result<std::map<std::string, std::string>> parse_jaas_options(std::string_view text);

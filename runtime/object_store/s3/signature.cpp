@@ -3,6 +3,7 @@
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/security/crypto.hpp"
+#include "runtime/security/http_client.hpp"
 #include "runtime/security/openssl_handles.hpp"
 
 #include <ctime>
@@ -13,28 +14,12 @@ namespace troupe::objects {
 
 namespace {
 
-void append_hex(std::string& to, char byte, std::string_view digits) {
-  to += digits[static_cast<unsigned char>(byte) >> 4];
-  to += digits[static_cast<unsigned char>(byte) & 15];
-}
-
 std::string hex_of(std::string_view data) {
+  constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
   for (auto byte : data)
-    append_hex(text, byte, "0123456789abcdef");
+    text += {digits[static_cast<unsigned char>(byte) >> 4], digits[static_cast<unsigned char>(byte) & 15]};
   return text;
-}
-
-std::string percent_encoded(std::string_view text, std::string_view kept) {
-  std::string encoded;
-  for (auto c : text) {
-    if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
-        || kept.find(c) != std::string_view::npos)
-      encoded += c;
-    else
-      append_hex(encoded += '%', c, "0123456789ABCDEF");
-  }
-  return encoded;
 }
 
 std::string compact_time(std::int64_t now_ms) {
@@ -51,12 +36,12 @@ std::string hmac_sha256(std::string_view key, std::string_view data) {
 
 } // namespace
 
-std::string encode_path(std::string_view path) { return percent_encoded(path, "-_.~/"); }
+std::string encode_path(std::string_view path) { return security::percent_encoded(path, "-_.~/"); }
 
 std::string encode_query(const query_map& query) {
   query_map encoded;
   for (const auto& [name, value] : query)
-    encoded[percent_encoded(name, "-_.~")] = percent_encoded(value, "-_.~");
+    encoded[security::percent_encoded(name)] = security::percent_encoded(value);
   std::string text;
   for (const auto& [name, value] : encoded)
     text.append(text.empty() ? "" : "&").append(name).append("=").append(value);
