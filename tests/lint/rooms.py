@@ -28,6 +28,7 @@ ROOMS = {
     "runtime/coordinator": ["runtime/base", "runtime/record"],
     "runtime/share": ["runtime/base", "runtime/record", "runtime/coordinator", "runtime/metadata:configs/share_config"],
     "runtime/security": ["runtime/net", "runtime/wire", "runtime/metadata", "runtime/base"],
+    "runtime/schema_client": ["runtime/base", "runtime/schema", "runtime/security"],
     "runtime/metrics": ["runtime/base"],
     "config": ["runtime/directories", "runtime/security", "runtime/base", "runtime/metadata", "runtime/net:address",
                "runtime/object_store"],

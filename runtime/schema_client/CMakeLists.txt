@@ -1,0 +1,1 @@
+troupe_library(runtime/schema_client DEPENDS runtime/base runtime/schema runtime/security)
