@@ -85,22 +85,23 @@ result<http_settings> read_registry_properties(const std::string& path) {
   auto kafka = security::to_client_properties(path, *all);
   if (!kafka)
     return fail(std::move(kafka));
-  http_settings settings{.urls = (*all)["schema.registry.url"].value, .security = kafka->security};
+  http_settings settings{.urls = (*all)["schema.registry.url"].value, .security = {.ca_pem = kafka->security.ca_pem}};
   if (auto tls = tls_properties(*all); !tls.empty()) {
     tls["security.protocol"].value = "SSL";
     auto own = security::to_client_properties(path, tls);
     if (!own)
       return fail(std::move(own));
     settings.security = own->security;
-    copy_login(kafka->security, settings.security);
   }
   auto login = read_login(path, *all);
   if (!login)
     return fail(std::move(login));
+  const auto* source = find_setting(*all, "basic.auth.credentials.source");
+  if (source && security::is_same_name(source->value, "SASL_INHERIT"))
+    *login = kafka->security;
   if (*login)
     copy_login(**login, settings.security);
-  const auto* source = find_setting(*all, "basic.auth.credentials.source");
-  settings.allows_cleartext_login = *login || (source && security::is_same_name(source->value, "SASL_INHERIT"));
+  settings.allows_cleartext_login = login->has_value();
   return settings;
 }
 

@@ -40,7 +40,7 @@ struct http_settings {
 result<std::vector<endpoint>> http_endpoints(const http_settings& settings);
 
 /// Reads the schema.registry.*, basic.auth.* and bearer.auth.* keys of a client.properties file. `urls` is empty if the
-/// file names none. If it has no certificates or no login for the registry, those for Kafka are used.
+/// file names none. Of Kafka's settings, it falls back only to the trusted certificates; the login needs SASL_INHERIT.
 result<http_settings> read_registry_properties(const std::string& path);
 
 } // namespace troupe::schema_client
