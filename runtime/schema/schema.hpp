@@ -32,10 +32,13 @@ struct incompatibility {
   friend bool operator==(const incompatibility&, const incompatibility&) = default;
 };
 
+/// How Avro records are written as JSON. Decimals are text in every style.
 enum class json_style : std::uint8_t {
-  /// For people and JSON-convertible structs: unions without a wrapper, dates, decimals and UUIDs as text.
+  /// For people: dates and times as text. A union has no wrapper, unless it has several records or maps.
   plain,
-  /// The format's own JSON encoding, which loses nothing: Avro's wrapped unions and raw logical types.
+  /// For JSON-convertible structs: as `plain`, but dates and times stay numbers.
+  numeric,
+  /// Loses nothing: every union is wrapped as in Avro's JSON encoding, and dates and times stay numbers.
   exact,
 };
 
@@ -51,6 +54,10 @@ public:
   virtual ~parsed_schema() = default;
 
   virtual format type() const noexcept = 0;
+
+  /// Fails for mistakes that `parse` tolerates because other registries have stored them, such as an Avro default of
+  /// the wrong type. A schema must pass this before it is registered as a new version.
+  virtual result<void> check_strictly() const { return {}; }
 
   /// The text to store and to return. Parsing it again gives the same text.
   virtual const std::string& text() const noexcept = 0;
@@ -72,7 +79,7 @@ public:
   /// Protobuf's starts with the message indexes.
   virtual result<std::string> decode(std::string_view payload, const decode_options& options = {}) const = 0;
 
-  /// The payload for a JSON document of either style. `message_name` selects a Protobuf message, by default the first.
+  /// The payload for a JSON document of any style. `message_name` selects a Protobuf message, by default the first.
   virtual result<std::string> encode(std::string_view json, std::string_view message_name = {}) const = 0;
 
 private:
