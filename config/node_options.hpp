@@ -284,6 +284,9 @@ struct node_options {
   std::string schema_registry_url{};            ///< of an external registry; empty: there is none
   std::string schema_registry_properties_file{};
 
+  // --- cluster links: docs/cluster-links.md ---
+  std::string link_config_directory{}; ///< empty: links cannot use files
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

@@ -21,6 +21,10 @@ namespace troupe {
 class directory_board;
 }
 
+namespace troupe::mirror {
+class link_board;
+}
+
 namespace troupe::registry {
 class gateway;
 }
@@ -98,6 +102,7 @@ struct admin_environment {
   std::shared_ptr<troupe::registry::gateway> schemas{}; ///< null unless the built-in schema registry is on
   std::string schema_registry_url{};                    ///< this and the next as in the options
   std::string schema_registry_properties_file{};
+  std::shared_ptr<mirror::link_board> links{};
 };
 
 } // namespace troupe::admin

@@ -35,6 +35,11 @@ public:
 
   bool is_actor(const std::string& group) const override { return image_->actors().contains(group); }
 
+  std::optional<timestamp_ms> mirrored_since(std::string_view name) const override {
+    const auto* found = image_->find_topic(name);
+    return found && found->is_mirror() ? std::optional{found->mirror->since} : std::nullopt;
+  }
+
 private:
   static std::optional<topic> convert(const metadata::topic* one) {
     if (!one)

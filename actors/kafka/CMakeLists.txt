@@ -1,4 +1,4 @@
 troupe_library(actors/kafka
-  DEPENDS runtime/directories runtime/client runtime/security actors/security actors/interface runtime/base runtime/memory runtime/net runtime/record runtime/wire runtime/metadata runtime/coordinator runtime/metrics runtime/share runtime/tier runtime/worker
+  DEPENDS runtime/mirror runtime/directories runtime/client runtime/security actors/security actors/interface runtime/base runtime/memory runtime/net runtime/record runtime/wire runtime/metadata runtime/coordinator runtime/metrics runtime/share runtime/tier runtime/worker
           actors/scheduler actors/supervision
   LINK CAF::io spdlog::spdlog ${RE2_LIBRARY})

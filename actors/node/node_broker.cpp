@@ -174,6 +174,7 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   environment.health = parts.watch.health;
   if (parts.ports.tier)
     environment.tiers = parts.ports.tier->board;
+  environment.links = parts.watch.links;
   environment.budget = shared.budget;
   environment.workers = shared.workers;
   environment.metrics = shared.kafka_metrics;

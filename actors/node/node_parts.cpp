@@ -11,6 +11,7 @@
 #include "config/node/admin_listener.hpp"
 #include "config/node/broker_settings.hpp"
 #include "config/node/data_directories.hpp"
+#include "runtime/mirror/link_board.hpp"
 #include "runtime/raft/membership.hpp"
 #include "runtime/recovery/markers.hpp"
 
@@ -125,6 +126,7 @@ admin::admin_environment watch_of(const node_parts& parts) {
   watch.own_thread = parts.ports.own_threads;
   watch.supervision = std::make_shared<supervision_log>(*parts.ports.clock);
   watch.security = parts.ports.security;
+  watch.links = std::make_shared<mirror::link_board>();
   if (parts.ports.tier)
     watch.tier = parts.ports.tier->board;
   // A broker reports its rules to the other nodes even if its own admin listener is off.

@@ -8,6 +8,7 @@
 #include "actors/node/certificate_expiries.hpp"
 #include "actors/node/descriptor_budget.hpp"
 #include "actors/partition/partition_manager.hpp"
+#include "actors/remote/link.hpp"
 #include "actors/security/node_security.hpp"
 #include "actors/storage/storage_metrics.hpp"
 #include "config/node_options.hpp"
@@ -62,10 +63,11 @@ struct node_ports {
   bool runs_actors = true;
   /// Set by open_node(), which also points `files` to it.
   std::shared_ptr<storage::file_system> watched_files{};
-  storage::watched_disks disks{};                         ///< one for each data directory
-  std::shared_ptr<worker::state_backends> actor_states{}; ///< null: RocksDB, in the data directory
-  std::shared_ptr<objects::object_store> object_store{};  ///< null: the one that the options name
-  std::shared_ptr<tier_resources> tier{};                 ///< set by open_node() if the broker has an object store
+  storage::watched_disks disks{};                            ///< one for each data directory
+  std::shared_ptr<worker::state_backends> actor_states{};    ///< null: RocksDB, in the data directory
+  std::shared_ptr<objects::object_store> object_store{};     ///< null: the one that the options name
+  remote::link_factory open_link_source = remote::open_link; ///< connects cluster links to their sources
+  std::shared_ptr<tier_resources> tier{};                    ///< set by open_node() if the broker has an object store
 };
 
 /// A data directory besides the first. One that had failed at the start has only its path.

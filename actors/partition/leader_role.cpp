@@ -85,6 +85,7 @@ void leader_role::carry_out(replication::effects effects) {
       replica_.set_high_watermark(effect.at);
       if (context_.is_replicated())
         replica_.settle(effect.at);
+      mirror_.on_high_watermark();
       break;
     case kind::produce_done:
       appends_.complete(effect.who, effect.code);
@@ -149,6 +150,15 @@ void leader_role::append_admitted(append_request& request) {
     carry_out(outcome.effects);
     return;
   }
+  on_appended();
+}
+
+void leader_role::append_mirrored(mirror_request& request) {
+  if (mirror_.append(request))
+    on_appended();
+}
+
+void leader_role::on_appended() {
   write_out();
   if (log().goes_straight())
     replica_.flush_if_due();

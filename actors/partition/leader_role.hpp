@@ -6,6 +6,7 @@
 #include "actors/partition/follower_feed.hpp"
 #include "actors/partition/leader_appends.hpp"
 #include "actors/partition/local_replica.hpp"
+#include "actors/partition/mirror_appends.hpp"
 #include "actors/partition/transaction_verifier.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/replication/leader_core.hpp"
@@ -30,6 +31,7 @@ public:
   // --- clients ---
 
   void append(append_request& request);
+  void append_mirrored(mirror_request& request);
   void on_verified(const transaction_reply& reply) {
     verifier_.on_reply(reply, [this](append_request& request) { append_admitted(request); });
   }
@@ -70,6 +72,7 @@ private:
   void carry_out(replication::effects effects);
   void append_held();
   void append_admitted(append_request& request);
+  void on_appended();
   void answer_deletions();
   void answer_replica(const replication::follower_answer& answer);
   void look_for_room(node_id follower);
@@ -83,6 +86,7 @@ private:
   consumer_reads& reads_;
   replication::leader_core core_;
   leader_appends appends_{context_, replica_, core_};
+  mirror_appends mirror_{context_, replica_, core_};
   transaction_verifier verifier_{context_, replica_, appends_};
   follower_feed feed_{context_, replica_, core_};
   deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};

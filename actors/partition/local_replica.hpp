@@ -55,6 +55,7 @@ public:
   offset last_stable() const { return log_->last_stable(high_watermark_); }
   offset readable_end(bool read_committed) const { return read_committed ? last_stable() : high_watermark_; }
   void restore_transactions(storage::transaction_index rebuilt) { log_->restore_transactions(std::move(rebuilt)); }
+  void doubt_transactions() { log_->doubt_transactions(); }
   void set_high_watermark(offset at) { high_watermark_ = at; }
   /// Records below `end` will not be truncated.
   void settle(offset end) { log_->settle(end); }

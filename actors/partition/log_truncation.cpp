@@ -18,6 +18,25 @@ void log_truncation::start(cutting cut) {
   advance(); // the first step always waits for a response
 }
 
+// A log with a record of the cut's epoch was truncated before it got that record.
+bool log_truncation::apply_cuts() {
+  auto at = log().log_end();
+  auto last_epoch = log().last_record_epoch();
+  for (const auto& cut : context_.role.state.mirror->cuts)
+    if (last_epoch != no_leader_epoch && last_epoch < cut.epoch)
+      at = std::min(at, cut.at);
+  if (at == log().log_end())
+    return false;
+  context_.log_event(partition_event::truncated, fmt::format("discarding offsets {} to {} for a cluster link",
+                                                             at.value(), log().log_end().value() - 1));
+  if (log().transactions().is_used() && at > log().log_start() && at < replica_.high_watermark())
+    replica_.doubt_transactions();
+  replica_.set_high_watermark(std::min(at, replica_.high_watermark()));
+  replica_.settle(replica_.high_watermark());
+  begin(at, at < log().log_start());
+  return true;
+}
+
 // The metadata that say so are of this life, and removing it began a new leader epoch, in which nothing counts of what
 // it had said it has: whenever it is made a replica again, it may begin with nothing.
 void log_truncation::empty_former_replica() {

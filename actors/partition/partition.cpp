@@ -55,6 +55,8 @@ void partition_state::play(const partition_role& role) {
   if (goes_on) {
     if (leader_)
       leader_->metadata_changed();
+  } else if (truncation_.apply_cuts()) {
+    next_role_ = role;
   } else if (role.state.leader == context_.environment.self) {
     prepare_to_lead();
   } else if (role.state.leader != metadata::no_leader && context_.environment.gate) {
@@ -154,7 +156,9 @@ void partition_state::stop(const caf::error& reason) {
 // --- clients ---
 
 void partition_state::append(append_request& request) {
-  if (leader_) {
+  if (!context_.options.mirror_link.empty()) {
+    refuse_on_mirror(context_, request);
+  } else if (leader_) {
     leader_->append(request);
   } else if (follower_ && forwarder_.may_pass_on(request)) {
     forwarder_.pass_on(request);
@@ -169,6 +173,19 @@ void partition_state::append(append_request& request) {
   }
 }
 
+void partition_state::append_mirrored(mirror_request& request) {
+  if (!leader_)
+    return context_.self->send(request.reply_to, mirror_reply{context_.name, request.round, errc::not_leader});
+  auto start = std::min(request.write.start, replica_.high_watermark());
+  if (request.epoch == context_.role.state.leader_epoch && start > replica_.log_start()) {
+    if (context_.is_tiered())
+      tier_.delete_records({{}, start, {}});
+    else if (replica_.delete_before(start))
+      replica_.delete_if_due();
+  }
+  leader_->append_mirrored(request);
+}
+
 void partition_state::fetch(const fetch_request& request) {
   if (leader_)
     leader_->fetch(request);
@@ -177,7 +194,9 @@ void partition_state::fetch(const fetch_request& request) {
 }
 
 void partition_state::delete_records(const delete_records_request& request) {
-  if (leader_ && context_.is_tiered())
+  if (!context_.options.mirror_link.empty())
+    context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::policy_violation});
+  else if (leader_ && context_.is_tiered())
     tier_.delete_records(request);
   else if (leader_)
     leader_->delete_records(request);
@@ -339,6 +358,8 @@ void partition_state::on_truncation(log_truncation::progress progress) {
   if (progress != log_truncation::progress::finished)
     return;
   rescan_.cancel();
+  if (context_.role.state.mirror)
+    rescan_.start_after_cut();
   account_for_memory();
   auto next = std::exchange(next_role_, std::nullopt);
   if (next && !is_same_part(*next)) {

@@ -43,6 +43,7 @@ public:
   void start(partition_environment environment, partition_start from);
 
   void append(append_request& request);
+  void append_mirrored(mirror_request& request);
   void fetch(const fetch_request& request);
   void list_offset(const list_offset_request& request) { lookup().list_offset(request); }
   void epoch_end(const epoch_end_request& request) {

@@ -20,6 +20,7 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const replica_asked& m) { state->on_fetch(m); },
       [state](const replica_answered& m) { state->on_answer(m); },
       [state](const transaction_reply& m) { state->on_verified(m); },
+      [state](mirror_request& m) { state->append_mirrored(m); },
       [state](const list_offset_request& m) { state->list_offset(m); },
       [state](const epoch_end_request& m) { state->epoch_end(m); },
       [state](const delete_records_request& m) { state->delete_records(m); },

@@ -169,7 +169,11 @@ void partition_manager_state::tell_former_replica(const metadata::topic& topic, 
 }
 
 metadata::topic_options partition_manager_state::options_of(const metadata::topic& topic) const {
-  return settings_.defaults.resolve(topic.configs, next_.image->overrides_of(settings_.environment.self), topic.name);
+  auto options =
+      settings_.defaults.resolve(topic.configs, next_.image->overrides_of(settings_.environment.self), topic.name);
+  if (topic.is_mirror())
+    options.mirror_link = topic.mirror->link;
+  return options;
 }
 
 partition_internal partition_manager_state::launch(const metadata::topic& topic, partition_id id,

@@ -37,6 +37,13 @@ void transaction_rescan::advance() {
   spdlog::info("partition {}: rebuilt the transaction index", context_.label());
 }
 
+void transaction_rescan::start_after_cut() {
+  if (auto gap = replica_.log().transactions().gap()) {
+    scan_ = std::make_unique<scan>(scan{replica_.log().transactions().as_of(*gap), *gap});
+    advance();
+  }
+}
+
 void transaction_rescan::on_read(const fetch_reply& reply) {
   if (!scan_ || reply.tag.request != round_)
     return;

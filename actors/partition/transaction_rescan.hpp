@@ -14,6 +14,8 @@ public:
 
   /// Starts or retries, if the index has a gap. Not during a truncation.
   void advance();
+  /// Like advance(), for a gap that no corruption has caused.
+  void start_after_cut();
   void on_read(const fetch_reply& reply);
   /// The log is being truncated.
   void cancel() { scan_.reset(); }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/interface/broker_view.hpp"
+#include "actors/interface/mirror_messages.hpp"
 #include "actors/interface/peer_messages.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "runtime/base/error.hpp"
@@ -209,7 +210,8 @@ using partition_internal = partition_actor::extend<
     caf::reacts_to<repair_late>, caf::reacts_to<patch_done>, caf::reacts_to<segment_compacted>,
     caf::reacts_to<late_append_asked>, caf::reacts_to<late_append_answered>, caf::reacts_to<late_append_overdue>,
     caf::reacts_to<replicated_end_told>, caf::reacts_to<check_done>, caf::reacts_to<scan_step>,
-    caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>, caf::reacts_to<posted_job>>;
+    caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>, caf::reacts_to<posted_job>,
+    caf::reacts_to<mirror_request>>;
 
 /// A partition as it is on disk, for an actor that takes the place of one that died.
 struct partition_recalled {

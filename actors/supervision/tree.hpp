@@ -66,6 +66,9 @@ inline constexpr child_spec
         transaction_coordinator {"transaction_coordinator", &transaction_host, restart, 0, dynamic},
       share_manager        {"share_manager",       &broker,            restart,     3},
         share_partition    {"share_partition",     &share_manager,     temporary,   0, dynamic},
+      link_manager         {"link_manager",        &broker,            restart,     3},
+        link_fetcher       {"link_fetcher",        &link_manager,      restart,     0, dynamic},
+        link_coordinator   {"link_coordinator",    &link_manager,      restart,     0, dynamic},
       kafka_listener       {"kafka_listener",      &broker,            restart,     3},
         connection         {"connection",          &kafka_listener,    temporary,   0, dynamic},
     metrics_sampler        {"metrics_sampler",     &node,              restart,     4},
@@ -89,7 +92,7 @@ inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_inst
 inline constexpr std::array schemas{
   &registry_router, &registry_host, &registry_shard, &registry_listener, &registry_connection};
 
-/// Every other row below the root, except those that need several data directories or an object store.
+/// Every other row below the root, except those that need several data directories, an object store or a link.
 inline constexpr std::array all{
   &native_listener, &native_connection, &metrics_sampler, &worker, &admin_relay, &disk_prober, &health_monitor,
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,

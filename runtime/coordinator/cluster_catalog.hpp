@@ -36,6 +36,8 @@ public:
   virtual group_configs configs_of(const std::string& /*group*/) const { return {}; }
   /// Whether a placed actor has this name. Its offsets match its stores, so they must not expire.
   virtual bool is_actor(const std::string& /*group*/) const { return false; }
+  /// Nothing unless the topic is a read-only mirror. Then the time from which on a group's own commit stops the link.
+  virtual std::optional<timestamp_ms> mirrored_since(std::string_view /*topic*/) const { return std::nullopt; }
 };
 
 using catalog_ptr = std::shared_ptr<const cluster_catalog>;

@@ -130,6 +130,9 @@ struct commit_offsets {
   std::int64_t retention_ms = -1; ///< OffsetCommit 2 to 4; -1 uses offsets.retention.minutes
   std::optional<offset_transaction> transaction = {};
   bool knows_member_epochs = false; ///< OffsetCommit 9 and later
+  /// Not negative: a cluster link copies these offsets, and read them at this metadata version. Further errors:
+  /// group_not_empty if the group has members or has committed here, busy, unknown_topic_or_partition for a non-mirror.
+  std::int64_t link_version = -1;
 };
 /// One for each offset, in that order: none, offset_metadata_too_large.
 struct commit_offsets_reply {

@@ -284,7 +284,7 @@ void group_shard::expire_offsets(group_map::iterator of, moment now, shard_outpu
   std::set<partition_name> gone;
   for (auto& [name, value] : known.offsets.committed())
     if (!in_use->contains(name.topic) && has_expired(known, value, now) && !in_flight.contains(name)
-        && !known.offsets.is_pending(name))
+        && !known.offsets.is_pending(name) && !(value.link_version >= 0 && cluster_->mirrored_since(name.topic)))
       gone.insert(name);
   auto is_dead = gone.size() == known.offsets.committed().size() && !known.offsets.has_pending()
                  && known.members.is_deserted() && !is_writing(id);

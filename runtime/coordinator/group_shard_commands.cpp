@@ -122,9 +122,30 @@ void group_shard::on(ticket who, const std::string& id, share_command& what, mom
   ask_if_valid(std::move(valid), who, id, what, now, out);
 }
 
+errc group_shard::admit_from_link(group_map::const_iterator of, const commit_offsets& what) const {
+  timestamp_ms since{0};
+  for (const auto& one : what.offsets) {
+    auto mirrored = cluster_->mirrored_since(one.of.topic);
+    if (!mirrored)
+      return errc::unknown_topic_or_partition;
+    since = std::max(since, *mirrored);
+  }
+  if (of == groups_.end())
+    return errc::none;
+  const auto& [members, offsets] = std::tie(of->second.members, of->second.offsets);
+  auto is_own = [since](const auto& one) { return one.second.link_version < 0 && one.second.committed_at >= since; };
+  if (!members.is_deserted() || offsets.has_pending() || std::ranges::any_of(offsets.committed(), is_own))
+    return errc::group_not_empty;
+  // A write in flight may be a client's. An older version is that of a coordinator that the link has replaced.
+  auto is_newer = [&what](const auto& one) { return one.second.link_version > what.link_version; };
+  return of->second.writing > 0 || std::ranges::any_of(offsets.committed(), is_newer) ? errc::busy : errc::none;
+}
+
 void group_shard::on(ticket who, const std::string& id, commit_offsets& what, moment now, shard_output& out) {
   auto of = groups_.find(id);
-  auto code = errc::none;
+  auto code = what.link_version < 0 ? errc::none : admit_from_link(of, what);
+  if (code != errc::none)
+    return out.answers.push_back({who, code, commit_offsets_reply{}});
   if (of != groups_.end())
     code = of->second.members.admit(what, now);
   else if (what.generation >= 0)
@@ -138,9 +159,9 @@ void group_shard::on(ticket who, const std::string& id, commit_offsets& what, mo
       auto fits = one.metadata.size() <= settings_->offset_metadata_max_bytes;
       reply.offsets.push_back(fits ? errc::none : errc::offset_metadata_too_large);
       if (fits)
-        records.emplace_back(offset_record{
-            id, std::move(one.of),
-            stored_offset{one.at, one.epoch, std::move(one.metadata), now.wall, one.topic, expiry_of(what, now)}});
+        records.emplace_back(offset_record{id, std::move(one.of),
+                                           stored_offset{one.at, one.epoch, std::move(one.metadata), now.wall,
+                                                         one.topic, expiry_of(what, now), what.link_version}});
     }
   given_answer then{who, code, std::move(reply)};
   write_or_answer({id, std::move(records), std::move(then), std::move(what.transaction)}, out);

@@ -3,6 +3,7 @@
 
 #include "runtime/base/error.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
+#include "runtime/metadata/link_commands.hpp"
 #include "runtime/metadata/records.hpp"
 
 #include <compare>
@@ -476,12 +477,13 @@ using command =
                  create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
                  alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
                  update_features, alter_security, report_sickness, report_replicas, report_links, move_replicas,
-                 alter_placement, report_load, describe_moves, register_unsynced_broker, commit_tiers, restore_topic>;
+                 alter_placement, report_load, describe_moves, register_unsynced_broker, commit_tiers, restore_topic,
+                 alter_link, sync_link, commit_mirrors>;
 using reply =
     std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
                  create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,
                  unregister_broker_reply, alter_partition_reply, elect_leaders_reply, alter_reassignments_reply,
                  describe_quorum_reply, change_quorum_reply, update_features_reply, alter_security_reply,
-                 alter_placement_reply, describe_moves_reply>;
+                 alter_placement_reply, describe_moves_reply, link_reply>;
 
 } // namespace troupe::metadata

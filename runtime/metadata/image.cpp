@@ -1,32 +1,12 @@
 #include "runtime/metadata/image.hpp"
 
-#include "runtime/base/check.hpp"
-#include "runtime/base/cluster_lineage.hpp"
-#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/features.hpp"
-#include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
-#include <set>
-#include <utility>
 
 namespace troupe::metadata {
-
-namespace {
-
-tl::unexpected<error> contradiction(const char* what, std::string_view name) {
-  return fail(errc::corrupt, std::string{"metadata log: "} + what + " " + std::string{name});
-}
-
-template <class Record>
-partition state_in(const Record& r) {
-  return {r.replicas,       r.isr,    r.leader,  r.leader_epoch, r.partition_epoch, r.elr,
-          r.last_known_elr, r.adding, r.removing};
-}
-
-} // namespace
 
 const endpoint* broker::find_endpoint(std::string_view listener) const {
   auto found = std::find_if(endpoints.begin(), endpoints.end(), [&](auto& e) { return e.listener == listener; });
@@ -83,6 +63,16 @@ const config_overrides& metadata_image::broker_configs(node_id id) const {
   return found == broker_configs_.end() ? none : found->second;
 }
 
+const cluster_link* metadata_image::find_link(std::string_view name) const {
+  auto found = links_.find(name);
+  return found == links_.end() ? nullptr : found->second.get();
+}
+
+const topic_mirror* metadata_image::mirror_of(const topic_id& id) const {
+  const auto* t = find_topic(id);
+  return t && t->is_mirror() ? &*t->mirror : nullptr;
+}
+
 const security_image& metadata_image::security() const {
   static const security_image none;
   return security_ ? *security_ : none;
@@ -95,7 +85,9 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
       || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_
       || a.move_settings_ != b.move_settings_ || a.retired_topics_.size() != b.retired_topics_.size())
     return false;
-  auto same = a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot();
+  auto same =
+      a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot()
+      && std::ranges::equal(a.links_, b.links_, [](const auto& x, const auto& y) { return *x.second == *y.second; });
   a.for_each_topic([&](const topic& t) {
     auto* by_id = b.find_topic(t.id);
     auto* by_name = b.find_topic(t.name);
@@ -117,368 +109,6 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
     same = same && other && *other == one;
   });
   return same;
-}
-
-/// Applies one batch. Topics that change are copied once for the whole batch: the copies are in the new image
-/// already, but nobody else has seen it yet.
-class image_builder {
-public:
-  image_builder(const metadata_image& from, metadata_version version)
-      : image_(std::make_shared<metadata_image>(from)), brokers_(image_->brokers_), topics_(image_->topics_),
-        by_name_(image_->by_name_), lookalikes_(image_->lookalikes_) {
-    delta_.from = from.version_;
-    delta_.to = version;
-    image_->version_ = version;
-  }
-
-  result<void> on(const cluster_record& r) {
-    if (!image_->lineage_.empty() && image_->lineage_ != r.cluster_id)
-      return contradiction("conflicting cluster id", r.cluster_id);
-    image_->lineage_ = r.cluster_id;
-    image_->cluster_id_ = cluster_lineage::parse(r.cluster_id).cluster_id;
-    delta_.cluster = true;
-    return {};
-  }
-
-  result<void> on(const feature_level_record& r) {
-    image_->features_[r.feature] = r.level;
-    delta_.cluster = true;
-    return {};
-  }
-
-  result<void> on(const register_broker_record& r) {
-    auto* known = image_->find_broker(r.node);
-    if (known && known->epoch >= r.epoch)
-      return contradiction("stale registration of broker", std::to_string(r.node.value()));
-    image_->last_broker_epoch_ = std::max(image_->last_broker_epoch_, r.epoch);
-    broker registered{r.node, r.incarnation, r.epoch, r.endpoints, r.rack, r.fenced, false, r.served_epoch};
-    if (known) {
-      registered.drained = known->drained;
-      registered.absent_ms = known->absent_ms;
-    }
-    put_broker(std::move(registered));
-    return {};
-  }
-
-  result<void> on(const fence_broker_record& r) {
-    return change_broker(r.node, r.epoch, [](broker& b) { b.fenced = true; });
-  }
-  result<void> on(const unfence_broker_record& r) {
-    return change_broker(r.node, r.epoch, [](broker& b) {
-      b.fenced = false;
-      b.served_epoch = b.epoch;
-    });
-  }
-  result<void> on(const shut_down_broker_record& r) {
-    return change_broker(r.node, r.epoch, [](broker& b) { b.shutting_down = true; });
-  }
-
-  result<void> on(const broker_room_record& r) {
-    return on(broker_sickness_record{r.node, r.epoch, {r.has_room ? sickness_cause::none : sickness_cause::full_disk}});
-  }
-  result<void> on(const broker_sickness_record& r) {
-    return change_broker(r.node, r.epoch, [&r](broker& b) {
-      b.sickness = r.what;
-      b.full = r.what.cause == sickness_cause::full_disk;
-    });
-  }
-
-  result<void> on(const broker_drain_record& r) {
-    return change_broker(r.node, std::nullopt, [&r](broker& b) { b.drained = r.drained; });
-  }
-  result<void> on(const broker_absence_record& r) {
-    return change_broker(r.node, std::nullopt, [&r](broker& b) { b.absent_ms = r.absent_ms; });
-  }
-
-  result<void> on(const move_settings_record& r) {
-    delta_.cluster = true;
-    delta_.broker_configs |= r.settings.bytes_per_second != image_->move_settings_.bytes_per_second;
-    image_->move_settings_ = r.settings;
-    return {};
-  }
-
-  result<void> on(const unregister_broker_record& r) {
-    auto* known = image_->find_broker(r.node);
-    if (!known || known->epoch != r.epoch)
-      return contradiction("unregistration with an unknown id or epoch for broker", std::to_string(r.node.value()));
-    changed_brokers_.insert(r.node);
-    brokers_.erase(r.node);
-    for (auto name : {offsets_topic_name, transaction_topic_name})
-      if (const auto* t = image_->find_topic(name); t && contains(t->excluded_brokers, r.node))
-        std::erase(edit(t->id)->excluded_brokers, r.node);
-    return {};
-  }
-
-  result<void> on(const broker_epoch_record& r) {
-    image_->last_broker_epoch_ = std::max(image_->last_broker_epoch_, r.last);
-    return {};
-  }
-
-  result<void> on(const topic_record& r) {
-    if (r.id.is_zero() || image_->find_topic(r.id) || image_->find_topic(r.name))
-      return contradiction("duplicate topic", r.name);
-    auto fresh = std::make_shared<topic>();
-    fresh->name = r.name;
-    fresh->id = r.id;
-    adopt(fresh);
-    lookalikes_.set(lookalike_key(r.name), r.id);
-    changes_[r.id].created = true;
-    return {};
-  }
-
-  result<void> on(const partition_record& r) {
-    auto t = edit(r.topic);
-    if (!t)
-      return contradiction("partition record for unknown topic", r.topic.to_string());
-    if (r.partition.value() != static_cast<std::int32_t>(t->partitions.size()))
-      return contradiction("a gap in the partitions of", t->name);
-    t->partitions.push_back(state_in(r));
-    ++image_->partition_count_;
-    changes_[r.topic].partitions.insert(r.partition);
-    return {};
-  }
-
-  result<void> on(const partition_change_record& r) {
-    auto* known = image_->find_partition({r.topic, r.partition});
-    if (!known)
-      return contradiction("change record for unknown partition", topic_partition{r.topic, r.partition}.to_string());
-    if (r.leader_epoch < known->leader_epoch || r.partition_epoch <= known->partition_epoch)
-      return contradiction("stale epoch for partition", topic_partition{r.topic, r.partition}.to_string());
-    auto shrinks = r.replicas.size() - r.removing.size() < known->replicas.size() - known->removing.size();
-    auto t = edit(r.topic);
-    auto& state = t->partitions[static_cast<std::size_t>(r.partition.value())];
-    auto before = std::exchange(state, state_in(r));
-    state.offline = std::move(before.offline);
-    std::erase_if(state.offline, [&r](node_id node) { return !contains(r.replicas, node); });
-    state.unsynced = std::move(before.unsynced);
-    std::erase_if(state.unsynced, [&r](node_id node) { return !contains(r.last_known_elr, node); });
-    state.pinned = before.pinned;
-    state.tier = std::move(before.tier);
-    state.cause = state.is_reassigned() ? before.cause : move_cause::manual;
-    if (shrinks && is_internal_topic(t->name)) {
-      t->excluded_brokers.clear();
-      image_->for_each_broker([&t](const broker& b) { t->excluded_brokers.push_back(b.node); });
-    }
-    changes_[r.topic].partitions.insert(r.partition);
-    return {};
-  }
-
-  result<void> on(const offline_replicas_record& r) {
-    if (!image_->find_partition({r.topic, r.partition}))
-      return contradiction("offline replicas of unknown partition", topic_partition{r.topic, r.partition}.to_string());
-    edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())].offline = r.offline;
-    changes_[r.topic].partitions.insert(r.partition);
-    return {};
-  }
-
-  result<void> on(const unsynced_replicas_record& r) {
-    if (!image_->find_partition({r.topic, r.partition}))
-      return contradiction("unsynced replicas of unknown partition", topic_partition{r.topic, r.partition}.to_string());
-    edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())].unsynced = r.unsynced;
-    changes_[r.topic].partitions.insert(r.partition);
-    return {};
-  }
-
-  result<void> on(const partition_placement_record& r) {
-    if (!image_->find_partition({r.topic, r.partition}))
-      return contradiction("placement of unknown partition", topic_partition{r.topic, r.partition}.to_string());
-    auto& state = edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())];
-    state.pinned = r.pinned;
-    state.cause = r.cause;
-    changes_[r.topic].partitions.insert(r.partition);
-    return {};
-  }
-
-  result<void> on(const tier_record& r) {
-    if (!image_->find_partition({r.topic, r.partition}))
-      return contradiction("tier state of unknown partition", topic_partition{r.topic, r.partition}.to_string());
-    edit(r.topic)->partitions[static_cast<std::size_t>(r.partition.value())].tier = shared_tier_state{r.state};
-    changes_[r.topic].partitions.insert(r.partition);
-    return {};
-  }
-
-  result<void> on(const retired_topic_record& r) {
-    persistent_map<topic_id, bool>::editor retired{image_->retired_topics_};
-    if (r.deletes_restored)
-      retired.set(r.topic, *r.deletes_restored);
-    else
-      retired.erase(r.topic);
-    delta_.cluster = true;
-    return {};
-  }
-
-  result<void> on(const excluded_brokers_record& r) {
-    auto t = edit(r.topic);
-    if (!t)
-      return contradiction("excluded brokers of unknown topic", r.topic.to_string());
-    t->excluded_brokers = r.brokers;
-    return {};
-  }
-
-  result<void> on(const remove_topic_record& r) {
-    auto gone = image_->share_topic(r.topic);
-    if (!gone)
-      return contradiction("removal of unknown topic", r.topic.to_string());
-    topics_.erase(gone->id);
-    by_name_.erase(gone->name);
-    lookalikes_.erase(lookalike_key(gone->name));
-    image_->partition_count_ -= gone->partitions.size();
-    if (!changes_[r.topic].created)
-      removed_[r.topic] = gone;
-    changes_.erase(r.topic);
-    drafts_.erase(r.topic);
-    if (std::ranges::none_of(gone->partitions, [](const partition& p) { return bool{p.tier}; }))
-      return {};
-    return on(retired_topic_record{r.topic, is_set(gone->configs, delete_restored_key)});
-  }
-
-  result<void> on(const topic_config_record& r) {
-    auto t = edit(r.topic);
-    if (!t)
-      return contradiction("config record for unknown topic", r.topic.to_string());
-    if (r.value)
-      t->configs.insert_or_assign(r.key, *r.value);
-    else
-      t->configs.erase(r.key);
-    changes_[r.topic].configs = true;
-    return {};
-  }
-
-  result<void> on(const producer_ids_record& r) {
-    if (r.next < image_->next_producer_id_)
-      return contradiction("the next producer id decreases to", std::to_string(r.next.value()));
-    image_->next_producer_id_ = r.next;
-    return {};
-  }
-
-  result<void> on(const group_config_record& r) {
-    const auto* known = image_->group_configs_.find(r.group);
-    auto configs = known ? *known : config_overrides{};
-    configs.erase(r.key);
-    if (r.value)
-      configs.emplace(r.key, *r.value);
-    return store(image_->group_configs_, r.group, std::move(configs));
-  }
-
-  result<void> on(const client_metrics_record& r) {
-    return store(image_->client_metrics_, r.name, config_overrides(r.configs.begin(), r.configs.end()));
-  }
-
-  result<void> store(persistent_map<std::string, config_overrides>& table, const std::string& name,
-                     config_overrides configs) {
-    persistent_map<std::string, config_overrides>::editor entries{table};
-    if (configs.empty())
-      entries.erase(name);
-    else
-      entries.set(name, std::move(configs));
-    delta_.cluster = true;
-    return {};
-  }
-
-  result<void> on(const broker_config_record& r) {
-    auto& configs = image_->broker_configs_[r.node];
-    if (r.value)
-      configs.insert_or_assign(r.key, *r.value);
-    else
-      configs.erase(r.key);
-    if (configs.empty())
-      image_->broker_configs_.erase(r.node);
-    delta_.broker_configs = true;
-    return {};
-  }
-
-  result<void> on(const actor_record& r) {
-    if (!actors_)
-      image_->actors_ = actors_ = std::make_shared<actor_table>(image_->actors());
-    if (r.configs.empty())
-      actors_->erase(r.name);
-    else
-      (*actors_)[r.name] = config_overrides(r.configs.begin(), r.configs.end());
-    delta_.actors = true;
-    return {};
-  }
-
-  /// An ACL, credential or quota record.
-  template <class Record>
-  result<void> on(const Record& r) {
-    auto next = std::make_shared<security_image>(image_->security());
-    next->replay(r);
-    image_->security_ = std::move(next);
-    delta_.security = true;
-    return {};
-  }
-
-  applied finish() && {
-    for (auto& [id, c] : changes_)
-      delta_.topics.push_back({id, c.created, c.configs, {c.partitions.begin(), c.partitions.end()}});
-    for (auto& [id, t] : removed_)
-      delta_.removed_topics.push_back(t);
-    delta_.brokers.assign(changed_brokers_.begin(), changed_brokers_.end());
-    return {std::move(image_), std::move(delta_)};
-  }
-
-private:
-  struct change {
-    bool created = false;
-    bool configs = false;
-    std::set<partition_id> partitions;
-  };
-
-  void adopt(const std::shared_ptr<topic>& t) {
-    drafts_[t->id] = t;
-    topics_.set(t->id, t);
-    by_name_.set(t->name, t);
-  }
-
-  std::shared_ptr<topic> edit(const topic_id& id) {
-    if (auto draft = drafts_.find(id); draft != drafts_.end())
-      return draft->second;
-    auto* known = image_->find_topic(id);
-    if (!known)
-      return nullptr;
-    auto copy = std::make_shared<topic>(*known);
-    adopt(copy);
-    return copy;
-  }
-
-  void put_broker(broker b) {
-    changed_brokers_.insert(b.node);
-    auto node = b.node;
-    brokers_.set(node, std::make_shared<const broker>(std::move(b)));
-  }
-
-  template <class F>
-  result<void> change_broker(node_id node, std::optional<broker_epoch> epoch, F&& change) {
-    auto* known = image_->find_broker(node);
-    if (!known || (epoch && known->epoch != *epoch))
-      return contradiction("change record with an unknown id or epoch for broker", std::to_string(node.value()));
-    auto changed = *known;
-    change(changed);
-    put_broker(std::move(changed));
-    return {};
-  }
-
-  std::shared_ptr<metadata_image> image_;
-  persistent_map<node_id, broker_ptr>::editor brokers_;
-  persistent_map<topic_id, topic_ptr>::editor topics_;
-  persistent_map<std::string, topic_ptr>::editor by_name_;
-  persistent_map<std::string, topic_id>::editor lookalikes_;
-  std::shared_ptr<actor_table> actors_;
-  metadata_delta delta_;
-  std::map<topic_id, std::shared_ptr<topic>> drafts_;
-  std::map<topic_id, change> changes_;
-  std::map<topic_id, topic_ptr> removed_;
-  std::set<node_id> changed_brokers_;
-};
-
-result<applied> apply(const image_ptr& image, std::span<const record> records, metadata_version version) {
-  image_builder builder{*image, version};
-  for (const auto& r : records) {
-    auto done = std::visit([&builder](const auto& concrete) { return builder.on(concrete); }, r);
-    if (!done)
-      return fail(std::move(done));
-  }
-  return std::move(builder).finish();
 }
 
 } // namespace troupe::metadata

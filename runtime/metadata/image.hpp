@@ -52,6 +52,7 @@ struct partition {
   /// Of `last_known_elr`: they have lost only their write cache. The last one to have been in the ISR comes first.
   std::vector<node_id> unsynced = {};
   shared_tier_state tier = {};
+  shared_state<mirror_progress> mirror = {};
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
   /// How many replicas the partition is to have: those that a reassignment adds count once it is done.
@@ -72,7 +73,10 @@ struct topic {
   /// Of an internal topic: the brokers that were registered when an operator last reduced its replicas, ascending. The
   /// topic does not grow onto them, or a broker could never be drained. Unregistering a broker removes it from here.
   std::vector<node_id> excluded_brokers = {};
+  shared_state<topic_mirror> mirror = {}; ///< stays after a promotion
 
+  /// Whether a cluster link writes it, and no client may.
+  bool is_mirror() const { return mirror && mirror->is_read_only(); }
   /// Nothing if there is no such partition.
   const partition* find_partition(partition_id id) const;
   friend bool operator==(const topic&, const topic&) = default;
@@ -89,6 +93,8 @@ struct broker_overrides {
 
 /// The configs of each actor, by name. See parse_actor().
 using actor_table = std::map<std::string, config_overrides, std::less<>>;
+
+using link_table = std::map<std::string, std::shared_ptr<const cluster_link>, std::less<>>;
 
 class security_image;
 class metadata_image;
@@ -133,6 +139,12 @@ public:
   const metadata::move_settings& move_settings() const { return move_settings_; }
   /// Deleted topics that may still have objects in the object store, with their remote.log.delete.restored.
   const persistent_map<topic_id, bool>& retired_topics() const { return retired_topics_; }
+
+  const link_table& links() const { return links_; }
+  /// Null if there is none.
+  const cluster_link* find_link(std::string_view name) const;
+  /// Null unless the topic is a read-only mirror now.
+  const topic_mirror* mirror_of(const topic_id& id) const;
 
   /// ACLs, users and quotas (security_image.hpp).
   const security_image& security() const;
@@ -181,13 +193,14 @@ private:
   std::size_t partition_count_ = 0;
   metadata::move_settings move_settings_;
   persistent_map<topic_id, bool> retired_topics_;
+  link_table links_;
 };
 
 /// A topic that was created or whose partitions or configuration changed.
 struct topic_change {
   topic_id id;
   bool created = false;
-  bool configs = false;
+  bool configs = false;                 // also topic::mirror
   std::vector<partition_id> partitions; // new or changed, ascending
 };
 
@@ -197,7 +210,7 @@ struct metadata_delta {
   metadata_version to;
   /// There is no "before" (an image that was read from a snapshot): look at all of the image.
   bool everything = false;
-  bool cluster = false;        // cluster id, a feature level, a group config or the move settings
+  bool cluster = false;        // cluster id, a feature level, a group config, a link or the move settings
   bool broker_configs = false; // also the rate of automatic moves
   std::vector<topic_change> topics;
   std::vector<topic_ptr> removed_topics; // as they were

@@ -3,7 +3,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/metadata/archive/framing.hpp"
-#include "runtime/metadata/archive/records_archive.hpp"
+#include "runtime/metadata/archive/link_records_archive.hpp"
 
 #include <boost/archive/binary_iarchive.hpp>
 #include <boost/archive/binary_oarchive.hpp>

@@ -16,6 +16,7 @@
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/moves.hpp"
 #include "runtime/metadata/security_types.hpp"
 #include "runtime/metadata/sickness.hpp"
@@ -278,6 +279,28 @@ struct retired_topic_record {
   friend bool operator==(const retired_topic_record&, const retired_topic_record&) = default;
 };
 
+/// Replaces a cluster link, or deletes it. Since metadata.version 9.
+struct link_record {
+  cluster_link link;
+  bool present = true;
+  friend bool operator==(const link_record&, const link_record&) = default;
+};
+
+/// Replaces topic::mirror. Since metadata.version 9.
+struct topic_mirror_record {
+  topic_id topic;
+  topic_mirror mirror;
+  friend bool operator==(const topic_mirror_record&, const topic_mirror_record&) = default;
+};
+
+/// Replaces partition::mirror. Since metadata.version 9.
+struct mirror_progress_record {
+  topic_id topic;
+  partition_id partition;
+  mirror_progress progress;
+  friend bool operator==(const mirror_progress_record&, const mirror_progress_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 using record =
     std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
@@ -287,7 +310,7 @@ using record =
                  acl_record, credential_record, quota_record, client_metrics_record, excluded_brokers_record,
                  broker_sickness_record, offline_replicas_record, broker_drain_record, broker_absence_record,
                  partition_placement_record, move_settings_record, unsynced_replicas_record, tier_record,
-                 retired_topic_record>;
+                 retired_topic_record, link_record, topic_mirror_record, mirror_progress_record>;
 
 /// Never fails for records that controller_core made.
 bytes encode(std::span<const record> records);

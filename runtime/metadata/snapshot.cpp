@@ -23,8 +23,12 @@ void append_topic(std::vector<record>& records, const topic& t, metadata_level l
       records.push_back(partition_placement_record{t.id, next, p.pinned, p.cause});
     if (p.tier)
       records.push_back(tier_record{t.id, next, *p.tier});
+    if (p.mirror)
+      records.push_back(mirror_progress_record{t.id, next, *p.mirror});
     ++next;
   }
+  if (t.mirror)
+    records.push_back(topic_mirror_record{t.id, *t.mirror});
   for (auto& [key, value] : t.configs)
     records.push_back(topic_config_record{t.id, key, value});
   if (!t.excluded_brokers.empty() && level >= metadata_level::release_0_3)
@@ -72,6 +76,8 @@ std::vector<record> records_of(const metadata_image& image) {
   image.retired_topics().for_each([&](const topic_id& id, bool deletes_restored) {
     records.push_back(retired_topic_record{id, deletes_restored});
   });
+  for (const auto& [name, link] : image.links())
+    records.push_back(link_record{*link});
   for (auto& [name, configs] : image.actors())
     records.push_back(actor_record{name, {configs.begin(), configs.end()}});
   if (image.next_producer_id().value() > 0)

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "runtime/base/types.hpp"
+#include "runtime/metadata/shared_state.hpp"
 
-#include <memory>
 #include <string>
 
 namespace troupe::metadata {
@@ -44,22 +44,6 @@ struct tier_state {
   friend bool operator==(const tier_state&, const tier_state&) = default;
 };
 
-/// A tier_state that images share. It takes no memory for a partition that has never used the store.
-class shared_tier_state {
-public:
-  shared_tier_state() = default;
-  explicit shared_tier_state(tier_state state) : state_(std::make_shared<const tier_state>(std::move(state))) {}
-
-  explicit operator bool() const noexcept { return state_ != nullptr; }
-  const tier_state& operator*() const noexcept {
-    static const tier_state unused;
-    return state_ ? *state_ : unused;
-  }
-  const tier_state* operator->() const noexcept { return &**this; }
-  friend bool operator==(const shared_tier_state& a, const shared_tier_state& b) { return *a == *b; }
-
-private:
-  std::shared_ptr<const tier_state> state_;
-};
+using shared_tier_state = shared_state<tier_state>;
 
 } // namespace troupe::metadata

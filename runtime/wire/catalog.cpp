@@ -86,6 +86,8 @@ constexpr std::array extension_table{
     api_info{api_key::read_actor,                    "ReadActor",                   0, 0,  0,  0},
     api_info{api_key::restore_topic,                 "RestoreTopic",                0, 0,  0,  0},
     api_info{api_key::describe_tiers,                "DescribeTiers",               0, 0,  0,  0},
+    api_info{api_key::alter_link,                    "AlterLink",                   0, 0,  0,  0},
+    api_info{api_key::describe_links,                "DescribeLinks",               0, 0,  0,  0},
     api_info{api_key::find_schema_registry,          "FindSchemaRegistry",          0, 0,  0,  0},
 };
 // clang-format on

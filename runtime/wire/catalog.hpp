@@ -83,6 +83,8 @@ enum class api_key : std::int16_t {
   read_actor = 16000,
   restore_topic = 16001,
   describe_tiers = 16002,
+  alter_link = 16003,
+  describe_links = 16004,
   find_schema_registry = 16005,
 };
 

@@ -1,5 +1,6 @@
 // The codecs of what administrators ask.
 #include "runtime/wire/alter_configs.hpp"
+#include "runtime/wire/alter_link.hpp"
 #include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/codec.hpp"
 #include "runtime/wire/describe_configs.hpp"
@@ -33,6 +34,10 @@ TROUPE_WIRE_MESSAGE(restore_topic_request)
 TROUPE_WIRE_MESSAGE(restore_topic_response)
 TROUPE_WIRE_MESSAGE(describe_tiers_request)
 TROUPE_WIRE_MESSAGE(describe_tiers_response)
+TROUPE_WIRE_MESSAGE(alter_link_request)
+TROUPE_WIRE_MESSAGE(alter_link_response)
+TROUPE_WIRE_MESSAGE(describe_links_request)
+TROUPE_WIRE_MESSAGE(describe_links_response)
 TROUPE_WIRE_MESSAGE(find_schema_registry_request)
 TROUPE_WIRE_MESSAGE(find_schema_registry_response)
 

@@ -31,6 +31,7 @@ struct offset_commit_request {
   std::optional<std::string> group_instance_id;
   std::int64_t retention_time_ms = -1;
   std::vector<offset_commit_topic> topics;
+  std::int64_t link_version = 0; // Troupe's own; above 0 in the commits of a cluster link
 
   bool operator==(const offset_commit_request&) const = default;
 };
@@ -43,6 +44,7 @@ void describe(F& f, offset_commit_request& m) {
   f("group_instance_id", m.group_instance_id, since(7));
   f("retention_time_ms", m.retention_time_ms, until(4));
   f("topics", m.topics);
+  f("link_version", m.link_version, since(8).tagged(1000));
 }
 
 template <class F>

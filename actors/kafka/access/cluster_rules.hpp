@@ -3,6 +3,7 @@
 
 #include "actors/kafka/access/partition_errors.hpp"
 #include "runtime/wire/acls.hpp"
+#include "runtime/wire/alter_link.hpp"
 #include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/client_quotas.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
@@ -60,6 +61,14 @@ inline void remove_raft_voter(guard<wire::remove_raft_voter_request, wire::remov
 
 inline void unregister_broker(guard<wire::unregister_broker_request, wire::unregister_broker_response>& call) {
   call.require(op::alter, on::cluster);
+}
+
+inline void alter_link(guard<wire::alter_link_request, wire::alter_link_response>& call) {
+  call.require(op::alter, on::cluster);
+}
+
+inline void describe_links(guard<wire::describe_links_request, wire::describe_links_response>& call) {
+  call.require(op::describe, on::cluster);
 }
 
 inline void update_features(guard<wire::update_features_request, wire::update_features_response>& call) {

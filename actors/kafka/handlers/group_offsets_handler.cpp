@@ -97,13 +97,18 @@ public:
     what.generation = request.generation_id_or_member_epoch;
     what.retention_ms = request.retention_time_ms;
     what.knows_member_epochs = header.version >= member_epochs_since;
+    if (request.link_version > 0)
+      what.link_version = request.link_version;
     for (auto& topic : request.topics) {
       auto match = header.version < topics_have_ids_since ? find_topic(context.view, topic.name)
                                                           : find_topic(context.view, topic.topic_id);
       add_offsets(match, topic, what);
       response_.topics.back().topic_id = topic.topic_id;
     }
-    if (asks())
+    // A version from the future would shut the link out.
+    if (what.link_version > static_cast<std::int64_t>(context.view.image->version().value()))
+      tell(errc::coordinator_loading, {});
+    else if (asks())
       ask(context, std::move(request.group_id), std::move(what));
   }
 };

@@ -116,6 +116,8 @@ constexpr api_row extension_rows[] = {
     {api_key::read_actor, checked_on_lookup, quota_class::fetch, handle_read_actor},
     {api_key::restore_topic, audited<rules::restore_topic>, quota_class::request, handle_restore_topic},
     {api_key::describe_tiers, checked<rules::describe_tiers>, quota_class::request, handle_describe_tiers},
+    {api_key::alter_link, audited<rules::alter_link>, quota_class::request, handle_alter_link},
+    {api_key::describe_links, checked<rules::describe_links>, quota_class::request, handle_describe_links},
     {api_key::find_schema_registry, allow_all, quota_class::request, handle_find_schema_registry},
 };
 

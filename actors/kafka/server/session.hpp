@@ -28,6 +28,10 @@
 #include <string_view>
 #include <vector>
 
+namespace troupe::mirror {
+class link_board;
+}
+
 namespace troupe::tier {
 class tier_board;
 }
@@ -99,6 +103,9 @@ struct session_environment {
   std::shared_ptr<share_sessions> shares = {};
   std::shared_ptr<const node_health> health = std::make_shared<node_health>();
   std::shared_ptr<const tier::tier_board> tiers = {}; ///< null: the broker has no object store
+  /// Takes metadata::alter_link in place of the controller, and checks the source first. Null in tests without a node.
+  controller_actor link_manager = {};
+  std::shared_ptr<const mirror::link_board> links = {};
 
   mutable topic_grants readable = {};
   mutable topic_grants writable = {};

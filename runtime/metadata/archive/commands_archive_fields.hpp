@@ -2,6 +2,7 @@
 // this file, and read the older versions as well. Only commands_archive.cpp includes this.
 #pragma once
 
+#include "runtime/metadata/archive/link_commands_archive.hpp"
 #include "runtime/metadata/archive/records_archive.hpp"
 #include "runtime/metadata/archive/tier_commands_archive.hpp"
 #include "runtime/metadata/commands.hpp"

@@ -5,6 +5,7 @@
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
@@ -152,6 +153,25 @@ result<node_id> broker_of(const metadata_image& image, const std::string& name) 
   return node;
 }
 
+/// A cluster link would undo the change at once.
+error check_managed_configs(const metadata_image& image, const altered_resource& wanted) {
+  const auto* known = image.find_topic(wanted.name);
+  if (!known || !known->is_mirror())
+    return {};
+  for (const auto& key : known->mirror->managed_configs) {
+    auto change = std::ranges::find(wanted.changes, key, &config_change::key);
+    auto value = known->configs.find(key);
+    auto is_kept = change == wanted.changes.end()
+                       ? !wanted.replace
+                       : change->operation == config_operation::set && value != known->configs.end()
+                             && change->value == value->second;
+    if (!is_kept)
+      return {errc::policy_violation,
+              key + " follows the source: " + read_only_error(known->name, known->mirror->link).detail};
+  }
+  return {};
+}
+
 } // namespace
 
 error controller_core::alter_topic(const altered_resource& wanted, decision& into) {
@@ -291,6 +311,8 @@ error controller_core::alter_one(const altered_resource& wanted, decision& into)
   case resource_kind::group:
     return alter_group(wanted, into);
   case resource_kind::topic:
+    if (auto wrong = check_managed_configs(*tentative_, wanted); wrong.code != errc::none)
+      return wrong;
     return alter_topic(wanted, into);
   case resource_kind::broker:
     return alter_broker(wanted, into);

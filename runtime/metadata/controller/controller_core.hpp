@@ -175,6 +175,10 @@ private:
   decision on(const describe_moves& what);
   decision on(const commit_tiers& what);
   decision on(const restore_topic& what);
+  decision on(const alter_link& what);
+  decision on(const sync_link& what);
+  decision on(const commit_mirrors& what);
+  friend class link_control;
   void bootstrap_users(decision& into);
   error check_registration(const register_broker& what) const;
   error check_broker(node_id node, broker_epoch epoch) const;

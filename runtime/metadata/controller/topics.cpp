@@ -5,6 +5,7 @@
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/controller/placement.hpp"
+#include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -297,10 +298,12 @@ decision controller_core::on(const create_partitions& what) {
   auto repeated = repeated_names(what.topics, [](auto& t) { return t.topic; });
   auto before = tentative_;
   for (auto& wanted : what.topics)
-    answer.topics.push_back(
-        {wanted.topic, repeated.contains(wanted.topic)
-                           ? error{errc::invalid_request, "the request names the topic more than once"}
-                           : extend_one(wanted, made)});
+    if (repeated.contains(wanted.topic))
+      answer.topics.push_back({wanted.topic, {errc::invalid_request, "the request names the topic more than once"}});
+    else if (const auto* known = tentative_->find_topic(wanted.topic); known && known->is_mirror())
+      answer.topics.push_back({wanted.topic, read_only_error(known->name, known->mirror->link)});
+    else
+      answer.topics.push_back({wanted.topic, extend_one(wanted, made)});
   if (what.validate_only) {
     tentative_ = before;
     made.records.clear();

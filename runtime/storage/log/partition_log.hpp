@@ -77,6 +77,8 @@ public:
   }
   /// Replaces an index with a gap by one that was rebuilt up to log_end.
   void restore_transactions(transaction_index rebuilt);
+  /// Asks for that, before a truncation of committed records: the index has forgotten the transactions that it reopens.
+  void doubt_transactions() { transactions_.note_gap(log_start_); }
 
   offset log_start() const noexcept { return log_start_; }
   offset log_end() const noexcept { return log_end_; }

@@ -30,6 +30,8 @@ constexpr node_row general_rows[] = {
     node_row{"admin_allowed_hosts", option_kind::list, &node_options::admin_allowed_hosts, 0, 0, "",
              "Host names that the admin listener accepts besides IP addresses and localhost, as a list or separated by "
              "commas; * accepts any. /metrics and /health accept every name."},
+    node_row{"link_config_directory", text, &node_options::link_config_directory, 0, 0, "",
+             "The directory with the client.properties files that cluster links may use, on every broker.", described},
     node_row{
         "schema_registry_listener", text, &node_options::schema_registry_listener, 0, 0, "",
         "Where the built-in schema registry is served over HTTP: off, or HOST:PORT[,tls][,insecure]. At the top of a "

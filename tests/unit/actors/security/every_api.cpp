@@ -54,6 +54,8 @@ needs needs_of(wire::api_key key, wire::api_version version) {
       {"ReadActor", {}},
       {"RestoreTopic", {{op::alter, on::cluster}, {op::create, on::topic}}},
       {"DescribeTiers", {{op::describe, on::topic}}},
+      {"AlterLink", {{op::alter, on::cluster}}},
+      {"DescribeLinks", {{op::describe, on::cluster}}},
       {"FindSchemaRegistry", {}},
   };
   if (key == wire::api_key::add_partitions_to_txn && version >= 4)

@@ -98,6 +98,19 @@ public:
                              return restore_topic::item{partition(), leader_epoch{number()}, make_.tier()};
                            }),
                            producer_id{number()}, flip()};
+    case 29:
+      return alter_link{link_action::repair,    text(),   make_.link(),
+                        {text(), flip()},       {text()}, {{id(), id(), number(), {offset{number()}}}},
+                        timestamp_ms{number()}, flip(),   flip()};
+    case 30:
+      return sync_link{node(),
+                       text(),
+                       text(),
+                       {{text(), id(), number(), {{text(), text()}}}},
+                       std::vector<acl_binding>{{acl_resource::group, text()}},
+                       {id()}};
+    case 31:
+      return commit_mirrors{node(), {{id(), partition(), leader_epoch{number()}, make_.progress()}}};
     }
     CHECK(false, "a kind that there is not");
   }
@@ -152,6 +165,8 @@ public:
                                    text(),
                                    {{text(), partition(), move_cause::disk, nodes(), nodes(), number()}},
                                    number()}};
+    case 19:
+      return link_reply{what(), {{text(), what()}}};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -108,6 +108,12 @@ public:
       return tier_record{id(), partition_id{number()}, tier()};
     case 31:
       return retired_topic_record{id(), flip() ? std::optional{flip()} : std::nullopt};
+    case 32:
+      return link_record{{text(), link(), {text(), flip()}, flip(), flip(), {{acl_resource::group, text()}}}, flip()};
+    case 33:
+      return topic_mirror_record{id(), {text(), text(), id(), mirror_state::paused, timestamp_ms{number()}, {text()}}};
+    case 34:
+      return mirror_progress_record{id(), partition_id{number()}, progress()};
     }
     CHECK(false, "a kind that there is not");
   }
@@ -117,6 +123,23 @@ public:
     for (auto left = random_.below(most + 1); left > 0; --left)
       records.push_back(any());
     return records;
+  }
+
+  link_settings link() {
+    return {text(), text(), {text()}, {text()}, {text(), text()}, {}, {text()}, number(), 3, flip(), number()};
+  }
+
+  mirror_progress progress() {
+    return {random_.next(),
+            {{leader_epoch{number()}, offset{number()}, leader_epoch{number()}}},
+            {{offset{number()}, leader_epoch{number()}}},
+            timestamp_ms{number()},
+            {mirror_fault::records_lost, offset{number()}, offset{number()}},
+            offset{number()},
+            offset{number()},
+            offset{number()},
+            leader_epoch{number()},
+            flip()};
   }
 
   tier_state tier() {

@@ -5,6 +5,7 @@
 #include "runtime/wire/add_offsets_to_txn.hpp"
 #include "runtime/wire/add_partitions_to_txn.hpp"
 #include "runtime/wire/alter_configs.hpp"
+#include "runtime/wire/alter_link.hpp"
 #include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/client_quotas.hpp"
@@ -149,6 +150,8 @@ void for_each_api(F&& f) {
   f.template operator()<read_actor_request, read_actor_response>();
   f.template operator()<restore_topic_request, restore_topic_response>();
   f.template operator()<describe_tiers_request, describe_tiers_response>();
+  f.template operator()<alter_link_request, alter_link_response>();
+  f.template operator()<describe_links_request, describe_links_response>();
   f.template operator()<find_schema_registry_request, find_schema_registry_response>();
 }
 

@@ -1,0 +1,220 @@
+// What operators do with cluster links.
+#include "runtime/metadata/controller/link_control.hpp"
+#include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/link_settings.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+#include <algorithm>
+
+namespace troupe::metadata {
+
+namespace {
+
+bool has_fault(const topic& t, auto... faults) {
+  return std::ranges::any_of(t.partitions,
+                             [&](const partition& p) { return ((p.mirror->failure.fault == faults) || ...); });
+}
+
+bool has_failed(const topic& t) {
+  return std::ranges::any_of(t.partitions, [](const partition& p) { return bool{p.mirror->failure}; });
+}
+
+error check_source(const metadata_image& image, const alter_link& what) {
+  if (auto valid = validate(what.settings); !valid)
+    return std::move(valid).error();
+  if (what.source.cluster_id.empty())
+    return {errc::invalid_request, "the source has no cluster id"};
+  if (what.source.cluster_id == image.cluster_id())
+    return {errc::invalid_request, what.settings.source + " is this cluster; a link needs another one as its source"};
+  return {};
+}
+
+} // namespace
+
+error link_control::alter(const alter_link& what) {
+  if (auto valid = validate_link_name(what.name); !valid)
+    return std::move(valid).error();
+  if (what.action == link_action::create)
+    return create(what);
+  const auto* known = image().find_link(what.name);
+  if (!known)
+    return {errc::not_found, "there is no cluster link " + what.name};
+  auto link = *known;
+  switch (what.action) {
+  case link_action::alter:
+    if (auto wrong = check_source(image(), what); wrong != errc::none)
+      return wrong;
+    if (what.source.cluster_id != link.source.cluster_id)
+      return {errc::invalid_request, what.settings.source + " is cluster " + what.source.cluster_id + ", but link "
+                                         + link.name + " copies cluster " + link.source.cluster_id};
+    link.settings = what.settings;
+    draft({link_record{std::move(link)}});
+    return {};
+  case link_action::remove:
+    return remove(link, what.deletes_mirrors);
+  case link_action::restart:
+    for (const auto& one : what.restarts)
+      if (auto wrong = restart(link, one, what.now); wrong != errc::none)
+        return wrong;
+    if (!what.restarts.empty() && std::exchange(link.is_promoted, false))
+      draft({link_record{std::move(link)}});
+    return {};
+  default:
+    return change_topics(what, std::move(link));
+  }
+}
+
+error link_control::create(const alter_link& what) {
+  if (image().find_link(what.name))
+    return {errc::already_exists, "cluster link " + what.name + " exists already"};
+  if (image().links().size() >= links_max)
+    return {errc::policy_violation, "a cluster can have at most " + std::to_string(links_max) + " links"};
+  if (auto wrong = check_source(image(), what); wrong != errc::none)
+    return wrong;
+  if (auto wanted = what.settings.replication_factor; wanted > static_cast<std::int64_t>(image().broker_count()))
+    return {errc::invalid_replication_factor, "a replication factor of " + std::to_string(wanted)
+                                                  + " needs as many brokers, and "
+                                                  + std::to_string(image().broker_count()) + " are registered"};
+  draft({link_record{{what.name, what.settings, what.source}}});
+  return {};
+}
+
+error link_control::remove(const cluster_link& link, bool deletes_mirrors) {
+  std::vector<record> records{link_record{{link.name}, false}};
+  for (const auto& t : topics_of_link(image(), link.name)) {
+    if (!t->is_mirror()) {
+      auto mirror = *t->mirror;
+      mirror.link.clear();
+      records.emplace_back(topic_mirror_record{t->id, std::move(mirror)});
+    } else if (!deletes_mirrors) {
+      return {errc::invalid_request, "topic " + t->name + " is still a mirror of link " + link.name
+                                         + ": promote the mirrors, fail over, or delete them with the link"};
+    } else if (!core_.config_.defaults.allows_topic_deletion()) {
+      return {errc::policy_violation, "topic deletion is disabled (delete.topic.enable=false)"};
+    } else {
+      records.emplace_back(remove_topic_record{t->id});
+    }
+  }
+  draft(std::move(records));
+  return {};
+}
+
+result<std::vector<topic_ptr>> link_control::select(const alter_link& what) const {
+  if (what.topics.empty())
+    return topics_of_link(image(), what.name);
+  std::vector<topic_ptr> topics;
+  for (const auto& name : std::set<std::string>{what.topics.begin(), what.topics.end()}) {
+    const auto* t = image().find_topic(name);
+    if (!t || !t->mirror || t->mirror->link != what.name)
+      return fail(errc::unknown_topic_or_partition,
+                  "link " + what.name + " has no topic " + name.substr(0, limits::topic_name_max_bytes));
+    topics.push_back(image().share_topic(t->id));
+  }
+  return topics;
+}
+
+error link_control::change_topics(const alter_link& what, cluster_link link) {
+  auto topics = select(what);
+  if (!topics)
+    return std::move(topics).error();
+  auto is_whole = what.topics.empty();
+  if (what.action == link_action::resume && link.is_paused && !is_whole)
+    return {errc::invalid_request, "link " + link.name + " is paused as a whole: resume it without naming topics"};
+  if (what.action != link_action::pause || !is_whole)
+    for (const auto& t : *topics)
+      if (auto wrong = change_topic(what.action, link, *t); wrong != errc::none)
+        return wrong;
+  if (!is_whole || what.action == link_action::repair)
+    return {};
+  link.is_paused = what.action == link_action::pause;
+  link.is_promoted |= what.action == link_action::promote || what.action == link_action::failover;
+  if (link != *image().find_link(link.name))
+    draft({link_record{std::move(link)}});
+  return {};
+}
+
+/// Repeating an action changes nothing.
+error link_control::change_topic(link_action action, const cluster_link& link, const topic& t) {
+  auto state = t.mirror->state;
+  auto is_open = state == mirror_state::mirroring || state == mirror_state::paused;
+  switch (action) {
+  case link_action::pause:
+  case link_action::resume:
+    if (auto wanted = action == link_action::pause ? mirror_state::paused : mirror_state::mirroring;
+        is_open && state != wanted)
+      set_state(t, wanted);
+    return {};
+  case link_action::promote:
+    return is_open ? promote(link, t) : error{};
+  case link_action::failover:
+    if (is_open)
+      begin_epochs(t);
+    if (is_open || state == mirror_state::promoting)
+      set_state(t, mirror_state::failing_over);
+    return {};
+  case link_action::repair:
+    return is_open && has_failed(t) ? repair(t) : error{};
+  default:
+    return {errc::invalid_request, "unknown action " + std::to_string(static_cast<int>(action))};
+  }
+}
+
+error link_control::promote(const cluster_link& link, const topic& t) {
+  if (!is_copying(link, t))
+    return {errc::invalid_request, "topic " + t.name + " is paused: resume it, or fail over"};
+  if (has_failed(t))
+    return {errc::invalid_request, "topic " + t.name + " has a failed partition: repair it, or fail over"};
+  begin_epochs(t);
+  set_state(t, mirror_state::promoting);
+  return {};
+}
+
+error link_control::repair(const topic& t) {
+  auto is_cut_unknown = std::ranges::any_of(t.partitions, [](const partition& p) {
+    return p.mirror->failure.fault == mirror_fault::diverged && p.mirror->failure.from < offset{0};
+  });
+  if (is_cut_unknown || has_fault(t, mirror_fault::stale)
+      || (has_fault(t, mirror_fault::diverged, mirror_fault::source_behind) && !can_truncate(t)))
+    return copy_again(t, *t.mirror, static_cast<std::int32_t>(t.partitions.size()));
+  begin_epochs(t, [](mirror_progress& progress, partition_id, leader_epoch epoch) {
+    auto failure = std::exchange(progress.failure, {});
+    if (failure.fault == mirror_fault::records_lost) {
+      progress.skip_until = failure.until;
+    } else if (failure.fault == mirror_fault::diverged || failure.fault == mirror_fault::source_behind) {
+      progress.add_cut({failure.from, epoch});
+      progress.own_end = std::min(progress.own_end, failure.from);
+      progress.skip_until = no_offset;
+    }
+  });
+  return {};
+}
+
+error link_control::restart(const cluster_link& link, const mirror_restart& what, timestamp_ms now) {
+  auto t = image().share_topic(what.topic);
+  if (!t || is_internal_topic(t->name))
+    return {errc::unknown_topic_or_partition, "topic " + what.topic.to_string() + " was deleted or copied again"};
+  if (t->is_mirror() && (t->mirror->link != link.name || t->mirror->is_closing()))
+    return {errc::invalid_request, "topic " + t->name + " is being promoted, or is a mirror of another link"};
+  if (t->is_mirror() && t->mirror->source_topic == what.source_topic)
+    return {};
+  topic_mirror mirror{link.name, link.source.cluster_id, what.source_topic, mirror_state::mirroring, now};
+  if (t->is_mirror()) {
+    mirror.since = t->mirror->since;
+    mirror.managed_configs = t->mirror->managed_configs;
+  }
+  if (what.cuts.empty())
+    return copy_again(*t, std::move(mirror), what.partitions);
+  if (t->is_mirror() || !can_truncate(*t) || what.cuts.size() != t->partitions.size()
+      || std::ranges::min(what.cuts) < offset{0})
+    return {errc::invalid_request,
+            "topic " + t->name + " cannot be truncated at these offsets; look at the link's status again"};
+  begin_epochs(*t, [&](mirror_progress& progress, partition_id id, leader_epoch epoch) {
+    auto at = what.cuts[static_cast<std::size_t>(id.value())];
+    progress = {.cuts = progress.cuts, .caught_up_at = now, .own_end = at};
+    progress.add_cut({at, epoch});
+  });
+  draft({topic_mirror_record{t->id, std::move(mirror)}});
+  return {};
+}
+
+} // namespace troupe::metadata

@@ -1,0 +1,96 @@
+#include "runtime/metadata/controller/link_control.hpp"
+
+#include "runtime/metadata/link_queries.hpp"
+
+namespace troupe::metadata {
+
+namespace {
+
+error check_link_level(const metadata_image& image) {
+  if (image.level() >= metadata_level::release_0_3)
+    return {};
+  return {errc::unsupported_version, "cluster links need metadata.version 9: " + std::string{finalize_upgrade_hint}};
+}
+
+} // namespace
+
+decision controller_core::on(const alter_link& what) {
+  decision made;
+  auto before = tentative_;
+  auto wrong = check_link_level(*before);
+  if (wrong == errc::none)
+    wrong = link_control{*this, made}.alter(what);
+  if (wrong != errc::none || what.validate_only) {
+    tentative_ = before;
+    made.records.clear();
+  }
+  made.answer = link_reply{std::move(wrong)};
+  return made;
+}
+
+decision controller_core::on(const sync_link& what) {
+  decision made;
+  auto answer = link_control{*this, made}.sync(what);
+  made.answer = std::move(answer);
+  return made;
+}
+
+decision controller_core::on(const commit_mirrors& what) {
+  decision made{{}, link_reply{}};
+  link_control{*this, made}.commit(what);
+  return made;
+}
+
+error link_control::create_mirror(const new_topic& wanted, topic_mirror mirror) {
+  auto created = core_.create_one(wanted, false, into_);
+  if (created.what == errc::none)
+    draft({topic_mirror_record{created.id, std::move(mirror)}});
+  return created.what;
+}
+
+/// In one batch, so that no client can create a topic of that name in between. After an error nothing has changed.
+error link_control::copy_again(const topic& t, topic_mirror mirror, std::int32_t partitions) {
+  auto before = core_.tentative_;
+  auto drafted = into_.records.size();
+  new_topic wanted{t.name, partitions, static_cast<std::int16_t>(t.partitions.front().replication_factor()), {}, {}};
+  for (const auto& [key, value] : t.configs)
+    if (key != "remote.log.restored.from")
+      wanted.configs.push_back({key, value});
+  draft({remove_topic_record{t.id}});
+  auto wrong = create_mirror(wanted, std::move(mirror));
+  if (wrong != errc::none) {
+    core_.tentative_ = before;
+    into_.records.resize(drafted);
+  }
+  return wrong;
+}
+
+void link_control::set_state(const topic& t, mirror_state state) {
+  auto mirror = *t.mirror;
+  mirror.state = state;
+  draft({topic_mirror_record{t.id, std::move(mirror)}});
+}
+
+void link_control::begin_epochs(const topic& t, const progress_change& change) {
+  std::vector<record> records;
+  for (std::size_t i = 0; i < t.partitions.size(); ++i) {
+    auto after = t.partitions[i];
+    ++after.leader_epoch;
+    ++after.partition_epoch;
+    if (change) {
+      const partition_id id{static_cast<std::int32_t>(i)};
+      auto progress = *after.mirror;
+      change(progress, id, after.leader_epoch);
+      progress.sequence = after.mirror->sequence + 1;
+      records.emplace_back(mirror_progress_record{t.id, id, std::move(progress)});
+    }
+    records.push_back(to_record(t.id, i, std::move(after)));
+  }
+  draft(std::move(records));
+}
+
+bool link_control::can_truncate(const topic& t) const {
+  return metadata::can_truncate(t, core_.config_.defaults.resolve(t.configs, image().overrides_of(core_.config_.self)));
+}
+
+} // namespace troupe::metadata

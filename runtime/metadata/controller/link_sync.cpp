@@ -1,0 +1,136 @@
+// What the brokers of a cluster link report: the source's topics, configs and ACLs, and the progress of partitions.
+#include "runtime/metadata/controller/link_control.hpp"
+#include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/security_image.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+#include <algorithm>
+
+namespace troupe::metadata {
+
+namespace {
+
+std::vector<std::string> keys_to_manage(const cluster_link& link, const sync_link::topic& wanted) {
+  std::vector<std::string> keys;
+  for (const auto& [key, value] : wanted.configs)
+    if (follows_config(link.settings, key))
+      keys.push_back(key);
+  return keys;
+}
+
+bool has_acl(const security_image& image, const acl_binding& acl) {
+  const auto* principals = image.acls().find(security_image::acl_key{acl.resource, acl.pattern, acl.name});
+  const auto* bindings = principals ? principals->find(acl.principal) : nullptr;
+  return bindings && std::ranges::count(*bindings, acl) > 0;
+}
+
+} // namespace
+
+link_reply link_control::sync(const sync_link& what) {
+  const auto* known = image().find_link(what.name);
+  if (!known || known->source.cluster_id != what.source_cluster_id)
+    return {{errc::not_found, "the cluster link was deleted"}};
+  if (coordinator_of_link(image(), what.name) != what.node)
+    return {{errc::not_coordinator, "another broker coordinates the link"}};
+  const auto link = *known;
+  link_reply answer;
+  for (const auto& wanted : what.topics)
+    if (auto wrong = link.is_active() ? sync_topic(link, wanted) : error{}; wrong != errc::none)
+      answer.topics.emplace_back(wanted.name, std::move(wrong));
+  for (const auto& id : what.promoted)
+    if (auto t = image().share_topic(id);
+        t && t->mirror->link == link.name && t->mirror->is_closing()
+        && std::ranges::all_of(t->partitions, [](const partition& p) { return p.mirror->is_closed; })) {
+      begin_epochs(*t);
+      set_state(*t, mirror_state::promoted);
+    }
+  if (!what.acls || !link.is_active())
+    return answer;
+  if (what.acls->size() > link_acls_max || image().security().acl_count() + what.acls->size() > acls_max)
+    answer.what = {errc::policy_violation, "a link copies at most " + std::to_string(link_acls_max) + " ACLs"};
+  else
+    sync_acls(link, *what.acls);
+  return answer;
+}
+
+error link_control::sync_topic(const cluster_link& link, const sync_link::topic& wanted) {
+  auto t = image().share_topic(image().find_topic(wanted.name) ? image().find_topic(wanted.name)->id : topic_id{});
+  if (!t) {
+    if (is_internal_topic(wanted.name))
+      return {errc::invalid_topic, "an internal topic cannot be a mirror"};
+    new_topic fresh{wanted.name, wanted.partitions, link.settings.replication_factor, {}, {}};
+    for (const auto& [key, value] : wanted.configs)
+      fresh.configs.push_back({key, value});
+    return create_mirror(fresh, {.link = link.name,
+                                 .source_cluster_id = link.source.cluster_id,
+                                 .source_topic = wanted.source_topic,
+                                 .managed_configs = keys_to_manage(link, wanted)});
+  }
+  if (t->mirror->link != link.name || t->mirror->source_topic != wanted.source_topic || !is_copying(link, *t))
+    return {};
+  if (wanted.partitions > std::ssize(t->partitions))
+    if (auto wrong = core_.extend_one({wanted.name, wanted.partitions, {}}, into_); wrong != errc::none)
+      return wrong;
+  return sync_configs(link, *t, wanted);
+}
+
+error link_control::sync_configs(const cluster_link& link, const topic& t, const sync_link::topic& wanted) {
+  auto mirror = *t.mirror;
+  mirror.managed_configs = keys_to_manage(link, wanted);
+  altered_resource change{resource_kind::topic, t.name, {}};
+  for (const auto& [key, value] : wanted.configs)
+    if (follows_config(link.settings, key))
+      change.changes.push_back({key, config_operation::set, value});
+  for (const auto& key : t.mirror->managed_configs)
+    if (follows_config(link.settings, key) && std::ranges::count(mirror.managed_configs, key) == 0)
+      change.changes.push_back({key, config_operation::remove, {}});
+  auto wrong = core_.alter_topic(change, into_);
+  if (wrong == errc::none && mirror != *t.mirror)
+    draft({topic_mirror_record{t.id, std::move(mirror)}});
+  return wrong;
+}
+
+/// An ACL that existed before the link wanted it is never the link's to delete.
+void link_control::sync_acls(cluster_link link, const std::vector<acl_binding>& wanted) {
+  const std::set<acl_binding> all{wanted.begin(), wanted.end()};
+  std::set<acl_binding> own;
+  std::vector<record> records;
+  for (const auto& acl : link.acls)
+    if (all.contains(acl))
+      own.insert(acl);
+    else
+      records.emplace_back(acl_record{acl, false});
+  for (const auto& acl : all)
+    if (!has_acl(image().security(), acl)) {
+      own.insert(acl);
+      records.emplace_back(acl_record{acl, true});
+    }
+  if (records.empty())
+    return;
+  link.acls.assign(own.begin(), own.end());
+  records.emplace_back(link_record{std::move(link)});
+  draft(std::move(records));
+}
+
+void link_control::commit(const commit_mirrors& what) {
+  std::vector<record> records;
+  std::set<topic_partition> changed;
+  std::set<topic_id> stale;
+  for (const auto& [id, partition, epoch, progress] : what.commits) {
+    const auto* known = image().find_partition({id, partition});
+    if (!known || !image().mirror_of(id) || known->leader != what.node || known->leader_epoch != epoch
+        || progress.sequence != known->mirror->sequence + 1 || !changed.insert({id, partition}).second)
+      continue;
+    records.emplace_back(mirror_progress_record{id, partition, progress});
+    if (progress.failure.fault == mirror_fault::stale && image().mirror_of(id)->state == mirror_state::mirroring)
+      stale.insert(id);
+  }
+  if (!records.empty())
+    draft(std::move(records));
+  for (const auto& id : stale) { // if this fails, the partition stays failed until an operator repairs it
+    auto t = image().share_topic(id);
+    copy_again(*t, *t->mirror, static_cast<std::int32_t>(t->partitions.size()));
+  }
+}
+
+} // namespace troupe::metadata

@@ -1,0 +1,46 @@
+#include "runtime/metadata/link_queries.hpp"
+
+#include "runtime/base/crc32c.hpp"
+
+#include <algorithm>
+
+namespace troupe::metadata {
+
+std::vector<topic_ptr> topics_of_link(const metadata_image& image, std::string_view link) {
+  std::vector<topic_ptr> topics;
+  image.for_each_topic([&](const topic& t) {
+    if (t.mirror && t.mirror->link == link)
+      topics.push_back(image.share_topic(t.id));
+  });
+  return topics;
+}
+
+node_id coordinator_of_link(const metadata_image& image, std::string_view link) {
+  // Rendezvous hashing: the role moves only when its holder fails or a better broker returns.
+  std::tuple best{false, std::uint32_t{0}, no_leader};
+  image.for_each_broker([&](const broker& b) {
+    if (!b.fenced && !b.shutting_down)
+      best = std::max(best, {!b.is_sick(), crc32c(std::to_string(b.node.value()) + std::string{link}), b.node});
+  });
+  return std::get<node_id>(best);
+}
+
+bool can_truncate(const topic& t, const topic_options& options) {
+  return !options.cleanup_compact && !options.remote_storage
+         && std::ranges::none_of(t.partitions, [](const partition& p) { return bool{p.tier}; });
+}
+
+bool is_copying(const cluster_link& link, const topic& t) {
+  return !link.is_paused && t.mirror && t.mirror->state == mirror_state::mirroring;
+}
+
+bool follows_config(const link_settings& settings, std::string_view key) {
+  return !settings.keeps_deleted || !key.starts_with("retention.");
+}
+
+error read_only_error(std::string_view topic, std::string_view link) {
+  return {errc::policy_violation, "topic " + std::string{topic} + " is a read-only mirror of cluster link "
+                                      + std::string{link} + "; change it at the source, or run `troupe link promote`"};
+}
+
+} // namespace troupe::metadata

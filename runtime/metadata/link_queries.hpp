@@ -1,0 +1,27 @@
+// Questions about cluster links that the controller and the brokers must answer alike.
+#pragma once
+
+#include "runtime/metadata/configs/topic_config.hpp"
+
+namespace troupe::metadata {
+
+/// The mirrors of a link, promoted ones included, by name.
+std::vector<topic_ptr> topics_of_link(const metadata_image& image, std::string_view link);
+
+/// The broker that syncs the link's topics, configs, groups and ACLs; no_leader if none is available.
+node_id coordinator_of_link(const metadata_image& image, std::string_view link);
+
+/// Whether records can be discarded from the topic's end. Not if they may have superseded older ones by compaction, or
+/// may be in the object store: such a topic is copied again.
+bool can_truncate(const topic& t, const topic_options& options);
+
+/// Whether the partition's leader is to fetch from the source.
+bool is_copying(const cluster_link& link, const topic& t);
+
+/// Whether a config that the source has keeps following it. Otherwise it is copied only when the mirror is created.
+bool follows_config(const link_settings& settings, std::string_view key);
+
+/// The error for a client's change of a mirror.
+error read_only_error(std::string_view topic, std::string_view link);
+
+} // namespace troupe::metadata
