@@ -121,6 +121,7 @@ OUTSIDE = {
     "caf/": ["actors", "cli", "tests", "examples"],
     "spdlog/": ["actors", "cli", "tests"],
     "CLI/": ["cli", "tests"],
+    "google/protobuf/": ["runtime/schema", "actors/typed_records", "tests", "examples"],
     "toml++/": ["config", "tests"],
     "boost/": ["runtime/net", "runtime/metadata", "runtime/raft", "runtime/storage", "actors", "cli", "tests"],
 }
