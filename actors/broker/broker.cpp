@@ -153,6 +153,7 @@ private:
     plan_.coordinators.directory = std::make_shared<shard_directory>();
     plan_.sessions.groups = group_router(self_->system(), plan_.coordinators.directory);
     start_service(tree::coordinator_host, coordinator_host, plan_.coordinators);
+    start_links();
     start_listeners();
     apply_configs();
     serve_when_ready();
@@ -178,6 +179,16 @@ private:
       listener.settings.network = *network;
       children_.add(tree::kafka_listener, {.start = [this, &listener] { return open_listener(listener); }});
     }
+  }
+
+  void start_links() {
+    plan_.links.views = manager_;
+    supervision::stable_address address{self_->system()};
+    auto spawn = [address, this]() mutable {
+      return address.point_to(mirror::spawn_link_manager(self_->system(), plan_.links));
+    };
+    children_.add(tree::link_manager, {.start = spawn});
+    plan_.sessions.link_manager = address.as<controller_actor>();
   }
 
   void start_transactions() {

@@ -12,6 +12,7 @@
 #include "actors/coordinator/coordinator_host.hpp"
 #include "actors/coordinator/transaction/transaction_coordinator.hpp"
 #include "actors/kafka/server/kafka_listener.hpp"
+#include "actors/mirror/link_environment.hpp"
 #include "actors/partition/partition_manager.hpp"
 #include "actors/share/share_metrics.hpp"
 #include "actors/storage/log_scanner.hpp"
@@ -92,6 +93,7 @@ struct broker_plan : directory_plan {
   load_reporter_settings load_reports;
   std::vector<directory_plan> extra_directories{}; ///< numbers 1 and up on the board in `partitions`
   tier_manager_settings tier{};
+  mirror::link_environment links{};
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

@@ -145,6 +145,19 @@ load_reporter_settings load_reporter_settings_of(const node_parts& parts, const 
   return {node_id{parts.options.node_id}, cluster.controller, cluster.cache, parts.watch.partitions, measure};
 }
 
+mirror::link_environment link_environment_of(const node_parts& parts, const metadata_actors& cluster) {
+  return {.self = node_id{parts.options.node_id},
+          .clock = parts.ports.clock,
+          .controller = cluster.controller,
+          .native_listener = cluster.native_listener,
+          .defaults = parts.defaults,
+          .config_directory = parts.options.link_config_directory,
+          .open_source = parts.ports.open_link_source,
+          .memory_bytes = parts.ports.pools->plan.replication_bytes / 4,
+          .board = parts.watch.links,
+          .supervision = parts.watch.supervision};
+}
+
 kafka::session_environment session_environment_of(const node_parts& parts, const node_shared& shared,
                                                   const metadata_actors& cluster) {
   auto options = std::make_shared<kafka::session_options>();
@@ -261,6 +274,7 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   plan.load_reports = load_reporter_settings_of(*parts, cluster);
   plan.tier = {parts->ports.tier, node_id{options.node_id},         parts->ports.clock, cluster.controller,
                cluster.cache,     plan.partitions.environment.lease};
+  plan.links = link_environment_of(*parts, cluster);
   plan.recovered = parts->recovered;
   auto configs = std::make_shared<dynamic_configs>(system, options);
   plan.apply_configs = [configs](const auto& image, auto* network) { configs->apply(image, network); };

@@ -1,6 +1,7 @@
 #include "runtime/metadata/link_queries.hpp"
 
 #include "runtime/base/crc32c.hpp"
+#include "runtime/metadata/security_image.hpp"
 
 #include <algorithm>
 
@@ -36,6 +37,12 @@ bool is_copying(const cluster_link& link, const topic& t) {
 
 bool follows_config(const link_settings& settings, std::string_view key) {
   return !settings.keeps_deleted || !key.starts_with("retention.");
+}
+
+bool has_acl(const metadata_image& image, const acl_binding& acl) {
+  const auto* principals = image.security().acls().find(security_image::acl_key{acl.resource, acl.pattern, acl.name});
+  const auto* bindings = principals ? principals->find(acl.principal) : nullptr;
+  return bindings && std::ranges::count(*bindings, acl) > 0;
 }
 
 error read_only_error(std::string_view topic, std::string_view link) {

@@ -21,6 +21,8 @@ bool is_copying(const cluster_link& link, const topic& t);
 /// Whether a config that the source has keeps following it. Otherwise it is copied only when the mirror is created.
 bool follows_config(const link_settings& settings, std::string_view key);
 
+bool has_acl(const metadata_image& image, const acl_binding& acl);
+
 /// The error for a client's change of a mirror.
 error read_only_error(std::string_view topic, std::string_view link);
 

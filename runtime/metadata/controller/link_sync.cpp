@@ -18,12 +18,6 @@ std::vector<std::string> keys_to_manage(const cluster_link& link, const sync_lin
   return keys;
 }
 
-bool has_acl(const security_image& image, const acl_binding& acl) {
-  const auto* principals = image.acls().find(security_image::acl_key{acl.resource, acl.pattern, acl.name});
-  const auto* bindings = principals ? principals->find(acl.principal) : nullptr;
-  return bindings && std::ranges::count(*bindings, acl) > 0;
-}
-
 } // namespace
 
 link_reply link_control::sync(const sync_link& what) {
@@ -101,7 +95,7 @@ void link_control::sync_acls(cluster_link link, const std::vector<acl_binding>& 
     else
       records.emplace_back(acl_record{acl, false});
   for (const auto& acl : all)
-    if (!has_acl(image().security(), acl)) {
+    if (!has_acl(image(), acl)) {
       own.insert(acl);
       records.emplace_back(acl_record{acl, true});
     }

@@ -1,0 +1,122 @@
+#include "actors/mirror/cluster_reader.hpp"
+
+#include "runtime/base/list_offset.hpp"
+#include "runtime/client/broker_errors.hpp"
+#include "runtime/wire/list_groups.hpp"
+#include "runtime/wire/list_offsets.hpp"
+#include "runtime/wire/offset_fetch.hpp"
+#include "runtime/wire/share_group_offsets.hpp"
+
+namespace troupe::mirror {
+
+namespace {
+
+constexpr wire::api_version offset_fetch_by_name_version = 9;
+
+void take_group_error(surveyed_group& group, const error& why) {
+  if (why == errc::unstable_offset_commit)
+    group.problem = "a transaction with offsets of the group is open";
+  else if (why != errc::none && why != errc::group_not_found && why != errc::topic_authorization_failed)
+    group.problem = "cannot read the group's offsets: " + why.detail;
+}
+
+void take_offsets(surveyed_group& group, std::int16_t error_code,
+                  const std::vector<wire::offset_fetch_response::offset_fetch_topic_response>& topics) {
+  take_group_error(group, client::broker_error(error_code));
+  for (const auto& topic : topics)
+    for (const auto& one : topic.partitions) {
+      take_group_error(group, client::broker_error(one.error_code));
+      if (one.error_code == 0 && one.committed_offset >= 0)
+        group.offsets[{topic.name, partition_id{one.partition_index}}] = {offset{one.committed_offset},
+                                                                          one.metadata.value_or("")};
+    }
+}
+
+} // namespace
+
+void cluster_reader::read_groups(node_id broker, const metadata::name_filter& filter, std::size_t per_request,
+                                 group_table& into) const {
+  auto failed = std::bind_front(problem, "list the groups of broker " + std::to_string(broker.value()));
+  auto take = [=, *this, &into](const wire::list_groups_response& response) {
+    if (response.error_code != 0)
+      failed(client::broker_error(response.error_code));
+    std::vector<std::string> batch;
+    for (const auto& one : response.groups) {
+      if (!filter.matches(one.group_id))
+        continue;
+      auto& group = into[one.group_id];
+      group.is_share_group = one.protocol_type == "share";
+      group.has_members = one.group_state != "Empty" && one.group_state != "Dead";
+      if (group.is_share_group)
+        read_share_offsets(broker, one.group_id, into);
+      else
+        batch.push_back(one.group_id);
+      if (batch.size() == per_request)
+        read_offsets(broker, std::exchange(batch, {}), into);
+    }
+    if (!batch.empty())
+      read_offsets(broker, batch, into);
+  };
+  stage.ask<wire::list_groups_response>(cluster, client::destination::broker(broker), wire::list_groups_request{}, take,
+                                        failed);
+}
+
+void cluster_reader::read_offsets(node_id broker, const std::vector<std::string>& groups, group_table& into) const {
+  wire::offset_fetch_request request{groups.front(), {}, {}, true};
+  for (const auto& group : groups)
+    request.groups.push_back({group, {}, -1, {}});
+  auto take = [groups, &into](const wire::offset_fetch_response& response) {
+    if (response.groups.empty())
+      take_offsets(into[groups.front()], response.error_code, response.topics);
+    for (const auto& one : response.groups)
+      if (auto group = into.find(one.group_id); group != into.end())
+        take_offsets(group->second, one.error_code, one.topics);
+  };
+  auto failed = [groups, &into](const error& why) {
+    for (const auto& group : groups)
+      take_group_error(into[group], why);
+  };
+  stage.ask<wire::offset_fetch_response>(cluster, client::destination::broker(broker), request, take, failed,
+                                         offset_fetch_by_name_version);
+}
+
+void cluster_reader::read_share_offsets(node_id broker, const std::string& name, group_table& into) const {
+  auto& group = into[name];
+  auto take = [&group](const wire::describe_share_group_offsets_response& response) {
+    for (const auto& described : response.groups) {
+      take_group_error(group, client::broker_error(described.error_code));
+      for (const auto& topic : described.topics)
+        for (const auto& one : topic.partitions) {
+          take_group_error(group, client::broker_error(one.error_code));
+          if (one.error_code == 0 && one.start_offset >= 0)
+            group.offsets[{topic.topic_name, partition_id{one.partition_index}}] = {offset{one.start_offset}};
+        }
+    }
+  };
+  stage.ask<wire::describe_share_group_offsets_response>(cluster, client::destination::broker(broker),
+                                                         wire::describe_share_group_offsets_request{{{name, {}}}}, take,
+                                                         [&group](const error& why) { take_group_error(group, why); });
+}
+
+void cluster_reader::read_ends(const partitions_by_broker& partitions, bool read_committed, offset_table& into) const {
+  for (const auto& [broker, names] : partitions) {
+    wire::list_offsets_request request;
+    request.isolation_level = read_committed ? 1 : 0;
+    for (const auto& [topic, partition] : names) {
+      if (request.topics.empty() || request.topics.back().name != topic)
+        request.topics.push_back({topic, {}});
+      request.topics.back().partitions.push_back({partition.value(), -1, list_offset::latest});
+    }
+    auto take = [&into](const wire::list_offsets_response& response) {
+      for (const auto& topic : response.topics)
+        for (const auto& one : topic.partitions)
+          if (one.error_code == 0 && one.offset >= 0)
+            into[{topic.name, partition_id{one.partition_index}}] = offset{one.offset};
+    };
+    stage.ask<wire::list_offsets_response>(
+        cluster, client::destination::broker(broker), request, take,
+        std::bind_front(problem, "read the end offsets of broker " + std::to_string(broker.value())));
+  }
+}
+
+} // namespace troupe::mirror

@@ -1,0 +1,29 @@
+// Reads groups and end offsets from either cluster of a link, as part of a request_stage.
+#pragma once
+
+#include "actors/mirror/request_stage.hpp"
+#include "runtime/metadata/link_settings.hpp"
+#include "runtime/mirror/source_survey.hpp"
+
+namespace troupe::mirror {
+
+/// Partitions by their leaders.
+using partitions_by_broker = std::map<node_id, std::vector<named_partition>>;
+
+/// The results must outlive the stage. What cannot be read is left out, and described to `problem`.
+struct cluster_reader {
+  request_stage& stage;
+  cluster_requests& cluster;
+  std::function<void(const std::string& what, const error& why)> problem;
+
+  /// `per_request`: for how many groups one OffsetFetch may ask.
+  void read_groups(node_id broker, const metadata::name_filter& filter, std::size_t per_request,
+                   group_table& into) const;
+  void read_ends(const partitions_by_broker& partitions, bool read_committed, offset_table& into) const;
+
+private:
+  void read_offsets(node_id broker, const std::vector<std::string>& groups, group_table& into) const;
+  void read_share_offsets(node_id broker, const std::string& group, group_table& into) const;
+};
+
+} // namespace troupe::mirror

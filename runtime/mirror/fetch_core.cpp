@@ -1,0 +1,328 @@
+#include "runtime/mirror/fetch_core.hpp"
+
+#include "runtime/base/clock.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/client/broker_errors.hpp"
+#include "runtime/metadata/link_queries.hpp"
+
+#include <algorithm>
+
+namespace troupe::mirror {
+
+namespace {
+
+constexpr std::int64_t fetch_tick_ms = 100;
+constexpr std::int32_t long_wait_ms = 500;
+/// While a partition is left out of a fetch, and for how long the next fetch waits for the appends of the last one.
+constexpr std::int32_t short_wait_ms = 50;
+constexpr std::int64_t fetch_min_bytes = limits::mib;
+constexpr std::int64_t fetch_max_bytes = 16 * limits::mib;
+constexpr std::int64_t source_throttle_max_ms = 60'000;
+
+mirror_phase phase_of(const metadata::cluster_link& link, const metadata::topic& topic) {
+  if (topic.mirror->is_closing())
+    return mirror_phase::closing;
+  return is_copying(link, topic) ? mirror_phase::copying : mirror_phase::paused;
+}
+
+const error missing_from_response{errc::malformed, "the source's response lacks the partition"};
+
+} // namespace
+
+// --- this cluster ---
+
+fetch_effects fetch_core::on_image(const metadata::metadata_image& image, instant now) {
+  fetch_effects out;
+  auto found = image.links().find(settings_.link);
+  auto link = found == image.links().end() ? nullptr : found->second;
+  auto has_changed = std::exchange(link_, link) != link;
+  std::map<topic_id, metadata::topic_ptr> topics;
+  std::int64_t copying = 0;
+  for (const auto& topic : link_ ? topics_of_link(image, settings_.link) : std::vector<metadata::topic_ptr>{})
+    if (topic->is_mirror()) {
+      topics.emplace(topic->id, topic);
+      copying += is_copying(*link_, *topic) ? std::ssize(topic->partitions) : 0;
+    }
+  if (!has_changed && topics == topics_)
+    return out;
+  std::erase_if(partitions_, [&](const auto& one) { return !topics.contains(one.first.topic); });
+  for (const auto& [id, topic] : topics)
+    if (has_changed || topics_[id] != topic)
+      take_topic(image, topic, now, out);
+  topics_ = std::move(topics);
+  auto own = std::ranges::count_if(partitions_, [](const auto& one) { return one.second.mirror.is_copying(); });
+  auto limit = link_ ? link_->settings.bytes_per_second : 0;
+  bytes_per_second_ = limit == 0 ? 0 : std::max<std::int64_t>(limit * own / std::max<std::int64_t>(copying, 1), 1);
+  rate_.set_rate(limit == 0 ? replication::token_bucket::unlimited : bytes_per_second_, now.ms * ns_per_ms);
+  assign_routes();
+  ask_all(now, out);
+  return out;
+}
+
+void fetch_core::take_topic(const metadata::metadata_image& image, const metadata::topic_ptr& topic, instant now,
+                            fetch_effects& out) {
+  auto options = settings_.defaults.resolve(topic->configs, image.overrides_of(settings_.self), topic->name);
+  mirror_orders orders{phase_of(*link_, *topic), {}, !link_->settings.keeps_deleted, link_->source.has_legacy_batches};
+  if (options.cleanup_compact)
+    orders.delete_retention_ms = options.delete_retention_ms;
+  topic_partition name{topic->id, partition_id{0}};
+  for (const auto& state : topic->partitions) {
+    auto known = partitions_.find(name);
+    if (known != partitions_.end()
+        && (state.leader != settings_.self || state.leader_epoch != known->second.mirror.epoch()))
+      partitions_.erase(known);
+    if (state.leader == settings_.self) {
+      orders.progress = *state.mirror;
+      auto& led = partitions_.try_emplace(name, led_partition{{state.leader_epoch, orders, now}, topic}).first->second;
+      led.topic = topic;
+      led.mirror.set_orders(orders);
+      advance(name, led, now, out);
+    }
+    ++name.partition;
+  }
+}
+
+void fetch_core::advance(const topic_partition& name, led_partition& partition, instant now, fetch_effects& out) {
+  auto [write, commit] = partition.mirror.advance(now);
+  if (write) {
+    partition.write_round = ++round_;
+    out.writes.push_back({name, round_, partition.mirror.epoch(), std::move(*write)});
+  }
+  if (commit)
+    out.commits.push_back({name.topic, name.partition, partition.mirror.epoch(), std::move(*commit)});
+}
+
+fetch_effects fetch_core::on_log(const topic_partition& partition, std::uint64_t round, errc code, local_log log,
+                                 instant now) {
+  fetch_effects out;
+  auto found = partitions_.find(partition);
+  if (found == partitions_.end() || found->second.write_round != round)
+    return out;
+  found->second.mirror.on_log(code, std::move(log), now);
+  advance(partition, found->second, now, out);
+  if (auto source = sources_.find(found->second.route.leader); source != sources_.end()) {
+    source->second.writing.erase(partition);
+    ask_source(source->first, source->second, now, out);
+  }
+  return out;
+}
+
+fetch_effects fetch_core::tick(instant now) {
+  fetch_effects out;
+  if (now.ms >= tick_at_ms_) {
+    tick_at_ms_ = now.ms + fetch_tick_ms;
+    for (auto& [name, partition] : partitions_)
+      advance(name, partition, now, out);
+  }
+  wake_at_ms_ = INT64_MAX;
+  ask_all(now, out);
+  return out;
+}
+
+std::optional<std::int64_t> fetch_core::due_ms() const {
+  return partitions_.empty() ? std::nullopt : std::optional{std::min(tick_at_ms_, wake_at_ms_)};
+}
+
+link_board::partition_reports fetch_core::reports(std::int64_t now_ms) {
+  link_board::partition_reports all;
+  for (auto& [name, partition] : partitions_) {
+    if (partition.mirror.is_copying() && !partition.route.problem.empty())
+      partition.mirror.on_source_error(partition.route.problem, now_ms);
+    all.emplace_hint(all.end(), name, partition.mirror.report(now_ms));
+  }
+  return all;
+}
+
+// --- the source ---
+
+fetch_effects fetch_core::on_metadata(const result<wire::metadata_response>& response, instant now) {
+  fetch_effects out;
+  routes_.on_response(response, now.ms);
+  assign_routes();
+  ask_all(now, out);
+  return out;
+}
+
+void fetch_core::assign_routes() {
+  for (auto& [node, source] : sources_)
+    source.partitions.clear();
+  for (auto& [name, partition] : partitions_) {
+    if (!partition.mirror.is_copying())
+      continue;
+    partition.route = routes_.route_of(*partition.topic, name.partition);
+    if (partition.route.leader == metadata::no_leader)
+      routes_.refresh();
+    else
+      sources_[partition.route.leader].partitions.push_back(name);
+  }
+  std::erase_if(sources_, [](const auto& one) {
+    return one.second.partitions.empty() && !one.second.fetch && !one.second.lookup;
+  });
+}
+
+void fetch_core::ask_all(instant now, fetch_effects& out) {
+  if (routes_.is_due(now.ms)) {
+    std::set<std::string> names;
+    for (const auto& [name, partition] : partitions_)
+      if (partition.mirror.is_copying())
+        names.insert(partition.topic->name);
+    if (!names.empty())
+      out.metadata = routes_.request(names);
+  }
+  for (auto& [node, source] : sources_)
+    ask_source(node, source, now, out);
+}
+
+void fetch_core::ask_source(node_id node, source_broker& source, instant now, fetch_effects& out) {
+  if (source.fetch)
+    return;
+  auto due_ms = std::max(
+      {source.writing.empty() ? 0 : source.waits_until_ms, source.throttled_until_ms, rate_.free_at_ns() / ns_per_ms});
+  if (now.ms < due_ms) {
+    wake_at_ms_ = std::min(wake_at_ms_, due_ms);
+    return;
+  }
+  source.writing.clear();
+  if (auto lookup = source.lookup ? std::nullopt : next_lookup(source, now.ms))
+    out.lookups.emplace_back(node, std::move(*lookup));
+  if (auto fetch = next_fetch(source, now.ms))
+    out.fetches.emplace_back(node, std::move(*fetch));
+}
+
+std::optional<wire::fetch_request> fetch_core::next_fetch(source_broker& source, std::int64_t now_ms) {
+  auto max_bytes = std::clamp(settings_.memory_bytes / std::ssize(sources_), fetch_min_bytes, fetch_max_bytes);
+  if (bytes_per_second_ > 0)
+    max_bytes = std::clamp<std::int64_t>(bytes_per_second_ / (4 * std::ssize(sources_)), 1, max_bytes);
+  auto partition_bytes = std::max(max_bytes / std::max<std::int64_t>(std::ssize(source.partitions), 1),
+                                  std::min(max_bytes, fetch_min_bytes));
+  wire::fetch_request fetch;
+  fetch.max_wait_ms = long_wait_ms;
+  fetch.min_bytes = 1;
+  fetch.max_bytes = static_cast<std::int32_t>(max_bytes);
+  request sent{++round_};
+  // The source fills a response in the order of the request, so those that got nothing last time come first.
+  auto names = source.partitions;
+  std::ranges::rotate(names, std::ranges::upper_bound(names, source.last_served));
+  for (const auto& name : names) {
+    auto& partition = partitions_.at(name);
+    auto position = partition.mirror.position(now_ms);
+    if (!position) {
+      fetch.max_wait_ms = partition.mirror.is_copying() ? short_wait_ms : fetch.max_wait_ms;
+      continue;
+    }
+    if (sent.partitions.empty() || sent.partitions.back().topic != name.topic)
+      fetch.topics.push_back({partition.topic->name, partition.topic->mirror->source_topic, {}});
+    auto& wanted = fetch.topics.back().partitions.emplace_back();
+    wanted.partition = name.partition.value();
+    wanted.current_leader_epoch = partition.route.epoch.value();
+    wanted.fetch_offset = position->at.value();
+    wanted.last_fetched_epoch = position->last_epoch.value();
+    wanted.partition_max_bytes = static_cast<std::int32_t>(partition_bytes);
+    partition.source_round = sent.round;
+    sent.partitions.push_back(name);
+  }
+  if (sent.partitions.empty())
+    return std::nullopt;
+  source.fetch = std::move(sent);
+  return fetch;
+}
+
+fetch_effects fetch_core::on_fetch(node_id node, const result<wire::fetch_response>& response, instant now) {
+  fetch_effects out;
+  auto& source = sources_.at(node);
+  auto sent = *std::exchange(source.fetch, std::nullopt);
+  auto failure = response ? client::broker_error(response->error_code) : response.error();
+  // Up to version 12 a response names its topics, and later it has their ids.
+  std::map<std::tuple<std::string_view, topic_id, std::int32_t>, const wire::fetch_response::partition_data*> parts;
+  if (failure == errc::none) {
+    source.throttled_until_ms = now.ms + std::min<std::int64_t>(response->throttle_time_ms, source_throttle_max_ms);
+    for (const auto& topic : response->responses)
+      for (const auto& part : topic.partitions)
+        parts[{topic.topic, topic.topic_id, part.partition_index}] = &part;
+  }
+  for (const auto& name : sent.partitions) {
+    auto* partition = find(name, sent.round);
+    if (!partition)
+      continue;
+    auto part = parts.find({{}, partition->topic->mirror->source_topic, name.partition.value()});
+    if (part == parts.end())
+      part = parts.find({partition->topic->name, {}, name.partition.value()});
+    if (part == parts.end()) {
+      if (failure != errc::none || response->throttle_time_ms <= 0) // a throttled response is empty
+        fail(*partition, failure == errc::none ? missing_from_response : failure, now);
+    } else if (auto why = client::broker_error(part->second->error_code);
+               why != errc::none && why != errc::offset_out_of_range) {
+      fail(*partition, why, now);
+    } else {
+      partition->mirror.on_fetch(*part->second, now);
+      advance(name, *partition, now, out);
+      if (auto size_bytes = part->second->records ? part->second->records->size() : 0; size_bytes > 0) {
+        rate_.pay(static_cast<std::int64_t>(size_bytes), now.ms * ns_per_ms);
+        source.last_served = name;
+      }
+      if (partition->mirror.is_writing())
+        source.writing.insert(name);
+    }
+  }
+  source.waits_until_ms = now.ms + short_wait_ms;
+  ask_all(now, out);
+  return out;
+}
+
+std::optional<wire::list_offsets_request> fetch_core::next_lookup(source_broker& source, std::int64_t now_ms) {
+  wire::list_offsets_request lookup;
+  request sent{++round_};
+  for (const auto& name : source.partitions) {
+    auto& partition = partitions_.at(name);
+    auto timestamp = partition.mirror.lookup(now_ms);
+    if (!timestamp)
+      continue;
+    if (sent.partitions.empty() || sent.partitions.back().topic != name.topic)
+      lookup.topics.push_back({partition.topic->name, {}});
+    lookup.topics.back().partitions.push_back({name.partition.value(), partition.route.epoch.value(), *timestamp});
+    partition.source_round = sent.round;
+    sent.partitions.push_back(name);
+  }
+  if (sent.partitions.empty())
+    return std::nullopt;
+  source.lookup = std::move(sent);
+  return lookup;
+}
+
+fetch_effects fetch_core::on_lookup(node_id node, const result<wire::list_offsets_response>& response, instant now) {
+  fetch_effects out;
+  auto sent = *std::exchange(sources_.at(node).lookup, std::nullopt);
+  std::map<std::pair<std::string_view, std::int32_t>, std::pair<std::int16_t, offset>> parts;
+  if (response)
+    for (const auto& topic : response->topics)
+      for (const auto& part : topic.partitions)
+        parts[{topic.name, part.partition_index}] = {part.error_code, offset{part.offset}};
+  for (const auto& name : sent.partitions) {
+    auto* partition = find(name, sent.round);
+    if (!partition)
+      continue;
+    auto part = parts.find({partition->topic->name, name.partition.value()});
+    if (part != parts.end() && part->second.first != 0)
+      fail(*partition, client::broker_error(part->second.first), now);
+    else if (part == parts.end() || part->second.second < offset{0})
+      fail(*partition, response ? missing_from_response : response.error(), now);
+    else
+      partition->mirror.on_lookup(part->second.second, now);
+    advance(name, *partition, now, out);
+  }
+  ask_all(now, out);
+  return out;
+}
+
+fetch_core::led_partition* fetch_core::find(const topic_partition& name, std::uint64_t source_round) {
+  auto found = partitions_.find(name);
+  return found != partitions_.end() && found->second.source_round == source_round ? &found->second : nullptr;
+}
+
+void fetch_core::fail(led_partition& partition, const error& why, instant now) {
+  partition.mirror.on_source_error("cannot read from the source: " + (why.detail.empty() ? why.message() : why.detail),
+                                   now.ms);
+  routes_.refresh();
+}
+
+} // namespace troupe::mirror

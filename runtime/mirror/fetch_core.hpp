@@ -1,0 +1,102 @@
+// Copies the mirror partitions of one link that one broker leads, as a pure state machine. It reads the source as an
+// ordinary consumer: one Fetch at a time for each source broker carries all partitions that this one leads there.
+#pragma once
+
+#include "runtime/metadata/configs/topic_config.hpp"
+#include "runtime/metadata/link_commands.hpp"
+#include "runtime/mirror/link_board.hpp"
+#include "runtime/mirror/partition_mirror.hpp"
+#include "runtime/mirror/source_routes.hpp"
+#include "runtime/replication/token_bucket.hpp"
+#include "runtime/wire/list_offsets.hpp"
+
+#include <set>
+
+namespace troupe::mirror {
+
+/// Each request to the source gets exactly one response or error. Writes and commits may be lost.
+struct fetch_effects {
+  struct write {
+    topic_partition partition;
+    std::uint64_t round = 0;
+    leader_epoch epoch;
+    log_write what;
+  };
+
+  std::vector<write> writes{};
+  std::vector<metadata::mirror_commit> commits{};
+  std::vector<std::pair<node_id, wire::fetch_request>> fetches{};
+  std::vector<std::pair<node_id, wire::list_offsets_request>> lookups{};
+  std::optional<wire::metadata_request> metadata{};
+};
+
+struct fetch_core_settings {
+  std::string link;
+  node_id self;
+  metadata::topic_defaults defaults{};
+  std::int64_t memory_bytes = 0; ///< for the responses of all source brokers together
+};
+
+class fetch_core {
+public:
+  explicit fetch_core(fetch_core_settings settings) : settings_(std::move(settings)) {}
+
+  fetch_effects on_image(const metadata::metadata_image& image, instant now);
+  fetch_effects on_log(const topic_partition& partition, std::uint64_t round, errc code, local_log log, instant now);
+  fetch_effects on_metadata(const result<wire::metadata_response>& response, instant now);
+  fetch_effects on_fetch(node_id source, const result<wire::fetch_response>& response, instant now);
+  fetch_effects on_lookup(node_id source, const result<wire::list_offsets_response>& response, instant now);
+  fetch_effects tick(instant now);
+  /// When tick() is due; nothing without partitions.
+  std::optional<std::int64_t> due_ms() const;
+
+  link_board::partition_reports reports(std::int64_t now_ms);
+
+private:
+  struct led_partition {
+    partition_mirror mirror;
+    metadata::topic_ptr topic;
+    source_route route{};
+    std::uint64_t write_round = 0;
+    std::uint64_t source_round = 0; ///< of its last request to the source
+  };
+  /// The partitions of a request in flight.
+  struct request {
+    std::uint64_t round = 0;
+    std::vector<topic_partition> partitions{};
+  };
+  struct source_broker {
+    std::vector<topic_partition> partitions{}; ///< ascending
+    std::optional<request> fetch{};
+    std::optional<request> lookup{};
+    topic_partition last_served{};
+    std::set<topic_partition> writing{}; ///< what the last response brought; the next fetch waits a moment for them
+    std::int64_t waits_until_ms = 0;
+    std::int64_t throttled_until_ms = 0;
+  };
+
+  void take_topic(const metadata::metadata_image& image, const metadata::topic_ptr& topic, instant now,
+                  fetch_effects& out);
+  void assign_routes();
+  void advance(const topic_partition& name, led_partition& partition, instant now, fetch_effects& out);
+  void ask_source(node_id node, source_broker& source, instant now, fetch_effects& out);
+  std::optional<wire::fetch_request> next_fetch(source_broker& source, std::int64_t now_ms);
+  std::optional<wire::list_offsets_request> next_lookup(source_broker& source, std::int64_t now_ms);
+  void ask_all(instant now, fetch_effects& out);
+  led_partition* find(const topic_partition& name, std::uint64_t source_round);
+  void fail(led_partition& partition, const error& why, instant now);
+
+  fetch_core_settings settings_;
+  std::shared_ptr<const metadata::cluster_link> link_;
+  std::map<topic_id, metadata::topic_ptr> topics_;
+  std::map<topic_partition, led_partition> partitions_;
+  std::map<node_id, source_broker> sources_;
+  source_routes routes_;
+  replication::token_bucket rate_;
+  std::int64_t bytes_per_second_ = 0; ///< this broker's share; 0: no limit
+  std::uint64_t round_ = 0;
+  std::int64_t tick_at_ms_ = 0;
+  std::int64_t wake_at_ms_ = INT64_MAX; ///< of a fetch that has to wait
+};
+
+} // namespace troupe::mirror

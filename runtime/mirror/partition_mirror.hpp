@@ -1,0 +1,104 @@
+// One leadership of one mirror partition, as a pure state machine.
+//
+//     copying   read the log's state -> fetch -> commit new source epochs -> append -> fetch ...
+//               OFFSET_OUT_OF_RANGE -> look up the source's start, then its end -> skip (a new mirror), retry or fail
+//     failed    commit the failure; nothing more is fetched
+//     closing   wait until the log is committed -> commit its end -> abort open transactions -> commit "closed"
+//
+// Every step starts from the log's state and the committed mirror_progress, so a successor can repeat it.
+#pragma once
+
+#include "runtime/mirror/copy_meter.hpp"
+#include "runtime/mirror/mirrored_batches.hpp"
+#include "runtime/wire/fetch.hpp"
+
+namespace troupe::mirror {
+
+enum class mirror_phase : std::uint8_t { copying, paused, closing };
+
+/// What the metadata say.
+struct mirror_orders {
+  mirror_phase phase = mirror_phase::copying;
+  metadata::mirror_progress progress{};
+  bool follows_start = true;
+  bool has_legacy_batches = false;
+  std::optional<std::int64_t> delete_retention_ms{}; ///< of a compacted topic
+};
+
+struct mirror_step {
+  std::optional<log_write> write{};                  ///< the reply goes to on_log()
+  std::optional<metadata::mirror_progress> commit{}; ///< the outcome comes with set_orders()
+};
+
+struct fetch_position {
+  offset at;
+  leader_epoch last_epoch = no_leader_epoch; ///< the source's
+};
+
+class partition_mirror {
+public:
+  /// For how long the source's end may be below the mirror's, as it is after an election there.
+  static constexpr std::int64_t source_behind_patience_ms = 30'000;
+
+  partition_mirror(leader_epoch epoch, mirror_orders orders, instant now);
+
+  leader_epoch epoch() const { return epoch_; }
+  void set_orders(mirror_orders orders);
+  /// What to do now. To be called after each input, and a few times a second.
+  mirror_step advance(instant now);
+
+  /// `code` as in mirror_reply.
+  void on_log(errc code, local_log log, instant now);
+
+  /// Whether it will fetch, now or later.
+  bool is_copying() const { return orders_.phase == mirror_phase::copying && !failure(); }
+  bool is_writing() const { return reply_due_ms_.has_value(); }
+  /// Nothing unless it is ready for records.
+  std::optional<fetch_position> position(std::int64_t now_ms) const;
+  /// The response for position(), with no error or OFFSET_OUT_OF_RANGE.
+  void on_fetch(const wire::fetch_response::partition_data& response, instant now);
+  /// The timestamp of a ListOffsets request, if it needs one.
+  std::optional<std::int64_t> lookup(std::int64_t now_ms) const;
+  void on_lookup(offset found, instant now);
+  /// A request to the source has failed, and is to be repeated.
+  void on_source_error(std::string problem, std::int64_t now_ms);
+
+  wire::mirror_report report(std::int64_t now_ms);
+
+private:
+  const metadata::mirror_failure& failure() const { return failure_ ? failure_ : orders_.progress.failure; }
+  offset next_offset() const { return std::max({log_->end, orders_.progress.skip_until, first_offset_}); }
+  bool is_new() const { return orders_.progress.caught_up_at == no_timestamp; }
+  leader_epoch last_source_epoch() const;
+  bool is_idle(std::int64_t now_ms) const;
+  bool is_stale(timestamp_ms now) const;
+  std::optional<log_write> next_write(instant now);
+  std::optional<log_write> close(instant now);
+  void propose_changes();
+  void propose(metadata::mirror_progress progress);
+  void take(const wire::fetch_response::partition_data& response, instant now);
+  void back_off(std::string problem, std::int64_t now_ms);
+
+  leader_epoch epoch_;
+  mirror_orders orders_;
+  copy_meter meter_;
+  std::optional<local_log> log_;
+  std::optional<std::int64_t> reply_due_ms_;
+  offset awaits_{0}; ///< of the last write
+  std::optional<metadata::mirror_progress> proposal_;
+  std::int64_t propose_at_ms_ = 0;
+  std::optional<copied_batches> fetched_; ///< waits for the commit of its epochs
+  metadata::mirror_failure failure_;
+  std::optional<std::int64_t> lookup_;
+  std::optional<std::int64_t> out_of_range_since_ms_;
+  offset first_offset_{0};     ///< the source's start, if this leadership began the copy
+  offset start_{0};            ///< where the log is to start
+  bool needs_refresh_ = false; ///< of `log_`, or of the log's start
+  timestamp_ms current_at_;    ///< since then, the source can have removed nothing that the mirror needs
+  bool is_first_copy_;
+  std::string problem_;
+  std::int64_t pause_ms_ = 0;
+  std::int64_t retry_at_ms_ = 0;
+};
+
+} // namespace troupe::mirror
