@@ -2,10 +2,14 @@
 
 #include "actors/application/actor_caller.hpp"
 #include "actors/application/entity_handle.hpp"
+#include "actors/application/guarded.hpp"
+#include "actors/application/registry_discovery.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/worker/state_order.hpp"
 
 #include <troupe/blocking.hpp>
+#include <troupe/handler.hpp>
 
 #include <mutex>
 
@@ -15,6 +19,7 @@ namespace {
 
 /// The caller answers by the timeout, unless it is killed.
 constexpr std::chrono::seconds actor_caller_margin{5};
+constexpr std::int64_t input_lifetime_ms = 60'000;
 
 static_assert(static_cast<int>(detail::key_kind::integer) == static_cast<int>(worker::key_order::integer)
               && static_cast<int>(detail::key_kind::real) == static_cast<int>(worker::key_order::real));
@@ -56,12 +61,43 @@ struct actor_calls::shared_caller {
   std::shared_ptr<const cluster_access> access;
   std::once_flag started;
   caf::actor actor;
+
+  struct known_input {
+    std::string topic;
+    std::int64_t expires_at_ms = INT64_MIN;
+  };
+  detail::guarded<std::map<std::string, known_input>> inputs; ///< by actor
 };
 
 actor_calls::actor_calls(const cluster_access& access) { connect(std::make_shared<cluster_access>(access)); }
 
 void actor_calls::connect(std::shared_ptr<const cluster_access> access) {
+  schemas_ = detail::registry_named_by(access);
   caller_ = std::make_shared<shared_caller>(std::move(access));
+}
+
+error detail::caught_codec_error() {
+  try {
+    throw;
+  } catch (const schema_unavailable& thrown) {
+    return {thrown.code(), thrown.what()};
+  } catch (const std::exception& thrown) {
+    return {errc::invalid_record, thrown.what()};
+  }
+}
+
+result<std::string> actor_calls::input_of(std::string_view actor, const ask_options& options) const {
+  const std::string name{actor};
+  const auto now_ms = client::monotonic_ms(caller_->access->system());
+  if (auto known = caller_->inputs.update([&](auto& inputs) { return inputs[name]; }); now_ms < known.expires_at_ms)
+    return known.topic;
+  auto located = caller_->query({.actor = name}, options.timeout);
+  if (!located)
+    return fail(std::move(located));
+  if (located->input_topic.empty())
+    return fail(errc::invalid_request, "actor '" + printable(actor) + "': it has no input to send to");
+  caller_->inputs.update([&](auto& inputs) { inputs[name] = {located->input_topic, now_ms + input_lifetime_ms}; });
+  return located->input_topic;
 }
 
 void actor_calls::send(std::string_view actor, std::string_view key, std::string_view value, bool wants_reply,

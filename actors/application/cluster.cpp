@@ -1,6 +1,7 @@
 #include <troupe/cluster.hpp>
 
 #include "actors/application/guarded.hpp"
+#include "actors/application/registry_discovery.hpp"
 #include "actors/application/subscriber.hpp"
 #include "actors/worker/placed_actor.hpp"
 #include "actors/worker/state_actor.hpp"
@@ -103,8 +104,14 @@ struct detail::job_state {
   }
 
   /// The actors get a copy of the access, because the last owner of a connection must not be one of its own actors.
-  worker::placed_settings settings_for(const actor_definition& definition, handler_type handler) const {
-    return {definition, std::move(handler), std::make_shared<cluster_access>(*access), statuses, access->own_threads};
+  worker::placed_settings settings_for(const actor_definition& definition, handler_type handler,
+                                       std::shared_ptr<registry_link> schemas) const {
+    return {.definition = definition,
+            .type = std::move(handler),
+            .cluster = std::make_shared<cluster_access>(*access),
+            .statuses = statuses,
+            .has_own_threads = access->own_threads,
+            .schemas = std::move(schemas)};
   }
 
   bool ends_within(std::chrono::milliseconds timeout) const {
@@ -152,15 +159,25 @@ cluster::cluster(const remote::remote_options& options) : is_valid_(remote::chec
   const std::shared_ptr<remote_connection> connection{new remote_connection, remote_connection::destroy};
   access_ = {connection, &connection->gateway.emplace(connection->system, options).access()};
   connect(access_);
+  schemas_ = detail::registry_named_by(access_, options.security);
 }
 
 cluster::cluster(const cluster_access& access) : access_(std::make_shared<cluster_access>(access)) { connect(access_); }
+
+void cluster::use_schema_registry(schema_registry_options options) {
+  const detail::registry_address address{.urls = std::move(options.urls),
+                                         .properties_file = std::move(options.properties_file),
+                                         .security = std::move(options.security),
+                                         .allows_cleartext_login = true};
+  schemas_ = std::make_shared<detail::registry_link>([address] { return address; });
+}
 
 job cluster::consume(subscription what, handler_type handler) const {
   auto state = std::make_shared<detail::job_state>(access_);
   auto status = state->statuses->add({what.group, 0});
   state->watch(is_valid_.and_then([&] {
-    return detail::spawn_subscriber({std::move(what), std::move(handler), *access_, status, state->error_sink()});
+    return detail::spawn_subscriber(
+        {std::move(what), std::move(handler), *access_, status, state->error_sink(), schemas_});
   }));
   return job{state};
 }
@@ -170,7 +187,7 @@ job cluster::work(queue_subscription what, handler_type handler) const {
   if (what.from_beginning)
     what.group_configs.emplace(metadata::share_offset_reset_config, "earliest");
   state->watch(is_valid_.and_then([&] { return definition_of(what); }).map([&](const actor_definition& valid) {
-    auto settings = state->settings_for(valid, std::move(handler));
+    auto settings = state->settings_for(valid, std::move(handler), schemas_);
     settings.stop_timeout_ms = workers_stop_timeout_ms;
     settings.is_local = true;
     settings.group_configs = std::move(what.group_configs);
@@ -186,7 +203,7 @@ job cluster::run(actor_definition definition, handler_type handler) const {
   if (checked && checked->moves_warm())
     checked = fail(errc::invalid_config, "store and standbys need an [[actor]], which runs on the cluster's nodes");
   state->watch(checked.map([&](const actor_definition& valid) {
-    return worker::spawn_placed_actor(state->settings_for(valid, std::move(handler)), state->error_sink());
+    return worker::spawn_placed_actor(state->settings_for(valid, std::move(handler), schemas_), state->error_sink());
   }));
   return job{state};
 }

@@ -39,6 +39,8 @@ using queue_contents = detail::send_queue::contents;
 
 /// Every record is reported within its delivery timeout, and the end of the actor ends all waits.
 constexpr std::chrono::years until_reported{100};
+/// Longer than a failover of the schema registry.
+constexpr std::chrono::milliseconds registry_wait_max{30'000};
 
 struct queue_sender_settings {
   std::shared_ptr<detail::send_queue> queue;
@@ -121,7 +123,8 @@ private:
 } // namespace
 
 producer::producer(const cluster& target, client::producer_options options)
-    : access_(target.access_), queue_(std::make_shared<detail::send_queue>()) {
+    : access_(target.access_), queue_(std::make_shared<detail::send_queue>()),
+      schemas_{target.schemas_, std::min(std::chrono::milliseconds{options.delivery_timeout_ms}, registry_wait_max)} {
   queue_->limit_bytes = options.buffer_memory_bytes;
   auto actor = target.is_valid_.and_then([&] {
     return client::spawn_producer(access_->system(), *access_, worker::output_writer::suitable(std::move(options)));
@@ -170,6 +173,15 @@ void producer::send(std::string_view topic, const outgoing_message& what, callba
     caf::anon_send(queue_->sender, caf::tick_atom::value);
   if (is_full)
     queue_->shared.wait(*access_, until_reported, has_room);
+}
+
+void producer::report_unsent(const error& why, const callback& on_delivery) {
+  queue_->shared.update([&](queue_contents& queue) {
+    if (queue.outcome)
+      queue.outcome = tl::unexpected{why};
+  });
+  if (on_delivery)
+    on_delivery(tl::unexpected{why});
 }
 
 result<void> producer::flush() {

@@ -2,6 +2,7 @@
 
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/processor.hpp"
+#include "actors/worker/registry_link.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/client/group/subscription.hpp"
 #include "runtime/metadata/image.hpp"
@@ -26,6 +27,7 @@ worker::processor_settings processor_settings_of(const subscriber_settings& sett
   definition.handler_timeout_ms = what.handler_timeout_ms;
   auto history = worker::make_history(definition, settings.status);
   worker::call_settings calls{definition, 0, settings.access.clock, false, what.commit == commit_policy::manual};
+  calls.schemas = worker::schemas_for_handler(settings.schemas, what.handler_timeout_ms);
   return {{settings.type, std::move(calls), std::move(history), settings.access.own_threads},
           {.keeps_batches = true, .is_job = true, .commits_manually = what.commit == commit_policy::manual}};
 }

@@ -14,6 +14,7 @@ struct subscriber_settings {
   cluster_access access;
   worker::status_entry status;
   std::function<void(const error&)> on_error;
+  std::shared_ptr<registry_link> schemas;
 };
 
 /// worker::finish_work stops it in order. Error: invalid_argument.

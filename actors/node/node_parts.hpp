@@ -29,6 +29,9 @@ class admin_handover;
 class application;
 class port_reservation;
 struct node_memory;
+namespace detail {
+class registry_link;
+}
 namespace worker {
 class state_backends;
 }
@@ -68,6 +71,7 @@ struct node_ports {
   std::shared_ptr<objects::object_store> object_store{};     ///< null: the one that the options name
   remote::link_factory open_link_source = remote::open_link; ///< connects cluster links to their sources
   std::shared_ptr<tier_resources> tier{};                    ///< set by open_node() if the broker has an object store
+  std::shared_ptr<detail::registry_link> actor_schemas{};    ///< null: the registry that the options name
 };
 
 /// A data directory besides the first. One that had failed at the start has only its path.

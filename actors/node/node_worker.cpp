@@ -3,6 +3,7 @@
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/remote/cluster_connection.hpp"
+#include "actors/worker/registry_link.hpp"
 #include "actors/worker/rocksdb_backends.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/worker.hpp"
@@ -15,6 +16,12 @@ namespace {
 constexpr std::int64_t worker_session_timeout_ms = 10'000;
 /// Of the memory budget. The record cache gives way when this is used.
 constexpr std::int64_t state_cache_divisor = 8;
+
+result<detail::registry_address> registry_address_of(const config::node_options& options) {
+  if (options.schema_registry_url.empty())
+    return fail(errc::invalid_config, "the node has none: set schema_registry_listener or schema_registry_url");
+  return detail::registry_address{options.schema_registry_url, options.schema_registry_properties_file};
+}
 
 } // namespace
 
@@ -45,6 +52,9 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
     owner->second.own_threads = own_threads;
     owner->second.seed = seed;
     return std::shared_ptr<const cluster_access>{owner, &owner->second};
+  };
+  settings.schemas = [given = parts.ports.actor_schemas, address = registry_address_of(options)](const std::string&) {
+    return given ? given : std::make_shared<detail::registry_link>([address] { return address; });
   };
   settings.backends = parts.ports.actor_states;
   if (!settings.backends)

@@ -5,6 +5,6 @@ if(NOT TROUPE_ROCKSDB_INCLUDE_DIR)
 endif()
 troupe_library(actors/worker
   DEPENDS actors/client actors/interface actors/remote actors/scheduler actors/supervision runtime/base runtime/client runtime/metadata runtime/record
-          runtime/wire runtime/worker
+          runtime/security runtime/wire runtime/worker
   LINK spdlog::spdlog ${CMAKE_DL_LIBS})
 target_include_directories(troupe_actors_worker SYSTEM PRIVATE ${TROUPE_ROCKSDB_INCLUDE_DIR})

@@ -74,6 +74,7 @@ struct call_settings {
   std::shared_ptr<const actor_directory> actors{}; ///< null outside a node
   shared_tables tables{};
   bool repartitions = false; ///< through the last of definition.inputs
+  troupe::detail::schema_access schemas{};
 };
 
 struct call_progress {

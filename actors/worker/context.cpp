@@ -40,6 +40,17 @@ void require_backend(worker::state_store& stores) {
     worker::throw_instance_fault<std::runtime_error>(stores, problem->message());
 }
 
+void require_output(worker::call_state& state, std::string_view topic) {
+  const auto& outputs = state.settings.definition.outputs;
+  if (outputs.empty()) {
+    if (auto problem = metadata::check_topic_name(topic); problem != errc::none)
+      throw std::invalid_argument{problem.message()};
+  } else if (std::ranges::find(outputs, topic) == outputs.end()) {
+    worker::throw_instance_fault<std::invalid_argument>(state.stores, "topic '" + std::string{topic}
+                                                                          + "' is not among the actor's outputs");
+  }
+}
+
 void set_verdict(worker::call_state& state, client::acknowledge_type type) {
   if (!state.verdict)
     worker::throw_instance_fault<std::logic_error>(state.stores,
@@ -158,6 +169,10 @@ std::optional<std::string> detail::byte_table::find(std::string_view key) const 
 
 std::size_t detail::byte_table::size() const { return table_->size(); }
 
+detail::record_site detail::byte_table::site(bool is_key) const {
+  return {call_->settings.schemas, table_->topic(), is_key};
+}
+
 void detail::byte_table::note_unreadable(std::string_view key) const {
   call_->stores.note_fault({caught_text(), "table '" + table_->topic() + "' has an unreadable value for key '"
                                                + std::string{key.substr(0, quoted_data_max_bytes)} + "': "});
@@ -165,14 +180,13 @@ void detail::byte_table::note_unreadable(std::string_view key) const {
 
 // --- records ---
 
+detail::record_site context::site(std::string_view topic, bool is_key) const {
+  require_output(*state_, topic); // before a schema is registered for it
+  return {state_->settings.schemas, topic, is_key};
+}
+
 void context::send(std::string_view topic, const outgoing_message& what) {
-  if (outputs().empty()) {
-    if (auto problem = metadata::check_topic_name(topic); problem != errc::none)
-      throw std::invalid_argument{problem.message()};
-  } else if (std::ranges::find(outputs(), topic) == outputs().end()) {
-    worker::throw_instance_fault<std::invalid_argument>(state_->stores, "topic '" + std::string{topic}
-                                                                            + "' is not among the actor's outputs");
-  }
+  require_output(*state_, topic);
   auto record = worker::to_record(what);
   if (what.timestamp < 0 && state_->record_time_ms >= 0
       && state_->settings.definition.timestamps == metadata::actor_timestamps::input)

@@ -257,6 +257,7 @@ private:
 
   void handle_records() {
     auto& cursor = *step_.cursor;
+    cursor.use_schemas(state_.settings.schemas);
     while (!cursor.is_at_end() && (step_.handled == 0 || !should_yield())) {
       const auto& input = cursor.current();
       if (step_.handled == step_.records_max || input.offset() >= step_.end_offset)

@@ -36,7 +36,8 @@ handler_slot::handler_slot(caf::event_based_actor* self, supervision::supervisor
 void handler_slot::create_state() {
   state_ = std::make_shared<call_state>(settings_.calls);
   if (auto concurrency = settings_.type.traits().concurrency; concurrency > 0 && settings_.has_own_thread)
-    prepared_ = std::make_shared<prepare_pool>(self_->system(), static_cast<std::size_t>(concurrency));
+    prepared_ =
+        std::make_shared<prepare_pool>(self_->system(), static_cast<std::size_t>(concurrency), settings_.calls.schemas);
 }
 
 void handler_slot::release_state() {

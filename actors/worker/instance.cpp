@@ -3,6 +3,7 @@
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/instance_reads.hpp"
 #include "actors/worker/processor.hpp"
+#include "actors/worker/registry_link.hpp"
 #include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/worker/changelog_mark.hpp"
@@ -416,6 +417,7 @@ handler_settings handler_settings_of(const instance_settings& instance) {
   const auto& actor = *instance.actor;
   call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
   calls.actors = actor.actors;
+  calls.schemas = schemas_for_handler(actor.schemas, actor.definition.handler_timeout_ms);
   calls.tables = instance.tables;
   calls.repartitions = actor.repartitions();
   return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};

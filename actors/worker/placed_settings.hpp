@@ -29,6 +29,7 @@ struct placed_settings {
   std::shared_ptr<const actor_directory> actors{};                     ///< null in a job
   std::shared_ptr<status_table> standby_statuses{};                    ///< likewise
   std::shared_ptr<state_backends> backends{};                          ///< likewise
+  std::shared_ptr<troupe::detail::registry_link> schemas{};
 
   /// An actor without inputs needs one in any case: its group owns that partition.
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }

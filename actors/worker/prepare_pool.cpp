@@ -9,6 +9,7 @@
 namespace troupe::worker {
 
 void prepare_pool::add(effect::prepare records) {
+  records.first.use_schemas(schemas_);
   std::lock_guard lock{mutex_};
   coming_.push_back(std::move(records));
   start_calls();

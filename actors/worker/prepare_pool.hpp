@@ -24,7 +24,8 @@ public:
     std::function<void(const message&, const crash_report&)> on_crash;
   };
 
-  prepare_pool(caf::actor_system& system, std::size_t concurrency) : system_(system), concurrency_(concurrency) {}
+  prepare_pool(caf::actor_system& system, std::size_t concurrency, troupe::detail::schema_access schemas)
+      : system_(system), concurrency_(concurrency), schemas_(std::move(schemas)) {}
 
   /// Records are added in the order in which they will be handled.
   void add(effect::prepare records);
@@ -59,6 +60,7 @@ private:
 
   caf::actor_system& system_;
   const std::size_t concurrency_;
+  const troupe::detail::schema_access schemas_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::shared_ptr<const callee> callee_;

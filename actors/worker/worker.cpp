@@ -153,6 +153,8 @@ private:
     auto spawn = [this, &one]() -> result<caf::actor> {
       const auto& definition = one.definition;
       one.status = nullptr;
+      if (!registry_links_.contains(definition.principal))
+        registry_links_[definition.principal] = settings_.schemas(definition.principal);
       one.running = spawn_placed_actor({definition,
                                         settings_.types.types().at(definition.type),
                                         settings_.connect(definition.principal),
@@ -167,7 +169,8 @@ private:
                                         trials_,
                                         directory_,
                                         standby_statuses_,
-                                        settings_.backends});
+                                        settings_.backends,
+                                        registry_links_[definition.principal]});
       return one.running;
     };
     auto on_end = [this, &one](const std::string& why) {
@@ -293,6 +296,8 @@ private:
 
   caf::event_based_actor* self_;
   worker_settings settings_;
+  /// By principal. They keep their cached schemas through restarts of the actors.
+  std::map<std::string, std::shared_ptr<troupe::detail::registry_link>> registry_links_;
   supervision::supervisor children_;
   node_report report_;
   std::shared_ptr<status_table> statuses_ = std::make_shared<status_table>();

@@ -28,6 +28,8 @@ struct worker_settings {
   std::int64_t stop_timeout_ms = 0;
   std::vector<node_id> voters; ///< as configured
   std::shared_ptr<state_backends> backends;
+  /// For an actor's principal, which may be empty.
+  std::function<std::shared_ptr<troupe::detail::registry_link>(const std::string& principal)> schemas;
 };
 
 caf::actor spawn_worker(caf::actor_system& system, worker_settings settings);

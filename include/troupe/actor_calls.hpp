@@ -33,6 +33,29 @@ struct read_options {
   std::chrono::milliseconds timeout{10'000};
 };
 
+namespace detail {
+
+/// Only in a catch block.
+error caught_codec_error();
+
+template <class Key, class Value>
+result<std::pair<std::string, std::string>> encode_record(const schema_access& schemas, std::string_view topic,
+                                                          const Key& key, const Value& value) {
+  try {
+    return std::pair<std::string, std::string>{encoded_for(key,
+                                                           [&] {
+                                                             return record_site{schemas, topic, true};
+                                                           }),
+                                               encoded_for(value, [&] {
+                                                 return record_site{schemas, topic, false};
+                                               })};
+  } catch (const std::exception&) {
+    return tl::unexpected{caught_codec_error()};
+  }
+}
+
+} // namespace detail
+
 /// Thread-safe. Messages of one thread to one key keep their order.
 class actor_calls {
 public:
@@ -45,21 +68,29 @@ public:
   /// taken effect, or may still); malformed (it took effect, but the reply is not a Reply).
   template <class Reply = std::string, class Key, class Value>
   result<Reply> ask(std::string_view actor, const Key& key, const Value& value, const ask_options& options = {}) const {
-    return send_and_wait(actor, encoded(key), encoded(value), true, options).and_then(decoded<Reply>);
+    return encode(actor, key, value, options)
+        .and_then([&](const encoded_row& row) { return send_and_wait(actor, row.first, row.second, true, options); })
+        .and_then(decoded<Reply>);
   }
   /// Returns at once. `done(result<Reply>)` is called once, on another thread, and must not block. 100,000 asks may be
-  /// in flight.
+  /// in flight. With a codec that uses the schema registry, a call may wait for lookups, and their failure calls `done`
+  /// at once.
   template <class Reply = std::string, class Key, class Value, std::invocable<result<Reply>> Done>
   void ask(std::string_view actor, const Key& key, const Value& value, Done done,
            const ask_options& options = {}) const {
-    send(actor, encoded(key), encoded(value), true, options,
+    auto row = encode(actor, key, value, options);
+    if (!row)
+      return void(done(result<Reply>{fail(std::move(row))}));
+    send(actor, row->first, row->second, true, options,
          [done = std::move(done)](const result<std::string>& reply) mutable { done(reply.and_then(decoded<Reply>)); });
   }
 
   /// Waits only until the record is written.
   template <class Key, class Value>
   result<void> tell(std::string_view actor, const Key& key, const Value& value, const ask_options& options = {}) const {
-    return send_and_wait(actor, encoded(key), encoded(value), false, options).map([](const auto&) {});
+    return encode(actor, key, value, options)
+        .and_then([&](const encoded_row& row) { return send_and_wait(actor, row.first, row.second, false, options); })
+        .map([](const auto&) {});
   }
 
   /// The committed value of a key in one of the actor's stores. It reflects every ask that has returned.
@@ -101,9 +132,24 @@ protected:
   actor_calls() = default;
   void connect(std::shared_ptr<const cluster_access> access);
 
+  std::shared_ptr<detail::registry_link> schemas_;
+
 private:
   struct shared_caller;
-  using encoded_rows = std::vector<std::pair<std::string, std::string>>;
+  using encoded_row = std::pair<std::string, std::string>;
+  using encoded_rows = std::vector<encoded_row>;
+
+  template <class Key, class Value>
+  result<encoded_row> encode(std::string_view actor, const Key& key, const Value& value,
+                             const ask_options& options) const {
+    if constexpr (detail::uses_registry<Key> || detail::uses_registry<Value>)
+      return input_of(actor, options).and_then([&](const std::string& topic) {
+        return detail::encode_record({schemas_, options.timeout}, topic, key, value);
+      });
+    else
+      return encoded_row{encoded(key), encoded(value)};
+  }
+  result<std::string> input_of(std::string_view actor, const ask_options& options) const;
 
   template <class T>
   static result<T> decoded(const std::string& data) {

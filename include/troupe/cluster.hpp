@@ -11,6 +11,7 @@
 #pragma once
 
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/security/client_security.hpp"
 #include "runtime/worker/report.hpp"
 
 #include <troupe/actor_calls.hpp>
@@ -77,6 +78,15 @@ struct queue_subscription {
   std::map<std::string, std::string> group_configs{};
 };
 
+struct schema_registry_options {
+  /// "https://HOST:PORT,https://HOST:PORT", perhaps with USER:PASSWORD@. Empty: those of `properties_file`.
+  std::string urls{};
+  /// A client.properties file with Confluent's schema.registry.*, basic.auth.* and bearer.auth.* keys.
+  std::string properties_file{};
+  /// Without that file: certificates, and a password or a token. `protocol` is not used.
+  security::client_security security{};
+};
+
 /// A running consumer, actor or set of queue workers. It stops when the last copy of its handle is destroyed.
 class [[nodiscard]] job {
 public:
@@ -110,6 +120,10 @@ public:
   /// For admin_client and the actor-level clients.
   const cluster_access& access() const noexcept { return *access_; }
   operator const cluster_access&() const noexcept { return *access_; }
+
+  /// For codecs that use a schema registry, instead of the one that the brokers name. Call it before this handle is
+  /// copied or used. Invalid options show when a codec needs the registry.
+  void use_schema_registry(schema_registry_options options);
 
   /// Starts a consumer with one handler for all of its partitions. It can share its group with any Kafka client.
   job consume(subscription what, handler_type handler) const;
@@ -151,15 +165,23 @@ public:
   template <class Key, class Value>
   requires(!std::is_same_v<Key, outgoing_message>) void send(std::string_view topic, const Key& key, const Value& value,
                                                              callback on_delivery = {}) {
-    send(topic, {.key = encoded(key), .value = encoded(value)}, std::move(on_delivery));
+    if constexpr (!detail::uses_registry<Key> && !detail::uses_registry<Value>)
+      send(topic, {.key = encoded(key), .value = encoded(value)}, std::move(on_delivery));
+    else if (auto record = detail::encode_record(schemas_, topic, key, value))
+      send(topic, {.key = record->first, .value = record->second}, std::move(on_delivery));
+    else
+      report_unsent(record.error(), on_delivery);
   }
 
   /// Waits until all earlier records are written or have failed. Returns the first failure since the last flush().
   [[nodiscard]] result<void> flush();
 
 private:
+  void report_unsent(const error& why, const callback& on_delivery);
+
   std::shared_ptr<const cluster_access> access_;
   std::shared_ptr<detail::send_queue> queue_;
+  detail::schema_access schemas_;
 };
 
 /// For the end of main(): 0, or 1 after printing the error on standard error.

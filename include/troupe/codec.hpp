@@ -8,9 +8,15 @@
 //       static std::string encode(const order& value);
 //       static order decode(std::string_view data);                              // throws decode_error
 //     };
+//
+// For the wire format of a schema registry, see <troupe/avro_codec.hpp>, <troupe/protobuf_codec.hpp> and
+// <troupe/json_schema_codec.hpp>.
 #pragma once
 
 #include <charconv>
+#include <chrono>
+#include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -69,5 +75,47 @@ auto encoded(const T& value) {
   else
     return codec<T>::encode(value);
 }
+
+namespace detail {
+
+class registry_link;
+
+struct schema_access {
+  std::shared_ptr<registry_link> link{};
+  std::chrono::milliseconds patience{}; ///< how long a codec may wait for the registry
+};
+
+/// Where a key or value is in a topic.
+struct record_site {
+  const schema_access& schemas;
+  std::string_view topic;
+  bool is_key = false;
+  std::optional<std::string_view> id_header{}; ///< of a received record
+};
+
+/// Such a codec has a second encode() and decode(), with a record_site, for topics.
+template <class T>
+concept uses_registry = (!std::is_convertible_v<const T&, std::string_view>)&&requires {
+  requires codec<T>::uses_schema_registry;
+};
+
+/// `site()` is called only if the codec needs it.
+template <class T, class Site>
+auto encoded_for(const T& value, [[maybe_unused]] const Site& site) {
+  if constexpr (uses_registry<T>)
+    return codec<T>::encode(value, site());
+  else
+    return encoded(value);
+}
+
+template <class T, class Site>
+T decoded_from(std::string_view data, [[maybe_unused]] const Site& site) {
+  if constexpr (uses_registry<T>)
+    return codec<T>::decode(data, site());
+  else
+    return codec<T>::decode(data);
+}
+
+} // namespace detail
 
 } // namespace troupe

@@ -46,7 +46,8 @@ public:
   void send(std::string_view topic, const outgoing_message& what);
   template <class Key, class Value>
   void send(std::string_view topic, const Key& key, const Value& value) {
-    send(topic, {.key = encoded(key), .value = encoded(value)});
+    send(topic, {.key = detail::encoded_for(key, [&] { return site(topic, true); }),
+                 .value = detail::encoded_for(value, [&] { return site(topic, false); })});
   }
 
   /// Sends to the first input of another [[actor]], or of this one. As with send(), that topic must be an output.
@@ -142,6 +143,7 @@ private:
 
   friend class detail::byte_windows;
 
+  detail::record_site site(std::string_view topic, bool is_key) const;
   std::string input_of(std::string_view actor) const;
   void reply_encoded(std::string_view value);
   void schedule_encoded(std::string_view key, const timer_time& when);

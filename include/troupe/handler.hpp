@@ -28,6 +28,8 @@
 // For a handler that is a CAF actor, see <troupe/actor_handler.hpp>.
 #pragma once
 
+#include "runtime/base/error.hpp"
+
 #include <troupe/context.hpp>
 
 #include <concepts>
@@ -48,6 +50,18 @@ public:
 
 private:
   std::chrono::milliseconds delay_;
+};
+
+/// A codec cannot get a schema from the registry, or cannot register one. The record is not at fault, so it waits.
+class schema_unavailable : public retry_later {
+public:
+  explicit schema_unavailable(const error& why) : retry_later(why.detail), code_(why.code) {}
+
+  /// timed_out or io_error while the registry is unreachable; otherwise the cause needs an operator.
+  errc code() const noexcept { return code_; }
+
+private:
+  errc code_;
 };
 
 constexpr int handler_concurrency_max = 1'024;

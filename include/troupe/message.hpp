@@ -46,14 +46,14 @@ public:
   std::string_view key() const noexcept { return record_.key.value_or(""); }
   std::string_view value() const noexcept { return record_.value.value_or(""); }
 
-  /// These throw decode_error.
+  /// These throw decode_error, and a codec that uses the schema registry also schema_unavailable.
   template <class T>
   T key() const {
-    return codec<T>::decode(key());
+    return detail::decoded_from<T>(key(), [this] { return site(true); });
   }
   template <class T>
   T value() const {
-    return codec<T>::decode(value());
+    return detail::decoded_from<T>(value(), [this] { return site(false); });
   }
 
   std::vector<message_header> headers() const { return record_.headers(); }
@@ -66,6 +66,10 @@ public:
 private:
   friend class worker::batch_cursor;
 
+  detail::record_site site(bool is_key) const {
+    return {schemas_, topic_, is_key, header(is_key ? "__key_schema_id" : "__value_schema_id")};
+  }
+
   std::shared_ptr<const void> batch_;
   std::string_view topic_;
   std::int32_t partition_ = 0;
@@ -73,6 +77,7 @@ private:
   std::int64_t timestamp_ = 0;
   record::record_view record_;
   std::int32_t delivery_count_ = 0;
+  detail::schema_access schemas_;
 };
 
 } // namespace troupe

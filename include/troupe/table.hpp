@@ -17,6 +17,7 @@ public:
 
   std::optional<std::string> find(std::string_view key) const;
   std::size_t size() const;
+  record_site site(bool is_key) const;
   /// Only in a catch block.
   void note_unreadable(std::string_view key) const;
 
@@ -34,10 +35,12 @@ public:
   explicit table_view(detail::byte_table bytes) : bytes_(bytes) {}
 
   std::optional<Value> get(detail::argument<Key> key) const {
-    const auto raw_key = encoded(key);
+    const auto raw_key = detail::encoded_for(key, [this] { return bytes_.site(true); });
     const auto found = bytes_.find(raw_key);
+    if (!found)
+      return std::nullopt;
     try {
-      return found ? std::optional<Value>{codec<Value>::decode(*found)} : std::nullopt;
+      return detail::decoded_from<Value>(*found, [this] { return bytes_.site(false); });
     } catch (...) {
       bytes_.note_unreadable(raw_key);
       throw;

@@ -50,6 +50,7 @@ public:
     input.topic_ = topic;
     return input;
   }
+  void use_schemas(const troupe::detail::schema_access& schemas) { message_.schemas_ = schemas; }
   void advance() { ++at_; }
 
 private:
