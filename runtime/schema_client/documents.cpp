@@ -119,9 +119,9 @@ registry_error read_refusal(const std::string& server, const response& refusal) 
   if (message.empty())
     failure.detail = "HTTP " + std::to_string(refusal.status);
   if (failure.code == errc::authentication_failed)
-    failure.detail = "the schema registry at " + server + " requires a valid login: " + failure.detail;
+    failure.detail = server + " requires a valid login: " + failure.detail;
   else if (failure.code == errc::invalid_config)
-    failure.detail = server + " does not respond like a schema registry: " + failure.detail + " "
+    failure.detail = server + " does not respond like one, so check its URL: " + failure.detail + " "
                      + excerpt(refusal.body, quoted_max_bytes);
   return failure;
 }

@@ -8,7 +8,7 @@ namespace troupe::schema_client {
 /// Error: malformed, if the schema is not UTF-8.
 reply<std::string> write_source(const schema_source& source);
 
-/// For a status other than 2xx.
+/// For a status other than 2xx. `server` is a phrase such as "the schema registry at URL".
 registry_error read_refusal(const std::string& server, const response& refusal);
 
 // The error of these is invalid_config.

@@ -17,6 +17,10 @@ constexpr std::int64_t longest_pause_ms = 1'000;
 /// A silent server must leave time for others, but a slow one needs time to respond.
 constexpr std::int64_t attempts_per_deadline_max = 3;
 
+std::string title_of(const endpoint& server) {
+  return server.name.empty() ? "the schema registry" : "the schema registry at " + server.name;
+}
+
 } // namespace
 
 failover::failover(std::vector<endpoint> endpoints, retry_options options)
@@ -29,11 +33,11 @@ reply<std::string> failover::attempt(const endpoint& server, const request& call
   if (!got) {
     registry_error failure{{got.error().code, printable(got.error().detail)}};
     if (!failure.is_transient())
-      failure.detail = "cannot use the schema registry at " + server.name + ": " + failure.detail;
+      failure.detail = "cannot use " + title_of(server) + ": " + failure.detail;
     return tl::unexpected{failure};
   }
   if (got->status / 100 != 2)
-    return tl::unexpected{read_refusal(server.name, *got)};
+    return tl::unexpected{read_refusal(title_of(server), *got)};
   return std::move(got->body);
 }
 
@@ -71,7 +75,8 @@ reply<std::string> failover::send(request call) const {
   std::string causes;
   for (std::size_t i = 0; i < count; ++i)
     if (failures[i])
-      causes += (causes.empty() ? "" : "; ") + endpoints_[i].name + ": " + failures[i]->detail;
+      causes += (causes.empty() ? "" : "; ") + (endpoints_[i].name.empty() ? "" : endpoints_[i].name + ": ")
+                + failures[i]->detail;
   auto failure = failures[first].value();
   failure.detail = "the schema registry is unavailable: " + causes;
   return tl::unexpected{failure};

@@ -21,7 +21,7 @@ struct response {
 };
 
 struct endpoint {
-  std::string name; ///< for messages; without credentials
+  std::string name; ///< for messages, without credentials; may be empty
   /// Blocks, and is called from several threads at once. Only io_error and timed_out are retried.
   std::function<result<response>(const request&)> exchange;
 };
