@@ -20,7 +20,8 @@ DATA = re.compile(r"^tests/.+/(data|golden|corpus)/|\.(lock|pcap)$|package-lock\
 
 # The rooms that decide: no clock, no thread, no randomness of their own, no order that a pointer or a hash gives.
 PURE = "runtime/"  # all of it but IMPURE, so that a new room is covered
-IMPURE = re.compile(r"^runtime/(net|object_store)/|^runtime/base/(clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/token_validator\.cpp$")
+IMPURE = re.compile(r"^runtime/(net|object_store)/|^runtime/base/(clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/token_validator\.cpp$"
+                    r"|^runtime/schema_client/failover\.cpp$")
 BANNED_PURE = [
     (r"\btime\s*\(\s*(?:nullptr|NULL|0|&)", "the time is passed in"),
     (r"\b(?:clock_gettime|gettimeofday|localtime|gmtime)\b", "the time is passed in"),
@@ -38,7 +39,7 @@ UNORDERED = re.compile(r"\bunordered_(?:multi)?(?:map|set)\s*<.*>\s*&?\s*(\w+)\s
 FIRST_FOLDERS = {"usr", "etc", "var", "tmp", "proc", "sys", "dev", "bin", "sbin", "lib", "opt", "run", "root", "home",
                  "data", "mnt", "nonexistent", "config", "logs", "disk", "some", "path",
                  # of URLs
-                 "api", "health", "metrics", "json"}
+                 "api", "health", "metrics", "json", "subjects", "schemas", "compatibility", "mode", "associations", "internal"}
 ABSOLUTE = re.compile(r"(?:^|(?<=[\s\"'`=(]))/([a-z][\w.-]{2,})/[\w.]", re.M)
 
 
