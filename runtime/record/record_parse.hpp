@@ -2,6 +2,7 @@
 // produced batch is walked over record by record.
 #pragma once
 
+#include "runtime/record/record_view.hpp"
 #include "runtime/record/varint.hpp"
 
 #include <algorithm>
@@ -71,6 +72,26 @@ inline const char* read_record(const char* at, const char* end, record_layout& r
   // Records are often alike: what a walk looks at next but a few is on its way from memory by then.
   __builtin_prefetch(at + std::min<std::ptrdiff_t>(end - at, std::ptrdiff_t{4} * length));
   return read_body(at, at + length, r) ? at + length : nullptr;
+}
+
+inline std::optional<std::string_view> nullable(const char* data, std::int32_t size) noexcept {
+  if (size < 0)
+    return std::nullopt;
+  return std::string_view{data, static_cast<std::size_t>(size)};
+}
+
+/// Of the record [begin, end).
+inline record_view view_of(const record_layout& r, const char* begin, const char* end) noexcept {
+  record_view view;
+  view.attributes = r.attributes;
+  view.timestamp_delta = r.timestamp_delta;
+  view.offset_delta = r.offset_delta;
+  view.key = nullable(r.key, r.key_size);
+  view.value = nullable(r.value, r.value_size);
+  view.header_count = r.header_count;
+  view.raw_headers = {r.headers, static_cast<std::size_t>(end - r.headers)};
+  view.raw = {begin, static_cast<std::size_t>(end - begin)};
+  return view;
 }
 
 } // namespace troupe::record::detail

@@ -3,6 +3,8 @@
 #include "runtime/base/check.hpp"
 #include "runtime/record/record_parse.hpp"
 
+#include <utility>
+
 namespace troupe::record {
 
 namespace detail {
@@ -39,16 +41,6 @@ bool read_varlong_tail(const char*& at, const char* end, std::uint64_t low, std:
 
 } // namespace detail
 
-namespace {
-
-std::optional<std::string_view> nullable(const char* data, std::int32_t size) noexcept {
-  if (size < 0)
-    return std::nullopt;
-  return std::string_view{data, static_cast<std::size_t>(size)};
-}
-
-} // namespace
-
 std::vector<header_view> record_view::headers() const {
   std::vector<header_view> result;
   result.reserve(static_cast<std::size_t>(header_count));
@@ -60,7 +52,7 @@ std::vector<header_view> record_view::headers() const {
     CHECK(detail::read_sized(at, end, 0, key_size), "the cursor has checked the headers");
     std::string_view key{at - key_size, static_cast<std::size_t>(key_size)};
     CHECK(detail::read_sized(at, end, -1, value_size), "the cursor has checked the headers");
-    result.push_back({key, nullable(value_size > 0 ? at - value_size : at, value_size)});
+    result.push_back({key, detail::nullable(value_size > 0 ? at - value_size : at, value_size)});
   }
   return result;
 }
@@ -74,17 +66,7 @@ std::optional<record_view> record_cursor::next() {
     failed_ = true;
     return std::nullopt;
   }
-  record_view view;
-  view.attributes = r.attributes;
-  view.timestamp_delta = r.timestamp_delta;
-  view.offset_delta = r.offset_delta;
-  view.key = nullable(r.key, r.key_size);
-  view.value = nullable(r.value, r.value_size);
-  view.header_count = r.header_count;
-  view.raw_headers = {r.headers, static_cast<std::size_t>(behind - r.headers)};
-  view.raw = {at_, static_cast<std::size_t>(behind - at_)};
-  at_ = behind;
-  return view;
+  return detail::view_of(r, std::exchange(at_, behind), behind);
 }
 
 result<batch_records> batch_records::open(const batch_view& batch, decompression_budget& budget) {
