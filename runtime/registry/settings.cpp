@@ -1,0 +1,113 @@
+// The routes below /config and /mode, for one subject or for all.
+#include "runtime/registry/route_call.hpp"
+
+namespace troupe::registry {
+
+namespace {
+
+/// Confluent's settings that change what a registration does, so that ignoring them would mislead.
+constexpr std::array unsupported_settings{"alias",          "compatibilityGroup", "defaultMetadata", "overrideMetadata",
+                                          "defaultRuleSet", "overrideRuleSet"};
+
+bool falls_back(const route_call& call) { return call.subject.empty() || call.flag("defaultToGlobal"); }
+
+std::string mode_response(std::string_view mode) { return to_text({{"mode", mode}}); }
+
+bool has_live_versions(const route_call& call) {
+  if (!call.subject.empty())
+    return call.state.latest(call.subject) != nullptr;
+  auto found = false;
+  call.state.for_each_with_prefix({}, [&](const stored_version& version) {
+    found = !version.is_deleted;
+    return !found;
+  });
+  return found;
+}
+
+} // namespace
+
+route_result get_config(route_call& call) {
+  if (!falls_back(call) && !call.state.config_of(call.subject))
+    return refuse(api_code::no_subject_config,
+                  "Subject " + cited(call.subject) + " does not have subject-level compatibility configured");
+  return to_text(config_json(call.state.effective_config(call.subject)));
+}
+
+route_result set_config(route_call& call) {
+  auto body = call.require_writable().and_then([&] { return call.body(); });
+  if (!body)
+    return refuse(std::move(body));
+  for (const auto* name : unsupported_settings)
+    if (!take_text(*body, name).empty())
+      return refuse(api_code::not_permitted, "The setting " + std::string{name} + " is not supported");
+  auto normalize = take_flag(*body, "normalize");
+  if (!normalize)
+    return refuse(api_code::bad_request, "Invalid request body: " + normalize.error().detail);
+  auto level_name = take_string(*body, "compatibility").value_or("");
+  auto level = schema::parse_compatibility(level_name.value_or(""));
+  if (!level && (level_name || !*normalize))
+    return refuse(api_code::invalid_level,
+                  "Invalid compatibility level: set \"compatibility\" to NONE, BACKWARD, FORWARD, "
+                  "FULL, BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE or FULL_TRANSITIVE");
+  const auto* before = call.state.config_of(call.subject);
+  auto config = before ? *before : stored_config{};
+  auto echo = json::object();
+  if (level) {
+    config.level = level;
+    echo["compatibility"] = schema::name(*level);
+  }
+  if (*normalize) {
+    config.normalize = *normalize;
+    echo["normalize"] = **normalize;
+  }
+  call.write({record_type::config, call.subject}, encode_config(call.subject, config));
+  return to_text(echo);
+}
+
+route_result delete_config(route_call& call) {
+  if (auto writable = call.require_writable(); !writable)
+    return refuse(std::move(writable));
+  if (call.state.config_of(call.subject))
+    call.write_tombstones({record_type::config, call.subject});
+  else if (!call.subject.empty())
+    return refuse(api_code::no_subject, "Subject " + cited(call.subject) + " has no config of its own");
+  return to_text(config_json(call.state.effective_config(call.subject)));
+}
+
+route_result get_mode(route_call& call) {
+  if (!falls_back(call) && !call.state.mode_of(call.subject))
+    return refuse(api_code::no_subject_mode,
+                  "Subject " + cited(call.subject) + " does not have subject-level mode configured");
+  return mode_response(call.rules.read_only_reason.empty() ? call.state.effective_mode(call.subject) : read_only_mode);
+}
+
+route_result set_mode(route_call& call) {
+  auto body = call.body();
+  if (!body)
+    return refuse(std::move(body));
+  constexpr std::array modes{read_write_mode, read_only_mode, read_only_override_mode, import_mode};
+  auto wanted = take_string(*body, "mode").value_or("").value_or("");
+  const auto* mode = std::ranges::find_if(modes, [&](auto one) { return is_word(one, wanted); });
+  if (mode == modes.end())
+    return refuse(api_code::invalid_mode,
+                  "Invalid mode: set \"mode\" to READWRITE, READONLY, READONLY_OVERRIDE or IMPORT");
+  if (*mode == import_mode) {
+    // An import chooses ids, which all subjects share.
+    if (auto allowed = call.require(acl_operation::alter_configs, global_scope); !allowed)
+      return refuse(std::move(allowed));
+    if (call.state.effective_mode(call.subject) != import_mode && !call.flag("force") && has_live_versions(call))
+      return refuse(api_code::not_permitted, "Cannot import since schemas exist; set force=true to import anyway");
+  }
+  call.write({record_type::mode, call.subject}, encode_mode(call.subject, *mode));
+  return mode_response(*mode);
+}
+
+route_result delete_mode(route_call& call) {
+  if (call.state.mode_of(call.subject))
+    call.write_tombstones({record_type::mode, call.subject});
+  else if (!call.subject.empty())
+    return refuse(api_code::no_subject, "Subject " + cited(call.subject) + " has no mode of its own");
+  return mode_response(call.state.effective_mode(call.subject));
+}
+
+} // namespace troupe::registry

@@ -1,0 +1,118 @@
+#include "runtime/registry/submission.hpp"
+
+#include "runtime/schema/limits.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+namespace troupe::registry {
+
+namespace {
+
+outcome<void> check_references(const route_call& call, std::vector<schema::reference>& references) {
+  if (references.size() > schema::limits::references)
+    return refuse(api_code::too_large,
+                  "Invalid schema: it has more than " + std::to_string(schema::limits::references) + " references");
+  std::map<std::string_view, const schema::reference*> by_name;
+  for (auto& reference : references) {
+    auto subject = unqualified(reference.subject);
+    if (!subject)
+      return refuse(std::move(subject));
+    if (auto allowed = call.require(acl_operation::describe, *subject); !allowed)
+      return allowed;
+    const auto* target =
+        reference.version == -1 ? call.state.latest(*subject) : call.state.find(*subject, reference.version);
+    if (!target)
+      return refuse(api_code::invalid_schema, "Invalid schema: it refers to " + label_of(*subject, reference.version)
+                                                  + ", which does not exist; register that first");
+    reference.subject = target->subject;
+    reference.version = target->version;
+    if (*by_name.emplace(reference.name, &reference).first->second != reference)
+      return refuse(api_code::invalid_schema, "Invalid schema: two references have the name " + cited(reference.name));
+  }
+  return {};
+}
+
+/// Clients send 0 or -1 for "none".
+outcome<std::optional<std::int32_t>> take_positive(json& body, const char* name) {
+  auto number = take_integer(body, name);
+  if (!number)
+    return refuse(api_code::bad_request, "Invalid request body: " + number.error().detail);
+  return number->value_or(0) > 0 ? *number : std::nullopt;
+}
+
+bool same_references(const std::vector<schema::reference>& a, const std::vector<schema::reference>& b) {
+  return a == b || std::set(a.begin(), a.end()) == std::set(b.begin(), b.end());
+}
+
+} // namespace
+
+outcome<submission> read_submission(const route_call& call, schema_loader& loader) {
+  auto body = call.body();
+  if (!body)
+    return refuse(std::move(body));
+  auto content = take_content(*body);
+  if (!content)
+    return refuse(api_code::invalid_schema, "Invalid schema: " + content.error().detail);
+  if (auto type = schema::parse_format(content->type))
+    content->type = schema::name(*type);
+  if (auto valid = check_references(call, content->references); !valid)
+    return refuse(std::move(valid));
+  auto id = take_positive(*body, "id");
+  if (!id)
+    return refuse(std::move(id));
+  auto version = take_positive(*body, "version");
+  if (!version)
+    return refuse(std::move(version));
+  auto guid = parse_digest(take_string(*body, "guid").value_or("").value_or(""));
+  auto normalize = call.flag("normalize") || call.state.effective_config(call.subject).normalize.value_or(false);
+  auto parsed = loader.parse(*content);
+  auto prints = parsed ? fingerprints_of(**parsed) : fingerprints{};
+  return submission{std::move(*content), *id, *version, guid, normalize, std::move(parsed), prints};
+}
+
+bool matches(const submission& sent, const stored_version& stored, schema_loader& loader) {
+  const auto& mine = sent.content;
+  const auto& other = *stored.content;
+  if (mine.type != other.type || (!mine.metadata.empty() && mine.metadata != other.metadata)
+      || (!mine.rule_set.empty() && mine.rule_set != other.rule_set)
+      || !same_references(mine.references, other.references))
+    return false;
+  if (mine.text == other.text)
+    return true;
+  auto prints = sent.parsed ? loader.fingerprints_of(stored) : std::nullopt;
+  return prints
+         && (prints->identity == sent.prints.identity
+             || (sent.normalize && prints->normalized == sent.prints.normalized));
+}
+
+const stored_version* find_in_subject(const route_call& call, const submission& sent, schema_loader& loader,
+                                      bool with_deleted) {
+  const stored_version* deleted = nullptr;
+  auto versions = call.state.versions_of(call.subject);
+  for (const auto* version : versions | std::views::reverse) {
+    if ((version->is_deleted && (!with_deleted || deleted)) || !matches(sent, *version, loader))
+      continue;
+    if (!version->is_deleted)
+      return version;
+    deleted = version;
+  }
+  return deleted;
+}
+
+const stored_version* find_anywhere(const registry_state& state, const submission& sent, schema_loader& loader) {
+  const stored_version* found = nullptr;
+  auto visit = [&](const stored_version& candidate) {
+    const auto* owner = state.find_id(candidate.id);
+    if (owner->content->metadata == sent.content.metadata && owner->content->rule_set == sent.content.rule_set
+        && matches(sent, *owner, loader))
+      found = owner;
+    return !found;
+  };
+  for (const auto& key : {sent.prints.identity, digest_of((*sent.parsed)->text()), digest_of(sent.content.text)})
+    if (!found)
+      state.for_each_with_search_key(key, visit);
+  return found;
+}
+
+} // namespace troupe::registry
