@@ -9,37 +9,17 @@ namespace troupe::admin {
 
 namespace {
 
-constexpr std::string_view audited_listener = "admin";
-
 /// The error's detail is for the client.
 result<security::principal> identify(const admin_environment& environment, const metadata::metadata_image& image,
                                      const http_request& request) {
-  const auto& client = request.client;
-  auto accept = [&](security::principal principal, std::string_view method) {
-    if (client.has_new_credentials)
-      environment.security->audit_login(principal, audited_listener, method);
-    return principal;
-  };
-  if (auto authorization = request.header("authorization"); !authorization.empty()) {
-    if (!client.uses_tls && !net::is_loopback(client.host))
-      return fail(errc::authentication_failed, "credentials are accepted only over TLS or loopback");
-    auto step = environment.security->authenticate_http(authorization, image.security());
-    if (step.outcome == security::sasl_step::status::success)
-      return accept(security::principal::of_user(step.session.user, client.host), "HTTP");
-    report_failed_login(environment, client.host, step.session.user, "HTTP", step.reason);
-    return fail(errc::authentication_failed, step.response);
-  }
-  if (client.certificate_subject) {
-    auto user = environment.security->principal_of(*client.certificate_subject, client.host);
-    if (user)
-      return accept(*user, "SSL");
-    report_failed_login(environment, client.host, {}, "SSL", user.error().detail);
-    return fail(std::move(user));
-  }
+  if (has_credentials(request))
+    return verify_credentials(environment, image, request).map([](verified_client client) {
+      return std::move(client.user);
+    });
   auto is_open = environment.access.listener.insecure && is_monitoring_path(request.path);
   if ((environment.access.requires_login && !is_open) || request.path == login_path)
     return fail(errc::authentication_failed, "authentication required");
-  return security::principal{.host = client.host};
+  return security::principal{.host = request.client.host};
 }
 
 std::optional<http_response> check_acls(const admin_environment& environment, const metadata::metadata_image& image,
@@ -86,6 +66,30 @@ bool is_safe_without_rules(const access_policy& access, const metadata::metadata
 }
 
 } // namespace
+
+result<verified_client> verify_credentials(const admin_environment& environment, const metadata::metadata_image& image,
+                                           const http_request& request, const listener_names& listener) {
+  const auto& client = request.client;
+  auto accept = [&](verified_client verified, std::string_view method) {
+    if (client.has_new_credentials)
+      environment.security->audit_login(verified.user, listener.audited, method);
+    return verified;
+  };
+  if (auto authorization = request.header("authorization"); !authorization.empty()) {
+    if (!client.uses_tls && !net::is_loopback(client.host))
+      return fail(errc::authentication_failed, "credentials are accepted only over TLS or loopback");
+    auto step = environment.security->authenticate_http(authorization, image.security());
+    if (step.outcome == security::sasl_step::status::success)
+      return accept({security::principal::of_user(step.session.user, client.host), step.session.expires}, "HTTP");
+    report_failed_login(environment, client.host, step.session.user, "HTTP", step.reason, listener);
+    return fail(errc::authentication_failed, step.response);
+  }
+  auto user = environment.security->principal_of(client.certificate_subject.value(), client.host);
+  if (user)
+    return accept({*user}, "SSL");
+  report_failed_login(environment, client.host, {}, "SSL", user.error().detail, listener);
+  return fail(std::move(user));
+}
 
 tl::expected<security::principal, http_response>
 admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request) {
@@ -137,12 +141,12 @@ std::optional<std::string> read_only_reason(const admin_environment& environment
 }
 
 void report_failed_login(const admin_environment& environment, const std::string& host, const std::string& user,
-                         std::string_view method, const std::string& cause) {
-  environment.failed_logins->add("admin_listener", host, user, cause, environment.clock->monotonic_ns());
+                         std::string_view method, const std::string& cause, const listener_names& listener) {
+  environment.failed_logins->add(listener.logged, host, user, cause, environment.clock->monotonic_ns());
   if (environment.security)
     environment.security->audit_login(user.empty() ? security::principal{.host = host}
                                                    : security::principal::of_user(user, host),
-                                      audited_listener, method, cause);
+                                      listener.audited, method, cause);
 }
 
 } // namespace troupe::admin

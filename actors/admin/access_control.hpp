@@ -8,6 +8,22 @@
 
 namespace troupe::admin {
 
+/// What a listener is called in the node's log and in the audit log.
+struct listener_names {
+  std::string_view logged = "admin_listener";
+  std::string_view audited = "admin";
+};
+
+struct verified_client {
+  security::principal user;
+  timestamp_ms expires = no_timestamp; ///< of a token
+};
+
+/// Checks the Authorization header, or else the certificate, of a request that has_credentials(). The error's detail is
+/// for the client.
+result<verified_client> verify_credentials(const admin_environment& environment, const metadata::metadata_image& image,
+                                           const http_request& request, const listener_names& listener = {});
+
 /// The request's principal, or the response that refuses it. Checking a password takes milliseconds.
 tl::expected<security::principal, http_response>
 admit(const admin_environment& environment, const metadata::metadata_image& image, const http_request& request);
@@ -26,6 +42,6 @@ std::optional<std::string> read_only_reason(const admin_environment& environment
 
 /// Writes to the audit log and, rate-limited, to the node's log.
 void report_failed_login(const admin_environment& environment, const std::string& host, const std::string& user,
-                         std::string_view method, const std::string& cause);
+                         std::string_view method, const std::string& cause, const listener_names& listener = {});
 
 } // namespace troupe::admin

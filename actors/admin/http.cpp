@@ -31,16 +31,6 @@ std::string host_name(std::string_view host) {
   return http::lower_case(host);
 }
 
-/// Whether a browser sent the request for a page of another origin.
-bool is_cross_origin(const http_request& request) {
-  if (auto site = request.header("sec-fetch-site"); !site.empty() && site != "same-origin" && site != "none")
-    return true;
-  auto origin = http::lower_case(request.header("origin"));
-  auto host = http::lower_case(request.header("host"));
-  // Either scheme, because a proxy may terminate TLS.
-  return !origin.empty() && origin != "http://" + host && origin != "https://" + host;
-}
-
 std::string topic_in(std::string_view pattern, const http_request& request) {
   auto parameters = http::match_path(pattern, request);
   return parameters ? parameters->at("topic") : std::string{};
@@ -93,6 +83,15 @@ void add_security_headers(http_response& response) {
        {"Content-Security-Policy",
         "default-src 'none'; connect-src 'self'; script-src 'self'; style-src 'self'; img-src 'self'; "
         "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'"}});
+}
+
+bool is_cross_origin(const http_request& request) {
+  if (auto site = request.header("sec-fetch-site"); !site.empty() && site != "same-origin" && site != "none")
+    return true;
+  auto origin = http::lower_case(request.header("origin"));
+  auto host = http::lower_case(request.header("host"));
+  // Either scheme, because a proxy may terminate TLS.
+  return !origin.empty() && origin != "http://" + host && origin != "https://" + host;
 }
 
 bool is_own_host(std::string_view host, std::string_view allowed) {

@@ -32,6 +32,9 @@ std::optional<http_response> screen_request(const http_request& request, std::st
 /// Adds the login challenge to a 401, and to every response what browsers may do with it.
 void add_security_headers(http_response& response);
 
+/// Whether a browser sent the request for a page of another origin.
+bool is_cross_origin(const http_request& request);
+
 /// Whether the Host header is an IP address, localhost, or one of the comma-separated `allowed` names ("*": any).
 /// Refusing other names stops a web page from reading records through DNS rebinding.
 bool is_own_host(std::string_view host, std::string_view allowed);

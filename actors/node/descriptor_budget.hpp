@@ -32,7 +32,7 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   budget.read_segments = share(16, 256);
   budget.admin_connections = share(16, 64);
   budget.peer_handshakes = share(32, 128);
-  budget.registry_connections = options.has_schema_registry() ? share(8, 10'000) : 0;
+  budget.registry_connections = options.has_schema_registry() ? share(8, 1'024) : 0;
   auto peer_links = std::max(2 * options.peers.size(), share(32, 256)); // brokers may join later
   auto reserved = fixed + config::data_directories_of(options).size() * static_cast<std::size_t>(options.journal_files)
                   + 2 * options.listeners.size() + peer_links + 2 * budget.written_segments + budget.read_segments

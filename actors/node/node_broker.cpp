@@ -4,6 +4,7 @@
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
+#include "actors/node/node_registry.hpp"
 #include "actors/node/node_scan.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/partition/cached_topics.hpp"
@@ -115,6 +116,7 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
   environment.gate = cluster.gate;
   environment.cached = parts.cached;
   environment.corruption = parts.watch.corruption;
+  environment.schemas = schema_id_source_of(parts);
   environment.lag_max_ms = parts.options.replica_lag_time_max_ms;
   environment.log = parts.sizes.log;
   environment.log.producer_expiration_ms = parts.options.producer_id_expiration_ms;

@@ -6,6 +6,7 @@
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_tier.hpp"
 #include "actors/partition/cached_topics.hpp"
+#include "actors/registry/gateway.hpp"
 #include "actors/storage/disk_scheduler.hpp"
 #include "actors/tier/tier_service.hpp"
 #include "config/node/admin_listener.hpp"
@@ -133,6 +134,8 @@ admin::admin_environment watch_of(const node_parts& parts) {
   auto listener = config::parse_admin_listener(parts.options.admin_listener, {}).value_or(std::nullopt);
   watch.access = admin::access_policy::of(listener.value_or(config::admin_address{}), parts.options);
   watch.failed_login_delay_ms = parts.options.connection_failed_authentication_delay_ms;
+  if (parts.options.has_schema_registry())
+    watch.schemas = std::make_shared<registry::gateway>(*parts.ports.clock);
   watch.schema_registry_url = parts.options.schema_registry_url;
   watch.schema_registry_properties_file = parts.options.schema_registry_properties_file;
   return watch;

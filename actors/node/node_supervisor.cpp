@@ -4,6 +4,7 @@
 #include "actors/node/node_health_checks.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_monitoring.hpp"
+#include "actors/node/node_registry.hpp"
 #include "actors/node/node_watch.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/random.hpp"
@@ -43,6 +44,8 @@ void node_supervisor_state::start_children() {
   }
   native_listener_ = cluster->native_listener;
   admin_.connect(*cluster);
+  host_registry_ =
+      start_registry(self_, children_, *parts_, shared_, *cluster, std::bind_front(&node_supervisor_state::fail, this));
   worker_ = worker_child_of(system, *parts_, shared_, *cluster);
   start_health_checks(system, children_, *parts_, shared_, *cluster);
   start_monitoring(system, children_, *parts_, shared_, *cluster);
@@ -84,6 +87,8 @@ void node_supervisor_state::on_ready(const node_access& access) {
     parts_->watch.phase->store(admin::node_phase::ready);
   if (access.partitions)
     caf::anon_send(native_listener_, kafka::serve_streams{access.sessions, access.partitions, access.view});
+  if (access.partitions && host_registry_)
+    host_registry_(access);
   if (broker_ || parts_->options.is_worker_only())
     children_.add(supervision::tree::worker, worker_);
   auto complete = access;

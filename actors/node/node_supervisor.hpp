@@ -59,9 +59,10 @@ private:
   node_admin admin_;
   caf::actor native_listener_;
   broker_actor broker_;
-  supervision::child_options worker_;    ///< starts once the node is ready
-  std::optional<meta_file_writer> meta_; ///< only without a broker
-  std::optional<quorum_watch> quorum_;   ///< only with peers
+  supervision::child_options worker_;                     ///< starts once the node is ready
+  std::function<void(const node_access&)> host_registry_; ///< likewise; null without schema_registry_listener
+  std::optional<meta_file_writer> meta_;                  ///< only without a broker
+  std::optional<quorum_watch> quorum_;                    ///< only with peers
   phase phase_ = phase::starting;
   restart_backoff backoff_;
   std::int64_t locked_since_ms_ = 0; ///< since when a restart waits for the data directory; 0: it does not

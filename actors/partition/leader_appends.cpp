@@ -42,12 +42,13 @@ leader_appends::outcome leader_appends::append(append_request& request) {
   return {};
 }
 
-void leader_appends::refuse_unverified(append_request& request, const error& why) {
+void leader_appends::refuse_unverified(append_request& request, const error& why, std::vector<refused_record> records) {
   append_reply reply;
   reply.tag = request.tag;
   reply.code = why.code;
   reply.log_start = replica_.log_start();
   reply.message = why.detail;
+  reply.refused = std::move(records);
   if (why == errc::not_enough_replicas)
     note_refused(request, why.code);
   refuse(request, std::move(reply));

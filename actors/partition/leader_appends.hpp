@@ -35,7 +35,7 @@ public:
 
   /// May move from `request`. It gets exactly one reply, now or from complete().
   [[nodiscard]] outcome append(append_request& request);
-  void refuse_unverified(append_request& request, const error& why);
+  void refuse_unverified(append_request& request, const error& why, std::vector<refused_record> records = {});
   /// Carries out a produce_done effect.
   void complete(replication::token who, errc code);
 

@@ -74,6 +74,7 @@ std::vector<append_request> leader_role::resign() {
   give_up_deletions(errc::not_leader);
   replica_.stop_leading();
   verifier_.resign(held_);
+  schemas_.resign(held_);
   return std::exchange(held_, {});
 }
 
@@ -134,6 +135,13 @@ void leader_role::show_followers() const {
 // --- clients ---
 
 void leader_role::append(append_request& request) {
+  if (schemas_.is_needed())
+    schemas_.submit(request);
+  else
+    append_checked(request);
+}
+
+void leader_role::append_checked(append_request& request) {
   if (acks_of(request) == replication::required_acks::all && (core_.may_admit_soon() || !held_.empty())) {
     held_.push_back(std::move(request));
     append_held(); // in the order in which they came
@@ -174,7 +182,7 @@ void leader_role::fence_coordinator() {
     if (request.from_coordinator && !marker_in(request))
       appends_.refuse_unverified(request, {errc::not_coordinator, {}});
     else
-      append(request);
+      append_checked(request);
 }
 
 /// After whatever may have changed who is in sync.
@@ -182,7 +190,7 @@ void leader_role::append_held() {
   if (core_.may_admit_soon())
     return;
   for (auto& request : std::exchange(held_, {}))
-    append(request);
+    append_checked(request);
 }
 
 void leader_role::delete_records(const delete_records_request& request) {

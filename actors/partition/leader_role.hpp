@@ -7,6 +7,7 @@
 #include "actors/partition/leader_appends.hpp"
 #include "actors/partition/local_replica.hpp"
 #include "actors/partition/mirror_appends.hpp"
+#include "actors/partition/schema_verifier.hpp"
 #include "actors/partition/transaction_verifier.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/replication/leader_core.hpp"
@@ -71,6 +72,7 @@ private:
 
   void carry_out(replication::effects effects);
   void append_held();
+  void append_checked(append_request& request);
   void append_admitted(append_request& request);
   void on_appended();
   void answer_deletions();
@@ -88,6 +90,7 @@ private:
   leader_appends appends_{context_, replica_, core_};
   mirror_appends mirror_{context_, replica_, core_};
   transaction_verifier verifier_{context_, replica_, appends_};
+  schema_verifier schemas_{context_, appends_, [this](append_request& request) { append_checked(request); }};
   follower_feed feed_{context_, replica_, core_};
   deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
   std::vector<append_request> held_; ///< until enough replicas are in sync, or it seems that there will not be

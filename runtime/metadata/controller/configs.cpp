@@ -3,6 +3,7 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
+#include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/link_queries.hpp"
@@ -191,6 +192,9 @@ error controller_core::alter_topic(const altered_resource& wanted, decision& int
     return std::move(valid).error();
   if (auto allowed = check_write_caching(wanted.name, *after); !allowed)
     return std::move(allowed).error();
+  if (config_.defaults.is_registry_topic(wanted.name))
+    if (auto problem = schemas_topic_problem(1, *after); !problem.empty())
+      return {errc::policy_violation, std::move(problem)};
   if (auto storable = check_config_level(*after, tentative_->level()); !storable)
     return std::move(storable).error();
   if (auto allowed =

@@ -2,6 +2,7 @@
 // not touch the others of its request.
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
+#include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/controller/placement.hpp"
@@ -183,6 +184,9 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
     count_hint(overrides.error());
     return refuse(std::move(overrides).error());
   }
+  if (config_.defaults.is_registry_topic(wanted.name))
+    if (auto problem = schemas_topic_problem(placed->size(), *overrides); !problem.empty())
+      return refuse({errc::policy_violation, std::move(problem)});
   if (auto allowed = check_config_level(*overrides, tentative_->level()); !allowed)
     return refuse(std::move(allowed).error());
   if (auto allowed =
@@ -243,6 +247,8 @@ decision controller_core::on(const delete_topics& what) {
     else if (!known)
       item.what = {by_id ? errc::unknown_topic_id : errc::unknown_topic_or_partition,
                    by_id ? wanted.id.to_string() : wanted.name.substr(0, limits::topic_name_max_bytes)};
+    else if (config_.defaults.is_registry_topic(known->name))
+      item.what = {errc::policy_violation, "_schemas cannot be deleted while schema_registry_listener is set"};
     else {
       item.name = known->name;
       item.id = known->id;
@@ -263,6 +269,8 @@ error controller_core::extend_one(const more_partitions& wanted, decision& into)
   if (is_internal_topic(wanted.topic))
     return {errc::invalid_partitions, "The partition count of an internal topic cannot change: groups and transactions "
                                       "would lose their state"};
+  if (config_.defaults.is_registry_topic(wanted.topic))
+    return {errc::invalid_partitions, "_schemas cannot get more partitions while schema_registry_listener is set"};
   if (wanted.total <= present)
     return {errc::invalid_partitions, "Topic already has " + std::to_string(present) + " partition(s), and "
                                           + std::to_string(wanted.total) + " were requested"};

@@ -1,0 +1,103 @@
+#include "actors/node/node_registry.hpp"
+
+#include "actors/node/node_listeners.hpp"
+#include "actors/partition/schema_verifier.hpp"
+#include "actors/registry/router.hpp"
+#include "actors/registry_listener/registry_listener.hpp"
+#include "actors/supervision/tree.hpp"
+#include "config/node/registry_listener.hpp"
+#include "runtime/base/random.hpp"
+
+namespace troupe {
+
+namespace {
+
+constexpr std::size_t schema_threads = 4;
+
+void start_registry_listener(node_supervisor_actor::pointer root, supervision::supervisor& children,
+                             const node_parts& parts, const metadata_actors& cluster,
+                             const config::admin_address& where, const std::function<void(const std::string&)>& fail) {
+  const auto& options = parts.options;
+  registry::listener_settings settings{where,
+                                       admin_tls_of(where, options),
+                                       parts.ports.descriptors.registry_connections,
+                                       options.admin_allowed_hosts,
+                                       config::admin_requires_login(where, config::client_rules_of(options)),
+                                       cluster.cache};
+  parts.ports.certificates->follow("schema_registry", settings.tls);
+  auto on_error = [fail, address = config::written_address(where.host, where.port)](const caf::error& why) {
+    if (why != caf::sec::request_receiver_down) // otherwise it is restarted
+      fail("schema_registry_listener cannot listen at " + address
+           + ": the port is in use or the address is not this machine's");
+  };
+  auto start = [root, settings, environment = parts.watch, on_error] {
+    auto listener = registry::spawn_registry_listener(root->system(), settings, environment);
+    if (listener)
+      root->request(*listener, caf::infinite, registry::open_listener{}).then([](std::uint16_t) {}, on_error);
+    return listener;
+  };
+  children.add(supervision::tree::registry_listener, {.start = start});
+}
+
+} // namespace
+
+std::function<void(const node_access&)> start_registry(node_supervisor_actor::pointer root,
+                                                       supervision::supervisor& children, const node_parts& parts,
+                                                       const node_shared& shared, const metadata_actors& cluster,
+                                                       const std::function<void(const std::string&)>& fail) {
+  auto where = config::registry_address(parts.options);
+  if (!where)
+    return nullptr;
+  auto& system = root->system();
+  auto gateway = parts.watch.schemas;
+  parts.watch.registry->add([gateway](metrics::sink& to) { gateway->collect(to); });
+  // Calls also come from the console and from other nodes, so this listener's TLS says nothing about them.
+  auto requires_login =
+      config::admin_requires_login({.insecure = where->insecure}, config::client_rules_of(parts.options));
+  const registry::router_settings routing{
+      node_id{parts.options.node_id},
+      cluster.gate,
+      cluster.cache,
+      cluster.controller,
+      std::make_shared<shard_directory>(),
+      {parts.ports.security, requires_login, std::make_shared<registry::job_queue>(system, schema_threads)}};
+  auto start_router = [&system, gateway, routing] {
+    auto router = registry::spawn_registry_router(system, routing);
+    gateway->connect([to = router.address()](registry::pending_ptr pending) {
+      caf::anon_send(caf::actor_cast<caf::actor>(to), registry::call_message{std::move(pending)});
+    });
+    return router;
+  };
+  children.add(supervision::tree::registry_router, {.start = start_router});
+  if (parts.ports.open_listeners)
+    start_registry_listener(root, children, parts, cluster, *where, fail);
+  shard_host_settings host;
+  host.topic_replicas = parts.options.offsets_topic_replication_factor;
+  host.directory = routing.directory;
+  host.controller = cluster.controller;
+  host.cache = cluster.cache;
+  host.seed = parts.ports.seed + cluster.incarnation.value();
+  host.clock = parts.ports.clock;
+  host.lease = cluster.gate ? shared.lease : nullptr;
+  host.supervision = parts.watch.supervision;
+  return
+      [&system, &children, host, rules = routing.rules, metrics = gateway->shard](const node_access& access) mutable {
+        host.partitions = access.partitions;
+        auto start = [&system, host, rules, metrics]() mutable {
+          host.seed = random_source{host.seed}.next();
+          return registry::spawn_registry_host(system, host, rules, metrics);
+        };
+        children.add(supervision::tree::registry_host, {.start = start});
+      };
+}
+
+std::shared_ptr<schema_id_source> schema_id_source_of(const node_parts& parts) {
+  auto gateway = parts.watch.schemas;
+  if (!gateway)
+    return nullptr;
+  return std::make_shared<schema_id_source>(schema_id_source{[gateway](registry::request what, auto done) {
+    gateway->submit(std::move(what), security::principal::internal(), std::move(done));
+  }});
+}
+
+} // namespace troupe

@@ -1,0 +1,275 @@
+#include "actors/registry/shard.hpp"
+
+#include "actors/scheduler/blocking_pool.hpp"
+#include "actors/supervision/tree.hpp"
+#include "runtime/metadata/configs/schemas_topic.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::registry {
+
+/// Changes that are appended together.
+struct change_group {
+  std::vector<pending_ptr> calls;
+  registry_state state;            ///< the committed one, and then with these changes
+  std::vector<decision> decisions; ///< of the first calls; the rest must wait for the next write
+};
+
+/// INTERNAL: a call has yielded records.
+struct change_proposed {
+  pending_ptr pending;
+};
+
+/// INTERNAL
+struct group_decided {
+  std::shared_ptr<change_group> group;
+};
+
+} // namespace troupe::registry
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::registry::change_proposed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::registry::group_decided)
+
+namespace troupe::registry {
+
+namespace {
+
+/// A larger change is written alone, so that only it fails if the topic's max.message.bytes is too low.
+constexpr std::size_t group_max_bytes = 256 * limits::kib;
+constexpr std::size_t group_calls_max = 256;
+constexpr std::size_t queued_changes_max = 4'096;
+
+using registry_shard_actor =
+    shard_actor::extend<caf::reacts_to<call_message>, caf::reacts_to<change_proposed>, caf::reacts_to<group_decided>>;
+
+void decide_group(change_group& group, const evaluator& rules, const metadata::metadata_image& image) {
+  std::size_t size_bytes = 0;
+  for (const auto& pending : group.calls) {
+    auto made = rules.decide(group.state, image, *pending->call);
+    for (const auto& [key, value] : made.records)
+      size_bytes += key.size() + (value ? value->size() : 0);
+    if (size_bytes > group_max_bytes && !group.decisions.empty())
+      return;
+    apply_records(group.state, made.records);
+    group.decisions.push_back(std::move(made));
+  }
+}
+
+class registry_shard_state : public shard_driver {
+public:
+  static inline const char* name = "registry_shard";
+
+  explicit registry_shard_state(registry_shard_actor::pointer self) : shard_driver(self, name), self_(self) {}
+  ~registry_shard_state() override { unpublish(); }
+
+  registry_shard_actor::behavior_type run(shard_context shard, evaluator rules,
+                                          std::shared_ptr<shard_metrics> metrics) {
+    rules_ = std::move(rules);
+    metrics_ = std::move(metrics);
+    is_mirror_ = is_mirror_in(*shard.image);
+    start(std::move(shard));
+    return behavior<registry_shard_actor>([this](call_message& m) { serve(m.pending); },
+                                          [this](change_proposed& m) { enqueue_change(std::move(m.pending)); },
+                                          [this](const group_decided& m) { write(m.group); });
+  }
+
+private:
+  static bool is_mirror_in(const metadata::metadata_image& image) {
+    const auto* topic = image.find_topic(metadata::schemas_topic_name);
+    return topic && image.mirror_of(topic->id) != nullptr;
+  }
+
+  // --- the log ---
+
+  void reset() override {
+    unpublish();
+    changes_.clear();
+    group_ = nullptr;
+    editor_.reset();
+    state_ = {};
+    editor_.emplace(state_);
+    load_started_ms_ = now().ms;
+  }
+
+  result<void> replay(const coordinator::logged_record& record) override {
+    if (!editor_)
+      editor_.emplace(state_);
+    return editor_->replay(record.key, record.value);
+  }
+
+  void loaded() override {
+    acls_ = context().image;
+    metrics_->is_leader.add(1);
+    is_published_ = true;
+    followed();
+    spdlog::info("{}: {} is loaded: {} schema versions in {} ms{}", name, context().topic, state_.version_count(),
+                 now().ms - load_started_ms_, is_mirror_ ? "; it is a mirror, so the registry is read-only" : "");
+  }
+
+  bool follows_log() const override { return is_mirror_; }
+
+  void followed() override {
+    editor_.reset();
+    metrics_->versions.set(static_cast<std::int64_t>(state_.version_count()));
+  }
+
+  void unpublish() {
+    if (std::exchange(is_published_, false)) {
+      metrics_->is_leader.add(-1);
+      metrics_->versions.set(0);
+    }
+  }
+
+  void tick() override {}
+
+  void metadata_changed(const metadata_update& update) override {
+    if (&update.image->security() != &acls_->security())
+      ++acl_changes_;
+    acls_ = update.image;
+  }
+
+  std::uint64_t generation() const { return (context().seed >> 1) + 1 + state_.removals() + acl_changes_; }
+
+  // --- requests ---
+
+  /// Fails the call unless this shard is certain to have the latest state.
+  bool is_current(pending_call& pending) const {
+    // A topic that becomes a mirror or stops being one gets a new leader epoch, and so a new shard.
+    if (status() != errc::none || is_mirror_ != is_mirror_in(*context().image))
+      pending.retry(api_code::no_leader, "The schema registry is loading _schemas");
+    else if (!context().holds_lease())
+      pending.retry(api_code::no_leader, "The leader of _schemas has lost contact with the controller");
+    else
+      return true;
+    return false;
+  }
+
+  std::string read_only_reason() const {
+    if (is_mirror_)
+      return "The registry is read-only while _schemas is a mirror; change the source, or promote the topic";
+    const auto* topic = context().image->find_topic(metadata::schemas_topic_name);
+    if (auto problem = topic ? metadata::schemas_topic_problem(topic->partitions.size(), topic->configs) : "";
+        !problem.empty())
+      return "The registry is read-only: " + problem;
+    return {};
+  }
+
+  void serve(const pending_ptr& pending) {
+    if (!is_current(*pending))
+      return;
+    rules_.run(pending, [pending, rules = rules_, state = state_, image = context().image, reason = read_only_reason(),
+                         generation = generation(), shard = self_->address()] {
+      auto made = rules.decide(state, *image, *pending->call, reason);
+      if (made.records.empty())
+        pending->reply({call_fate::answered, std::move(made.answer), made.is_cacheable, generation});
+      else
+        caf::anon_send(caf::actor_cast<caf::actor>(shard), change_proposed{pending});
+    });
+  }
+
+  void enqueue_change(pending_ptr pending) {
+    if (!is_current(*pending))
+      return;
+    if (changes_.size() >= queued_changes_max)
+      return pending->retry(api_code::timed_out, "The schema registry has too many changes waiting");
+    changes_.push_back(std::move(pending));
+    decide_next_group();
+  }
+
+  void decide_next_group() {
+    if (group_ || changes_.empty())
+      return;
+    auto end = changes_.begin() + static_cast<std::ptrdiff_t>(std::min(changes_.size(), group_calls_max));
+    group_ = std::make_shared<change_group>(change_group{{changes_.begin(), end}, state_, {}});
+    changes_.erase(changes_.begin(), end);
+    run_blocking(self_->system(), [group = group_, rules = rules_, image = context().image, shard = self_->address()] {
+      decide_group(*group, rules, *image);
+      caf::anon_send(caf::actor_cast<caf::actor>(shard), group_decided{group});
+    });
+  }
+
+  void write(const std::shared_ptr<change_group>& group) {
+    if (group != group_) // from before a reload
+      return;
+    auto& calls = group->calls;
+    changes_.insert(changes_.begin(), calls.begin() + std::ssize(group->decisions), calls.end());
+    calls.resize(group->decisions.size());
+    std::vector<coordinator::encoded_record> records;
+    for (std::size_t i = 0; i < calls.size(); ++i) {
+      std::ranges::move(group->decisions[i].records, std::back_inserter(records));
+      calls[i]->mark_attempted();
+    }
+    if (records.empty())
+      written(0, errc::none);
+    else
+      append(0, records);
+  }
+
+  void written(coordinator::write_id, errc code) override {
+    auto group = std::exchange(group_, nullptr);
+    if (code == errc::none) {
+      state_ = group->state;
+      followed();
+    }
+    for (std::size_t i = 0; i < group->calls.size(); ++i) {
+      auto& pending = *group->calls[i];
+      auto& made = group->decisions[i];
+      if (code != errc::none) {
+        pending.reply(refused_write(code));
+        continue;
+      }
+      if (!made.records.empty())
+        rules_.audit_change(*pending.call);
+      pending.reply({call_fate::answered, std::move(made.answer), false, generation()});
+    }
+    decide_next_group();
+  }
+
+  static call_reply refused_write(errc code) {
+    if (code == errc::too_large || code == errc::batch_beyond_segment)
+      return call_reply::failure(call_fate::answered, api_code::too_large,
+                                 "The change is larger than max.message.bytes or segment.bytes of _schemas");
+    auto why = code == errc::coordinator_not_available ? "too few of its replicas are in sync, or a disk is full"
+                                                       : sentence(code);
+    return call_reply::failure(call_fate::not_attempted, api_code::store_error,
+                               "Cannot write to _schemas: " + std::string{why});
+  }
+
+  registry_shard_actor::pointer self_;
+  evaluator rules_;
+  std::shared_ptr<shard_metrics> metrics_;
+  registry_state state_;               ///< committed
+  std::optional<state_editor> editor_; ///< only while it replays
+  std::deque<pending_ptr> changes_;
+  std::shared_ptr<change_group> group_; ///< being decided or written
+  metadata::image_ptr acls_;
+  std::uint64_t acl_changes_ = 0;
+  std::int64_t load_started_ms_ = 0;
+  bool is_mirror_ = false;
+  bool is_published_ = false;
+};
+
+registry_shard_actor::behavior_type registry_shard(registry_shard_actor::stateful_pointer<registry_shard_state> self,
+                                                   shard_context shard, evaluator rules,
+                                                   std::shared_ptr<shard_metrics> metrics) {
+  return self->state.run(std::move(shard), std::move(rules), std::move(metrics));
+}
+
+} // namespace
+
+caf::actor spawn_registry_host(caf::actor_system& system, shard_host_settings host, evaluator rules,
+                               std::shared_ptr<shard_metrics> metrics) {
+  host.topic = metadata::schemas_topic_name;
+  host.topic_partitions = 1;
+  host.service = "schemas";
+  host.topic_configs = {{"unclean.leader.election.enable", "false"}};
+  host.shard_spec = &supervision::tree::registry_shard;
+  host.spawn_shard = [rules = std::move(rules), metrics = std::move(metrics)](caf::actor_system& in,
+                                                                              const shard_context& shard) {
+    return started_shard{supervision::untyped(in.spawn(registry_shard, shard, rules, metrics))};
+  };
+  return supervision::untyped(system.spawn(run_shard_host<supervision::tree::registry_host>, std::move(host)));
+}
+
+} // namespace troupe::registry
