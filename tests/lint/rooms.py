@@ -59,7 +59,7 @@ ROOMS = {
                         "actors/supervision", "runtime/base", "runtime/metadata", "runtime/metrics", "runtime/registry",
                         "runtime/security"],
     "actors/registry_listener": ["actors/admin", "actors/http", "actors/interface", "actors/registry", "actors/security", "config",
-                                 "runtime/base", "runtime/net", "runtime/registry", "runtime/security"],
+                                 "runtime/base", "runtime/metadata", "runtime/net", "runtime/registry", "runtime/security"],
     "actors/share": ["actors/scheduler", "actors/coordinator", "actors/interface", "actors/supervision", "runtime/base", "runtime/coordinator",
                      "runtime/metadata", "runtime/metrics", "runtime/share"],
     "actors/kafka": ["runtime/mirror", "runtime/directories", "runtime/share:request", "runtime/client:stream_head", "actors/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/security",
