@@ -41,9 +41,11 @@ public:
   }
   group_configs configs_of(const std::string&) const override { return configs; }
   bool is_actor(const std::string&) const override { return has_actor; }
+  std::optional<timestamp_ms> mirrored_since(std::string_view) const override { return mirrors_since; }
 
   group_configs configs;
   bool has_actor = false;
+  std::optional<timestamp_ms> mirrors_since;
 
 private:
   std::map<std::string, std::int32_t> sizes_{{"t", 4}};

@@ -1,0 +1,70 @@
+#define CAF_SUITE linked_offsets
+#include "caf/test/unit_test.hpp"
+
+#include "tests/unit/runtime/coordinator/group_story.hpp"
+
+using namespace troupe;
+using namespace troupe::coordinator;
+
+namespace {
+
+struct mirrored_story : group_story {
+  mirrored_story() { cluster().mirrors_since = timestamp_ms{0}; }
+
+  std::string copy(std::int64_t at, std::int64_t version = 5) {
+    commit_offsets what;
+    what.offsets.push_back({{"t", 0}, offset{at}, no_leader_epoch, {}});
+    what.link_version = version;
+    return ask_code(what);
+  }
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(linked, mirrored_story)
+
+CAF_TEST(a link stops at the first commit of the group itself) {
+  CAF_CHECK_EQUAL(copy(7), "none");
+  fail_over();
+  CAF_CHECK_EQUAL(copy(3), "none");
+  hold(true);
+  commit("", -1, 20);
+  CAF_CHECK_EQUAL(copy(9), "busy");
+  settle();
+  hold(false);
+  fail_over();
+  CAF_CHECK_EQUAL(copy(9), "group_not_empty");
+  CAF_CHECK_EQUAL(committed(), 20);
+}
+
+CAF_TEST(a link leaves a group with members alone) {
+  stable(1);
+  CAF_CHECK_EQUAL(copy(7), "group_not_empty");
+}
+
+CAF_TEST(a failback overwrites what was committed before it) {
+  commit("", -1, 20);
+  pass(1);
+  cluster().mirrors_since = now().wall;
+  CAF_CHECK_EQUAL(copy(7), "none");
+}
+
+CAF_TEST(a late commit of a link is refused) {
+  copy(7, 6);
+  CAF_CHECK_EQUAL(copy(3, 5), "busy");
+  cluster().mirrors_since.reset();
+  CAF_CHECK_EQUAL(copy(3, 9), "unknown_topic_or_partition");
+  CAF_CHECK_EQUAL(committed(), 7);
+}
+
+CAF_TEST(copied offsets expire only after the promotion) {
+  copy(7);
+  auto retention_ms = group_settings{}.offsets_retention_ms;
+  pass(2 * retention_ms);
+  CAF_CHECK_EQUAL(committed(), 7);
+  cluster().mirrors_since.reset();
+  pass(retention_ms);
+  CAF_CHECK_EQUAL(committed(), -1);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()

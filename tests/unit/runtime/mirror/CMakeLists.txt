@@ -1,0 +1,1 @@
+troupe_test(mirror ROOMS runtime/mirror)
