@@ -1,6 +1,8 @@
 #include "runtime/schema/schema.hpp"
 
 #include "runtime/base/text.hpp"
+#include "runtime/schema/avro/avro_schema.hpp"
+#include "runtime/schema/json_schema/json_schema.hpp"
 #include "runtime/schema/limits.hpp"
 
 namespace troupe::schema {
@@ -21,10 +23,10 @@ result<schema_ptr> parse(format type, std::string_view text, const resolved_refe
                                        + std::string{name(target->type())} + ", not " + std::string{name(type)});
   switch (type) {
   case format::avro:
-    break;
+    return avro::parse_schema(text, references);
 
   case format::json:
-    break;
+    return json_schema::parse_schema(text, references);
 
   case format::protobuf:
     break;
