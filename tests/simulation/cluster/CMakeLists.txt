@@ -1,7 +1,7 @@
 find_package(CLI11 REQUIRED)
 add_executable(simulation-cluster
   admin.cpp auditor.cpp blocking_jobs.cpp client.cpp consumer.cpp faults.cpp janitor.cpp main.cpp member.cpp observer.cpp peer_words.cpp plan.cpp
-  producer.cpp stored.cpp synced_logs.cpp tail_reader.cpp world.cpp
+  producer.cpp site.cpp stage.cpp stored.cpp synced_logs.cpp tail_reader.cpp world.cpp
   healing/changing_nodes.cpp healing/damaged_data.cpp healing/healing_run.cpp healing/lasting_fault.cpp healing/operator_client.cpp
   healing/sick_nodes.cpp)
 # Apart, so that tests can show each of them a bad history.

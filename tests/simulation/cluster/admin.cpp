@@ -16,11 +16,18 @@ namespace {
 constexpr std::int32_t timeout_ms = 5'000;
 constexpr std::uint64_t voter_out_max_ms = 12'000;
 
+/// A topic that is added during the run is like the first one.
+const topic_wish* wish_for(const plan& drawn, const std::string& topic) {
+  auto found = std::ranges::find(drawn.topics, topic, &topic_wish::name);
+  return found == drawn.topics.end() ? &drawn.topics.front() : &*found;
+}
+
 } // namespace
 
 admin::admin(const world_parts& world, std::uint64_t seed) : client(world, "admin", seed) {
   for (auto& wish : world.drawn.topics)
-    world.known.topics().push_back({wish.name, {}, wish.partitions, topic_state::asked_for});
+    if (!world.known.find(wish.name))
+      world.known.topics().push_back({wish.name, {}, wish.partitions, topic_state::asked_for});
 }
 
 topic_facts* admin::unsettled() const {
@@ -63,10 +70,7 @@ void admin::act() {
 
 void admin::create(topic_facts& topic, wire_client& by) {
   note("creates " + topic.name);
-  auto& topics = world_.drawn.topics;
-  auto wish = std::find_if(topics.begin(), topics.end(), [&](auto& one) { return one.name == topic.name; });
-  if (wish == topics.end())
-    wish = topics.begin(); // added during the run
+  const auto* wish = wish_for(world_.drawn, topic.name);
   wire::create_topics_request request;
   auto& wanted = request.topics.emplace_back();
   wanted.name = topic.name;
@@ -80,7 +84,7 @@ void admin::create(topic_facts& topic, wire_client& by) {
     wanted.configs.push_back({"cleanup.policy", deletes ? "compact,delete" : "compact"});
     wanted.configs.push_back({"min.cleanable.dirty.ratio", "0"});
     if (world_.drawn.removes_markers)
-      wanted.configs.push_back({"delete.retention.ms", "500"});
+      wanted.configs.push_back({"delete.retention.ms", std::to_string(world_.drawn.marker_retention_ms)});
   }
   request.timeout_ms = timeout_ms;
   by.send(request);
@@ -147,8 +151,7 @@ void admin::on_listed(const wire::metadata_response& said) {
 void admin::reassign(wire_client& by) {
   auto places = world_.known.live_places();
   auto& where = places[random_.below(places.size())];
-  auto& topics = world_.drawn.topics;
-  auto wish = std::find_if(topics.begin(), topics.end(), [&](auto& one) { return one.name == where.topic; });
+  const auto* wish = wish_for(world_.drawn, where.topic);
   std::vector<std::int32_t> brokers;
   for (auto& node : world_.nodes)
     if (node->is_broker())

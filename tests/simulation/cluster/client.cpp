@@ -11,11 +11,12 @@ namespace {
 /// A client gives a connection up when it has waited for an answer for so long.
 constexpr std::int64_t patience_ms = 12'000;
 constexpr wire::api_version epochs_since = 7; ///< of Metadata
+constexpr wire::api_version topic_ids_since = 10;
 
 } // namespace
 
 client::client(const world_parts& world, std::string name, std::uint64_t seed)
-    : world_(world), random_(seed), name_(std::move(name)) {
+    : world_(world), random_(seed), name_(world.drawn.name + std::move(name)) {
   for (auto& node : world_.nodes)
     links_.emplace_back(*node, world_.report, random_.next());
 }
@@ -126,7 +127,7 @@ void client::refresh_routes() {
   refresh_at_ms_ = now + 20 + static_cast<std::int64_t>(random_.below(100));
   asking_ = true;
   stale_ = false;
-  link_to(asked_)->send(wire::metadata_request{}, true, epochs_since);
+  link_to(asked_)->send(wire::metadata_request{}, true, world_.drawn.recreates_topics ? topic_ids_since : epochs_since);
 }
 
 void client::take_routes(int node, const wire::metadata_response& said) {
@@ -138,11 +139,13 @@ void client::take_routes(int node, const wire::metadata_response& said) {
       place where{*topic.name, part.partition_index};
       world_.cluster_checks.on(leader_told{where, part.leader_epoch, part.leader_id, node, life, name_});
       auto& known = routes_[where];
+      if (world_.drawn.recreates_topics && topic.topic_id != known.topic)
+        known = {.topic = topic.topic_id};
       if (part.leader_epoch < known.epoch) {
         stale_ = true;
         continue;
       }
-      known = {-1, part.leader_epoch};
+      known = {-1, part.leader_epoch, known.topic};
       for (std::size_t i = 0; i < world_.nodes.size(); ++i)
         if (world_.nodes[i]->id().value() == part.leader_id)
           known.node = static_cast<int>(i);

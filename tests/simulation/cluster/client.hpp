@@ -62,6 +62,7 @@ protected:
   struct route {
     int node = -1; ///< its place in the plan; -1: nobody
     std::int32_t epoch = -1;
+    topic_id topic{}; ///< only with plan::recreates_topics
   };
   using request_name = std::pair<int, std::int32_t>; ///< node, correlation id
 
@@ -77,6 +78,8 @@ protected:
   int any_node();
   /// The routes that are known are not good.
   void routes_are_stale() { stale_ = true; }
+  /// act() is due at once.
+  void hurry() { next_ms_ = 0; }
   std::size_t unanswered(int node) const { return links_[static_cast<std::size_t>(node)].wire.unanswered(); }
   bool waits_for_answers() const;
   /// The least that a leader may show in answers to Fetch. One whose actor has begun anew may lag behind what it has

@@ -33,12 +33,16 @@ public:
   const metadata::image_ptr& newest() const { return newest_; }
   /// Stalls a node's process.
   void pause_until(int node, std::int64_t at_ms);
+  /// Crashes a node, which then starts again.
+  void crash(int node, bool power_cut, std::uint64_t down_ms_max);
   /// Crashes a node and keeps it down. The cluster can be whole without it.
   void take_away(int node, bool power_cut);
   /// Starts a spare, or a node that was taken away.
   void bring_in(int node) { of(node).is_away = false; }
   /// From now on all is well.
   void heal();
+  /// Faults strike again after heal().
+  void resume() { healed_ = false; }
   bool is_healed() const { return healed_; }
   /// All nodes lose their power at once, and start again.
   void blackout();
@@ -60,7 +64,6 @@ private:
 
   std::int64_t in(std::uint64_t ms_max) { return clock_.ms() + 1 + static_cast<std::int64_t>(random_.below(ms_max)); }
   void hit(int node);
-  void crash(int node, bool power_cut, std::uint64_t down_ms_max);
   void start(int node);
   void pause(int node);
   void wake(int node);

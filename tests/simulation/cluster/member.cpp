@@ -26,7 +26,7 @@ member::member(const member_parts& parts, int number, observations watched)
     : parts_(parts), number_(number), watched_(std::move(watched)),
       random_(parts.drawn.seed * seeds_per_run + static_cast<std::uint64_t>(number) * seeds_per_node),
       clock_(parts.clock, up_for_ms(random_), draw_drift_ppm(parts.drawn, random_)),
-      process_(parts.jobs, number, parts.drawn.standalone ? nullptr : &parts.network) {
+      process_(parts.jobs, process_number_, parts.drawn.standalone ? nullptr : &parts.network) {
   wipe();
 }
 
@@ -40,7 +40,7 @@ void member::wipe() {
   disk_ = std::make_unique<test::simulated_file_system>(random_.next());
   disk_->set_direct(parts_.drawn.direct_disk);
   disk_->on_operation = [this](std::string_view kind, const std::string& path) {
-    parts_.blocking.before_operation(number_, kind, path);
+    parts_.blocking.before_operation(process_number_, kind, path);
   };
   disk_->on_durable_write = [this](const std::string& path, std::string_view data) {
     if (path.find("/journal/") != std::string::npos)
@@ -50,9 +50,12 @@ void member::wipe() {
 
 bool member::start() {
   ++lives_;
-  auto opened =
-      process_.start(options(), *disk_,
-                     {.clock = &clock_, .seed = random_.next(), .sizes = parts_.drawn.sizes, .object_store = store_});
+  auto opened = process_.start(options(), *disk_,
+                               {.clock = &clock_,
+                                .seed = random_.next(),
+                                .sizes = parts_.drawn.sizes,
+                                .object_store = store_,
+                                .open_link_source = parts_.open_link_source});
   if (!opened) {
     why_ = opened.error().message();
     note("life " + std::to_string(lives_) + " does not begin: " + why_);
@@ -60,7 +63,8 @@ bool member::start() {
   }
   note("life " + std::to_string(lives_) + " begins");
   if (const auto& caching = parts_.drawn.caching; caching && caching->disk_ms > 0)
-    parts_.blocking.slow_down(number_, [takes_ms = caching->disk_ms](std::string_view kind, const std::string& path) {
+    parts_.blocking.slow_down(process_number_, [takes_ms = caching->disk_ms](std::string_view kind,
+                                                                             const std::string& path) {
       auto holds_records = path.find("/topics/") != std::string::npos || path.find("/journal/") != std::string::npos;
       return holds_records && kind != "read" ? takes_ms : 0;
     });
@@ -71,7 +75,8 @@ bool member::start() {
 void member::observe() {
   if (observer_)
     caf::anon_send_exit(observer_, caf::exit_reason::user_shutdown);
-  parts_.jobs.as(number_, [&] { observer_ = parts_.system.spawn(observer, process_.root(), ++observers_, watched_); });
+  parts_.jobs.as(process_number_,
+                 [&] { observer_ = parts_.system.spawn(observer, process_.root(), ++observers_, watched_); });
 }
 
 void member::settle() {
@@ -88,7 +93,7 @@ void member::settle() {
     return end_front();
   }
   if (access->partitions)
-    parts_.jobs.as(number_, [&] { front_ = parts_.system.spawn(front, *access); });
+    parts_.jobs.as(process_number_, [&] { front_ = parts_.system.spawn(front, *access); });
   observe();
   note("ready");
 }
@@ -104,7 +109,7 @@ void member::kill_an_actor() {
 
 void member::kill_child(const std::string& name) {
   note(name + " dies");
-  parts_.jobs.as(number_, [&] {
+  parts_.jobs.as(process_number_, [&] {
     parts_.system.spawn([root = process_.root(), name](caf::event_based_actor* self) {
       self->request(root, caf::infinite, find_child{name})
           .then([self](const caf::strong_actor_ptr& child) { self->send_exit(child, caf::exit_reason::kill); },
@@ -121,7 +126,7 @@ void member::crash(bool power_cut) {
   was_ready_ = false;
   if (is_up())
     disk_->halt(); // operations in flight fail
-  parts_.blocking.restore(number_);
+  parts_.blocking.restore(process_number_);
   if (!process_.crash(power_cut ? &random_ : nullptr))
     parts_.report.fail(outcome::liveness, "the actors of a node that was crashed do not end");
   if (has_failed)
@@ -144,12 +149,12 @@ void member::stop() {
 
 void member::pause() {
   note("paused");
-  parts_.jobs.pause(number_);
+  parts_.jobs.pause(process_number_);
 }
 
 void member::go_on() {
   note("goes on");
-  parts_.jobs.go_on(number_);
+  parts_.jobs.go_on(process_number_);
 }
 
 pipe_ptr member::connect() {

@@ -26,6 +26,7 @@ struct member_parts {
   const virtual_clock& clock;
   const plan& drawn;
   history& report;
+  const remote::link_factory& open_link_source;
 };
 
 class member final : public connector {
@@ -41,6 +42,8 @@ public:
   void wipe();
   void stop();
   void kill_an_actor();
+  /// Kills a child of the root or of the broker.
+  void kill_child(const std::string& name);
   void pause();
   void go_on();
   /// A job of the node was run: whatever its actors reported takes effect.
@@ -51,8 +54,10 @@ public:
   bool is_broker() const { return options().is_broker(); }
   bool is_up() const { return process_.root() != nullptr; }
   bool is_ready() const { return front_ != nullptr || (process_.access() && !is_broker()); }
-  bool is_paused() const { return parts_.jobs.is_paused(number_); }
+  bool is_paused() const { return parts_.jobs.is_paused(process_number_); }
   bool has_ended() const { return process_.end_reason().has_value(); }
+  /// Null unless it is ready.
+  caf::actor native_listener() const { return process_.access() ? process_.access()->native_listener : nullptr; }
   const std::string& why() const { return why_; }
   int lives() const { return lives_; }
   int observers() const { return observers_; } ///< so many so far: one for each time that its actors began
@@ -66,12 +71,12 @@ public:
 
 private:
   void note(const std::string& line);
-  void kill_child(const std::string& name);
   void end_front();
   void observe();
 
   member_parts parts_;
   int number_;
+  int process_number_ = parts_.drawn.first_process + number_;
   observations watched_;
   random_source random_;
   node_clock clock_;

@@ -3,6 +3,7 @@
 #include "runtime/base/random.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::simulation::cluster {
 
@@ -282,6 +283,18 @@ int add_spare(plan& drawn, const std::string& roles) {
   add_node(drawn, std::move(node), place + 1, roles);
   drawn.spares.insert(place);
   return place;
+}
+
+void move_nodes(plan& drawn, int distance) {
+  drawn.first_process += distance;
+  for (auto node : std::exchange(drawn.nodes, {})) {
+    for (auto* endpoints : {&node.peers, &node.voters})
+      for (auto& one : *endpoints) {
+        one.node_id += distance;
+        one.port = static_cast<std::uint16_t>(one.port + distance);
+      }
+    add_node(drawn, node, node.node_id + distance, node.roles);
+  }
 }
 
 std::string tiering_plan::to_string() const {

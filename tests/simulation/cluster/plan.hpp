@@ -57,6 +57,8 @@ struct plan {
   std::uint64_t seed = 0;
   std::int64_t fault_time_ms = 0; ///< until everything is healed
 
+  std::string name;      ///< tells its clients from those of another cluster of the run; empty: there is none
+  int first_process = 0; ///< the job pool's number for its first node
   std::vector<config::node_options> nodes;
   node_sizes sizes;
   bool racks = false; ///< nodes stand in some, and consumers read from the nearest replica (KIP-392)
@@ -99,9 +101,12 @@ struct plan {
   bool topic_changes = false; ///< standalone only: topics are created and deleted throughout the run
   bool journal_rot = false;   ///< standalone only: at the end, the journal is corrupted while the node is down
 
-  bool transactions = false;    ///< the clients are those of tests/simulation/transactions
-  bool removes_markers = false; ///< compaction does so within the run
-  bool queues = false;          ///< the clients are those of tests/simulation/queues
+  bool transactions = false;              ///< the clients are those of tests/simulation/transactions
+  bool removes_markers = false;           ///< compaction does so within the run
+  std::int64_t marker_retention_ms = 500; ///< if it does
+  bool queues = false;                    ///< the clients are those of tests/simulation/queues
+
+  bool recreates_topics = false; ///< a cluster link may, under the same name and with new leader epochs
 
   std::string lasting_fault; ///< a name from healing/lasting_fault.cpp; empty: none
   std::set<int> spares;      ///< places of nodes that only the lasting fault starts
@@ -124,6 +129,8 @@ plan draw_large_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers
 plan draw_calm_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers, bool controllers_apart);
 /// Adds a node that is in no other node's configuration, and joins the cluster when it is started. Returns its place.
 int add_spare(plan& drawn, const std::string& roles);
+/// Adds `distance` to the ids, ports and process numbers of all nodes, for the second cluster of a run.
+void move_nodes(plan& drawn, int distance);
 plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms);
 
 } // namespace troupe::simulation::cluster

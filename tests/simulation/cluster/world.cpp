@@ -5,12 +5,9 @@
 #include "tests/simulation/cluster/consumer.hpp"
 #include "tests/simulation/cluster/healing/healing_run.hpp"
 #include "tests/simulation/cluster/janitor.hpp"
-#include "tests/simulation/cluster/peer_words.hpp"
 #include "tests/simulation/cluster/producer.hpp"
 #include "tests/simulation/cluster/tail_reader.hpp"
 #include "tests/simulation/tiering/tiering_workload.hpp"
-
-#include <algorithm>
 
 namespace troupe::simulation::cluster {
 
@@ -25,248 +22,81 @@ constexpr std::int64_t audit_record_ms = 5;
 constexpr std::int64_t sync_max_ms = 3'000;
 /// For an upload and its commit, which take a tenth of the interval only if that is not tiny.
 constexpr std::int64_t upload_max_ms = 1'000;
-/// It takes about as long as everything else in a second.
-constexpr std::int64_t look_interval_ms = 30'000;
-/// As on machines that have been up for a while: no moment is 0, which some take for "none".
-constexpr auto up_for = std::chrono::hours{1};
-/// Who asked an actor that is gone ends at its own deadline; until then the actor system does not.
-constexpr auto last_deadline = std::chrono::minutes{1};
-
-caf::actor_system_config& for_testing(caf::actor_system_config& config) {
-  config.set("scheduler.policy", caf::atom("testing"));
-  return config;
-}
-
-simulated::simulated_network::settings network_of(const plan& drawn) {
-  simulated::simulated_network::settings settings;
-  if (drawn.slow_links) {
-    settings.delay_min = std::chrono::microseconds{200};
-    settings.delay_max = std::chrono::microseconds{40'000};
-  }
-  return settings;
-}
 
 } // namespace
 
 world::world(const plan& drawn, bool verbose, bool messages)
-    : plan_(drawn), report_(verbose), system_(for_testing(config_)), jobs_(system_), clock_(jobs_.scheduler().clock()),
-      network_(system_, drawn.seed ^ 0x4e7, network_of(drawn)), random_(drawn.seed ^ 0x5eed), messages_(messages),
-      checks_(known_, report_),
-      cluster_checks_(drawn.standalone ? judge{} : judge{report_, disks_, checkers_omitted_in(drawn)}),
-      faults_(plan_, nodes_, network_, clock_, checks_, report_, drawn.seed ^ 0xfa17) {
-  report_.note(plan_.to_string());
-  jobs_.scheduler().advance_time(up_for);
-  disks_.expect_rot(plan_.rot);
-  disks_.expect_compaction(plan_.compaction || plan_.transactions || plan_.queues);
-  known_.is_compacted = plan_.compaction;
-  disks_.on_cut([this](node_id node, const place& where, std::int64_t at) {
-    cluster_checks_.on(log_cut{node, where, at});
-  });
-  make_nodes();
-  if (plan_.tiering)
-    tiering_.emplace(parts(), store_);
-  network_.on_send([this](node_id from, const peer_send& what, bool is_lost) { overhear(from, what, is_lost); });
+    : stage_(drawn.seed, verbose, messages), site_(stage_.add(drawn)) {
+  site_.on_node_failed = [this] { window_.node_failed(stage_.clock.ms()); };
+  if (plan_.tiering) {
+    tiering_.emplace(site_.parts(), stage_.store);
+    site_.on_image = [this](const metadata::image_ptr& image) { tiering_->learn(image); };
+    site_.on_wiped = [this](node_id node) { tiering_->wiped(node); };
+    stage_.on_time = [this](bool was_idle) { tiering_->tick(was_idle); };
+  }
   make_clients();
 }
 
-void world::make_nodes() {
-  for (int i = 0; i < static_cast<int>(plan_.nodes.size()); ++i)
-    nodes_.push_back(std::make_unique<member>(
-        member_parts{system_, jobs_, blocking_, network_, store_, clock_, plan_, report_}, i, watch(i)));
-}
-
-observations world::watch(int node) {
-  node_id id{plan_.nodes[static_cast<std::size_t>(node)].node_id};
-  observations watched;
-  watched.metadata = [this, node, id](int observer, const metadata::image_ptr& image) {
-    if (faults_.learn(image)) {
-      if (messages_)
-        report_.note(describe(*image));
-      told_.learn(*image);
-      disks_.learn(*image);
-      if (tiering_)
-        tiering_->learn(image);
-    }
-    cluster_checks_.on(metadata_seen{node, observer, image, id, clock_.ms()});
-  };
-  watched.leader = [this, node](int observer, const quorum_leader& leader) {
-    if (leader.leader != raft::no_node && leader.term > quorum_leader_.term)
-      quorum_leader_ = leader;
-    cluster_checks_.on(quorum_leader_seen{node, observer, leader});
-  };
-  watched.journal_written = [this, id](std::string_view group) {
-    if (!plan_.standalone)
-      disks_.wrote(id, group);
-  };
-  watched.wiped = [this, id] {
-    disks_.wiped(id);
-    if (tiering_)
-      tiering_->wiped(id);
-    cluster_checks_.on(node_wiped{id});
-  };
-  watched.failed = [this, node, id] {
-    faults_.failed(node);
-    if (plan_.tests(caching_plan::test::minority)) // its log may end below the high watermark that it knew
-      cluster_checks_.on(node_wiped{id});
-    window_.node_failed(clock_.ms());
-  };
-  return watched;
-}
-
-void world::overhear(node_id from, const peer_send& what, bool is_lost) {
-  if (messages_)
-    report_.note(describe(from, what) + (is_lost ? " LOST" : ""));
-  auto known = high_watermark_in(what);
-  auto where = known ? disks_.place_of(known->partition) : std::nullopt;
-  if (where)
-    cluster_checks_.on(
-        high_watermark_known{from, *where, known->high_watermark, known->from_leader, known->epoch, clock_.ms()});
-}
-
-world::~world() {
-  network_.on_send({}); // what the last actors say nobody is there to hear
-  clients_.clear();
-  for (auto& node : nodes_)
-    node->crash(false);
-  while (jobs_.run_one(random_)) {
-  }
-  jobs_.scheduler().advance_time(last_deadline);
-  while (jobs_.run_one(random_)) {
-  }
-}
-
-world_parts world::parts() { return {nodes_, clock_, known_, told_, checks_, cluster_checks_, disks_, report_, plan_}; }
+world::~world() { stage_.shut_down(); }
 
 void world::make_clients() {
-  clients_.push_back(std::make_unique<admin>(parts(), random_.next()));
+  site_.clients.push_back(std::make_unique<admin>(site_.parts(), stage_.random.next()));
   if (plan_.deletions)
-    clients_.push_back(std::make_unique<janitor>(parts(), random_.next()));
+    site_.clients.push_back(std::make_unique<janitor>(site_.parts(), stage_.random.next()));
   for (int i = 0; i < plan_.producers; ++i)
-    clients_.push_back(std::make_unique<producer>(parts(), i, random_.next()));
+    site_.clients.push_back(std::make_unique<producer>(site_.parts(), i, stage_.random.next()));
   for (int i = 0; i < plan_.consumers; ++i)
-    clients_.push_back(std::make_unique<consumer>(parts(), i, random_.next()));
+    site_.clients.push_back(std::make_unique<consumer>(site_.parts(), i, stage_.random.next()));
   if (plan_.caching)
-    add_caching_clients(clients_, parts(), window_, random_);
+    add_caching_clients(site_.clients, site_.parts(), window_, stage_.random);
   if (plan_.tiering)
-    clients_.push_back(make_tier_operator(parts(), random_.next()));
+    site_.clients.push_back(make_tier_operator(site_.parts(), stage_.random.next()));
   if (plan_.queues)
-    add_queue_clients(clients_, parts(), queue_, false, random_);
+    add_queue_clients(site_.clients, site_.parts(), queue_, false, stage_.random);
   if (!plan_.transactions)
     return;
   for (auto* id : simulated_transactional_ids)
     for (auto is_rival : {false, true})
-      clients_.push_back(make_transactional_producer(parts(), transactions_, id, is_rival, random_.next()));
-  clients_.push_back(make_committed_reader(parts(), transactions_, std::nullopt, random_.next()));
-}
-
-std::optional<int> world::turn() {
-  // A standalone node's clients never pause, so they interleave with its actors at every step, as do its faults.
-  if (plan_.standalone && !faults_.is_healed() && random_.one_in(250))
-    faults_.strike();
-  if (!random_.one_in(plan_.standalone ? 3 : 24))
-    if (auto node = blocking_.run_one(random_)) {
-      if (*node >= 0) {
-        nodes_[static_cast<std::size_t>(*node)]->settle();
-        faults_.look_after(*node);
-      }
-      return node;
-    }
-  if ((plan_.standalone && random_.one_in(10)) || !let_a_client_act())
-    let_time_pass();
-  return std::nullopt;
-}
-
-bool world::let_a_client_act() {
-  auto first = random_.below(clients_.size());
-  for (std::size_t i = 0; i < clients_.size(); ++i) {
-    auto& one = *clients_[(first + i) % clients_.size()];
-    if (!one.wants_turn())
-      continue;
-    if (plan_.lost_connections && !faults_.is_healed() && random_.one_in(500))
-      one.lose_a_connection();
-    else
-      one.step();
-    return true;
-  }
-  return false;
-}
-
-void world::let_time_pass() {
-  auto& scheduler = jobs_.scheduler();
-  auto now = clock_.ms();
-  auto was_idle = !jobs_.has_job();
-  using std::chrono::microseconds;
-  if (plan_.standalone) {
-    if (plan_.slow_nodes || !jobs_.has_job())
-      scheduler.advance_time(microseconds{1 + random_.below(random_.one_in(16) ? 2'000'000 : 12'000)});
-  } else if (jobs_.has_job()) {
-    if (plan_.slow_nodes)
-      scheduler.advance_time(microseconds{1 + random_.below(400)});
-  } else {
-    auto until_ms = std::min({faults_.next_ms(), blocking_.next_ms(), store_.next_ms()});
-    for (auto& one : clients_)
-      until_ms = std::min(until_ms, one->next_ms());
-    caf::actor_clock::duration_type wait = std::chrono::milliseconds{std::max<std::int64_t>(until_ms - now, 1)};
-    auto& alarms = scheduler.clock().schedule();
-    if (!alarms.empty())
-      wait = std::min(wait, alarms.begin()->first - scheduler.clock().now());
-    scheduler.advance_time(std::max<caf::actor_clock::duration_type>(wait, microseconds{1}));
-  }
-  report_.now(clock_.ms());
-  if (tiering_)
-    tiering_->tick(was_idle);
-  store_.run_due();
-  if (clock_.ms() >= faults_.next_ms())
-    faults_.tick();
-  if (!plan_.standalone && clock_.ms() >= look_at_ms_) {
-    look_at_ms_ = clock_.ms() + look_interval_ms;
-    look_at_disk(static_cast<int>(random_.below(nodes_.size())));
-  }
+      site_.clients.push_back(
+          make_transactional_producer(site_.parts(), transactions_, id, is_rival, stage_.random.next()));
+  site_.clients.push_back(make_committed_reader(site_.parts(), transactions_, std::nullopt, stage_.random.next()));
 }
 
 void world::live() {
-  auto end_ms = clock_.ms() + plan_.fault_time_ms;
-  while (clock_.ms() < end_ms && !report_.failed())
-    turn();
+  auto end_ms = stage_.clock.ms() + plan_.fault_time_ms;
+  while (stage_.clock.ms() < end_ms && !report_.failed())
+    stage_.turn();
 }
 
 void world::live_through_lasting_fault() {
-  run_lasting_fault(
-      {parts(), faults_, network_, blocking_, quorum_leader_, clients_, random_, [this] { return turn(); }});
-}
-
-bool world::all_done() const {
-  return std::all_of(clients_.begin(), clients_.end(), [](auto& one) { return one->is_done(); }) && faults_.is_whole();
+  run_lasting_fault({site_.parts(), site_.faults, site_.network, stage_.blocking, site_.controller, site_.clients,
+                     stage_.random, [this] { return stage_.turn(); }});
 }
 
 void world::settle(const char* what, std::int64_t limit_ms) {
-  auto begin_ms = clock_.ms();
+  auto begin_ms = stage_.clock.ms();
   for (std::uint64_t turns = 1; !report_.failed(); ++turns) {
-    turn();
-    if (turns % 64 == 0 && all_done() && !(plan_.standalone && jobs_.has_job())) // acks=0 writes may be in flight
+    stage_.turn();
+    if (turns % 64 == 0 && site_.is_at_rest()
+        && !(plan_.standalone && stage_.jobs.has_job())) // acks=0 writes may be in flight
       return;
-    if (clock_.ms() - begin_ms < limit_ms)
-      continue;
-    std::string who;
-    for (auto& one : clients_)
-      if (!one->is_done())
-        who += " [" + one->name() + ": " + one->status() + "]";
-    report_.fail(outcome::liveness, std::string{what} + " does not come to an end:" + who + faults_.what_is_missing());
+    if (stage_.clock.ms() - begin_ms >= limit_ms)
+      report_.fail(outcome::liveness, std::string{what} + " does not come to an end:" + site_.unfinished());
   }
 }
 
 void world::write_everywhere() {
-  auto one = std::make_unique<producer>(parts(), next_producer_++, random_.next());
+  auto one = std::make_unique<producer>(site_.parts(), next_producer_++, stage_.random.next());
   one->write_everywhere();
-  clients_.push_back(std::move(one));
+  site_.clients.push_back(std::move(one));
 }
 
 void world::recover() {
-  faults_.heal();
+  site_.faults.heal();
   if (tiering_)
     tiering_->heal();
-  cluster_checks_.on(cluster_healed{});
-  for (auto& one : clients_)
+  site_.cluster_checks.on(cluster_healed{});
+  for (auto& one : site_.clients)
     one->finish();
   if (plan_.queues)
     return settle("the last requests of the workers", settle_max_ms);
@@ -276,11 +106,11 @@ void world::recover() {
     return settle("the last writes", settle_max_ms);
   write_everywhere();
   settle("what is under way", settle_max_ms);
-  cluster_checks_.on(cluster_whole{});
-  clients_.clear();
+  site_.cluster_checks.on(cluster_whole{});
+  site_.clients.clear();
   if (plan_.standalone)
     return; // the rest measures latency, and its time advances in jumps
-  clients_.push_back(std::make_unique<tail_reader>(parts(), random_.next()));
+  site_.clients.push_back(std::make_unique<tail_reader>(site_.parts(), stage_.random.next()));
   settle("reading up to the ends", settle_max_ms);
   for (int i = 0; i < writes_when_whole && !report_.failed(); ++i) {
     write_everywhere();
@@ -289,7 +119,7 @@ void world::recover() {
 }
 
 void world::settle_store() {
-  auto take_turn = [this] { turn(); };
+  auto take_turn = [this] { stage_.turn(); };
   tiering_->await_uploads(settle_max_ms, take_turn);
   if (plan_.producers > 0 && !report_.failed()) {
     write_everywhere();
@@ -300,33 +130,34 @@ void world::settle_store() {
 }
 
 void world::audit() {
-  clients_.clear();
+  site_.clients.clear();
   if (plan_.queues)
-    add_queue_clients(clients_, parts(), queue_, true, random_);
+    add_queue_clients(site_.clients, site_.parts(), queue_, true, stage_.random);
   else if (plan_.tests(caching_plan::test::all_replicas))
-    clients_.push_back(make_window_auditor(parts(), window_, random_.next()));
+    site_.clients.push_back(make_window_auditor(site_.parts(), window_, stage_.random.next()));
   else if (!plan_.transactions)
-    clients_.push_back(std::make_unique<auditor>(parts(), random_.next()));
-  for (auto& node : nodes_)
+    site_.clients.push_back(std::make_unique<auditor>(site_.parts(), stage_.random.next()));
+  for (auto& node : site_.nodes)
     if (plan_.transactions && node->is_broker())
-      clients_.push_back(make_committed_reader(parts(), transactions_, node->number(), random_.next()));
+      site_.clients.push_back(
+          make_committed_reader(site_.parts(), transactions_, node->number(), stage_.random.next()));
   settle("the audit", settle_max_ms + static_cast<std::int64_t>(records_seen()) * audit_record_ms);
 }
 
 void world::audit_after_blackout() {
   if (report_.failed())
     return;
-  auto synced_ms = clock_.ms() + (plan_.caching ? plan_.caching->flush_ms + sync_max_ms : 0);
-  while (clock_.ms() < synced_ms && !report_.failed())
-    turn();
-  faults_.blackout();
+  auto synced_ms = stage_.clock.ms() + (plan_.caching ? plan_.caching->flush_ms + sync_max_ms : 0);
+  while (stage_.clock.ms() < synced_ms && !report_.failed())
+    stage_.turn();
+  site_.faults.blackout();
   audit();
 }
 
 // No client writes before the first audit: the offsets of a lost tail are assigned again.
 void world::survive_journal_corruption() {
-  auto file = faults_.corrupt_journal(known_);
-  auto reported = nodes_.front()->disk().content(plan_.nodes.front().data_directory + "/damage").value_or("");
+  auto file = site_.faults.corrupt_journal(site_.known);
+  auto reported = site_.nodes.front()->disk().content(plan_.nodes.front().data_directory + "/damage").value_or("");
   audit();
   if (reported.find(file) == std::string::npos)
     report_.fail(outcome::correctness, "corruption: the node does not report " + file);
@@ -335,16 +166,10 @@ void world::survive_journal_corruption() {
   audit_after_blackout();
 }
 
-void world::look_at_disk(int node) {
-  auto gone = disks_.look_again(nodes_[static_cast<std::size_t>(node)]->id());
-  if (!gone.empty() && !plan_.reassignments) // which take away what was there
-    report_.fail(outcome::correctness, "disks: " + gone);
-}
-
 void world::look_at_disks() {
-  for (auto& node : nodes_)
-    look_at_disk(node->number());
-  cluster_checks_.on(cluster_at_rest{});
+  for (auto& node : site_.nodes)
+    site_.look_at_disk(node->number());
+  site_.cluster_checks.on(cluster_at_rest{});
 }
 
 run_result world::run() {
@@ -365,29 +190,12 @@ run_result world::run() {
     look_at_disks();
   if (tiering_ && !report_.failed())
     tiering_->check_records(transactions_);
-  return sum_up();
-}
-
-run_result world::sum_up() {
-  run_result result;
-  result.what = report_.result();
-  result.why = report_.why();
-  for (auto& node : nodes_) {
-    report_.mix(node->disk().trace());
-    result.lives += node->lives();
-  }
-  report_.mix(jobs_.jobs_run());
-  result.trace = report_.hash();
-  result.jobs = jobs_.jobs_run();
-  result.messages = network_.delivered();
-  result.virtual_ms = clock_.ms() - std::chrono::milliseconds{up_for}.count();
-  result.records = records_seen();
-  return result;
+  return stage_.sum_up(records_seen());
 }
 
 std::uint64_t world::records_seen() const {
   std::uint64_t sum = transactions_.record_count() + queue_.checks.record_count() + window_.record_count();
-  for (auto& [where, facts] : known_.partitions())
+  for (auto& [where, facts] : site_.known.partitions())
     sum += facts.at.size();
   return sum;
 }

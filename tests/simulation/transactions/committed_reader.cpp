@@ -1,7 +1,6 @@
 #include "runtime/record/record_view.hpp"
-#include "runtime/record/transaction_marker.hpp"
-#include "runtime/wire/fetch.hpp"
 #include "runtime/wire/list_offsets.hpp"
+#include "tests/simulation/transactions/fetched_batches.hpp"
 #include "tests/simulation/transactions/sequential_client.hpp"
 #include "tests/simulation/transactions/workload.hpp"
 
@@ -80,22 +79,13 @@ private:
         });
   }
 
-  /// Filters as Kafka's consumer does.
   void take(const wire::fetch_response::partition_data& data) {
-    auto upcoming = data.aborted_transactions.value().begin();
-    std::set<std::int64_t> aborting;
-    for (auto& slice : data.records.value().slices)
-      for (record::batch_cursor batches{slice.view()}; auto batch = batches.next();) {
-        for (; upcoming != data.aborted_transactions->end() && upcoming->first_offset <= batch->last_offset().value();
-             ++upcoming)
-          aborting.insert(upcoming->producer_id);
-        if (auto marker = record::marker_of(*batch); marker && !marker->commits)
-          aborting.erase(marker->producer.value());
-        if (!batch->is_control() && batch->record_count() > 0)
-          take(*batch, aborting.contains(batch->producer_id().value()));
-        self_.positions[partition_] = batch->next_offset().value();
-        progress_at_ms_ = world_.clock.ms();
-      }
+    for_each_batch(data, [this](const record::batch_view& batch, bool is_aborted) {
+      if (!batch.is_control() && batch.record_count() > 0)
+        take(batch, is_aborted);
+      self_.positions[partition_] = batch.next_offset().value();
+      progress_at_ms_ = world_.clock.ms();
+    });
     if (audited_node_ && data.last_stable_offset < data.high_watermark)
       checks_.stalled({partition_, data.last_stable_offset}, world_.clock.ms() - progress_at_ms_);
   }

@@ -42,6 +42,8 @@ bool sequential_client::is_final(std::string_view request, wire::error_code code
 }
 
 int sequential_client::find_leader(const place& of) {
+  if (of.topic.empty())
+    return any_node();
   auto known = route_to(of);
   if (auto node = known.epoch < 0 && metadata::is_internal_topic(of.topic) ? any_node() : -1; node >= 0) {
     wire::find_coordinator_request request; // creates the topic

@@ -20,10 +20,11 @@ public:
 
 protected:
   struct destination {
-    place leader_of;
+    place leader_of; ///< without a topic: any broker
     wire::api_version least = 0;
     wire::api_version most = newest_version;
-    int node = -1; ///< instead of the leader, for the first attempt
+    int node = -1;        ///< instead of the leader, for the first attempt
+    bool insists = false; ///< on `node`, for every attempt
   };
 
   /// `then` gets the first response whose `code_of` is not retriable.
@@ -36,7 +37,7 @@ protected:
         then(wire::error_code{code_of(*response)}, *response);
     };
     after(0, [=, this, node = std::make_shared<int>(to.node)] {
-      awaited_ = send({to.leader_of, to.least, to.most, std::exchange(*node, -1)}, request);
+      awaited_ = send({to.leader_of, to.least, to.most, to.insists ? to.node : std::exchange(*node, -1)}, request);
     });
   }
 
@@ -47,6 +48,11 @@ protected:
 
   void after(std::int64_t delay_ms, std::function<void()> step);
   void stop() { next_ = nullptr; }
+  /// Ignores the response to the request in flight, too.
+  void give_up() {
+    stop();
+    awaited_.reset();
+  }
   /// The group's committed offset, with require_stable; 0 if it has none.
   void fetch_offset(const std::string& group, std::function<void(std::int64_t)> then);
   static place coordinator_of(std::string_view topic, const std::string& key);
