@@ -122,6 +122,7 @@ simulate: ## simulate one cluster per seed in SEEDS, injecting faults for VIRTUA
 	@build/release/tests/simulation/cluster/simulation-cluster --healing --seeds $(SEEDS) --seconds 30 -j $(JOBS)
 	@build/release/tests/simulation/cluster/simulation-cluster --caching --seeds $(SEEDS) -j $(JOBS)
 	@build/release/tests/simulation/cluster/simulation-cluster --tiering --seeds $(SEEDS) -j $(JOBS)
+	@build/release/tests/simulation/cluster/simulation-cluster --links --seeds $(SEEDS) --seconds 20 -j $(JOBS)
 
 FUZZ_SECONDS ?= 30
 fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each

@@ -1,0 +1,97 @@
+#include "tests/simulation/links/link_checker.hpp"
+
+#include <algorithm>
+
+#include <spdlog/fmt/fmt.h>
+
+namespace troupe::simulation::cluster {
+
+const metadata::partition* find_place(const site& in, const place& where) {
+  const auto* topic = in.faults.newest()->find_topic(where.topic);
+  return topic ? topic->find_partition(partition_id{where.partition}) : nullptr;
+}
+
+int place_of_node(const site& in, node_id id) {
+  auto found = std::ranges::find(in.nodes, id, &member::id);
+  return found == in.nodes.end() ? -1 : (*found)->number();
+}
+
+void expect_discards(site& in, history& report) {
+  in.cluster_checks = judge{report,
+                            in.disks,
+                            {make_leader_checker, make_partition_checker, make_realtime_checker, make_durable_checker,
+                             make_divergence_checker, make_minimum_checker, make_view_checker}};
+}
+
+link_checker::link_checker(std::string link, site& from, site& to, history& report)
+    : name(std::move(link)), source(from), mirror(to), report_(report) {}
+
+void link_checker::allow_discards() {
+  if (!std::exchange(discards_, true))
+    expect_discards(mirror, report_);
+}
+
+void link_checker::learn(const metadata::metadata_image& image) {
+  image.for_each_topic([this](const metadata::topic& topic) {
+    if (!topic.is_mirror())
+      return;
+    if (auto before = std::exchange(topic_ids_[topic.name], topic.id); !before.is_zero() && before != topic.id) {
+      report_.note("link " + name + ": " + topic.name + " is copied again");
+      if (!source.drawn.removes_markers && !(diverged && diverged->topic == topic.name))
+        wrong(topic.name + " is copied again without a cause");
+      allow_discards();
+    }
+    for (place where{topic.name, 0}; const auto& one : topic.partitions) {
+      if (const auto& failure = one.mirror->failure; failure && !has_cause(where, failure))
+        wrong(fmt::format("{} reports fault {} from {} until {} without a cause", where.to_string(),
+                          static_cast<int>(failure.fault), failure.from.value(), failure.until.value()));
+      ++where.partition;
+    }
+  });
+}
+
+bool link_checker::has_cause(const place& where, const metadata::mirror_failure& failure) {
+  using metadata::mirror_fault;
+  if (failure.fault == mirror_fault::records_lost)
+    return failure.from < failure.until
+           && failure.until.value() <= (discards_ ? deleted_until : overtaken_until_)[where];
+  if (failure.fault == mirror_fault::stale)
+    return source.drawn.removes_markers;
+  return (failure.fault == mirror_fault::diverged || failure.fault == mirror_fault::source_behind) && diverged == where;
+}
+
+void link_checker::deleting(const place& where, std::int64_t before) {
+  deleted_until[where] = std::max(deleted_until[where], before);
+  if (before > seen[where].end)
+    overtaken_until_[where] = std::max(overtaken_until_[where], before);
+}
+
+void link_checker::written_at_mirror(const place& where, std::int64_t at, log_entry record) {
+  if (mirror.faults.newest()->find_topic(where.topic)->is_mirror())
+    wrong(fmt::format("{} has taken a client's record at {} before its promotion", where.to_string(), at));
+  own_records[where].emplace(at, std::move(record));
+}
+
+bool link_checker::is_stored(const place& where, std::int64_t at) {
+  const auto& state = *find_place(mirror, where);
+  auto holds = [&](node_id node) { return mirror.disks.holds(node, where, at); };
+  return std::ranges::any_of(state.isr, holds) || std::ranges::any_of(state.replicas, holds);
+}
+
+void link_checker::read_offsets_at_mirror(const std::string& group, const group_offsets& offsets) {
+  for (const auto& [where, copy] : offsets) {
+    const auto* topic = mirror.faults.newest()->find_topic(where.topic);
+    // After a failback, the group's earlier commits in this cluster may remain.
+    if (copy.note == moved_note || !topic || !topic->mirror || topic->mirror->since != timestamp_ms{0})
+      continue;
+    auto what = fmt::format("group {} has offset {} for {}", group, copy.at, where.to_string());
+    if (copy.epoch != -1)
+      wrong(what + " with the source's leader epoch");
+    else if (copy.note.empty() || copy.at > std::stoll(copy.note.substr(copy.note.find(' '))))
+      wrong(what + ", from commit '" + copy.note + "' at the source");
+    else if (copy.at > 0 && !discards_ && !is_stored(where, copy.at - 1))
+      wrong(what + ", beyond the mirror's end");
+  }
+}
+
+} // namespace troupe::simulation::cluster

@@ -1,0 +1,58 @@
+// What a seed decides for a run of two clusters and the link between them.
+#pragma once
+
+#include "tests/simulation/cluster/plan.hpp"
+
+#include <array>
+
+namespace troupe::simulation::cluster {
+
+/// Transactions write to the first; the second can lose records in an unclean election.
+constexpr auto transaction_topic = "t1";
+constexpr auto fragile_topic = "t2";
+
+enum class link_ending : std::uint8_t { promotion, failover, source_lost, repair_and_promotion };
+enum class promotion_step : std::uint8_t { closing, offset_stored, aborts_appended, closed, promoted };
+enum class promotion_victim : std::uint8_t { partition_leader, link_coordinator, controller };
+
+constexpr std::array link_ending_names{"promotion", "failover", "failover without the source",
+                                       "unclean election, repair and promotion"};
+constexpr std::array promotion_step_names{"closing", "promotion offset stored", "aborts appended", "closed",
+                                          "promoted"};
+constexpr std::array promotion_victim_names{"partition leader", "link coordinator", "controller"};
+
+struct promotion_crash {
+  promotion_step step = promotion_step::closing;
+  promotion_victim victim = promotion_victim::partition_leader;
+
+  std::string to_string() const;
+};
+
+struct link_plan {
+  std::uint64_t seed = 0;
+  plan first;  ///< the source, until a failback
+  plan second; ///< has no topics of its own at the start
+
+  link_ending ending = link_ending::promotion;
+  promotion_crash crash;
+  bool fails_back = false;
+  promotion_crash second_crash;
+
+  std::int64_t sync_interval_ms = 0;
+  std::int64_t bytes_per_second = 0;
+  bool keeps_deleted = false;
+
+  bool deletions_overtake = false; ///< DeleteRecords removes what the mirror may not have yet
+  bool moves_group = false;        ///< a group commits at the mirror while it still does at the source
+  bool pauses_link = false;
+  bool kills_actors = false; ///< those of the link
+  bool breaks_connections = false;
+  std::int64_t delay_max_us = 0; ///< between the clusters
+
+  std::string to_string() const;
+};
+
+/// Sixty consecutive seeds have every combination of an ending, a step and a victim.
+link_plan draw_link_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+
+} // namespace troupe::simulation::cluster
