@@ -62,7 +62,7 @@ result<void> check_listener_security(const config::node_options& options) {
   if (auto admin = config::parse_admin_listener(options.admin_listener, {}); admin && *admin)
     listeners.push_back(config::admin_security(**admin, options));
   if (auto registry = config::registry_address(options))
-    listeners.emplace_back(config::admin_security(*registry, options)).name = "schema_registry_listener";
+    listeners.emplace_back(config::admin_security(*registry, options)).name = "SCHEMA_REGISTRY";
   for (const auto& listener : listeners) {
     if (auto problem = config::security_problem(listener); !problem.empty())
       return fail(errc::invalid_config,
