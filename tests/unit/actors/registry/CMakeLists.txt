@@ -1,0 +1,1 @@
+troupe_test(registry_actors ROOMS actors/registry)

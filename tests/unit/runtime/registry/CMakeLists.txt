@@ -1,0 +1,1 @@
+troupe_test(registry ROOMS runtime/registry)
