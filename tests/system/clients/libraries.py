@@ -41,17 +41,20 @@ def aiokafka(role):
     return python_program(environment("aiokafka", ["aiokafka[snappy,lz4,zstd]==0.15.0"]), "aiokafka", "aiokafka_client.py", role)
 
 
-def kafkajs(role):
-    folder = CACHE / "js"
+def npm_program(name, packages, *arguments):
+    folder = CACHE / name
     if not (folder / "installed").exists():
         folder.mkdir(parents=True, exist_ok=True)
-        done = process.run(["npm", "install", "--silent", "--no-audit", "--prefix", folder, "kafkajs@2.2.4", "kafkajs-snappy@1.1.0",
-                            "zstd-codec@0.1.5"], 300)
+        done = process.run(["npm", "install", "--silent", "--no-audit", "--prefix", folder, *packages], 300)
         check(done.returncode == 0, f"npm install: {done.stderr.decode()[-600:]}")
         (folder / "installed").touch()
+    return ["env", f"NODE_PATH={folder / 'node_modules'}", "node", *arguments]
+
+
+def kafkajs(role):
     programs = {"check": [HERE / "kafkajs_client.js"], "read": [HERE / "reader.js"], "write": [HERE / "steady_writer.js", "kafkajs"],
                 "transact": [HERE / "transactor.js"]}
-    return ["env", f"NODE_PATH={folder / 'node_modules'}", "node", *programs[role]]
+    return npm_program("js", ["kafkajs@2.2.4", "kafkajs-snappy@1.1.0", "zstd-codec@0.1.5"], *programs[role])
 
 
 @functools.cache

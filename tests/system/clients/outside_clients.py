@@ -16,6 +16,7 @@ import packages  # noqa: E402
 import process  # noqa: E402
 import reading  # noqa: E402
 import released  # noqa: E402
+import schemas  # noqa: E402
 import secure_clients  # noqa: E402
 import transactions  # noqa: E402
 import wire  # noqa: E402
@@ -23,7 +24,7 @@ from libraries import HERE, LIBRARIES, fetch_kafka  # noqa: E402
 from report import Cases, check, check_equal  # noqa: E402
 
 SAMPLE = ("confluent_kafka_one_down", "kafka_go_single", "kcat_compacted", "kafka_go_compacted", "kafkajs_compacted",
-          "kafka_python_2_0_2_compacted", "transactions_confluent_kafka")
+          "kafka_python_2_0_2_compacted", "transactions_confluent_kafka", "schemas_confluent_kafka")
 cases = Cases("clients")
 
 
@@ -76,6 +77,7 @@ def add_cases(name, library):
 
 for entry in LIBRARIES.items():
     add_cases(*entry)
+schemas.add_cases(cases)
 secure_clients.add_cases(cases)
 transactions.add_cases(cases)
 

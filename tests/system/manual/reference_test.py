@@ -28,6 +28,7 @@ SECTIONS = {
     "Queues": "share_",
     "Transactions": "transaction open_transactions oldest_open_",
     "Placed actors": "placed_actor_",
+    "Schema registry": "schema_registry_",
     "Storage": "disk_ journal_ flush segment_ removed_ checkpoints_ compact recovery_ data_directory_",
     "Object store": "tier_",
     "Corruption": "corrupt scan_",
@@ -119,7 +120,7 @@ def metrics(brokers: MonitoredCluster) -> None:
         return not missing()
 
     admin = f"127.0.0.1:{process.free_port()}"
-    with SecureNode(admin_listener=admin):  # the cluster has no TLS or SASL listener
+    with SecureNode(admin_listener=admin, schema_registry_listener=f"127.0.0.1:{process.free_port()}"):  # what the cluster lacks
         scrape(admin)
     try:
         process.wait_until(is_complete, 30, "a sample of every metric", step_s=0.2)
