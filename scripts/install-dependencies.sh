@@ -35,7 +35,7 @@ packages_of() {
     faults) echo "${build[@]}" gcc kcat iproute2 openssl ;;
     fuzz) echo "${build[@]}" clang-19 libclang-rt-19-dev ;;
     compat) echo "${build[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
-    compare) echo "${build[@]}" default-jdk-headless maven gnuplot-nox ;;
+    compare) echo "${build[@]}" default-jdk-headless maven gnuplot-nox kcat wrk ;;
     profile) echo "${build[@]}" linux-perf ;;
     format) echo clang-format ;;
     *) echo "unknown job: $1 (see the head of $0)" >&2; return 2 ;;

@@ -3,12 +3,14 @@
 //
 //   compare-lean-load produce --broker HOST:PORT[,...] --topic T [--connections 16] [--in-flight 5] [--batches 1]
 //                             [--records 16] [--size 1024] [--seconds 10 | --messages N] [--pid BROKER[,...]]
+//                             [--schema-id N]
 //   compare-lean-load consume --broker HOST:PORT[,...] --topic T [--readers 1] [--fetch-bytes 1048576]
 //                             [--pid BROKER[,...]]
 //
 // produce: replays requests that were encoded at the start, with acks=all and without idempotence. A request has
 //   --batches batches for different partitions, each with --records random values of --size bytes. Connections are
 //   spread over the leaders and cycle through their leader's partitions, each with --in-flight requests unanswered.
+//   With --schema-id, each value starts with that id.
 // consume: reads every partition from offset 0 to its end --readers times at once, each time on its own connection.
 //   The rate includes the framing of the records.
 //
@@ -18,6 +20,7 @@
 #include "runtime/base/clock.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/builder.hpp"
+#include "runtime/schema/framing.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/fetch.hpp"
 #include "runtime/wire/list_offsets.hpp"
@@ -193,7 +196,7 @@ public:
       : load("produce", given, positive(given, "in-flight", 5)), records_(positive(given, "records", 16)),
         value_bytes_(positive(given, "size", 1024)), duration_us_(positive(given, "seconds", 10) * int64_t{1'000'000}),
         wanted_records_(given.has("messages") ? positive(given, "messages", 0) : 0) {
-    const auto batch = random_batch();
+    const auto batch = random_batch(given.has("schema-id") ? schema::frame(positive(given, "schema-id", 0), {}) : "");
     for (int32_t first = 0; first < partitions(); ++first)
       requests_.push_back(prepare(first, positive(given, "batches", 1), batch));
     for (int32_t number = 0; number < positive(given, "connections", 16); ++number)
@@ -209,12 +212,13 @@ private:
     int32_t next_partition = 0;
   };
 
-  bytes random_batch() const {
+  bytes random_batch(std::string_view prefix) const {
     std::minstd_rand random;
     std::string value(value_bytes_, 0);
     record::batch_builder builder;
     for (int32_t i = 0; i < records_; ++i) {
       std::ranges::generate(value, [&] { return static_cast<char>(random()); });
+      prefix.copy(value.data(), value.size());
       if (!builder.add(system_clock{}.wall(), std::nullopt, value))
         give_up("--records times --size is too large for a batch");
     }
