@@ -4,6 +4,7 @@
 #include "runtime/schema/avro/avro_schema.hpp"
 #include "runtime/schema/json_schema/json_schema.hpp"
 #include "runtime/schema/limits.hpp"
+#include "runtime/schema/protobuf/protobuf_schema.hpp"
 
 namespace troupe::schema {
 
@@ -24,14 +25,12 @@ result<schema_ptr> parse(format type, std::string_view text, const resolved_refe
   switch (type) {
   case format::avro:
     return avro::parse_schema(text, references);
-
   case format::json:
     return json_schema::parse_schema(text, references);
-
   case format::protobuf:
     break;
   }
-  return fail(errc::malformed, "schemas of type " + std::string{name(type)} + " are not supported");
+  return protobuf::parse_schema(text, references);
 }
 
 std::vector<incompatibility> can_read(const parsed_schema& reader, const parsed_schema& writer) {

@@ -1,0 +1,102 @@
+#include "runtime/schema/protobuf/protobuf_schema.hpp"
+
+#include "runtime/schema/limits.hpp"
+#include "runtime/schema/protobuf/decoder.hpp"
+#include "runtime/schema/protobuf/encoder.hpp"
+#include "runtime/schema/protobuf/linker.hpp"
+#include "runtime/schema/protobuf/message_indexes.hpp"
+#include "runtime/schema/protobuf/printer.hpp"
+#include "runtime/schema/protobuf/resolution.hpp"
+
+#include <google/protobuf/stubs/strutil.h>
+
+namespace troupe::schema::protobuf {
+
+namespace {
+
+class protobuf_schema final : public parsed_schema {
+public:
+  protobuf_schema(std::string text, linked_file linked) : text_(std::move(text)), linked_(std::move(linked)) {}
+
+  const pb::FileDescriptor& file() const noexcept { return *linked_.file; }
+
+  format type() const noexcept override { return format::protobuf; }
+  const std::string& text() const noexcept override { return text_; }
+  std::string serialized() const override { return serialize(file(), "default"); } // the name that clients expect
+  std::string identity() const override { return print(file(), declaration_order::as_written); }
+  std::string normalized() const override { return print(file(), declaration_order::sorted); }
+
+  std::string record_name(std::string_view payload) const override {
+    auto found = read_indexes(file(), payload.empty() ? std::string_view{"\0", 1} : payload);
+    return found ? found->type->full_name() : "";
+  }
+
+  result<std::string> decode(std::string_view payload, const decode_options& options) const override {
+    if (options.reader && options.reader->type() != type())
+      return fail(errc::invalid_record, can_read(*options.reader, *this).front().message);
+    auto written = read_indexes(file(), payload);
+    if (!written)
+      return fail(std::move(written));
+    const auto& full_name = written->type->full_name();
+    const auto* read =
+        options.reader ? file_of(*options.reader).pool()->FindMessageTypeByName(full_name) : written->type;
+    if (!read)
+      return fail(errc::invalid_record, "the reader lacks the message " + full_name);
+    return decode_message(*read, written->data, options.style);
+  }
+
+  result<std::string> encode(std::string_view json_text, std::string_view message_name) const override {
+    return find_message(file(), message_name).and_then([&](const pb::Descriptor* found) {
+      return encode_message(*found, json_text).map([&](const std::string& data) { return indexes_of(*found) + data; });
+    });
+  }
+
+private:
+  std::vector<incompatibility> reading_problems(const parsed_schema& writer) const override {
+    return compare(file(), file_of(writer));
+  }
+
+  std::string text_;
+  linked_file linked_;
+};
+
+result<linked_file> link_source(result<std::unique_ptr<source>> read, const resolved_references& references) {
+  return read.and_then([&](const std::unique_ptr<source>& valid) { return link(*valid, references); });
+}
+
+result<schema_ptr> parse_text(std::string text, const resolved_references& references) {
+  if (text.size() > limits::schema_bytes)
+    return fail(errc::too_large, "the schema has more than " + std::to_string(limits::schema_bytes) + " bytes as text");
+  auto linked = link_source(read_text(text), references);
+  if (!linked)
+    return fail(std::move(linked));
+  return std::make_shared<const protobuf_schema>(std::move(text), std::move(*linked));
+}
+
+} // namespace
+
+result<schema_ptr> parse_schema(std::string_view text, const resolved_references& references) {
+  const pb::LogSilencer quiet;
+  if (!is_serialized(text))
+    return parse_text(std::string{text}, references);
+  // The text is what gets stored, so the schema is built from it.
+  return link_source(read_serialized(text), references).and_then([&](const linked_file& linked) {
+    return parse_text(print(*linked.file, declaration_order::as_written), references);
+  });
+}
+
+const pb::FileDescriptor& file_of(const parsed_schema& parsed) {
+  return dynamic_cast<const protobuf_schema&>(parsed).file();
+}
+
+std::string serialize(const pb::FileDescriptor& file, const std::string& file_name) {
+  const pb::LogSilencer quiet;
+  pb::FileDescriptorProto copy;
+  file.CopyTo(&copy);
+  copy.set_name(file_name);
+  std::string text;
+  pb::Base64Escape(copy.SerializePartialAsString(), &text);
+  return text;
+}
+
+} // namespace troupe::schema::protobuf
