@@ -39,7 +39,8 @@ UNORDERED = re.compile(r"\bunordered_(?:multi)?(?:map|set)\s*<.*>\s*&?\s*(\w+)\s
 FIRST_FOLDERS = {"usr", "etc", "var", "tmp", "proc", "sys", "dev", "bin", "sbin", "lib", "opt", "run", "root", "home",
                  "data", "mnt", "nonexistent", "config", "logs", "disk", "some", "path",
                  # of URLs
-                 "api", "health", "metrics", "json", "subjects", "schemas", "compatibility", "mode", "associations", "internal"}
+                 "api", "health", "metrics", "json", "subjects", "schemas", "compatibility", "mode", "associations", "internal",
+                 "versions"}
 ABSOLUTE = re.compile(r"(?:^|(?<=[\s\"'`=(]))/([a-z][\w.-]{2,})/[\w.]", re.M)
 
 

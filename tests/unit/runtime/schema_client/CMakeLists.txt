@@ -1,0 +1,1 @@
+troupe_test(schema-client ROOMS runtime/schema_client)
