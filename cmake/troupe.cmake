@@ -112,6 +112,19 @@ function(troupe_test name)
   endforeach()
 endfunction()
 
+# troupe_protobuf(target shop/order.proto): adds protoc's classes for files below this folder, as <shop/order.pb.h>.
+function(troupe_protobuf target)
+  find_program(TROUPE_PROTOC protoc REQUIRED)
+  foreach(file ${ARGN})
+    string(REGEX REPLACE "proto$" "pb" stem ${file})
+    add_custom_command(OUTPUT ${stem}.cc ${stem}.h DEPENDS ${ARGN}
+      COMMAND ${TROUPE_PROTOC} -I ${CMAKE_CURRENT_SOURCE_DIR} --cpp_out=. ${CMAKE_CURRENT_SOURCE_DIR}/${file})
+    target_sources(${target} PRIVATE ${stem}.cc)
+  endforeach()
+  target_include_directories(${target} SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
+  target_link_libraries(${target} PUBLIC troupe_flags ${TROUPE_PROTOBUF_LIBRARY})
+endfunction()
+
 # troupe_system_tests(cli): each NAME_test.py of this folder becomes the test cli/NAME, run against the built binary.
 function(troupe_system_tests group)
   file(GLOB scripts RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.py)

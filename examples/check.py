@@ -36,6 +36,8 @@ def must(what, why):
 
 
 def hello(folder):
+    for program in ("hello_producer", "hello_consumer"):
+        must(b"6google8protobuf" not in (PROGRAMS / program).read_bytes(), "a client without codecs for schemas links no Protobuf code")
     with node.Node(folder, settings={"group_initial_rebalance_delay_ms": 0}) as broker:
         names = [f"name-{i}" for i in range(100)]
         first = run("hello_producer", broker.address, *names)
@@ -139,6 +141,18 @@ def transfers(folder):
         must({account: int(n) for account, n in balances} == expected, "every balance is exact, so the sum holds")
         must(app.records("invalid-payments") == [("nobody", "not JSON")], "an invalid payment is a dead letter")
         must(len(app.records("declined")) == 1, "an overdraft is declined")
+
+
+def typed_records(folder):
+    app = Application(folder, PROGRAMS / "typed_records", nodes=1)
+    app.settings["schema_registry_listener"] = f'"127.0.0.1:{app.fresh_port()}"'
+    app.write()
+    with app:
+        app.apply(topology())
+        app.command("produce", "orders", "--schema", "orders-value", lines=['{"customer": "ada", "cents": 250}'])
+        app.await_actor("billing", "the order")
+        invoices = process.wait_until(lambda: app.command("consume", "invoices", "--from-beginning", "--until-end"), 30, "the invoice")
+        must(invoices == ['{"customer":"ada","cents":250}'], f"an order of the older version has one item: {invoices}")
 
 
 def embedded_node(folder):

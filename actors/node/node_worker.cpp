@@ -2,6 +2,7 @@
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_wiring.hpp"
+#include "actors/registry/gateway.hpp"
 #include "actors/remote/cluster_connection.hpp"
 #include "actors/worker/registry_link.hpp"
 #include "actors/worker/rocksdb_backends.hpp"
@@ -17,10 +18,24 @@ constexpr std::int64_t worker_session_timeout_ms = 10'000;
 /// Of the memory budget. The record cache gives way when this is used.
 constexpr std::int64_t state_cache_divisor = 8;
 
-result<detail::registry_address> registry_address_of(const config::node_options& options) {
+/// For an actor's principal, which may be empty.
+auto registry_links_of(const node_parts& parts) {
+  using detail::registry_address;
+  const auto& options = parts.options;
+  result<registry_address> outside =
+      registry_address{options.schema_registry_url, options.schema_registry_properties_file};
   if (options.schema_registry_url.empty())
-    return fail(errc::invalid_config, "the node has none: set schema_registry_listener or schema_registry_url");
-  return detail::registry_address{options.schema_registry_url, options.schema_registry_properties_file};
+    outside = fail(errc::invalid_config,
+                   "node " + options.name + " has neither schema_registry_listener nor schema_registry_url");
+  return [given = parts.ports.actor_schemas, gateway = parts.watch.schemas, outside,
+          fallback = options.native_principal](const std::string& name) {
+    auto call = [gateway, user = security::principal{name.empty() ? fallback : name}](const auto&... request) {
+      auto got = gateway->call(request..., user);
+      return registry_address::response{static_cast<int>(got.status), std::move(got.body)};
+    };
+    const auto address = gateway ? registry_address{.call = call} : outside;
+    return given ? given : std::make_shared<detail::registry_link>([address] { return address; });
+  };
 }
 
 } // namespace
@@ -53,9 +68,7 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
     owner->second.seed = seed;
     return std::shared_ptr<const cluster_access>{owner, &owner->second};
   };
-  settings.schemas = [given = parts.ports.actor_schemas, address = registry_address_of(options)](const std::string&) {
-    return given ? given : std::make_shared<detail::registry_link>([address] { return address; });
-  };
+  settings.schemas = registry_links_of(parts);
   settings.backends = parts.ports.actor_states;
   if (!settings.backends)
     settings.backends = worker::make_rocksdb_backends(

@@ -4,6 +4,7 @@
 #include "actors/interface/native_stream.hpp"
 #include "actors/remote/cluster_connection.hpp"
 #include "actors/testing/simulated_process.hpp"
+#include "actors/testing/simulated_registry.hpp"
 #include "actors/testing/virtual_runtime.hpp"
 #include "config/topology.hpp"
 #include "runtime/base/check.hpp"
@@ -64,6 +65,12 @@ struct simulated_host {
   std::shared_ptr<worker::simulated_backends> actor_states = std::make_shared<worker::simulated_backends>();
 };
 
+struct cluster_with_registry : cluster {
+  cluster_with_registry(const cluster_access& target, simulated_registry& registry) : cluster(target) {
+    schemas_ = registry.link();
+  }
+};
+
 } // namespace
 
 class test_cluster::parts {
@@ -81,7 +88,7 @@ public:
     access.run_until = std::bind_front(&virtual_runtime::run_until, &runtime);
     access.own_threads = false;
     access.seed = options.seed;
-    outside.emplace(access);
+    outside.emplace(access, *schemas);
   }
 
   ~parts() {
@@ -119,7 +126,8 @@ public:
   std::list<simulated_host> hosts;
   caf::actor acceptor; ///< stands for the network between the client and the brokers
   std::optional<remote::cluster_connection> connection;
-  std::optional<cluster> outside;
+  std::shared_ptr<simulated_registry> schemas = std::make_shared<simulated_registry>();
+  std::optional<cluster_with_registry> outside;
   std::map<std::string, actor_definition> definitions;
 };
 
@@ -165,6 +173,14 @@ std::vector<message> test_cluster::records(const std::string& topic) {
   or_throw(client().consume(whole, [&all](const message& one) { all.push_back(one); }).wait(operation_limit));
   std::ranges::stable_sort(all, {}, &message::partition);
   return all;
+}
+
+std::string test_cluster::call_schema_registry(const std::string& method, const std::string& target,
+                                               const std::string& body) {
+  auto response = parts_->schemas->respond(method, target, body);
+  if (response.status / 100 != 2)
+    throw std::runtime_error{method + " " + target + ": " + response.body};
+  return std::move(response.body);
 }
 
 actor_definition test_cluster::definition(const std::string& actor) const {
@@ -257,6 +273,7 @@ void test_cluster::start(std::string_view node) {
   ports.object_store = parts_->runtime.store.open();
   host.actor_states->disown();
   ports.actor_states = host.actor_states;
+  ports.actor_schemas = parts_->schemas->link();
   or_throw(host.process.start(host.options, host.disk, std::move(ports)));
 }
 
@@ -287,7 +304,10 @@ void test_cluster::freeze(std::string_view node) {
   parts_->runtime.jobs.pause(parts_->host(node).number);
 }
 
+void test_cluster::stop_schema_registry() { parts_->schemas->is_reachable = false; }
+
 void test_cluster::heal() {
+  parts_->schemas->is_reachable = true;
   parts_->network.heal_all();
   for (const auto& one : parts_->hosts)
     parts_->runtime.jobs.go_on(one.number);

@@ -8,6 +8,8 @@
 //
 // If the topology sets object_store, the nodes share one in memory instead, whatever it names.
 //
+// Codecs use a schema registry in memory, whatever the topology names.
+//
 // The seed decides the order of all events, so a failure replays exactly. Actors run only inside these functions and
 // the waiting calls of client(). Handlers must not block. Every function throws std::runtime_error if it fails.
 #pragma once
@@ -42,6 +44,9 @@ public:
   void write(std::string_view topic, const std::vector<std::pair<std::string, std::string>>& records);
   /// The committed records, by partition and offset.
   std::vector<message> records(const std::string& topic);
+
+  /// Sends a request of the schema registry's REST API, such as GET /subjects, and returns the body of its response.
+  std::string call_schema_registry(const std::string& method, const std::string& target, const std::string& body = {});
 
   /// The definition from the topology or the last define().
   actor_definition definition(const std::string& actor) const;
@@ -82,6 +87,8 @@ public:
   void isolate(std::string_view node);
   /// As SIGSTOP, until heal().
   void freeze(std::string_view node);
+  /// Makes it unreachable for codecs, until heal().
+  void stop_schema_registry();
   void heal();
 
 private:

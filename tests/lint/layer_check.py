@@ -10,7 +10,7 @@ import re
 import sys
 import tempfile
 
-from rooms import HEADER_ONLY, OUTSIDE, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of
+from rooms import HEADER_ONLY, OPT_IN, OUTSIDE, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of
 from runtime_rules import plain_structs, violations
 
 SOURCES = (".cpp", ".hpp")
@@ -67,16 +67,24 @@ def project_header(match):
     return None if match.group(1) == "<" or header.startswith(tuple(OUTSIDE)) else header
 
 
+def is_opt_in(header, public):
+    """Whether that public header must not include it."""
+    name = os.path.basename(public).removesuffix(".hpp")
+    return any(header.startswith(prefix) and name not in names for prefix, names in OPT_IN.items())
+
+
 def check_public(root):
     problems = []
     for path in (path for path in files(root, SOURCES) if inside(path, ["include"])):
-        seen, chains = {None, path}, [[path]]
+        seen, chains = {path}, [[path]]
         while chains:
             chain = chains.pop()
             if chain[-1].startswith(SERVER_ONLY):
                 problems.append(f"{path}:1: a public header pulls in server code: {' -> '.join(chain[1:])}")
-            elif os.path.exists(os.path.join(root, chain[-1])):
-                found = set(map(project_header, INCLUDE.finditer(read(root, chain[-1])))) - seen
+            elif is_opt_in(chain[-1], path):
+                problems.append(f"{path}:1: a public header pulls in a codec or its library: {' -> '.join(chain[1:])}")
+            elif os.path.isfile(os.path.join(root, chain[-1])):
+                found = {project_header(match) or match.group(2) for match in INCLUDE.finditer(read(root, chain[-1]))} - seen
                 seen |= found
                 chains += [[*chain, header] for header in sorted(found)]
     return problems
@@ -160,6 +168,7 @@ GOOD = {
 
 BAD = {
     "the controller behind a public header": ("include/troupe/consumer.hpp", '#include "actors/interface/a.hpp"\n'),
+    "a codec's library behind a public header": ("include/troupe/consumer.hpp", "#include <nlohmann/json.hpp>\n"),
     "an actor's public header in a core": ("runtime/client/b.cpp", "#include <troupe/producer.hpp>\n"),
     "a public header of no room": ("include/troupe/other.hpp", "\n"),
     "upwards": ("runtime/base/b.hpp", '#include "runtime/record/a.hpp"\n'),

@@ -85,6 +85,7 @@ ROOMS = {
                       "runtime/client", "runtime/metadata", "runtime/record", "runtime/security:client_security", "runtime/wire", "runtime/worker"],
     "actors/application": ["actors/admin_client", "actors/client", "actors/interface", "actors/remote", "actors/supervision", "actors/worker",
                            "actors/scheduler", "runtime/base", "runtime/client", "runtime/metadata", "runtime/security:client_security", "runtime/wire", "runtime/worker"],
+    "actors/typed_records": ["actors/worker", "runtime/base", "runtime/schema", "runtime/schema_client", "runtime/worker:public"],
     "actors/builtin": ["actors/worker", "config", "runtime/base", "runtime/metadata", "runtime/worker"],
     "actors/simulated": ["actors/interface", "runtime/base"],
     "actors/testing": ["*"],
@@ -107,6 +108,7 @@ PUBLIC = {
                       "windows"],
     "runtime/worker": ["codec", "message"],
     "actors/application": ["actor_calls", "cluster", "troupe"],
+    "actors/typed_records": ["avro_codec", "json_optional", "json_schema_codec", "protobuf_codec", "schema_codec"],
     "actors/testing": ["test_cluster", "test_node"],
 }
 
@@ -114,6 +116,14 @@ PUBLIC = {
 SERVER_ONLY = ("runtime/metadata/controller/controller_core", "runtime/raft/", "runtime/replication/", "actors/broker/",
                "actors/controller/", "actors/coordinator/", "actors/kafka/", "actors/node/", "actors/partition/",
                "actors/peer/", "actors/storage/", "actors/tier/")
+
+# The only public headers that may include one of these, directly or not, so that other programs do not compile them.
+OPT_IN = {
+    "google/protobuf/": ["protobuf_codec"],
+    "include/troupe/schema_codec.hpp": ["avro_codec", "json_schema_codec", "protobuf_codec", "schema_codec"],
+    "nlohmann/": ["avro_codec", "json_codec", "json_optional", "json_schema_codec"],
+    "runtime/schema": [],
+}
 
 # A module, and a plain struct of a higher one that it includes without linking that library.
 HEADER_ONLY = {("runtime/metadata", "config/node_options.hpp")}

@@ -1,0 +1,5 @@
+add_library(test-orders STATIC)
+troupe_protobuf(test-orders shop/customer.proto shop/order.proto)
+add_executable(relay relay.cpp)
+target_link_libraries(relay PRIVATE test-orders troupe_flags troupe_rooms)
+troupe_system_tests(typed_records)
