@@ -38,11 +38,16 @@ auto ask_registry(const record_site& site, const Ask& ask) {
   }
 }
 
+[[noreturn]] void throw_unavailable(const record_site& site, const error& why) {
+  ++site.schemas.link->refusals;
+  throw schema_unavailable{why};
+}
+
 template <class Ask>
 auto require_from_registry(const record_site& site, const Ask& ask) {
   auto got = ask_registry(site, ask);
   if (!got)
-    throw schema_unavailable{got.error()};
+    throw_unavailable(site, got.error());
   return std::move(*got);
 }
 
@@ -61,7 +66,7 @@ auto read_record(const record_site& site, std::string_view expected, std::string
   if (!got && is_fault_of_record(got.error()))
     throw decode_error{expected, data, got.error().detail};
   if (!got)
-    throw schema_unavailable{got.error()};
+    throw_unavailable(site, got.error());
   return std::move(*got);
 }
 

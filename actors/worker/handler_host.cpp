@@ -2,6 +2,7 @@
 
 #include "actors/scheduler/actor_status.hpp"
 #include "actors/scheduler/blocking_pool.hpp"
+#include "actors/worker/registry_link.hpp"
 #include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/stored_calls.hpp"
@@ -74,7 +75,7 @@ private:
     } catch (const decode_error& thrown) {
       on_failure({.error = thrown.what(), .is_undecodable = true});
     } catch (const std::exception& thrown) {
-      on_failure({.error = thrown.what()});
+      on_failure({.error = thrown.what(), .is_instance_fault = actor_error_ && schema_refusals() != refusals_before_});
     } catch (...) {
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
@@ -338,9 +339,15 @@ private:
     ++step_.dead_lettered;
   }
 
+  std::uint64_t schema_refusals() const {
+    const auto& link = state_.settings.schemas.link;
+    return link ? link->refusals.load() : 0;
+  }
+
   /// Any response but an error counts, whatever its type.
   void ask_actor(const message& input) {
     awaits_actor_ = true;
+    refusals_before_ = schema_refusals();
     self_->request(actor_, caf::infinite, input, context_)
         .then([this] { on_actor_response(); },
               [this](const caf::error& error) {
@@ -377,7 +384,8 @@ private:
   client::partition_set told_;
   caf::actor actor_; ///< if the handler is a CAF actor
   std::optional<std::string> actor_error_;
-  std::string migration_; ///< while one runs
+  std::string migration_;             ///< while one runs
+  std::uint64_t refusals_before_ = 0; ///< schema_refusals() when the actor got its record
   bool awaits_actor_ = false;
   bool has_actor_response_ = false;
   bool actor_ended_idle_ = false; ///< then no record is to blame

@@ -7,6 +7,7 @@
 #include <troupe/codec.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <mutex>
 
 namespace troupe::detail {
@@ -37,6 +38,9 @@ public:
 
   result<registry_address> locate() const { return locate_(); }
   bool is_immediate() const noexcept { return time_ == timing::immediate; }
+
+  /// How often a codec has thrown schema_unavailable. A handler that is a CAF actor only reports that it has failed.
+  std::atomic<std::uint64_t> refusals{0};
 
   /// The codecs' caches, which are created from this link at the first call. All calls name the same type.
   template <class Session>

@@ -5,6 +5,7 @@
 #include "tests/system/typed_records/orders.hpp"
 #include "tests/unit/actors/typed_records/versions.hpp"
 
+#include <troupe/actor_handler.hpp>
 #include <troupe/test_cluster.hpp>
 
 using namespace std::chrono_literals;
@@ -50,6 +51,10 @@ struct early_clerk {
   std::int64_t prepare(const message& input) const { return input.value<avro_order>().id; }
   void operator()(const message& input, std::int64_t id, context& in) const { in.send("copies", input.key(), id); }
 };
+
+caf::behavior actor_clerk(caf::event_based_actor*) {
+  return {[](const message& input, context& in) { in.send("copies", input.key(), input.value<avro_order>().id); }};
+}
 
 std::string detail_of(const result<void>& outcome) { return outcome ? "ok" : outcome.error().detail; }
 
@@ -125,6 +130,17 @@ CAF_TEST(records_wait_while_the_registry_is_down) {
     const auto instances = at.cluster.instances("clerk");
     CAF_CHECK_EQUAL(instances.at(0).restarts, 0U);
   }
+}
+
+CAF_TEST(a_caf_actor_loses_no_record_either) {
+  fixture at{actor_handler(actor_clerk)};
+  CAF_CHECK_EQUAL(at.write("copies", old_order{}), "ok");
+  at.cluster.stop_schema_registry();
+  at.cluster.write("orders", {{"a", schema::frame(1, "\2")}});
+  at.cluster.advance(5s);
+  at.cluster.heal();
+  CAF_CHECK_EQUAL(at.await("copies", 2).back().value<int>(), 1);
+  CAF_CHECK(at.cluster.records("invalid").empty());
 }
 
 CAF_TEST(records_wait_while_the_output_schema_is_refused) {
