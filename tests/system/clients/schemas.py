@@ -14,9 +14,14 @@ from report import check, check_equal
 from schema_registry import RegistryCluster
 
 FORMATS = ("avro", "json", "protobuf")
+
+
+def confluent_schemas_python():
+    return environment("confluent-schemas", ["confluent-kafka[avro,protobuf,json,schemaregistry]==2.16.1"])
+
+
 CLIENTS = {
-    "confluent_kafka": lambda: [environment("confluent-schemas", ["confluent-kafka[avro,protobuf,json,schemaregistry]==2.16.1"]),
-                                HERE / "confluent_schemas.py"],
+    "confluent_kafka": lambda: [confluent_schemas_python(), HERE / "confluent_schemas.py"],
     "confluent_js": lambda: npm_program("js-schemas", ["@confluentinc/schemaregistry@1.10.1", "kafkajs@2.2.4"], HERE / "confluent_schemas.js"),
     "franz_go": lambda: [go_binary("franzgo")],
 }

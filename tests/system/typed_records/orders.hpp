@@ -42,6 +42,6 @@ struct troupe::codec<shop::avro_order> : troupe::avro_codec<shop::avro_order> {
 
 template <>
 struct troupe::codec<shop::json_order> : troupe::json_schema_codec<shop::json_order> {
-  static constexpr auto schema = R"({"title": "Order", "type": "object", "additionalProperties": false,
+  static constexpr auto schema = R"({"title": "Order", "type": "object",
     "properties": {"id": {"type": "integer", "minimum": 0}, "note": {"type": "string"}}, "required": ["id"]})";
 };

@@ -1,4 +1,4 @@
-"""What the tests of the relay program share."""
+"""The program of tests/system/typed_records, whose actors pass orders on in each schema format."""
 import json
 
 import node
