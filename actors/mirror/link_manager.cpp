@@ -3,6 +3,7 @@
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/mirror/link_board.hpp"
 
 namespace troupe::mirror {
 
@@ -40,6 +41,7 @@ private:
 
   void on_image(metadata::image_ptr image) {
     image_ = std::move(image);
+    environment_.board->set_image(image_);
     adjust(fetchers_, supervision::tree::link_fetcher, spawn_link_fetcher, [](const std::string&) { return true; });
     adjust(coordinators_, supervision::tree::link_coordinator, spawn_link_coordinator,
            [this](const std::string& link) { return coordinator_of_link(*image_, link) == environment_.self; });

@@ -5,6 +5,7 @@
 #include "actors/node/node_tier.hpp"
 
 #include "runtime/metrics/process.hpp"
+#include "runtime/mirror/link_metrics.hpp"
 
 namespace troupe {
 
@@ -47,6 +48,9 @@ void watch_node(const node_parts& parts, std::shared_ptr<kafka::kafka_metrics> k
                 peer::peer_metrics_ptr peers) {
   auto& registry = *parts.watch.registry;
   watch_process(parts.watch);
+  registry.add([board = parts.watch.links, self = parts.watch.self, clock = parts.ports.clock](metrics::sink& to) {
+    mirror::collect_link_metrics(*board, self, clock->monotonic_ns() / ns_per_ms, to);
+  });
   registry.add([certificates = parts.ports.certificates](metrics::sink& to) { certificates->collect(to); });
   registry.add(
       [pools = parts.ports.pools, tier = parts.ports.tier](metrics::sink& to) { pools->collect(tier.get(), to); });

@@ -278,3 +278,40 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The metadata in the object store is old: a restore could miss topics and configs."
+  - name: troupe-links
+    rules:
+      - alert: TroupeLinkFailed
+        expr: sum by (job, link) (troupe_link_failed_partitions) > 0 or max by (job, link) (troupe_link_failed_topics) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Link {{ $labels.link }} has stopped copying a topic and needs an operator. See troupe link status."
+      - alert: TroupeLinkSourceUnreachable
+        expr: max by (job, link) (troupe_link_source_unreachable) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Link {{ $labels.link }} cannot reach its source."
+      - alert: TroupeLinkBehind
+        expr: max by (job, link) (troupe_link_lag_seconds) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} is over five minutes behind: a failover would lose that much."
+      - alert: TroupeLinkErrors
+        expr: max by (job, link) (troupe_link_sync_problems) > 0 or sum by (job, link) (troupe_link_stalled_partitions) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} keeps retrying. See troupe link status."
+      - alert: TroupeLinkPaused
+        expr: max by (job, link) (troupe_link_paused) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} is paused, while its source goes on deleting old records."
+      - alert: TroupeLinkRecordsLeftBehind
+        expr: max by (job, link) (troupe_link_left_behind) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The source of link {{ $labels.link }} has records that its promoted topics lack."

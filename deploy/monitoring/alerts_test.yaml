@@ -456,3 +456,63 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: troupe}
             exp_annotations: {summary: "The metadata in the object store is old: a restore could miss topics and configs."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_link_failed_partitions{job="troupe",instance="n1",link="dr",topic="orders"}', values: 0x30 1x60}
+    alert_rule_test:
+      - {alertname: TroupeLinkFailed, eval_time: 30m}
+      - alertname: TroupeLinkFailed
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, link: dr}
+            exp_annotations: {summary: "Link dr has stopped copying a topic and needs an operator. See troupe link status."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_link_source_unreachable{job="troupe",instance="n1",link="dr"}', values: 0x25 1x2 0x5 1x60}
+    alert_rule_test:
+      - {alertname: TroupeLinkSourceUnreachable, eval_time: 30m}
+      - alertname: TroupeLinkSourceUnreachable
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, link: dr}
+            exp_annotations: {summary: "Link dr cannot reach its source."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_link_lag_seconds{job="troupe",instance="n1",link="dr",topic="orders"}', values: 20x30 20+60x60}
+    alert_rule_test:
+      - {alertname: TroupeLinkBehind, eval_time: 30m}
+      - alertname: TroupeLinkBehind
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, link: dr}
+            exp_annotations: {summary: "Link dr is over five minutes behind: a failover would lose that much."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_link_sync_problems{job="troupe",instance="n1",link="dr"}', values: 0x25 1x60}
+    alert_rule_test:
+      - {alertname: TroupeLinkErrors, eval_time: 30m}
+      - alertname: TroupeLinkErrors
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, link: dr}
+            exp_annotations: {summary: "Link dr keeps retrying. See troupe link status."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_link_paused{job="troupe",instance="n1",link="dr"}', values: 0x20 1x70}
+    alert_rule_test:
+      - {alertname: TroupeLinkPaused, eval_time: 30m}
+      - alertname: TroupeLinkPaused
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, link: dr}
+            exp_annotations: {summary: "Link dr is paused, while its source goes on deleting old records."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_link_left_behind{job="troupe",instance="n1",link="dr"}', values: 0x30 5x60}
+    alert_rule_test:
+      - {alertname: TroupeLinkRecordsLeftBehind, eval_time: 30m}
+      - alertname: TroupeLinkRecordsLeftBehind
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, link: dr}
+            exp_annotations: {summary: "The source of link dr has records that its promoted topics lack."}

@@ -1,2 +1,2 @@
 troupe_library(runtime/mirror
-  DEPENDS runtime/base runtime/client runtime/metadata runtime/record runtime/replication runtime/security runtime/wire)
+  DEPENDS runtime/base runtime/client runtime/metadata runtime/metrics runtime/record runtime/replication runtime/security runtime/wire)

@@ -23,6 +23,10 @@ bool is_write_fence(const metadata::acl_binding& acl) {
 
 } // namespace
 
+bool copies_acl(const metadata::name_filter& principals, const metadata::acl_binding& acl) {
+  return (principals.matches(acl.principal) || is_denial_for_all(acl)) && !is_write_fence(acl);
+}
+
 acl_plan plan_acls(const metadata::link_settings& settings, const wire::describe_acls_response& source) {
   const metadata::name_filter principals{settings.acl_principals};
   std::set<metadata::acl_binding> wanted;
@@ -34,7 +38,7 @@ acl_plan plan_acls(const metadata::link_settings& settings, const wire::describe
   for (const auto& resource : source.resources)
     for (const auto& entry : resource.acls) {
       auto acl = security::acl_from_wire<metadata::acl_binding>(resource, entry);
-      if (!principals.matches(acl.principal) && !is_denial_for_all(acl))
+      if (!copies_acl(principals, acl) && !is_write_fence(acl))
         continue;
       if (is_write_fence(acl))
         note("the ACL that denies User:* to write to topic " + acl.name + " is not copied");

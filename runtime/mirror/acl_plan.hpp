@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/link_settings.hpp"
 #include "runtime/wire/acls.hpp"
 
 namespace troupe::mirror {
@@ -14,6 +15,9 @@ struct acl_plan {
 /// Those of the selected principals, and the denials for everybody, which restrict them too. The exception is a denial
 /// of Write on topics for everybody: it stops the source's producers before a promotion, and must not stop them here.
 acl_plan plan_acls(const metadata::link_settings& settings, const wire::describe_acls_response& source);
+
+/// Whether plan_acls() takes such an ACL, if it is valid.
+bool copies_acl(const metadata::name_filter& principals, const metadata::acl_binding& acl);
 
 /// Whether this cluster lacks one of them, or has one from the link that is no longer wanted.
 bool needs_acl_sync(const metadata::metadata_image& image, const metadata::cluster_link& link,

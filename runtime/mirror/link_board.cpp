@@ -17,6 +17,18 @@ std::optional<wire::link_sync_report> link_board::sync_of(const std::string& lin
   return report;
 }
 
+metadata::image_ptr link_board::image() const {
+  const std::scoped_lock lock{mutex_};
+  return image_;
+}
+
+void link_board::set_image(metadata::image_ptr image) {
+  if (image->links().empty())
+    image.reset();
+  const std::scoped_lock lock{mutex_};
+  image_.swap(image);
+}
+
 void link_board::set_partitions(const std::string& link, partition_reports reports) {
   const std::scoped_lock lock{mutex_};
   if (reports.empty())

@@ -96,6 +96,7 @@ private:
       add_ends(local, 0, report);
     if (is_own || (context_.link.is_promoted && !report.restart))
       return;
+    report.has_failed = true;
     if (local.is_mirror())
       report.problem = "the topic is a mirror of link " + local.mirror->link;
     else if (is_copy_promoted)
