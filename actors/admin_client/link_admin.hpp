@@ -1,0 +1,22 @@
+// The requests behind `troupe link`. Error: unsupported_version from Apache Kafka and older nodes.
+#pragma once
+
+#include "runtime/links/status.hpp"
+#include "runtime/metadata/link_commands.hpp"
+#include "runtime/wire/alter_link.hpp"
+
+#include <troupe/admin.hpp>
+
+namespace troupe::command {
+
+/// Merges the reports of all live brokers.
+result<links::overview> describe_links(admin_client& admin, const wire::describe_links_request& request = {});
+
+/// Error: not_found. `topics` are patterns; see links::status_of.
+result<links::link_status> describe_link(admin_client& admin, const std::string& name,
+                                         const std::vector<std::string>& topics = {});
+
+/// Before it creates or alters a link, every live broker logs in to the source.
+result<void> alter_link(admin_client& admin, metadata::link_action action, wire::alter_link_request request);
+
+} // namespace troupe::command

@@ -1,0 +1,97 @@
+#include "runtime/links/promotion.hpp"
+
+#include "runtime/links/problems.hpp"
+#include "runtime/metadata/link_settings.hpp"
+
+#include <algorithm>
+
+namespace troupe::links {
+
+namespace {
+
+void add_end_obstacles(const topic_status* before, const topic_status& topic, std::vector<problem>& into) {
+  problem unknown{topic.name, {}, false, "the end offsets are not known yet"};
+  problem written{topic.name, {}, false, "producers are still writing at the source", "stop them"};
+  problem open{topic.name, {}, false, "a transaction is open at the source", "commit or abort it"};
+  problem behind{topic.name};
+  std::int64_t lag = 0;
+  auto is_known = [](const wire::partition_ends& ends) {
+    return std::min({ends.source_end, ends.source_stable, ends.local_end}) >= 0;
+  };
+  for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
+    const auto& now = topic.partitions[i].round;
+    auto then = before && i < before->partitions.size() ? before->partitions[i].round : wire::partition_ends{};
+    auto number = static_cast<std::int32_t>(i);
+    if (!is_known(then) || !is_known(now) || now.local_end > now.source_end) {
+      unknown.partitions.push_back(number);
+    } else if (now.source_end != then.source_end) {
+      written.partitions.push_back(number);
+    } else if (now.source_stable != now.source_end) {
+      open.partitions.push_back(number);
+    } else if (now.local_end < now.source_end) {
+      behind.partitions.push_back(number);
+      lag += now.source_end - now.local_end;
+    }
+  }
+  behind.message = "the mirror lags by " + std::to_string(lag) + " offset(s)";
+  auto count_before = into.size();
+  for (const auto& one : {unknown, written, open, behind})
+    if (!one.partitions.empty())
+      into.push_back(one);
+  if (into.size() == count_before && !topic.progress.is_caught_up)
+    into.push_back({topic.name, {}, false, "the source has more partitions than the mirror"});
+}
+
+void add_reported_obstacles(const link_status& status, const std::string& topic, std::vector<problem>& into) {
+  auto count_before = into.size();
+  std::ranges::copy_if(status.problems, std::back_inserter(into),
+                       [&](const problem& one) { return one.topic == topic; });
+  if (into.size() == count_before)
+    into.push_back(
+        {topic, {}, false, topic.empty() ? "the sync round was incomplete" : "the mirror does not exist yet"});
+}
+
+} // namespace
+
+std::vector<problem> promotion_obstacles(const link_status& first, const link_status& second) {
+  std::vector<problem> found;
+  if (second.link.is_paused)
+    return {{{}, {}, true, "the link is paused", "run " + command_text("resume", second)}};
+  if (!first.has_complete_round() || !second.has_complete_round()) {
+    add_reported_obstacles(second.has_complete_round() ? first : second, {}, found);
+    return found;
+  }
+  for (const auto& topic : second.topics) {
+    auto before = std::ranges::lower_bound(first.topics, topic.name, {}, &topic_status::name);
+    if (topic.state == topic_state::mirroring)
+      add_end_obstacles(before != first.topics.end() && before->name == topic.name ? &*before : nullptr, topic, found);
+    else if (topic.state == topic_state::paused)
+      found.push_back({topic.name, {}, true, "the mirror is paused", "run " + command_text("resume", second)});
+    else if (topic.state >= topic_state::failed)
+      add_reported_obstacles(second, topic.name, found);
+  }
+  return found;
+}
+
+std::optional<problem> group_obstacle(const link_status& status, const std::string& group) {
+  auto about = [&](bool has_failed, const std::string& message, std::string advice = {}) {
+    return problem{{}, {}, has_failed, "group '" + group + "' " + message, std::move(advice)};
+  };
+  const auto& settings = status.link.settings;
+  if (!metadata::name_filter{settings.groups, settings.excluded_groups}.matches(group))
+    return about(true, "is not selected by the link", "change --groups with " + command_text("alter", status));
+  if (!status.has_complete_round())
+    return about(false, "has not been compared with the source");
+  auto found = std::ranges::find(status.groups, group, [](const group_status& one) { return one.report.name; });
+  if (found == status.groups.end())
+    return about(status.progress.is_caught_up, "has no offsets for the link's topics at the source");
+  if (found->can_move())
+    return std::nullopt;
+  if (found->state == group_state::active_at_source)
+    return about(false, "has members at the source", "stop them");
+  if (found->state == group_state::failed)
+    return about(false, "cannot be synced: " + found->report.problem);
+  return about(false, "is " + std::to_string(found->report.lag) + " offset(s) behind its position at the source");
+}
+
+} // namespace troupe::links

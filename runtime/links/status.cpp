@@ -1,0 +1,175 @@
+#include "runtime/links/status.hpp"
+
+#include "runtime/links/problems.hpp"
+#include "runtime/metadata/link_settings.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace troupe::links {
+
+namespace {
+
+/// A newer broker may report a value that this release does not know.
+template <std::size_t Size>
+std::string_view name_at(const std::array<const char*, Size>& names, auto value) {
+  auto index = static_cast<std::size_t>(value);
+  return index < Size ? names[index] : "unknown";
+}
+
+constexpr copy_progress unknown_progress{.lag = {}, .seconds_left = {}, .is_caught_up = false};
+
+copy_progress progress_of(const partition_status& partition, topic_state state) {
+  const auto& described = partition.described;
+  if (state == topic_state::promoted)
+    return {.left_behind = std::max<std::int64_t>(0, partition.round.source_end
+                                                         - std::max<std::int64_t>(described.promoted_at, 0))};
+  if (partition.source_end < 0 || partition.local_end < 0)
+    return unknown_progress;
+  auto report = described.report.value_or(wire::mirror_report{});
+  auto lag = std::max<std::int64_t>(0, partition.source_end - partition.local_end);
+  copy_progress progress{.lag = lag, .bytes_per_second = report.bytes_per_second, .behind_ms = report.behind_ms};
+  if (lag > 0 && report.offsets_per_second > 0)
+    progress.seconds_left = (lag - 1) / report.offsets_per_second + 1;
+  else if (lag > 0)
+    progress.seconds_left.reset();
+  progress.is_caught_up = partition.round.source_end >= 0 && partition.local_end >= partition.round.source_end
+                          && partition.fault() == metadata::mirror_fault::none;
+  return progress;
+}
+
+topic_status mirror_status(const wire::described_link& link, const wire::described_mirror& mirror,
+                           const wire::topic_sync_report& round) {
+  auto state = static_cast<topic_state>(mirror.state);
+  topic_status topic{mirror.name, state, state != topic_state::promoted, mirror.can_truncate, {}, round.restart};
+  auto has_failed = round.has_failed;
+  for (std::size_t i = 0; i < mirror.partitions.size(); ++i) {
+    partition_status one{mirror.partitions[i],
+                         i < round.partitions.size() ? round.partitions[i] : wire::partition_ends{}};
+    auto report = one.described.report.value_or(wire::mirror_report{});
+    one.source_end = std::max(one.round.source_end, report.source_end);
+    one.local_end = std::max(one.round.local_end, report.high_watermark);
+    one.progress = progress_of(one, state);
+    has_failed |= one.fault() != metadata::mirror_fault::none;
+    topic.progress.add(one.progress);
+    topic.partitions.push_back(std::move(one));
+  }
+  if (topic.is_mirror && (has_failed || round.partitions.size() > mirror.partitions.size()))
+    topic.progress.is_caught_up = false;
+  if (state <= topic_state::paused && has_failed)
+    topic.state = topic_state::failed;
+  else if (state == topic_state::mirroring && link.is_paused)
+    topic.state = topic_state::paused;
+  return topic;
+}
+
+topic_status missing_mirror_status(const wire::topic_sync_report& round) {
+  topic_status topic{.name = round.name, .restart = round.restart, .progress = unknown_progress};
+  if (round.has_failed || round.restart)
+    topic.state = topic_state::conflict;
+  for (const auto& ends : round.partitions)
+    topic.partitions.push_back({{}, ends, ends.source_end, ends.local_end, unknown_progress});
+  return topic;
+}
+
+/// Whether the restart that the round has offered has been carried out since.
+bool is_outdated(const wire::topic_sync_report& round, const wire::described_mirror& mirror) {
+  return round.restart
+         && (round.restart->topic != mirror.topic_id
+             || (round.restart->source_topic == mirror.source_topic_id
+                 && static_cast<topic_state>(mirror.state) != topic_state::promoted));
+}
+
+group_state state_of(const wire::group_sync_report& group) {
+  if (group.has_moved)
+    return group_state::moved;
+  if (!group.problem.empty())
+    return group_state::failed;
+  if (group.is_active_at_source)
+    return group_state::active_at_source;
+  return group.is_synced ? group_state::synced : group_state::syncing;
+}
+
+} // namespace
+
+std::string_view name_of(topic_state state) {
+  return name_at(
+      std::array{"mirroring", "paused", "promoting", "failing_over", "promoted", "failed", "waiting", "conflict"},
+      state);
+}
+
+std::string_view name_of(group_state state) {
+  return name_at(std::array{"synced", "syncing", "active_at_source", "moved", "failed"}, state);
+}
+
+std::string_view name_of(metadata::mirror_fault fault) {
+  return name_at(std::array{"none", "diverged", "records_lost", "source_behind", "old_format", "too_large", "stale"},
+                 fault);
+}
+
+void copy_progress::add(const copy_progress& part) {
+  lag = lag && part.lag ? std::optional{*lag + *part.lag} : std::nullopt;
+  seconds_left = seconds_left && part.seconds_left ? std::max(seconds_left, part.seconds_left) : std::nullopt;
+  bytes_per_second += part.bytes_per_second;
+  behind_ms = std::max(behind_ms, part.behind_ms);
+  left_behind += part.left_behind;
+  is_caught_up = is_caught_up && part.is_caught_up;
+}
+
+std::string problem::text() const {
+  constexpr std::size_t shown_max = 8;
+  auto subject = topic;
+  for (std::size_t i = 0; i < std::min(partitions.size(), shown_max); ++i)
+    subject += (i == 0 ? '/' : ',') + std::to_string(partitions[i]);
+  if (partitions.size() > shown_max)
+    subject += " and " + std::to_string(partitions.size() - shown_max) + " more";
+  return (subject.empty() ? "" : subject + ": ") + message + (advice.empty() ? "" : "; " + advice);
+}
+
+std::string_view link_status::state() const {
+  if (link.is_promoted)
+    return "promoted";
+  return link.is_paused ? "paused" : "active";
+}
+
+bool link_status::has_complete_round() const {
+  return link.sync && link.sync->is_source_reachable && !link.sync->is_another_cluster && link.sync->problems.empty();
+}
+
+bool link_status::has_failed() const {
+  return std::ranges::any_of(problems, &problem::has_failed)
+         || (state() == "active" && link.sync && !link.sync->is_source_reachable);
+}
+
+link_status status_of(const overview& all, const wire::described_link& link, const std::vector<std::string>& topics) {
+  const metadata::name_filter chosen{topics.empty() ? std::vector<std::string>{".*"} : topics};
+  const auto round = link.sync.value_or(wire::link_sync_report{});
+  struct sides {
+    const wire::described_mirror* mirror = nullptr;
+    wire::topic_sync_report round{};
+  };
+  std::map<std::string, sides> by_name;
+  for (const auto& mirror : all.topics)
+    if (mirror.link == link.name && chosen.matches(mirror.name))
+      by_name[mirror.name].mirror = &mirror;
+  for (const auto& topic : round.topics)
+    if (chosen.matches(topic.name))
+      if (auto& known = by_name[topic.name]; !known.mirror || !is_outdated(topic, *known.mirror))
+        known.round = topic;
+
+  link_status status{link};
+  add_link_problems(all, status);
+  for (const auto& [name, known] : by_name) {
+    auto topic = known.mirror ? mirror_status(link, *known.mirror, known.round) : missing_mirror_status(known.round);
+    add_topic_problems(topic, known.round, status);
+    status.progress.add(topic.progress);
+    status.topics.push_back(std::move(topic));
+  }
+  for (const auto& group : round.groups)
+    status.groups.push_back({group, state_of(group)});
+  if (!status.has_complete_round() && !link.is_promoted)
+    status.progress.is_caught_up = false;
+  return status;
+}
+
+} // namespace troupe::links

@@ -1,0 +1,1 @@
+troupe_test(links ROOMS runtime/links)

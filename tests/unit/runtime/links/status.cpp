@@ -1,0 +1,135 @@
+// Merging the brokers' reports, and what follows from them for promotions and repairs.
+#define CAF_SUITE status
+
+#include "runtime/links/losses.hpp"
+#include "runtime/links/promotion.hpp"
+
+#include "caf/test/unit_test.hpp"
+
+namespace {
+
+using namespace troupe;
+using metadata::mirror_fault;
+
+/// Broker 1 coordinates the link and leads orders/0; broker 2 leads orders/1. Both partitions have caught up at 10.
+struct linked_brokers {
+  wire::described_link link{.name = "old", .settings = {.groups = {".*"}}, .coordinator_id = 1};
+  wire::described_mirror mirror{.name = "orders", .link = "old", .can_truncate = true, .partitions = {{1}, {2}}};
+  wire::link_sync_report round{.is_source_reachable = true,
+                               .topics = {{.name = "orders", .partitions = {{10, 10, 10}, {10, 10, 10}}}}};
+
+  wire::partition_ends& ends() { return round.topics.at(0).partitions.at(1); }
+
+  void fail_with(mirror_fault fault, std::int64_t from, std::int64_t until = -1) {
+    mirror.partitions.at(1) = {2, static_cast<std::int8_t>(fault), from, until};
+  }
+
+  links::link_status status() const {
+    auto described = link;
+    described.sync = round;
+    return links::status_of({{described}, {mirror}}, described);
+  }
+
+  static std::string obstacles(const links::link_status& first, const links::link_status& second) {
+    std::string text;
+    for (const auto& one : links::promotion_obstacles(first, second))
+      text += one.text();
+    return text;
+  }
+
+  std::string obstacles() const { return obstacles(status(), status()); }
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(link_status_tests, linked_brokers)
+
+CAF_TEST(reports count only from the broker that has the role in the newest metadata) {
+  wire::describe_links_response stale{.metadata_version = 4, .links = {link}, .topics = {mirror}};
+  auto current = stale;
+  stale.links[0].sync = round;
+  stale.topics[0].partitions[0].report = {.high_watermark = 7};
+  stale.topics[0].partitions[1] = {.leader_id = 1, .report = wire::mirror_report{.high_watermark = 3}};
+  current.metadata_version = 5;
+  auto all = links::merge({{1, stale}, {2, current}});
+  CAF_CHECK(all.links.at(0).sync == round);
+  CAF_CHECK(all.topics.at(0).partitions.at(0).report == stale.topics[0].partitions[0].report);
+  CAF_CHECK(!all.topics.at(0).partitions.at(1).report);
+}
+
+CAF_TEST(the slowest partition decides the time left and an unknown end is not zero) {
+  mirror.partitions[0].report = {.high_watermark = 10, .source_end = 110, .offsets_per_second = 50};
+  mirror.partitions[1].report = {.high_watermark = 10, .source_end = 41, .offsets_per_second = 10};
+  CAF_CHECK_EQUAL(status().progress.lag.value_or(-1), 131);
+  CAF_CHECK_EQUAL(status().progress.seconds_left.value_or(-1), 4);
+  CAF_CHECK(status().progress.is_caught_up);
+  mirror.partitions[1].report.reset();
+  ends() = {};
+  CAF_CHECK(!status().progress.lag && !status().progress.seconds_left && !status().progress.is_caught_up);
+}
+
+CAF_TEST(a promotion needs two quiet and complete rounds) {
+  CAF_CHECK_EQUAL(obstacles(), "");
+  auto before = status();
+  ends() = {12, 12, 12};
+  CAF_CHECK_EQUAL(obstacles(before, status()), "orders/1: producers are still writing at the source; stop them");
+  ends() = {12, 11, 12};
+  CAF_CHECK_EQUAL(obstacles(), "orders/1: a transaction is open at the source; commit or abort it");
+  ends() = {12, 12, 9};
+  CAF_CHECK_EQUAL(obstacles(), "orders/1: the mirror lags by 3 offset(s)");
+  ends() = {-1, -1, -1};
+  CAF_CHECK_EQUAL(obstacles(), "orders/1: the end offsets are not known yet");
+  ends() = {10, 10, 10};
+  round.topics[0].partitions.push_back({0, 0, -1});
+  CAF_CHECK_EQUAL(obstacles(), "orders: the source has more partitions than the mirror");
+  round.topics[0].partitions.pop_back();
+  round.topics.push_back({"refunds"});
+  CAF_CHECK_EQUAL(obstacles(), "refunds: the mirror does not exist yet");
+  round.problems = {"cannot list groups"};
+  CAF_CHECK_EQUAL(obstacles(status(), before), "cannot list groups; the link keeps trying");
+}
+
+CAF_TEST(a group cannot move while it runs at the source or lags) {
+  round.groups = {{.name = "idle", .is_synced = true},
+                  {.name = "running", .is_active_at_source = true, .is_synced = true},
+                  {.name = "behind", .lag = 5}};
+  CAF_CHECK(!links::group_obstacle(status(), "idle"));
+  for (const auto* group : {"running", "behind"})
+    CAF_CHECK(!links::group_obstacle(status(), group).value_or(links::problem{.has_failed = true}).has_failed);
+  CAF_CHECK(links::group_obstacle(status(), "unknown").value_or(links::problem{}).has_failed);
+}
+
+CAF_TEST(a repair truncates where it can and otherwise copies again) {
+  CAF_CHECK(links::plan_repair(status()) == links::loss_plan{});
+  fail_with(mirror_fault::diverged, 6);
+  auto plan = links::plan_repair(status());
+  CAF_REQUIRE_EQUAL(plan.losses.size(), 1u);
+  CAF_CHECK(plan.losses[0].is_discarded && plan.losses[0].from == 6 && plan.losses[0].until == 10);
+  CAF_CHECK(plan.copied_again.empty() && status().has_failed());
+  fail_with(mirror_fault::diverged, -1);
+  CAF_CHECK_EQUAL(links::plan_repair(status()).copied_again.size(), 1u);
+  mirror.can_truncate = false;
+  fail_with(mirror_fault::source_behind, 6);
+  CAF_CHECK_EQUAL(links::plan_repair(status()).copied_again.size(), 1u);
+  fail_with(mirror_fault::records_lost, 10, 20);
+  plan = links::plan_repair(status());
+  CAF_CHECK(plan.copied_again.empty() && !plan.losses.at(0).is_discarded && plan.losses.at(0).until == 20);
+}
+
+CAF_TEST(an offer to fail back is gone once the topic is a mirror) {
+  round.topics[0].has_failed = true;
+  round.topics[0].restart = {mirror.topic_id, mirror.source_topic_id, 2, {4, 4}, {4, 4}};
+  CAF_CHECK(!status().has_failed() && links::plan_failback(status()).topics.empty());
+  mirror.link.clear();
+  CAF_CHECK_EQUAL(links::plan_failback(status()).losses.at(1).from, 4);
+}
+
+CAF_TEST(a promoted link has not failed when its source is shut down) {
+  round = {.problems = {"cannot reach the source"}};
+  CAF_CHECK(status().has_failed());
+  link.is_promoted = true;
+  mirror.state = static_cast<std::int8_t>(metadata::mirror_state::promoted);
+  CAF_CHECK(!status().has_failed() && status().problems.empty());
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
