@@ -62,6 +62,7 @@ void add_all_commands(CLI::App& app, invocation& chosen) {
   add_acl_commands(app, chosen);
   add_quota_commands(app, chosen);
   add_cert_commands(app, chosen);
+  add_link_commands(app, chosen);
   add_log_commands(app, chosen);
   add_bootstrap_command(app, chosen);
   add_recover_command(app, chosen);

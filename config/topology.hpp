@@ -8,6 +8,7 @@
 // What holds for a node: its own [[node]], before the top of the file, before what is derived, before the defaults.
 #pragma once
 
+#include "config/cluster/link_entry.hpp"
 #include "config/cluster/schema_entry.hpp"
 #include "config/cluster/security_entries.hpp"
 #include "config/cluster_options.hpp"
@@ -64,6 +65,7 @@ struct topology {
   std::string selected = {};
   std::vector<schema_entry> schemas = {};
   std::map<std::string, entry_places> schema_places = {}; ///< by subject
+  link_entries links = {};
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"

@@ -1,5 +1,6 @@
 // Asks a cluster's nodes for what cluster_status.hpp describes.
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/link_admin.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/common/outcome.hpp"
 #include "cli/tier/tier_problems.hpp"
@@ -43,6 +44,23 @@ node_status describe_node(admin_client& client, const broker_row& broker) {
                            + " has failed: " + wire::name(directory.code);
   }
   return node;
+}
+
+/// Empty on Apache Kafka, and for a user who may not see the links.
+std::vector<std::string> failed_links(admin_client& client) {
+  std::vector<std::string> failed;
+  auto all = describe_links(client).value_or(links::overview{});
+  all.unreachable.clear();
+  for (const auto& link : all.links) {
+    auto status = links::status_of(all, link);
+    if (!status.has_failed())
+      continue;
+    std::ranges::stable_partition(status.problems, &links::problem::has_failed);
+    auto worst = status.problems.front();
+    worst.advice = "see `troupe link status " + link.name + '`';
+    failed.push_back("cluster link " + link.name + ": " + worst.text());
+  }
+  return failed;
 }
 
 /// What stands at a place such as "node/version", if it is of that type.
@@ -136,6 +154,7 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
   admin_client impatient{connected.admin().access(), {.timeout_ms = tiers_timeout_ms}};
   if (auto tiers = describe_tiers(impatient, std::nullopt)) // fails without an object store
     status.tier_problems = tier_problems_of(*tiers);
+  status.link_problems = failed_links(impatient);
   if (admin)
     status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());
   return status;

@@ -159,6 +159,7 @@ std::vector<std::string> problems_of(const cluster_status& status) {
     problems.push_back(tally_sentence(status.under_replicated, " is under-replicated", " are under-replicated"));
   problems.insert(problems.end(), status.actor_problems.begin(), status.actor_problems.end());
   problems.insert(problems.end(), status.tier_problems.begin(), status.tier_problems.end());
+  problems.insert(problems.end(), status.link_problems.begin(), status.link_problems.end());
   if (status.admin)
     problems.insert(problems.end(), status.admin->corruption.begin(), status.admin->corruption.end());
   if (status.admin && !(status.admin->is_live && status.admin->is_ready))

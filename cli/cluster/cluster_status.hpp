@@ -68,6 +68,7 @@ struct cluster_status {
   std::vector<node_status> missing{}; ///< brokers that have replicas and are offline
   std::vector<std::string> actor_problems{};
   std::vector<std::string> tier_problems{};
+  std::vector<std::string> link_problems{};
 };
 
 void count_topics(const std::vector<topic_info>& topics, cluster_status& into);

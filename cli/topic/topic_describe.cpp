@@ -1,4 +1,5 @@
 // troupe topic describe
+#include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/node_list_text.hpp"
@@ -6,6 +7,7 @@
 #include "cli/common/text_table.hpp"
 #include "cli/topic/topic_actions.hpp"
 #include "cli/topic/topic_settings.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -26,7 +28,8 @@ struct topic_description {
   offset_map end;   ///< of those whose leader knows the high watermark
   /// Nothing: the node does not tell.
   std::optional<std::vector<admin_client::config_entry>> options;
-  std::vector<tier_partition> tiers; ///< empty unless the topic is tiered and the node tells
+  std::vector<tier_partition> tiers;            ///< empty unless the topic is tiered and the node tells
+  std::optional<wire::described_mirror> mirror; ///< nothing if the topic is writable, or the node does not tell
 };
 
 const tier_partition* tier_of(partition_id partition, const topic_description& about) {
@@ -51,6 +54,8 @@ json partition_as_json(const partition_info& partition, const topic_description&
 json topic_as_json(const topic_description& about) {
   json line{{"topic", about.topic.name}, {"id", about.topic.id.to_string()}, {"internal", about.topic.is_internal}};
   line["partitions"] = json_array(about.topic.partitions, [&](auto& one) { return partition_as_json(one, about); });
+  if (about.mirror)
+    line["mirror"] = {{"link", about.mirror->link}, {"source_cluster_id", about.mirror->source_cluster_id}};
   if (about.options)
     line["options"] = json_array(*about.options, config_as_json);
   return line;
@@ -90,6 +95,8 @@ std::string to_text(const topic_description& about, bool with_all_options) {
   auto& topic = about.topic;
   auto text =
       topic.name + "  id " + topic.id.to_string() + "  partitions " + std::to_string(topic.partitions.size()) + '\n';
+  if (about.mirror)
+    text += "  read-only mirror of cluster link " + printable(about.mirror->link) + '\n';
   for (auto& partition : topic.partitions)
     text += "  partition " + std::to_string(partition.partition.value()) + "  leader "
             + std::to_string(partition.leader) + " (epoch " + std::to_string(partition.leader_epoch) + ")  replicas "
@@ -127,6 +134,18 @@ result<offset_map> look_at_ends(admin_client& client, const topic_info& topic,
   return client.list_offsets(is_unknown ? enough : topic, admin_client::latest);
 }
 
+/// Asks a leader, which has just responded and knows the topic.
+std::optional<wire::described_mirror> look_at_mirror(admin_client& client, const topic_info& topic) {
+  auto led = std::ranges::find_if(topic.partitions, [](const partition_info& one) { return one.leader >= 0; });
+  auto response = client.call_broker<wire::describe_links_response>(
+      led == topic.partitions.end() ? admin_client::any_broker : led->leader,
+      wire::describe_links_request{{}, std::vector{topic.name}});
+  if (!response || response->topics.empty()
+      || response->topics.front().state == static_cast<std::int8_t>(metadata::mirror_state::promoted))
+    return std::nullopt;
+  return response->topics.front();
+}
+
 result<topic_description> look_at(admin_client& client, const std::string& name, bool needs_options) {
   topic_description about;
   auto topic = look_at_leaders(client, name);
@@ -152,6 +171,7 @@ result<topic_description> look_at(admin_client& client, const std::string& name,
   if (about.options && std::ranges::any_of(*about.options, is_tiering))
     if (auto tiers = describe_tiers(client, std::vector{name}))
       about.tiers = std::move(tiers->topics[name].partitions);
+  about.mirror = look_at_mirror(client, about.topic);
   return about;
 }
 

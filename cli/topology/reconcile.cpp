@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "cli/link/link_plan.hpp"
 #include "cli/security/security_plan.hpp"
 #include "cli/topology/states.hpp"
 #include "runtime/wire/raft_voters.hpp"
@@ -110,11 +111,15 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
         return fail(std::move(steps));
       std::ranges::move(*steps, std::back_inserter(made.steps));
     }
+  if (options.scope != topology::plan_scope::placement)
+    if (auto linked = plan_links(admin, file, options.prune, *actual, made.steps); !linked)
+      return fail(std::move(linked));
   auto planned = topology::make_plan(desired, *actual, options.scope, options.prune);
   for (auto& one : planned.changes)
     made.steps.push_back({one.what, [run = operation_runner{admin, options, one.what.name}, how = std::move(one.how)] {
                             return std::visit(run, how);
                           }});
+  defer_topics_to_links(admin, file, made.steps);
   for (auto& problem : planned.problems)
     made.problems.push_back(locate(problem, file));
   for (auto& topic : file.topics)

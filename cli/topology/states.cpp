@@ -187,6 +187,8 @@ topology::desired_state desired_state_of(const config::topology& file) {
     for (auto& node : file.nodes)
       desired.nodes[node.node_id] = {node.name, node.is_broker(), node.is_controller(), startup_settings(node),
                                      node.joins()};
+  for (const auto& [name, link] : file.links)
+    desired.linked_topics.emplace_back(link.topics, link.excluded_topics);
   desired.has_all_nodes = file.declares_all_nodes;
   return desired;
 }

@@ -16,6 +16,7 @@ entry_places places_of(const toml::table& entry, const std::string& source);
 
 void take_actor(section_context& context, const toml::table& table);
 void take_schema(section_context& context, const toml::table& table);
+void take_link(section_context& context, const toml::table& table);
 void take_user(section_context& context, const toml::table& table);
 void take_acl(section_context& context, const toml::table& table);
 void take_quota(section_context& context, const toml::table& table);

@@ -45,7 +45,7 @@ public:
       auto existing = actual_.topics.find(name);
       if (existing == actual_.topics.end()) {
         create(name, wanted);
-      } else if (scope_ != plan_scope::missing) {
+      } else if (scope_ != plan_scope::missing && !existing->second.is_mirror) {
         resize(name, wanted.partitions, static_cast<std::int32_t>(existing->second.partitions.size()));
         configure(name, wanted, existing->second);
       }
@@ -127,9 +127,13 @@ private:
     return !actor.is_queue() && actual_.topics.contains(metadata::changelog_topic(actor.name));
   }
 
+  bool is_linked(const std::string& topic) const {
+    return std::ranges::any_of(desired_.linked_topics, [&](const auto& filter) { return filter.matches(topic); });
+  }
+
   void check_topics(const metadata::actor_definition& actor) {
     for (auto& [key, topic] : topics_of(actor))
-      if (!desired_.topics.contains(topic) && !actual_.topics.contains(topic))
+      if (!desired_.topics.contains(topic) && !actual_.topics.contains(topic) && !is_linked(topic))
         plan_.problems.push_back({"actor", actor.name, key,
                                   "actor '" + actor.name + "' uses the missing topic '" + topic + "'",
                                   "declare it with a [[topic]]"});
@@ -236,11 +240,11 @@ private:
   std::set<std::pair<std::string, std::string>> refused_; ///< kind and name
 };
 
-/// Not internal, not declared, and not used by a declared actor.
+/// Not internal, not declared, not a link's, and not used by a declared actor.
 std::set<std::string> undeclared_topics(const desired_state& desired, const cluster_state& actual) {
   std::set<std::string> names;
   for (auto& [name, topic] : actual.topics)
-    if (!desired.topics.contains(name) && !metadata::is_internal_topic(name))
+    if (!desired.topics.contains(name) && !metadata::is_internal_topic(name) && !topic.has_link)
       names.insert(name);
   for (auto& [name, actor] : desired.actors) {
     names.erase(metadata::changelog_topic(name));

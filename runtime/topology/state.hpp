@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/metadata/link_settings.hpp"
 
 #include <map>
 #include <set>
@@ -33,6 +34,7 @@ struct desired_state {
   std::map<std::int32_t, desired_node> nodes;
   /// Other brokers are to be drained, and other controllers removed from the quorum.
   bool has_all_nodes = false;
+  std::vector<metadata::name_filter> linked_topics = {}; ///< what each declared link selects
 };
 
 struct partition_state {
@@ -46,6 +48,8 @@ struct topic_state {
   // Needed for declared topics only.
   config_map overrides = {};
   config_map defaults = {};
+  bool has_link = false;  ///< a link mirrors it or has promoted it, so it is never pruned
+  bool is_mirror = false; ///< its partitions and configs follow the link's source
 };
 
 struct broker_state {

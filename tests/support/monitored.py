@@ -3,6 +3,7 @@ import re
 
 import admin_http
 import cluster
+import linked
 import node
 import process
 import wire
@@ -61,6 +62,11 @@ class MonitoredCluster(cluster.Cluster):
         for member in self.members:
             member.admin = f"127.0.0.1:{self.fresh_port()}"
         self.write()
+        self.link_source = linked.single_node("link-source")
+
+    def __exit__(self, *_):
+        super().__exit__()
+        self.link_source.kill()
 
     def start(self):
         super().start()
@@ -73,4 +79,7 @@ class MonitoredCluster(cluster.Cluster):
         first.command("apply", self.folder / "actor.toml")
         await_sum(self.members, 0, "troupe_group_lag", group="copier")
         await_sum(self.members, 0, "troupe_tier_failing_partitions", topic="__consumer_offsets")
+        self.link_source.start().create_topic("mirrored")
+        first.command("link", "create", "old", "--source", self.link_source.address)
+        await_sum(self.members, 0, "troupe_link_lag", link="old", topic="mirrored")
         return self

@@ -31,6 +31,7 @@ SECTIONS = {
     "Schema registry": "schema_registry_",
     "Storage": "disk_ journal_ flush segment_ removed_ checkpoints_ compact recovery_ data_directory_",
     "Object store": "tier_",
+    "Cluster links": "link_",
     "Corruption": "corrupt scan_",
     "Memory": "memory_ cache_",
     "Peers": "peer_",

@@ -135,6 +135,23 @@ std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
   return all;
 }
 
+std::vector<refusals> with_link_refusals(std::vector<refusals> all) {
+  for (const auto& command : {words{"link", "create", "x", "--source=a:1"}, words{"link", "alter", "x"}}) {
+    for (const auto* option : {"--topics", "--exclude-topics", "--groups", "--exclude-groups", "--acls"})
+      all.push_back({command, option, {"*", "a("}});
+    all.push_back({command, "--rate-limit", {"fast", "-1", "1h", "5MB/h"}});
+    all.push_back({command, "--replicas", {"x", "32768"}});
+    all.push_back({command, "--sync-interval", no_duration});
+  }
+  for (const auto* verb : {"status", "pause", "resume", "promote", "failover", "repair", "failback"})
+    all.push_back({{"link", verb, "x"}, "--topics", {"", ",", "*"}});
+  for (const auto* verb : {"status", "promote", "failover", "repair", "failback"})
+    all.push_back({{"link", verb, "x"}, "--give-up", no_duration});
+  for (const auto* verb : {"repair", "failback"})
+    all.push_back({{"link", verb, "x"}, "--export", {""}});
+  return all;
+}
+
 std::vector<refusals> all_refusals() {
   std::vector<refusals> all{
       {{"topic", "list"}, "--timeout", no_duration},
@@ -202,7 +219,7 @@ std::vector<refusals> all_refusals() {
     all.push_back({command, "--linger", no_duration});
     all.push_back({command, "--warmup", no_duration});
   }
-  return with_recovery_refusals(with_store_refusals(with_security_refusals(std::move(all))), file);
+  return with_recovery_refusals(with_store_refusals(with_security_refusals(with_link_refusals(std::move(all)))), file);
 }
 
 /// Options for which every text is a value, as far as a command can know without a node.
@@ -225,6 +242,9 @@ const std::vector<refusals>& free_options() {
       {{"group", "config"}, "--reset", {}},
       {{"cluster", "config"}, "--reset", {}},
       {{"transaction"}, "--topic", {}},
+      {{"link"}, "--source", {}},
+      {{"link"}, "--source-config", {}},
+      {{"link"}, "--group", {}},
       {{"consume"}, "--group", {}},
       {{"produce"}, "--key-separator", {}},
       {{"bench"}, "--topic", {}},

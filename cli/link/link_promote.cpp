@@ -1,0 +1,112 @@
+// troupe link promote
+#include "cli/link/link_promote.hpp"
+
+#include "cli/link/link_report.hpp"
+#include "runtime/links/losses.hpp"
+#include "runtime/links/promotion.hpp"
+#include "runtime/links/status_json.hpp"
+
+#include <set>
+
+namespace troupe::command {
+
+namespace {
+
+/// What still stands against the promotion when waiting has ended.
+result<std::vector<links::problem>> await_promotable(link_watch& watch, const link_arguments& arguments) {
+  if (watch.status().link.is_paused)
+    return links::promotion_obstacles(watch.status(), watch.status());
+  std::vector<links::problem> obstacles;
+  auto round = watch.await_round();
+  while (round) {
+    auto first = watch.status();
+    if (round = watch.await_round(); !round)
+      break;
+    obstacles = links::promotion_obstacles(first, watch.status());
+    if (obstacles.empty() || arguments.only_shows || std::ranges::any_of(obstacles, &links::problem::has_failed))
+      return obstacles;
+    watch.waits_for("waiting: " + obstacles.front().text());
+  }
+  if (obstacles.empty() && !watch.status().has_complete_round())
+    obstacles = links::promotion_obstacles(watch.status(), watch.status());
+  if (round.error() == errc::timed_out && !obstacles.empty())
+    return obstacles;
+  return fail(std::move(round));
+}
+
+int report_promotion(const link_arguments& arguments, const streams& to, const links::link_status& after,
+                     const std::vector<std::string>& topics) {
+  auto problems = after.problems;
+  std::erase_if(problems, [](const links::problem& one) { return one.topic.empty(); });
+  for (const auto& group : after.groups)
+    if (arguments.topics.empty() && group.state == links::group_state::active_at_source)
+      problems.push_back({{},
+                          {},
+                          false,
+                          "group '" + group.report.name + "' still has members at the source",
+                          "their commits are no longer copied"});
+  print_link_result(
+      arguments, to, "promote", true, "promoted " + link_subject(arguments, topics.size()),
+      {{"topics", topics}, {"left_behind", after.progress.left_behind}, {"problems", links::problems_json(problems)}});
+  report_link_problems(to, problems);
+  return after.progress.left_behind > 0 ? exit_failed : exit_done;
+}
+
+} // namespace
+
+result<void> close_mirrors(admin_client& admin, const link_arguments& arguments, metadata::link_action action,
+                           const std::vector<std::string>& topics, link_watch& watch) {
+  if (topics.empty() && !arguments.topics.empty()) // an empty list would mean the whole link
+    return {};
+  auto sent = alter_link(admin, action,
+                         {.name = arguments.name, .topics = arguments.topics.empty() ? arguments.topics : topics});
+  if (!sent)
+    return sent;
+  const std::set<std::string> awaited{topics.begin(), topics.end()};
+  watch.waits_for("waiting for the topics to become writable");
+  auto closed = watch.await([&](const links::link_status& now) {
+    return std::ranges::none_of(now.topics, [&](const links::topic_status& topic) {
+      return topic.is_mirror && (arguments.topics.empty() || awaited.contains(topic.name));
+    });
+  });
+  if (!closed && closed.error() == errc::timed_out)
+    closed.error().detail += "; that continues in the background: see `troupe link status " + arguments.name + '`';
+  return closed;
+}
+
+int promote_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
+  std::optional<link_watch> watch{std::in_place, admin, arguments, to.err};
+  auto read = watch->await([](const auto&) { return true; }).and_then([&] {
+    return check_link_selection(watch->status(), arguments.topics);
+  });
+  if (!read)
+    return report(to, read.error());
+  auto is_closed = [](const links::topic_status& topic) {
+    return topic.state >= links::topic_state::promoting && topic.state <= links::topic_state::promoted;
+  };
+  auto has_begun = !watch->status().topics.empty() && std::ranges::all_of(watch->status().topics, is_closed);
+  auto obstacles = has_begun ? std::vector<links::problem>{} : await_promotable(*watch, arguments);
+  auto topics = links::plan_failover(watch->status()).topics;
+  watch.emplace(admin, arguments, to.err);
+  if (!obstacles)
+    return report(to, obstacles.error());
+  if (!obstacles->empty() || arguments.only_shows) {
+    print_link_result(arguments, to, "promote", false,
+                      obstacles->empty() ? "would promote " + link_subject(arguments, topics.size()) : "",
+                      {{"topics", topics}, {"problems", links::problems_json(*obstacles)}});
+    report_link_problems(to, *obstacles);
+    return obstacles->empty() ? exit_done : report(to, "nothing was promoted");
+  }
+  auto closed = close_mirrors(admin, arguments, metadata::link_action::promote, topics, *watch);
+  if (!closed)
+    return report(to, closed.error());
+  watch->waits_for("waiting to see whether the source has more records");
+  auto round = watch->await_round();
+  auto after = watch->status();
+  watch.reset();
+  if (!round || !after.has_complete_round())
+    report(to, "the source could not be checked for records that were written during the promotion");
+  return report_promotion(arguments, to, after, topics);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,224 @@
+// troupe link failover, repair, failback and delete: each shows what is lost, and asks first.
+#include "cli/common/confirmation.hpp"
+#include "cli/common/text_table.hpp"
+#include "cli/link/link_export.hpp"
+#include "cli/link/link_promote.hpp"
+#include "cli/link/link_report.hpp"
+#include "runtime/base/text.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+/// Replaces the reported ends of the ranges to discard by the logs' current bounds, and drops the empty ranges.
+result<links::loss_plan> measure_losses(admin_client& admin, links::loss_plan plan) {
+  std::map<std::string, std::pair<admin_client::partition_offsets, admin_client::partition_offsets>> bounds;
+  for (auto& loss : plan.losses) {
+    if (!loss.is_discarded)
+      continue;
+    if (!bounds.contains(loss.topic)) {
+      auto starts = admin.list_offsets(loss.topic, admin_client::earliest);
+      auto ends = starts ? admin.list_offsets(loss.topic, admin_client::latest) : starts;
+      if (!ends)
+        return fail(std::move(ends));
+      bounds[loss.topic] = {std::move(*starts), std::move(*ends)};
+    }
+    auto& [starts, ends] = bounds[loss.topic];
+    loss.from = std::max(loss.from, starts[partition_id{loss.partition}].value());
+    loss.until = ends[partition_id{loss.partition}].value();
+  }
+  std::erase_if(plan.losses, [](const links::loss& loss) { return loss.is_discarded && loss.from >= loss.until; });
+  return plan;
+}
+
+std::string loss_plan_text(const links::loss_plan& plan) {
+  text_table table;
+  table.row({"TOPIC", "PARTITION", "OFFSETS", "COUNT", "EFFECT", "REASON"});
+  for (const auto& loss : plan.losses) {
+    auto is_known = loss.until >= 0;
+    table.row({loss.topic, std::to_string(loss.partition),
+               std::to_string(loss.from) + " to " + (is_known ? std::to_string(loss.until - 1) : "unknown"),
+               is_known ? with_commas(static_cast<std::uint64_t>(loss.until - loss.from)) : "unknown",
+               loss.is_discarded ? "discarded" : "missing", loss.reason});
+  }
+  auto text = plan.losses.empty() ? "No record is known to be lost.\n" : table.str();
+  for (const auto& topic : plan.copied_again)
+    text += printable(topic) + " is deleted and copied again. Records that the source no longer has do not return.\n";
+  return text;
+}
+
+/// The steps that the four subcommands share.
+class lossy_link_change {
+public:
+  lossy_link_change(const link_arguments& arguments, const streams& to, std::string action, links::loss_plan plan)
+      : arguments_(arguments), to_(to), action_(std::move(action)), plan_(std::move(plan)) {}
+
+  void show(const std::string& remark = {}) const {
+    (arguments_.is_json ? to_.err : to_.out) << loss_plan_text(plan_) << remark << std::flush;
+  }
+
+  result<void> confirm(const std::string& effect) const {
+    if (arguments_.only_shows || arguments_.is_confirmed
+        || ask_for_yes(to_, "This " + effect + ". Type yes to continue: "))
+      return {};
+    return fail(errc::invalid_request,
+                "nothing was changed: this " + effect + "; confirm it on a terminal or with --yes");
+  }
+
+  result<void> save(admin_client& admin) {
+    if (arguments_.export_directory.empty())
+      return {};
+    return export_losses(admin, plan_.losses, arguments_.export_directory).map([&](std::vector<exported_file> files) {
+      files_ = std::move(files);
+      for (const auto& file : files_)
+        (arguments_.is_json ? to_.err : to_.out)
+            << "saved " << counted(file.records, "record") << " to " << printable(file.path)
+            << (file.is_undecided ? "; they follow an open transaction, so check them before you replay them\n" : "\n");
+    });
+  }
+
+  int finish(const result<void>& outcome, const std::string& text) const {
+    auto losses = json_array(plan_.losses, [](const links::loss& loss) {
+      return json{{"topic", loss.topic},
+                  {"partition", loss.partition},
+                  {"from", loss.from},
+                  {"until", loss.until < 0 ? json() : json(loss.until)},
+                  {"is_discarded", loss.is_discarded},
+                  {"reason", loss.reason}};
+    });
+    auto files = json_array(files_, [](const exported_file& file) {
+      return json{
+          {"topic", file.topic}, {"path", file.path}, {"records", file.records}, {"is_undecided", file.is_undecided}};
+    });
+    std::string shown = arguments_.only_shows ? "Nothing was changed." : text;
+    print_link_result(
+        arguments_, to_, action_, outcome && !arguments_.only_shows, outcome ? shown : "",
+        {{"topics", plan_.topics}, {"copied_again", plan_.copied_again}, {"losses", losses}, {"exported", files}});
+    return outcome ? exit_done : report(to_, outcome.error());
+  }
+
+private:
+  const link_arguments& arguments_;
+  const streams& to_;
+  std::string action_;
+  links::loss_plan plan_;
+  std::vector<exported_file> files_;
+};
+
+using link_planner = links::loss_plan (*)(const links::link_status&);
+
+result<links::loss_plan> plan_from_new_round(const link_arguments& arguments, const streams& to, admin_client& admin,
+                                             link_planner planner) {
+  link_watch watch{admin, arguments, to.err};
+  auto read = watch.await([](const auto&) { return true; });
+  if (read && !watch.status().link.is_paused)
+    read = watch.await_round();
+  return read.and_then([&] { return check_link_selection(watch.status(), arguments.topics); }).and_then([&] {
+    return measure_losses(admin, planner(watch.status()));
+  });
+}
+
+/// Carries out a repair or a failback, unless it would by now lose other records than those that were shown.
+result<void> restart_mirrors(const link_arguments& arguments, admin_client& admin, link_planner planner,
+                             const links::loss_plan& shown) {
+  auto status = read_link(admin, arguments);
+  auto now = status.and_then([&](const links::link_status& read) { return measure_losses(admin, planner(read)); });
+  if (!now)
+    return fail(std::move(now));
+  if (*now != shown)
+    return fail(errc::busy, "nothing was changed, because the records to discard have changed; stop this cluster's "
+                            "producers and run the command again");
+  wire::alter_link_request repair{.name = arguments.name};
+  for (const auto& topic : status->topics)
+    if (!topic.restart && std::ranges::binary_search(shown.topics, topic.name))
+      repair.topics.push_back(topic.name);
+  auto done = repair.topics.empty() ? result<void>{} : alter_link(admin, metadata::link_action::repair, repair);
+  if (!done || shown.restarts.empty())
+    return done;
+  return alter_link(admin, metadata::link_action::restart, {.name = arguments.name, .restarts = shown.restarts});
+}
+
+int accept_link_losses(const link_arguments& arguments, const streams& to, admin_client& admin, link_planner planner,
+                       const links::loss_plan& plan) {
+  auto is_repair = planner == links::plan_repair;
+  lossy_link_change change{arguments, to, is_repair ? "repair" : "failback", plan};
+  auto offers_export =
+      arguments.export_directory.empty() && std::ranges::any_of(plan.losses, &links::loss::is_discarded);
+  change.show(offers_export ? "To save the discarded records first, add --export DIR.\n" : "");
+  auto topics = counted(plan.topics.size(), "topic");
+  auto done = change
+                  .confirm(is_repair ? "accepts the loss in " + topics
+                                     : "makes " + topics + " read-only and discards those records")
+                  .and_then([&] { return change.save(admin); });
+  if (done && !arguments.only_shows)
+    done = restart_mirrors(arguments, admin, planner, plan);
+  return change.finish(done, (is_repair ? "repaired " + topics + " of" : "now mirroring " + topics + " through")
+                                 + " link '" + arguments.name + "'");
+}
+
+} // namespace
+
+int fail_over_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
+  auto status = read_link(admin, arguments);
+  if (!status)
+    return report(to, status.error());
+  auto plan = links::plan_failover(*status);
+  lossy_link_change change{arguments, to, "failover", plan};
+  if (plan.topics.empty() && (status->link.is_promoted || !arguments.topics.empty()))
+    return change.finish({}, "none of the topics is a mirror");
+  change.show(status->has_complete_round()
+                  ? "The source is reachable, so `troupe link promote` can move without any loss.\n"
+                  : "The source may have accepted more records and group offsets since it was last reached.\n");
+  auto done = change.confirm("stops copying " + counted(plan.topics.size(), "topic")
+                             + " for good and aborts open transactions");
+  if (done && !arguments.only_shows) {
+    link_watch watch{admin, arguments, to.err};
+    done = close_mirrors(admin, arguments, metadata::link_action::failover, plan.topics, watch);
+  }
+  return change.finish(done, "failed over " + link_subject(arguments, plan.topics.size()));
+}
+
+int repair_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
+  auto plan = plan_from_new_round(arguments, to, admin, links::plan_repair);
+  if (!plan)
+    return report(to, plan.error());
+  if (plan->topics.empty())
+    return lossy_link_change{arguments, to, "repair", {}}.finish({}, "no mirror has a failure that can be repaired");
+  return accept_link_losses(arguments, to, admin, links::plan_repair, *plan);
+}
+
+int fail_back_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
+  auto plan = plan_from_new_round(arguments, to, admin, links::plan_failback);
+  if (!plan)
+    return report(to, plan.error());
+  if (plan->topics.empty())
+    return report(to, "no topic can fail back: the link's source must be reachable, and must have promoted its mirror "
+                      "of a topic of this cluster; see `troupe link status "
+                          + arguments.name + '`');
+  return accept_link_losses(arguments, to, admin, links::plan_failback, *plan);
+}
+
+int delete_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
+  auto status = read_link(admin, arguments);
+  if (!status)
+    return report(to, status.error());
+  auto plan = links::plan_deletion(*status);
+  auto mirrors = counted(plan.topics.size(), "mirror");
+  if (!plan.topics.empty() && !arguments.deletes_mirrors)
+    return report(to, "link " + arguments.name + " still has " + mirrors
+                          + ": keep the records with `troupe link promote` or `failover`, or add --delete-mirrors");
+  plan = measure_losses(admin, plan).value_or(plan); // a mirror without a leader can be deleted too
+  lossy_link_change change{arguments, to, "delete", plan};
+  result<void> done;
+  if (!plan.topics.empty()) {
+    change.show();
+    done = change.confirm("deletes " + mirrors);
+  }
+  if (done)
+    done = alter_link(
+        admin, metadata::link_action::remove,
+        {.name = arguments.name, .deletes_mirrors = !plan.topics.empty(), .validate_only = arguments.only_shows});
+  return change.finish(done, "deleted " + link_subject(arguments, 0) + (plan.topics.empty() ? "" : " and " + mirrors));
+}
+
+} // namespace troupe::command

@@ -1,0 +1,128 @@
+"""Repair, failover and failback between two nodes."""
+import json
+
+import console_api
+import process
+import transaction_wire
+from linked import Link, produce, records, run, says, single_node, values
+from monitored import await_sum, scrape
+from report import Cases, check, check_equal, main
+
+cases = Cases("link recovery")
+
+
+def exported(path):
+    return [json.loads(line)["value"] for line in path.read_text().splitlines()]
+
+
+def pause(link):
+    link("pause")
+    link.until(lambda status: status["state"] == "paused")
+
+
+@cases.case
+def there_are_no_link_metrics_without_a_link(_, standby):
+    check("troupe_link_" not in scrape(standby), "link metrics")
+
+
+@cases.case
+def repair_skips_what_the_source_has_deleted(primary, standby):
+    primary.create_topic("short")
+    produce(primary, "short", 0, 1)
+    link = Link(standby, "short").create(primary, "short").catch_up()
+    says(link("repair"), "no mirror has a failure")
+    pause(link)
+    await_sum([standby], 1, "troupe_link_paused", link="short")
+    produce(primary, "short", 2, 3)
+    produce(primary, "short", 4)
+    run(primary, "topic", "delete-records", "short", "--before", 4)
+    link("resume")
+    says(link("status", "--wait", code=1), "short/0: the source deleted offsets 2 to 3", "`troupe link repair short`")
+    says(run(standby, "status", "--admin", "none", code=1), "cluster link short: short/0: the source deleted")
+    await_sum([standby], 1, "troupe_link_failed_partitions", link="short", topic="short")
+    says(link("promote", code=1), "the source deleted", "nothing was promoted")
+    says(link("repair", code=1), "2 to 3", "missing", "nothing was changed")
+    link("repair", "--yes")
+    link.catch_up()
+    check_equal(records(standby, "short")[-1:], records(primary, "short"), "the last record")
+    link("delete", "--delete-mirrors", "--yes")
+
+
+@cases.case
+def repair_replaces_the_mirror_of_a_recreated_topic(primary, standby):
+    primary.create_topic("again")
+    produce(primary, "again", "old")
+    link = Link(standby, "again").create(primary, "again").catch_up()
+    run(primary, "topic", "delete", "again")
+    primary.create_topic("again")
+    produce(primary, "again", "new")
+    link.until(lambda status: status["has_failed"] and "created again" in status["problems"][0]["message"])
+    check_equal(values(standby, "again"), ["old"], "the mirror")
+    folder = standby.folder / "again"
+    says(link("repair", "--yes", "--export", folder), "again is deleted and copied again")
+    check_equal(exported(folder / "again.jsonl"), ["old"], "the export")
+    link.catch_up()
+    check_equal(values(standby, "again"), ["new"], "the new mirror")
+    link("delete", "--delete-mirrors", "--yes")
+
+
+@cases.case
+def a_local_topic_of_the_same_name_is_a_conflict(primary, standby):
+    for broker in (primary, standby):
+        broker.create_topic("both")
+    link = Link(standby, "both")
+    says(link("create", "--source", primary.address, "--topics", "both", "--sync-interval", "100ms"), "exists here already")
+    says(link("promote", code=1), "exists here already")
+    says(link("failback", "--yes", code=1), "no topic can fail back")
+    link("alter", "--exclude-topics", "both")
+    link.catch_up()("delete")
+
+
+@cases.case
+def failover_and_back(primary, standby):
+    primary.create_topic("orders", 2)
+    primary.create_topic("orders.state", 1, {"cleanup.policy": "compact"})
+    produce(primary, "orders", "a", "b")
+    run(primary, "produce", "orders.state", "-k", "=", input=b"k=1\n")
+    console_api.commit(primary, "billing", "orders", 1)
+    link = Link(standby, "dr").create(primary, "orders.*").catch_up().catch_up("--group", "billing")
+    pause(link)
+    run(primary, "produce", "orders", "-p", 0, "-k", "=", "-H", "trace=7", input=b"key=unsent\n")
+    transaction_wire.Producer(primary, "orders").run(False, True)
+    run(primary, "produce", "orders.state", "-k", "=", input=b"k=2\n")
+    link.until(lambda status: status["lag"] == 6)
+    unsent = records(primary, "orders")[2:]
+    primary.kill()
+    link("resume")
+    link.until(lambda status: status["is_source_reachable"] is False)
+    says(link("status", code=1), "`troupe link failover dr`")
+    says(link("promote", "--give-up", "1s", code=1), "`troupe link failover dr`", "nothing was promoted")
+    says(link("failover", code=1), "nothing was changed")
+    link("failover", "--yes")
+    produce(standby, "orders", "c")
+    run(standby, "status", "--admin", "none")
+
+    primary.start()
+    back = Link(primary, "back").create(standby, "orders.*")
+    says(back("status", code=1), "`troupe link failback back`")
+    says(back("failback", code=1), "2 to 6", "orders.state is deleted and copied again", "--export", "nothing was changed")
+    folder = primary.folder / "unsent"
+    back("failback", "--export", folder, "--dry-run")
+    says(back("failback", "--export", folder, "--yes", code=1), "File exists")
+    check_equal(back.states(), {"orders": "conflict", "orders.state": "conflict"}, "the states")
+    folder = primary.folder / "unsent-2"
+    back("failback", "--export", folder, "--yes")
+    check_equal((exported(folder / "orders.jsonl"), exported(folder / "orders.state.jsonl")), (["unsent", "v"], ["2"]), "the export")
+    link("delete")
+    back.catch_up()
+    check_equal((values(primary, "orders"), values(primary, "orders.state")), (["a", "b", "c"], ["1"]), "the records after the failback")
+    back("promote")
+    run(primary, "produce", "orders", "--input-format", "json", "--keep-partitions", folder / "orders.jsonl")
+    check_equal(*([{**record, "offset": 0} for record in part] for part in (records(primary, "orders")[3:], unsent)), "the replayed records")
+
+
+if __name__ == "__main__":
+    admin = f"127.0.0.1:{process.free_port()}"
+    with single_node("primary") as first, single_node("standby", admin_listener=admin) as second:
+        second.admin = admin
+        main(cases, first, second)
