@@ -53,6 +53,7 @@ route_list topic_api();
 route_list record_api();
 route_list group_api();
 route_list transaction_api();
+route_list link_api();
 route_list topology_api();
 route_list actor_call_api();
 route_list security_api();

@@ -7,6 +7,7 @@ import { pageUrl, useRoute } from "./core/router.js";
 import { ActorPage } from "./pages/actor.js";
 import { GroupPage } from "./pages/group.js";
 import { GroupList } from "./pages/groups.js";
+import { LinkPage, LinksPage } from "./pages/links.js";
 import { NodePage } from "./pages/node.js";
 import { overviewPage } from "./pages/overview.js";
 import { securityPage } from "./pages/security.js";
@@ -16,9 +17,9 @@ import { TopologyPage } from "./pages/topology.js";
 import { TransactionsPage } from "./pages/transactions.js";
 
 const TOAST_MS = 8000;
-const SECTIONS = ["Overview", "Topics", "Groups", "Queues", "Topology", "Transactions", "Security"];
+const SECTIONS = ["Overview", "Topics", "Groups", "Queues", "Topology", "Transactions", "Links", "Security"];
 /** @type {Fields} */
-const PARENTS = { node: "overview", topic: "topics", group: "groups", queue: "queues", actor: "topology" };
+const PARENTS = { node: "overview", topic: "topics", group: "groups", queue: "queues", actor: "topology", link: "links" };
 
 /** @param {string} name @param {Fields} query @param {Session} session @param {Poll<Cluster>} cluster */
 function content(name, query, session, cluster) {
@@ -35,6 +36,8 @@ function content(name, query, session, cluster) {
     case "topology": return h(TopologyPage, { cluster: cluster.data });
     case "actor": return h(ActorPage, { name: query.name });
     case "transactions": return h(TransactionsPage, null);
+    case "links": return h(LinksPage, null);
+    case "link": return h(LinkPage, { query });
     case "security": return securityPage(query);
     default: return page("Not found", null, note("The console has no such page."));
   }

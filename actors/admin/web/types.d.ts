@@ -97,6 +97,19 @@ interface Actor {
   standbys: { standby_of: number; node: string; state: string; last_error: string }[];
 }
 interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; node_names: Fields; errors: string[]; omitted: number }
+interface CopyProgress { lag: number | null; bytes_per_second: number; seconds_left: number | null }
+interface ClusterLink extends CopyProgress {
+  name: string; state: string; source: string; source_cluster_id: string; coordinator: number; has_failed: boolean; topic_count: number; group_count: number;
+  problems: { has_failed: boolean; text: string }[];
+  settings: {
+    source_config: string; topics: string[]; exclude_topics: string[]; groups: string[]; exclude_groups: string[]; acls: string[]; rate_limit: number; keep_deleted: boolean;
+  };
+}
+interface ClusterLinkDetails extends ClusterLink {
+  notes: string[];
+  topics: (CopyProgress & { name: string; state: string; partitions: unknown[] })[];
+  groups: { name: string; is_share_group: boolean; state: string; partitions: number; lag: number; can_move: boolean }[];
+}
 
 /** What each GET route returns. */
 interface Routes {
@@ -110,6 +123,8 @@ interface Routes {
   groups: { groups: Group[]; omitted: number };
   group: GroupDetails;
   transactions: { transactions: Transaction[]; count: number };
+  links: { links: ClusterLink[] };
+  link: ClusterLinkDetails;
   topology: Topology;
   actor: Actor;
   users: { users: Query[] };

@@ -13,6 +13,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import browser  # noqa: E402
 import console_api  # noqa: E402
 import group_wire  # noqa: E402
+import linked  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
 import secure_node  # noqa: E402
@@ -432,6 +433,39 @@ def a_tiered_topic_shows_its_uploads_and_their_errors(bench):
             check_equal(page.value("document.querySelectorAll('main img').length"), 0, "images")
         page.until("!document.querySelector('.problem')")
         page.tab.call("Page.navigate", url="about:blank")  # before its node stops
+
+
+@cases.case
+def links_show_their_progress_and_problems(bench):
+    page = bench.page.go("links")
+    page.shows("No links")
+    with linked.single_node("source") as source:
+        for topic in ("payments", "orders"):
+            source.create_topic(topic, 2)
+        console_api.produce(source, "payments", ["a", "b"])
+        console_api.commit(source, MARKUP, "payments", 1)
+        link = linked.Link(bench.node, "old").create(source, "payments|orders")
+        page.rows("Links", lambda rows: rows[0][:4] == ["old", "failed", source.address, "2"])
+        check_nothing_is_clipped(page)
+        page.screenshot("links")
+        page.click("old")
+        page.rows("Mirrors", lambda rows: [row[:2] for row in rows] == [["orders", "conflict"], ["payments", "mirroring"]] and rows[1][3] == "0")
+        page.rows("Groups", lambda rows: rows == [[MARKUP, "synced", "1", "0", "Yes"]])
+        page.shows("orders: a topic of that name exists here already", ".problem")
+        check_equal(page.value("document.querySelectorAll('main img').length"), 0, "images")
+        check_nothing_is_clipped(page)
+        check_themes_and_phone(page)
+        page.screenshot("link")
+        link("alter", "--exclude-topics", "orders")
+        page.act("Pause")
+        page.tile("State", "paused")
+        console_api.produce(source, "payments", ["c"])
+        page.tile("Lag", "1")
+        page.act("Resume")
+        page.tile("Lag", "0")
+    page.tile("State", "unreachable")
+    page.go("topics")
+    link("delete", "--delete-mirrors", "--yes")
 
 
 @cases.case
