@@ -45,4 +45,7 @@ int repair_link(const link_arguments& arguments, const streams& to, admin_client
 int fail_back_link(const link_arguments& arguments, const streams& to, admin_client& admin);
 int delete_link(const link_arguments& arguments, const streams& to, admin_client& admin);
 
+void add_link_check(CLI::App& family, invocation& chosen);
+void add_link_verify(CLI::App& family, invocation& chosen);
+
 } // namespace troupe::command

@@ -112,9 +112,11 @@ void add_link_commands(CLI::App& app, invocation& chosen) {
                              "  troupe link promote old\n");
   family->require_subcommand(1);
   link_commands commands{*family, chosen};
+  add_link_check(*family, chosen);
   add_link_setup(commands);
   add_listing_command(*family, chosen, "list", "List the links.", "  troupe link list\n", list_links);
   add_link_status(commands);
+  add_link_verify(*family, chosen);
   commands.add_by_topic("pause", pause_link, "Stop copying. The mirrors stay read-only.", "  troupe link pause old\n");
   commands.add_by_topic("resume", resume_link, "Go on copying after a pause.", "  troupe link resume old\n");
   add_link_endings(commands);

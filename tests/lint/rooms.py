@@ -93,7 +93,7 @@ ROOMS = {
     "cli": ["runtime/directories", "actors/application:public", "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
-                            "runtime/links", "runtime/mirror", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier"],
+                            "runtime/links", "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier"],
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.

@@ -136,14 +136,15 @@ std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
 }
 
 std::vector<refusals> with_link_refusals(std::vector<refusals> all) {
-  for (const auto& command : {words{"link", "create", "x", "--source=a:1"}, words{"link", "alter", "x"}}) {
+  for (const auto& command : {words{"link", "create", "x", "--source=a:1"}, words{"link", "alter", "x"},
+                              words{"link", "check", "--source=a:1"}}) {
     for (const auto* option : {"--topics", "--exclude-topics", "--groups", "--exclude-groups", "--acls"})
       all.push_back({command, option, {"*", "a("}});
     all.push_back({command, "--rate-limit", {"fast", "-1", "1h", "5MB/h"}});
     all.push_back({command, "--replicas", {"x", "32768"}});
     all.push_back({command, "--sync-interval", no_duration});
   }
-  for (const auto* verb : {"status", "pause", "resume", "promote", "failover", "repair", "failback"})
+  for (const auto* verb : {"status", "verify", "pause", "resume", "promote", "failover", "repair", "failback"})
     all.push_back({{"link", verb, "x"}, "--topics", {"", ",", "*"}});
   for (const auto* verb : {"status", "promote", "failover", "repair", "failback"})
     all.push_back({{"link", verb, "x"}, "--give-up", no_duration});

@@ -1,0 +1,127 @@
+// Checks what the source's clients rely on besides topics: groups, ACLs, users and quotas.
+#include "cli/link/check_steps.hpp"
+#include "runtime/metadata/link_settings.hpp"
+#include "runtime/mirror/acl_plan.hpp"
+#include "runtime/security/wire_conversion.hpp"
+
+#include <set>
+#include <troupe/security_admin.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+void check_group_configs(link_check& check, const std::string& group) {
+  const admin_client::resource resource{admin_client::resource_type::group, group};
+  using entries = std::vector<admin_client::config_entry>;
+  auto here = check.destination.describe_configs(resource).value_or(entries{});
+  for (const auto& entry : check.source.describe_configs(resource).value_or(entries{}))
+    if (auto own = std::ranges::find(here, entry.name, &admin_client::config_entry::name);
+        entry.source == admin_client::config_source::group && (own == here.end() || own->value != entry.value))
+      check.add(finding_severity::warning, "group", group,
+                "its config " + entry.name + " is not copied; set it here if you need it");
+}
+
+/// A cluster without an authorizer has no ACLs.
+result<std::optional<wire::describe_acls_response>> read_all_acls(admin_client& admin) {
+  const wire::describe_acls_request request{security::acl_to_wire<wire::acl_filter_fields>(security::acl_filter{})};
+  auto response = admin.call_any<wire::describe_acls_response>(request);
+  if (!response)
+    return fail(std::move(response));
+  if (response->error_code == wire::number(wire::error_code::security_disabled))
+    return std::nullopt;
+  return kafka_result(response->error_code).map([&] { return std::optional{std::move(*response)}; });
+}
+
+std::set<security::acl_binding> bindings_of(const wire::describe_acls_response& response) {
+  std::set<security::acl_binding> all;
+  for (const auto& resource : response.resources)
+    for (const auto& entry : resource.acls)
+      all.insert(security::acl_from_wire<security::acl_binding>(resource, entry));
+  return all;
+}
+
+void check_source_acls(link_check& check) {
+  auto there = read_all_acls(check.source).map_error(at_the_source);
+  auto is_wanted = !check.settings.acl_principals.empty();
+  if (!there && is_wanted)
+    return check.add(finding_severity::error, "permission", "", "cannot copy ACLs: " + there.error().detail);
+  if (!check.checked(there, "ACLs") || !*there)
+    return;
+  auto here = read_all_acls(check.destination);
+  if (!check.checked(here, "ACLs"))
+    return;
+  if (!*here && !(*there)->resources.empty())
+    check.add(finding_severity::warning, "acl", "",
+              "the source has ACLs, but this cluster has no authorizer and permits everything");
+  auto covered = *here ? bindings_of(**here) : std::set<security::acl_binding>{};
+  auto plan = is_wanted ? mirror::plan_acls(check.settings, **there) : mirror::acl_plan{};
+  covered.insert(plan.wanted.begin(), plan.wanted.end());
+  for (auto& note : plan.notes)
+    check.add(finding_severity::warning, "acl", "", std::move(note));
+  if (plan.wanted.size() > metadata::link_acls_max)
+    check.add(finding_severity::error, "acl", "",
+              counted(plan.wanted.size(), "ACL") + " are selected, and a link copies at most "
+                  + with_commas(metadata::link_acls_max));
+  const metadata::name_filter selected{check.settings.acl_principals};
+  std::map<std::string, std::int64_t> missing;
+  for (const auto& acl : bindings_of(**there))
+    if (!covered.contains(acl) && !selected.matches(acl.principal))
+      ++missing[acl.principal];
+  for (const auto& [principal, count] : missing)
+    check.add(finding_severity::warning, "acl", principal,
+              counted(count, "ACL") + " would be missing here: select the principal with --acls");
+}
+
+/// Reports the entries of a table that only the source has. A source without the API has none.
+template <class Table, class Report>
+void report_missing(link_check& check, result<Table> (security_admin::*list)() const, const std::string& what,
+                    Report report) {
+  auto there = (security_admin{check.source}.*list)().map_error(at_the_source);
+  if ((!there && there.error() == errc::unsupported_version) || !check.checked(there, what) || there->empty())
+    return;
+  auto here = (security_admin{check.destination}.*list)();
+  if (!check.checked(here, what))
+    return;
+  for (const auto& entry : *there)
+    if (!here->contains(entry.first))
+      report(entry.first);
+}
+
+} // namespace
+
+void check_source_groups(link_check& check) {
+  auto there = check.source.list_groups().map_error(at_the_source);
+  auto here = there ? check.destination.list_groups() : there;
+  if (!check.checked(here, "groups"))
+    return;
+  const metadata::name_filter filter{check.settings.groups, check.settings.excluded_groups};
+  for (const auto& group : *there) {
+    if (!filter.matches(group.name))
+      continue;
+    ++check.groups;
+    if (group.type == "streams")
+      check.add(finding_severity::warning, "group", group.name,
+                "Troupe has no streams group protocol: restart the application with group.protocol=classic");
+    if (group.type != "classic")
+      check_group_configs(check, group.name);
+    if (std::ranges::binary_search(*here, group.name, {}, &admin_client::group_listing::name))
+      check.add(finding_severity::warning, "group", group.name,
+                "it exists here already, and gets no offsets if it has members or has committed here");
+  }
+  if (auto others = std::ssize(*there) - check.groups; others > 0)
+    check.add(finding_severity::note, "group", "", "the offsets of " + counted(others, "group") + " are not selected");
+}
+
+void check_source_security(link_check& check) {
+  check_source_acls(check);
+  report_missing(check, &security_admin::list_users, "SCRAM users", [&](const std::string& user) {
+    check.add(finding_severity::warning, "user", user, "passwords cannot be copied: run `troupe user create`");
+  });
+  report_missing(check, &security_admin::list_quotas, "quotas", [&](const security::quota_entity& entity) {
+    check.add(finding_severity::warning, "quota", security::to_text(entity),
+              "quotas are not copied: run `troupe quota set`");
+  });
+}
+
+} // namespace troupe::command

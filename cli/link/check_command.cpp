@@ -1,0 +1,154 @@
+// troupe link check
+#include "cli/common/json.hpp"
+#include "cli/link/check_steps.hpp"
+#include "cli/link/link_actions.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/metadata/link_settings.hpp"
+#include "runtime/mirror/descriptions.hpp"
+#include "runtime/mirror/source_access.hpp"
+
+#include <filesystem>
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::size_t subjects_shown_max = 5;
+constexpr std::array<std::string_view, 3> finding_severity_names{"error", "warning", "note"};
+
+std::string severity_text(finding_severity severity) {
+  return std::string{finding_severity_names.at(static_cast<std::size_t>(severity))};
+}
+
+/// Every broker logs in to the source, with its own file of the same name.
+void check_brokers_reach_source(link_check& check) {
+  wire::alter_link_request request{.name = "link-check",
+                                   .settings = mirror::convert_settings<wire::link_settings_fields>(check.settings),
+                                   .validate_only = true};
+  request.settings.source_config = std::filesystem::path{check.settings.source_config}.filename().string();
+  if (auto valid = alter_link(check.destination, metadata::link_action::create, request); !valid)
+    check.add(check.settings.source_config.empty() ? finding_severity::error : finding_severity::warning, "create", "",
+              "`troupe link create` would fail: " + valid.error().detail);
+}
+
+result<void> run_link_checks(link_check& check) {
+  if (auto own = describe_links(check.destination, {.topics = std::vector<std::string>{}}); !own)
+    return fail(std::move(own));
+  auto versions = check.source.call_any<wire::api_versions_response>(wire::api_versions_request{"troupe-link", "1"});
+  if (!versions)
+    return fail(std::move(versions).map_error(at_the_source));
+  if (auto usable = mirror::check_source_version(*versions); !usable) {
+    check.add(finding_severity::error, "source_version", "",
+              usable.error().detail + "; upgrade it, or use MirrorMaker");
+    return {};
+  }
+  auto there = check.source.describe_cluster().map_error(at_the_source);
+  auto here = there ? check.destination.describe_cluster() : there;
+  if (!here)
+    return fail(std::move(here));
+  if (there->id == here->id)
+    return fail(errc::wrong_cluster, "--source and --server are the same cluster, " + here->id);
+  check.source_cluster_id = there->id;
+  return check_source_topics(check).and_then([&] { return check_new_mirrors(check); }).map([&] {
+    check_source_partitions(check);
+    check_disk_space(check);
+    check_source_groups(check);
+    check_source_security(check);
+    check_brokers_reach_source(check);
+  });
+}
+
+std::int64_t count_findings(const link_check& check, finding_severity severity) {
+  return std::ranges::count(check.findings, severity, &link_finding::severity);
+}
+
+std::size_t count_checked_partitions(const link_check& check) {
+  std::size_t sum = 0;
+  for (const auto& topic : check.topics)
+    sum += topic.info.partitions.size();
+  return sum;
+}
+
+json link_check_json(const link_check& check) {
+  auto findings = json_array(check.findings, [](const link_finding& one) {
+    return json{{"severity", severity_text(one.severity)},
+                {"kind", one.kind},
+                {"subject", one.subject},
+                {"message", one.message}};
+  });
+  return {{"is_ready", count_findings(check, finding_severity::error) == 0},
+          {"source_cluster_id", check.source_cluster_id},
+          {"topics", json_array(check.topics, [](const checked_topic& topic) { return topic.info.name; })},
+          {"partitions", count_checked_partitions(check)},
+          {"bytes", check.size_bytes ? json(*check.size_bytes) : json()},
+          {"groups", check.groups},
+          {"findings", findings}};
+}
+
+/// Findings that differ only in their subject share a line.
+void print_findings(std::ostream& out, const link_check& check) {
+  std::map<std::tuple<finding_severity, std::string, std::string>, std::vector<std::string>> lines;
+  for (const auto& one : check.findings)
+    lines[{one.severity, one.kind, one.message}].push_back(one.subject);
+  for (const auto& [key, subjects] : lines) {
+    std::string named;
+    for (std::size_t i = 0; i < std::min(subjects.size(), subjects_shown_max); ++i)
+      named += (i == 0 ? "" : ", ") + subjects[i];
+    if (subjects.size() > subjects_shown_max)
+      named += " and " + with_commas(subjects.size() - subjects_shown_max) + " more";
+    out << severity_text(std::get<0>(key)) << ": " << printable(named + (named.empty() ? "" : ": ") + std::get<2>(key))
+        << '\n';
+  }
+}
+
+void print_link_check(std::ostream& out, const link_check& check) {
+  if (!check.source_cluster_id.empty())
+    out << "The link selects " << counted(check.topics.size(), "topic") << " ("
+        << counted(count_checked_partitions(check), "partition")
+        << (check.size_bytes ? ", " + bytes_for_people(static_cast<double>(*check.size_bytes)) : "") << ") and "
+        << counted(check.groups, "group") << " of cluster " << printable(check.source_cluster_id) << ".\n";
+  print_findings(out, check);
+  out << counted(count_findings(check, finding_severity::error), "error") << ", "
+      << counted(count_findings(check, finding_severity::warning), "warning") << ".\n";
+}
+
+int check_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
+  auto settings = mirror::convert_settings<metadata::link_settings>(arguments.settings());
+  auto source = metadata::validate(settings).and_then(
+      [&] { return open_source(arguments.connection, settings.source, settings.source_config); });
+  if (!source)
+    return report_usage(to, source.error());
+  std::optional<progress> shown{std::in_place, to.err, arguments.shows_progress};
+  link_check check{(*source)->admin(), admin, std::move(settings), &*shown};
+  auto done = run_link_checks(check);
+  shown.reset();
+  if (!done)
+    return report(to, done.error());
+  std::ranges::sort(check.findings, {},
+                    [](const auto& one) { return std::tie(one.severity, one.kind, one.subject, one.message); });
+  if (arguments.is_json)
+    to.out << to_line(link_check_json(check));
+  else
+    print_link_check(to.out, check);
+  return count_findings(check, finding_severity::error) == 0 ? exit_done : exit_failed;
+}
+
+} // namespace
+
+void add_link_check(CLI::App& family, invocation& chosen) {
+  auto check = add_client_command(
+      family, chosen, "check",
+      "Report what a link with these settings would not carry over. Changes nothing. Fails if it could\n"
+      "not copy a selected topic.",
+      "  troupe link check --source kafka1:9092 --source-config client.properties --topics 'orders.*'\n", check_link);
+  add_link_settings_options(*check.app, *check.arguments);
+  check->get_option("--source")->required();
+  check->get_option("--source-config")
+      ->description("A client.properties file on this machine with the source's TLS and SASL settings")
+      ->type_name("FILE");
+  add_json_flag(*check.app, check.arguments->is_json, "Print one JSON object");
+  add_progress_flag(*check.app, check.arguments->shows_progress);
+}
+
+} // namespace troupe::command

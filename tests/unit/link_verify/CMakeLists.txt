@@ -1,0 +1,1 @@
+troupe_test(link_verify ROOMS cli runtime/client runtime/record)
