@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout object-stores tiering ecosystem clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout object-stores tiering ecosystem migration clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
 
 JOBS ?= $(shell nproc)
 install := scripts/install-dependencies.sh
@@ -76,6 +76,10 @@ object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with m
 ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafka Streams
 	@$(install) ecosystem
 	@PYTHONPATH=tests/support python3 -B tests/system/ecosystem/ecosystem.py $(CASES)
+
+migration: build ## test cluster links from Apache Kafka, with its clients, Streams, Flink and Spark; CASES=trouble for a part
+	@$(install) migration
+	@PYTHONPATH=tests/support python3 -B tests/system/migration/migration.py $(CASES)
 
 # CASES selects cases of clients, tiering, dashboard, faults, failover and fuzz by name.
 clients: build ## test unmodified clients from PyPI, npm, Go and Maven; CASES=--sample for a short run

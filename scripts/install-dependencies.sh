@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb image deploy ecosystem clients tiering dashboard faults fuzz compat compare profile format lint upgrade
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb image deploy ecosystem migration clients tiering dashboard faults fuzz compat compare profile format lint upgrade
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -25,6 +25,7 @@ packages_of() {
     image) echo "${build[@]}" busybox ca-certificates ;;
     deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux ;;
     ecosystem) echo "${build[@]}" kcat default-jdk-headless maven ;;
+    migration) echo "$(packages_of ecosystem)" openssl python3-venv golang-go ;;
     clients-sample) echo "${build[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
     clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
     tiering-sample) echo "${build[@]}" kcat openssl libfaketime ;;

@@ -135,10 +135,22 @@ class Node(Broker):
         return [json.loads(line) for line in done.stdout.splitlines()]
 
 
+def maven_jars(pom, home):
+    """The folder with the dependencies of a POM, which are downloaded once."""
+    if not (home / "libs").is_dir():
+        home.mkdir(parents=True, exist_ok=True)
+        done = process.run(["mvn", "-q", "-B", "-f", pom, "dependency:copy-dependencies", f"-DoutputDirectory={home / 'part'}"], 900)
+        if done.returncode:
+            raise RuntimeError(f"Maven could not fetch {pom}: {done.stdout[-2000:].decode()}")
+        (home / "part").rename(home / "libs")
+    return home / "libs"
+
+
 class Kafka(Broker):
     """Apache Kafka, one node with its own controller; the jars come from Maven into KAFKA_HOME (see fetch)."""
     start_deadline_s = 90
     stop_deadline_s = 60
+    cluster_id = "dHJvdXBlLXRyb3VwZS1wZQ"
     open_authorizer = {"authorizer_class_name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow_everyone_if_no_acl_found": "true",
                        "early_start_listeners": "CONTROLLER"}
     home = pathlib.Path(os.environ.get("KAFKA_HOME", ROOT / "build/kafka"))
@@ -148,14 +160,7 @@ class Kafka(Broker):
     @classmethod
     def fetch(cls):
         """Downloads the jars once."""
-        if not (cls.home / "libs").is_dir():
-            cls.home.mkdir(parents=True, exist_ok=True)
-            done = process.run(["mvn", "-q", "-B", "-f", str(ROOT / "tests/bench/pom.xml"), "dependency:copy-dependencies",
-                                f"-DoutputDirectory={cls.home / 'part'}"], 900)
-            if done.returncode:
-                raise RuntimeError(f"Maven could not fetch Kafka: {done.stdout[-2000:].decode()}")
-            (cls.home / "part").rename(cls.home / "libs")
-        return next((cls.home / "libs").glob("kafka_2*.jar")).stem.split("-")[-1]
+        return next(maven_jars(ROOT / "tests/bench/pom.xml", cls.home).glob("kafka_2*.jar")).stem.split("-")[-1]
 
     def _java(self, *args):
         return ["java", *self.jvm, "-cp", f"{self.home}/libs/*", *map(str, args)]
@@ -176,7 +181,7 @@ class Kafka(Broker):
         config = self.folder / "server.properties"
         config.write_text("".join(f"{k}={v}\n" for k, v in self.properties().items()))
         if not (self.data / "meta.properties").exists():
-            done = process.run(self._java("kafka.tools.StorageTool", "format", "-t", "dHJvdXBlLXRyb3VwZS1wZQ", "-c", config), 60)
+            done = process.run(self._java("kafka.tools.StorageTool", "format", "-t", self.cluster_id, "-c", config), 60)
             if done.returncode:
                 raise RuntimeError(f"formatting Kafka's data: {done.stdout[-1000:].decode()} {done.stderr[-1000:].decode()}")
         return self._java("kafka.Kafka", config)

@@ -1,0 +1,3 @@
+if(TARGET troupe)
+  troupe_system_tests(migration)
+endif()
