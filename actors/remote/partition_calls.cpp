@@ -93,7 +93,8 @@ append_reply to_append_reply(result<wire::produce_response> response) {
     reply.message = response.error().detail;
   } else if (auto* from = only_partition(response->responses, &topic::partition_responses)) {
     fill(reply, *from);
-    reply.code = errc_of(from->error_code);
+    auto is_forbidden = from->error_code == wire::number(wire::error_code::policy_violation); // here not about a config
+    reply.code = is_forbidden ? errc::policy_violation : errc_of(from->error_code);
   } else {
     reply.code = errc::timed_out; // whatever that was, it does not say that nothing was written
   }
