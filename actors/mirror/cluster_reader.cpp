@@ -15,9 +15,9 @@ constexpr wire::api_version offset_fetch_by_name_version = 9;
 
 void take_group_error(surveyed_group& group, const error& why) {
   if (why == errc::unstable_offset_commit)
-    group.problem = "a transaction with offsets of the group is open";
+    group.failure = {why.code, "a transaction that commits some of them is open"};
   else if (why != errc::none && why != errc::group_not_found && why != errc::topic_authorization_failed)
-    group.problem = "cannot read the group's offsets: " + why.detail;
+    group.failure = why;
 }
 
 void take_offsets(surveyed_group& group, std::int16_t error_code,

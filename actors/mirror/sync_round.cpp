@@ -50,16 +50,6 @@ wire::alter_share_group_offsets_request share_request_of(const group_plan& plan)
   return request;
 }
 
-void take_write_outcome(group_plan& plan, const error& outcome) {
-  plan.report.has_moved = outcome == errc::group_not_empty;
-  if (outcome == errc::none) {
-    plan.report.lag = plan.lag_after;
-    plan.report.is_synced = plan.is_synced_after;
-  } else if (!plan.report.has_moved) {
-    plan.report.problem = "cannot write the group's offsets: " + outcome.detail;
-  }
-}
-
 } // namespace
 
 std::set<std::string> closed_mirrors(const metadata::metadata_image& image, const std::string& link,
@@ -276,7 +266,7 @@ void sync_round::write_topics() {
 
 void sync_round::write_offsets(group_plan& plan) {
   auto to = client::destination::group_coordinator(plan.report.name);
-  auto take = [&plan](const error& outcome) { take_write_outcome(plan, outcome); };
+  auto take = [&plan](const error& outcome) { plan.on_written(outcome); };
   if (plan.report.is_share_group)
     stage_.ask<wire::alter_share_group_offsets_response>(
         ports_.local, to, share_request_of(plan),
@@ -296,10 +286,7 @@ void sync_round::write_offsets(group_plan& plan) {
 }
 
 void sync_round::complete_promotions() {
-  auto is_late = [](const group_plan& one) {
-    return one.delays_promotion && !one.report.has_moved && !one.report.problem.empty();
-  };
-  if (!closed_.empty() && has_all_groups_ && std::ranges::none_of(groups_, is_late)) {
+  if (!closed_.empty() && has_all_groups_ && std::ranges::none_of(groups_, &group_plan::delays_promotion)) {
     std::vector<topic_id> ids;
     for (const auto& name : closed_)
       ids.push_back(image_->find_topic(name)->id);

@@ -1,5 +1,6 @@
 #include "runtime/mirror/group_plan.hpp"
 
+#include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/link_queries.hpp"
 
 namespace troupe::mirror {
@@ -13,9 +14,11 @@ public:
 
   group_plan plan(const std::string& name, const surveyed_group& source, const surveyed_group& local) const {
     group_plan plan{{name, source.is_share_group, local.has_members, source.has_members}};
-    plan.report.problem = source.problem.empty() ? local.problem : source.problem;
-    plan.report.is_synced = plan.is_synced_after = plan.report.problem.empty();
-    plan.delays_promotion = !closed_.empty() && !plan.report.problem.empty();
+    const auto& failure = source.failure == errc::none ? local.failure : source.failure;
+    plan.report.is_synced = plan.is_synced_after = failure == errc::none;
+    plan.is_promoted = !closed_.empty() && failure != errc::none;
+    if (failure != errc::none)
+      plan.fail({failure.code, "cannot read the group's offsets: " + failure.detail});
     for (const auto& [partition, wanted] : source.offsets)
       if (const auto* topic = followed_topic(partition.topic))
         follow(*topic, partition, wanted, local, plan);
@@ -26,7 +29,7 @@ public:
     if (local.has_members)
       plan.writes.clear();
     for (const auto& [partition, written] : plan.writes)
-      plan.delays_promotion |= closed_.contains(partition.topic);
+      plan.is_promoted |= closed_.contains(partition.topic);
     return plan;
   }
 
@@ -85,6 +88,22 @@ private:
 
 } // namespace
 
+void group_plan::fail(error why) {
+  if (is_promoted || !client::is_transient(why.code))
+    report.problem = why.detail;
+  failure = std::move(why);
+}
+
+void group_plan::on_written(const error& outcome) {
+  report.has_moved = outcome == errc::group_not_empty;
+  if (outcome == errc::none) {
+    report.lag = lag_after;
+    report.is_synced = is_synced_after;
+  } else if (!report.has_moved) {
+    fail({outcome.code, "cannot write the group's offsets: " + outcome.detail});
+  }
+}
+
 std::vector<group_plan> plan_groups(const topic_context& context, const std::set<std::string>& closed) {
   const group_planner planner{context, closed};
   const auto& survey = context.survey;
@@ -98,7 +117,7 @@ std::vector<group_plan> plan_groups(const topic_context& context, const std::set
     if (!closed.empty() && !survey.source_groups.contains(name))
       plans.push_back(planner.plan(name, absent, local));
   std::erase_if(plans, [](const group_plan& one) {
-    return one.report.partitions == 0 && one.writes.empty() && one.report.problem.empty();
+    return one.report.partitions == 0 && one.writes.empty() && one.failure == errc::none;
   });
   return plans;
 }

@@ -24,7 +24,7 @@ struct surveyed_group {
   bool is_share_group = false;
   bool has_members = false;
   std::map<named_partition, group_offset> offsets{};
-  std::string problem{}; ///< some offsets are missing because of this
+  error failure{}; ///< some offsets are missing because of this
 };
 
 using group_table = std::map<std::string, surveyed_group>;

@@ -155,7 +155,16 @@ CAF_TEST(a failover clamps what is here to the promotion offset) {
   act(action::failover);
   report("t", {.promoted_at = offset{8}, .is_closed = true});
   survey.local_groups["g"].offsets[t0] = {offset{9}};
-  CAF_CHECK(group({"t"}).writes.at(t0).at == offset{8} && group({"t"}).delays_promotion);
+  CAF_CHECK(group({"t"}).writes.at(t0).at == offset{8} && group({"t"}).is_promoted);
+}
+
+CAF_TEST(a passing error is reported only if it delays a promotion) {
+  mirror("t");
+  list("t");
+  survey.source_groups["g"].failure = {errc::unstable_offset_commit, "open"};
+  CAF_CHECK(group().report.problem.empty() && !group().report.is_synced);
+  CAF_CHECK(group({"t"}).delays_promotion());
+  CAF_CHECK_EQUAL(group({"t"}).report.problem, "cannot read the group's offsets: open");
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
