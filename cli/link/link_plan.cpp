@@ -33,7 +33,7 @@ std::vector<std::pair<std::string, std::string>> link_settings_text(const wire::
 step link_step(admin_client& admin, const std::string& name, const wire::link_settings_fields& wanted,
                const wire::link_settings_fields* existing) {
   topology::change what{existing ? topology::change_action::update : topology::change_action::create, "link", name};
-  auto before = link_settings_text(existing ? *existing : wire::link_settings_fields{});
+  auto before = link_settings_text(existing ? *existing : wire::link_settings_fields{.groups = {".*"}});
   auto after = link_settings_text(wanted);
   for (std::size_t i = 0; i < after.size(); ++i)
     if (const auto& [key, value] = after[i]; value != before[i].second)

@@ -8,8 +8,14 @@
 namespace troupe::command {
 
 void report_link_problems(const streams& to, const std::vector<links::problem>& problems) {
+  constexpr std::size_t repeats_max = 10;
+  std::map<std::string, std::size_t> counts;
   for (const auto& problem : problems)
-    report(to, problem.text());
+    if (++counts[problem.message] <= repeats_max)
+      report(to, problem.text());
+  for (const auto& [message, count] : counts)
+    if (count > repeats_max)
+      report(to, counted(count - repeats_max, "more topic") + ": " + message);
 }
 
 std::string link_subject(const link_arguments& arguments, std::size_t topics) {

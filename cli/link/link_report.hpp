@@ -6,7 +6,7 @@
 
 namespace troupe::command {
 
-/// One line each on standard error.
+/// One line each on standard error; a message that many topics share is counted after the first few.
 void report_link_problems(const streams& to, const std::vector<links::problem>& problems);
 
 /// "link 'old'", or "2 topics of link 'old'" with --topics.

@@ -66,7 +66,7 @@ std::string link_status_text(const links::link_status& status) {
   topics.row({"TOPIC", "STATE", "PARTITIONS", "LAG", "RATE", "TIME LEFT"});
   for (const auto& topic : status.topics) {
     std::vector<std::string> row{topic.name, std::string{name_of(topic.state)},
-                                 std::to_string(topic.partitions.size())};
+                                 topic.partitions.empty() ? "" : std::to_string(topic.partitions.size())};
     if (topic.is_mirror)
       row.insert(row.end(), {link_lag_text(topic.progress), link_rate_text(topic.progress.bytes_per_second),
                              link_time_left_text(topic.progress)});

@@ -1,7 +1,9 @@
 // [[link]]
 #include "config/cluster/entry_reader.hpp"
+#include "config/node/listener.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/link_settings.hpp"
 
 namespace troupe::config {
@@ -41,8 +43,12 @@ metadata::link_settings take_link_settings(entry_reader& entry) {
   metadata::link_settings settings;
   std::vector<std::string> servers;
   take_link_list(entry, "source", servers);
-  for (const auto& server : servers)
-    settings.source += (settings.source.empty() ? "" : ",") + server;
+  for (const auto& list : servers)
+    for (const auto& server : metadata::split_list(list)) {
+      if (!parse_address(server))
+        entry.reject("source", "a server in 'source' is not of the form HOST:PORT");
+      settings.source.append(settings.source.empty() ? "" : ",").append(server);
+    }
   settings.source_config = entry.text("source_config").value_or("");
   take_link_list(entry, "topics", settings.topics);
   take_link_list(entry, "exclude_topics", settings.excluded_topics);
@@ -72,6 +78,9 @@ void take_link(section_context& context, const toml::table& table) {
   entry_reader entry{context, table, "link"};
   auto name = entry.text("name").value_or("");
   auto settings = take_link_settings(entry);
+  if (table.contains("password"))
+    return entry.reject("password",
+                        "keep secrets out of the file: put the login in the file that 'source_config' names");
   if (!entry.finish())
     return;
   if (auto named = metadata::validate_link_name(name); !named)

@@ -64,7 +64,7 @@ std::string topic_advice(const topic_status& topic, const wire::topic_sync_repor
     return "the link keeps trying";
   if (topic.is_mirror)
     return "keep the records with " + command_text("failover", status) + " and --topics, or delete the mirror";
-  return command_text("alter", status) + " with --exclude-topics leaves it out";
+  return "see --exclude-topics of " + command_text("alter", status);
 }
 
 void add_source_problems(const wire::link_sync_report& round, link_status& into) {
@@ -126,8 +126,6 @@ void add_link_problems(const overview& all, link_status& into) {
 }
 
 void add_topic_problems(const topic_status& topic, const wire::topic_sync_report& round, link_status& into) {
-  for (const auto& note : round.notes)
-    into.notes.push_back(topic.name + ": " + note);
   if (topic.progress.left_behind > 0 && !topic.restart)
     into.problems.push_back(
         {topic.name,

@@ -17,6 +17,14 @@ std::string_view name_at(const std::array<const char*, Size>& names, auto value)
   return index < Size ? names[index] : "unknown";
 }
 
+std::string abridged(const std::vector<std::string>& names, const char* separator) {
+  constexpr std::size_t shown_max = 8;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(names.size(), shown_max); ++i)
+    text += (i == 0 ? "" : separator) + names[i];
+  return text + (names.size() > shown_max ? " and " + std::to_string(names.size() - shown_max) + " more" : "");
+}
+
 constexpr copy_progress unknown_progress{.lag = {}, .seconds_left = {}, .is_caught_up = false};
 
 copy_progress progress_of(const partition_status& partition, topic_state state) {
@@ -33,7 +41,8 @@ copy_progress progress_of(const partition_status& partition, topic_state state) 
     progress.seconds_left = (lag - 1) / report.offsets_per_second + 1;
   else if (lag > 0)
     progress.seconds_left.reset();
-  progress.is_caught_up = partition.round.source_end >= 0 && partition.local_end >= partition.round.source_end
+  progress.is_caught_up = partition.round.source_end >= 0
+                          && std::max(partition.round.local_end, report.high_watermark) >= partition.round.source_end
                           && partition.fault() == metadata::mirror_fault::none;
   return progress;
 }
@@ -48,8 +57,10 @@ topic_status mirror_status(const wire::described_link& link, const wire::describ
                          i < round.partitions.size() ? round.partitions[i] : wire::partition_ends{}};
     auto report = one.described.report.value_or(wire::mirror_report{});
     one.source_end = std::max(one.round.source_end, report.source_end);
-    one.local_end = std::max(one.round.local_end, report.high_watermark);
+    one.local_end = std::max({one.round.local_end, report.high_watermark, report.log_end});
     one.progress = progress_of(one, state);
+    if (one.progress.lag != 0 && link.sync && !link.sync->is_source_reachable)
+      one.progress.seconds_left.reset();
     has_failed |= one.fault() != metadata::mirror_fault::none;
     topic.progress.add(one.progress);
     topic.partitions.push_back(std::move(one));
@@ -117,12 +128,10 @@ void copy_progress::add(const copy_progress& part) {
 }
 
 std::string problem::text() const {
-  constexpr std::size_t shown_max = 8;
-  auto subject = topic;
-  for (std::size_t i = 0; i < std::min(partitions.size(), shown_max); ++i)
-    subject += (i == 0 ? '/' : ',') + std::to_string(partitions[i]);
-  if (partitions.size() > shown_max)
-    subject += " and " + std::to_string(partitions.size() - shown_max) + " more";
+  std::vector<std::string> numbers;
+  for (auto partition : partitions)
+    numbers.push_back(std::to_string(partition));
+  auto subject = topic + (numbers.empty() ? "" : '/' + abridged(numbers, ","));
   return (subject.empty() ? "" : subject + ": ") + message + (advice.empty() ? "" : "; " + advice);
 }
 
@@ -159,12 +168,17 @@ link_status status_of(const overview& all, const wire::described_link& link, con
 
   link_status status{link};
   add_link_problems(all, status);
+  std::map<std::string, std::vector<std::string>> topics_by_note;
   for (const auto& [name, known] : by_name) {
     auto topic = known.mirror ? mirror_status(link, *known.mirror, known.round) : missing_mirror_status(known.round);
     add_topic_problems(topic, known.round, status);
-    status.progress.add(topic.progress);
+    status.progress.add(topic.state == topic_state::conflict ? copy_progress{.is_caught_up = false} : topic.progress);
+    for (const auto& note : known.round.notes)
+      topics_by_note[note].push_back(name);
     status.topics.push_back(std::move(topic));
   }
+  for (const auto& [note, names] : topics_by_note)
+    status.notes.push_back(abridged(names, ", ") + ": " + note);
   for (const auto& group : round.groups)
     status.groups.push_back({group, state_of(group)});
   if (!status.has_complete_round() && !link.is_promoted)

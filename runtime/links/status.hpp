@@ -40,7 +40,7 @@ struct partition_status {
   wire::described_mirror_partition described{};
   wire::partition_ends round{}; ///< as the last sync round saw them
   std::int64_t source_end = -1; ///< this and the next: the latest known; -1 if there is none
-  std::int64_t local_end = -1;
+  std::int64_t local_end = -1;  ///< the leader's log end, where a failover would stop
   copy_progress progress{};
 
   metadata::mirror_fault fault() const { return static_cast<metadata::mirror_fault>(described.fault); }

@@ -42,8 +42,8 @@ void add_led_partitions(const metadata::topic& topic, node_id self, const link_b
     if (found == reports.end())
       continue;
     const auto& report = found->second;
-    sum.lag += static_cast<double>(
-        std::max<std::int64_t>(0, report.source_end - std::max<std::int64_t>(report.high_watermark, 0)));
+    sum.lag +=
+        static_cast<double>(std::max<std::int64_t>(0, report.source_end - std::max<std::int64_t>(report.log_end, 0)));
     sum.lag_s = std::max(sum.lag_s, static_cast<double>(report.behind_ms) / 1000);
     sum.bytes_per_second += static_cast<double>(report.bytes_per_second);
     sum.stalled += report.problem.empty() || partition->mirror->failure ? 0 : 1;

@@ -134,6 +134,10 @@ def a_topology_declares_a_link_and_leaves_its_topics_alone(source, target):
     file = target.folder / "linked.toml"
     topics = '[[topic]]\nname = "plan.in"\npartitions = 4\n[[topic]]\nname = "plan.out"\n'
     entry = f'[[link]]\nname = "plan"\nsource = "{source.address}"\ntopics = "plan.*"\nsync_interval = "100ms"\n'
+    for mistake, message in ((entry.replace(source.address, "kafka1"), "HOST:PORT"), (entry + 'password = "x"', "source_config"),
+                             (entry + 'rate_limit = "fast"', "bytes a second"), (entry + entry, "defined twice")):
+        file.write_text(mistake)
+        says(run(target, "apply", file, code=2), message)
     file.write_text(topics + entry)
     says(run(target, "apply", file), "create link plan", "unless link plan finds it at the source")
     link = Link(target, "plan").catch_up()

@@ -103,6 +103,8 @@ def failover_and_back(primary, standby):
     run(standby, "status", "--admin", "none")
 
     primary.start()
+    link.until(lambda status: status["left_behind"] == 6)
+    link("delete")
     back = Link(primary, "back").create(standby, "orders.*")
     says(back("status", code=1), "`troupe link failback back`")
     says(back("failback", code=1), "2 to 6", "orders.state is deleted and copied again", "--export", "nothing was changed")
@@ -113,12 +115,29 @@ def failover_and_back(primary, standby):
     folder = primary.folder / "unsent-2"
     back("failback", "--export", folder, "--yes")
     check_equal((exported(folder / "orders.jsonl"), exported(folder / "orders.state.jsonl")), (["unsent", "v"], ["2"]), "the export")
-    link("delete")
     back.catch_up()
     check_equal((values(primary, "orders"), values(primary, "orders.state")), (["a", "b", "c"], ["1"]), "the records after the failback")
     back("promote")
     run(primary, "produce", "orders", "--input-format", "json", "--keep-partitions", folder / "orders.jsonl")
     check_equal(*([{**record, "offset": 0} for record in part] for part in (records(primary, "orders")[3:], unsent)), "the replayed records")
+
+    back("delete")
+    link.create(primary, "orders.*")
+    says(link("failback", "--yes"), "No record is known to be lost")
+    link.catch_up()
+    check_equal(records(standby, "orders"), records(primary, "orders"), "the records on the standby")
+
+
+@cases.case
+def an_export_sets_undecided_records_apart(primary, standby):
+    primary.create_topic("open")
+    link = Link(standby, "open").create(primary, "open").catch_up()
+    link("failover", "--yes")
+    transaction_wire.Producer(primary, "open").run(True, None)
+    produce(primary, "open", "plain")
+    folder = primary.folder / "open"
+    says(Link(primary, "open").create(standby, "open")("failback", "--export", folder, "--yes"), "follow an open transaction")
+    check_equal((exported(folder / "open.jsonl"), exported(folder / "open.undecided.json")), (["v"], ["v", "plain"]), "the export")
 
 
 if __name__ == "__main__":

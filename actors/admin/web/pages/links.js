@@ -77,7 +77,7 @@ export function LinkPage({ query }) {
     card("Topics", toolbar(filterBox), table("Mirrors", one.topics.filter(isShown), [
       { title: "Topic", sort: "name", cell: topic => (topic.state === "waiting" ? name(topic.name) : link("topic", topic.name)) },
       { title: "State", sort: "state", width: 10, cell: topic => linkBadge(topic.state) },
-      { title: "Partitions", width: 7, numeric: true, cell: topic => count(topic.partitions.length) }, ...progressColumns(),
+      { title: "Partitions", width: 7, numeric: true, cell: topic => count(topic.partitions.length || null) }, ...progressColumns(),
     ], { rowKey: topic => topic.name, empty: "No topics found." })),
     card("Groups", table("Groups", one.groups.filter(isShown), [
       { title: "Group", sort: "name", cell: group => link(group.is_share_group ? "queue" : "group", group.name) },

@@ -68,6 +68,15 @@ CAF_TEST(the slowest partition decides the time left and an unknown end is not z
   CAF_CHECK(!status().progress.lag && !status().progress.seconds_left && !status().progress.is_caught_up);
 }
 
+CAF_TEST(a failover keeps what the leader has appended) {
+  round = {};
+  mirror.partitions[0].report = {.log_end = 20, .high_watermark = 10, .source_end = 20};
+  mirror.partitions[1].report = {.log_end = 20, .high_watermark = 10, .source_end = 25, .offsets_per_second = 5};
+  const std::vector<links::loss> lost{{"orders", 1, false, 20, 25, "not copied yet"}};
+  CAF_CHECK(links::plan_failover(status()).losses == lost);
+  CAF_CHECK(!status().progress.seconds_left);
+}
+
 CAF_TEST(a promotion needs two quiet and complete rounds) {
   CAF_CHECK_EQUAL(obstacles(), "");
   auto before = status();
