@@ -23,6 +23,8 @@ std::string option_value(const pb::Message& options, const pb::FieldDescriptor& 
   printer.SetHideUnknownFields(true);
   std::string text;
   printer.PrintFieldValueToString(options, &option, index, &text);
+  if (!option.enum_type() && (text == "inf" || text == "-inf"))
+    return text.replace(text.size() - 3, 3, "1e999"); // libprotobuf reads no other spelling in an option
   return option.message_type() ? "{ " + text + "}" : text;
 }
 
