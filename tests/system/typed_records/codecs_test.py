@@ -22,14 +22,14 @@ def write_order(address, topic, number, properties="/dev/null"):
 
 
 def values(broker, topic):
-    return broker.tool("consume", topic, "--from-beginning", "--until-end", "-f", r"%S\n").stdout.split()
+    return broker.tool("consume", topic, "--server", broker.address, "--from-beginning", "--until-end", "-f", r"%S\n").stdout.split()
 
 
 def await_status(broker, text):
     def status():
-        return broker.tool("actor", "describe", "avro", "--json").stdout.decode()
+        return json.dumps(broker.command("actor", "describe", "avro"))
     try:
-        return json.loads(process.wait_until(lambda: text in (seen := status()) and seen, 30, f"the actor to show '{text}'", 0.1))
+        process.wait_until(lambda: text in status(), 30, f"the actor to show '{text}'", 0.1)
     except process.DeadlineExceeded as late:
         raise AssertionError(f"{late}: {status()}") from None
 
