@@ -73,8 +73,10 @@ object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with m
 	@cmake --build --preset release -j $(JOBS) --target object-store-client
 	@PYTHONPATH=tests/support python3 -B tests/system/object_store/servers.py $(CASES)
 
-ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafka Streams
+ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafka Streams; compare Avro with its Java library
 	@$(install) ecosystem
+	@cmake --build --preset release -j $(JOBS) --target avro-cases
+	@$(if $(CASES),true,PYTHONPATH=tests/support python3 -B tests/system/avro/against_java.py)
 	@PYTHONPATH=tests/support python3 -B tests/system/ecosystem/ecosystem.py $(CASES)
 
 migration: build ## test cluster links from Apache Kafka, with its clients, Streams, Flink and Spark; CASES=trouble for a part

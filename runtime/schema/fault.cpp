@@ -49,7 +49,7 @@ bool fault::in_item(std::size_t index) {
 std::string fault::describe(std::string_view root) const { return join_path(root, steps_) + ": " + message_; }
 
 budget budget::for_record(std::size_t size_bytes) noexcept {
-  return budget{std::min<std::size_t>(500'000 + 16 * size_bytes, 40'000'000)};
+  return budget{std::min<std::size_t>(500'000 + 64 * size_bytes, 40'000'000)};
 }
 
 } // namespace troupe::schema

@@ -21,6 +21,8 @@ endfunction()
 
 troupe_fuzz(printable_text ROOMS runtime/base)
 troupe_fuzz(cluster_lineage ROOMS runtime/base)
+troupe_fuzz(json_schema ROOMS runtime/schema)
+troupe_fuzz(avro_schema ROOMS runtime/schema)
 troupe_fuzz(produce_input ROOMS runtime/client runtime/security)
 target_sources(fuzz-produce_input PRIVATE ${PROJECT_SOURCE_DIR}/cli/produce/input_format.cpp)
 troupe_fuzz(listener_text ROOMS config)

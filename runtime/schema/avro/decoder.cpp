@@ -132,7 +132,7 @@ private:
     if (!is_new)
       return known->second;
     auto candidates = corresponding_branches(reader, writer, work_);
-    if (candidates.size() > 1 && writer.is_named())
+    if (candidates.size() > 1 && writer.is_named() && candidates[0]->full_name != writer.full_name)
       for (const auto* candidate : candidates)
         if (resolution_problems(*candidate, writer, work_).empty())
           return known->second = candidate;

@@ -5,6 +5,7 @@
 #include "runtime/schema/fault.hpp"
 #include "runtime/schema/json/number.hpp"
 #include "runtime/schema/letter_case.hpp"
+#include "runtime/schema/limits.hpp"
 #include "runtime/schema/reachable.hpp"
 
 #include <limits>
@@ -87,6 +88,14 @@ private:
 
   bool mistake(std::string message) { return failure.set(errc::malformed, std::move(message)); }
 
+  /// A namespace is written once, but every name in it repeats it.
+  bool count_name(std::string_view full_name) {
+    name_bytes_ += full_name.size();
+    return name_bytes_ <= limits::schema_bytes
+           || failure.set(errc::too_large, "the full names in the schema have more than "
+                                               + std::to_string(limits::schema_bytes) + " bytes");
+  }
+
   node& add_node(kind type) {
     auto& made = *parsed_.nodes.emplace_back(std::make_unique<node>());
     made.type = type;
@@ -100,7 +109,7 @@ private:
     for (auto candidate : {std::string_view{full_name}, name})
       for (const auto* types : {&defined_, &imported_})
         if (auto found = types->find(candidate); found != types->end())
-          return found->second;
+          return count_name(candidate) ? found->second : nullptr;
     auto near = name.size() < 16 ? near_word(name, {"null", "boolean", "int", "long", "float", "double", "bytes",
                                                     "string", "record", "enum", "fixed", "array", "map"})
                                  : "";
@@ -142,12 +151,14 @@ private:
       return mistake("the type " + in_quotes(made.full_name) + " is defined twice; refer to it by its name instead");
     parsed_.named.push_back(&made);
     made.doc = doc_of(source);
-    if (!parse_strings(source, "aliases", made.aliases))
+    if (!count_name(made.full_name) || !parse_strings(source, "aliases", made.aliases))
       return false;
     for (auto& alias : made.aliases) {
       alias = qualified(alias, made.name_space());
       if (made.name_space().empty() && alias.rfind('.') == 0)
         alias.erase(0, 1);
+      if (!count_name(alias))
+        return false;
     }
     return true;
   }
@@ -257,6 +268,7 @@ private:
   }
 
   document& parsed_;
+  std::size_t name_bytes_ = 0;
   std::map<std::string_view, const node*> defined_;
   std::map<std::string_view, const node*> imported_;
 };

@@ -237,12 +237,15 @@ private:
         found_.reject("REQUIRED_PROPERTY_ADDED",
                       "the reader requires the property and has no default, but the writer may omit it", step_to(name));
     }
-    for (const auto& dependency : reader_.dependent_required)
-      if (!writer_.dependent_required.contains(dependency) && !writer_.required.contains(dependency.second))
-        found_.reject("DEPENDENCY_ADDED",
-                      "the reader requires the property with " + in_quotes(dependency.first)
-                          + ", but the writer may omit it",
-                      step_to(dependency.second));
+    for (const auto& [present, names] : reader_.dependent_required) {
+      auto same = writer_.dependent_required.find(present);
+      for (auto name : names)
+        if (work_.spend_on_bytes(name.size()) && !writer_.required.contains(name)
+            && (same == writer_.dependent_required.end() || !same->second.contains(name)))
+          found_.reject("DEPENDENCY_ADDED",
+                        "the reader requires the property with " + in_quotes(present) + ", but the writer may omit it",
+                        step_to(name));
+    }
     for (auto [name, dependent] : reader_.dependent_schemas) {
       auto same = writer_.dependent_schemas.find(name);
       require(dependent, same != writer_.dependent_schemas.end() ? same->second : &writer_, {}, types::object);

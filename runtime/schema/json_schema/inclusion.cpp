@@ -125,15 +125,17 @@ private:
             is_choice(conjunct) && (is_choice(reader_) || !writer_.schema->has_constraints) ? 1'000'000 : 0);
     else if (std::popcount(types_) > 1)
       return split_types();
+    const auto& allowed = writer_.schema->allowed;
+    const auto* only = allowed && allowed->size() == 1 ? &allowed->begin()->first : nullptr;
     if (is_choice(reader_)) {
       work_.spend(branches_of(reader_).size() / 16);
       for (const auto* branch : branches_of(reader_))
-        if (branch->possible_types & types_)
+        if ((branch->possible_types & types_) && !(only && branch->excludes(*only)))
           add({branch->meaning}, writer_, 0);
     }
     if (ranked.empty())
-      return found_.reject("SUM_TYPE_NARROWED",
-                           "no alternative of the reader takes the writer's " + describe_types(types_));
+      return found_.reject("SUM_TYPE_NARROWED", "no alternative of the reader takes the writer's "
+                                                    + (only ? excerpt(*only) : describe_types(types_)));
     std::vector<claim> alternatives;
     for (const auto& entry : ranked)
       alternatives.push_back(entry.second);

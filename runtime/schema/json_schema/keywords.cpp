@@ -78,8 +78,9 @@ bool read_dependencies(const keyword_use& use) {
   return read_members(use, [&](const json::value& member) {
     if (use.given.key != "dependentRequired" && (use.given.key != "dependencies" || !member.is(json::kind::array)))
       return (use.made.dependent_schemas[member.key] = use.reader.read(member, use.made)) != nullptr;
+    auto& needed = use.made.dependent_required[member.key];
     for (const auto& item : member.items)
-      use.made.dependent_required.emplace(member.key, item.text);
+      needed.insert(item.text);
     return expect_names(use, member);
   });
 }
@@ -98,10 +99,13 @@ bool read_type(const keyword_use& use) {
 bool read_allowed(const keyword_use& use) {
   auto is_enum = use.given.key == "enum";
   std::map<std::string, const json::value*> allowed;
-  for (const auto& item : is_enum ? std::span{use.given.items} : std::span{&use.given, 1})
-    if (auto text = json::to_text(item, json::spelling::canonical);
-        !use.made.allowed || use.made.allowed->contains(text))
+  for (const auto& item : is_enum ? std::span{use.given.items} : std::span{&use.given, 1}) {
+    auto text = json::to_text(item, json::spelling::canonical);
+    if (!use.reader.count_listed(text.size(), item))
+      return false;
+    if (!use.made.excludes(text))
       allowed.emplace(std::move(text), &item);
+  }
   use.made.allowed = std::move(allowed);
   return use.expect(!is_enum || use.given.is(json::kind::array), "an array");
 }

@@ -72,7 +72,7 @@ struct node {
   const node *additional_properties = nullptr, *unevaluated_properties = nullptr, *property_names = nullptr;
   count_range property_count;
   std::set<std::string_view> required;
-  std::set<std::pair<std::string_view, std::string_view>> dependent_required; // the first requires the second
+  std::map<std::string_view, std::set<std::string_view>> dependent_required;
   std::map<std::string_view, const node*> dependent_schemas;
 
   const node *negated = nullptr, *condition = nullptr, *then = nullptr, *otherwise = nullptr;
@@ -87,6 +87,9 @@ struct node {
 
   bool has_combinators() const noexcept { return !all_of.empty() || !any_of.empty() || !one_of.empty(); }
   bool accepts_all() const noexcept { return types == types::all && !has_constraints && !has_combinators(); }
+
+  /// Whether `enum` or `const` rules out the value with this canonical text.
+  bool excludes(const std::string& text) const { return allowed && !allowed->contains(text); }
 
   /// The subschemas that apply to the same instance as this one.
   std::vector<const node*> in_place() const;

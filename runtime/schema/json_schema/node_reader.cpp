@@ -102,6 +102,14 @@ const pattern* node_reader::read_pattern(std::string_view source, const json::va
   return nullptr;
 }
 
+bool node_reader::count_listed(std::size_t size_bytes, const json::value& place) {
+  listed_bytes_ += size_bytes;
+  return listed_bytes_ <= limits::schema_bytes
+         || mistake(place,
+                    "the values of enum and const have more than " + std::to_string(limits::schema_bytes) + " bytes",
+                    errc::too_large);
+}
+
 bool node_reader::mistake(const json::value& place, const std::string& message, errc code) {
   auto pointer = json::pointer_to(parsed_.source, place);
   failure = {code, pointer.value_or(in_quotes(place.key) + " in a referenced schema") + ": " + message};

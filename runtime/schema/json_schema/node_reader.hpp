@@ -26,6 +26,9 @@ public:
   const node* read(const json::value& source, const node& parent) { return read_node(source, *parent.scope); }
   const pattern* read_pattern(std::string_view source, const json::value& place);
 
+  /// References into the values of an `enum` can make the same text count many times.
+  bool count_listed(std::size_t size_bytes, const json::value& place);
+
   bool mistake(const json::value& place, const std::string& message, errc code = errc::malformed);
 
   std::vector<open_reference> open_references;
@@ -38,6 +41,7 @@ private:
   document& parsed_;
   bool is_identifying_ = true; // an $id or anchor under an unknown keyword identifies nothing
   std::size_t pattern_bytes_ = 0;
+  std::size_t listed_bytes_ = 0;
 };
 
 /// Reads the members of `made.source` that are keywords of its draft.

@@ -97,7 +97,7 @@ std::string validator::canonical_text(const json::value& instance) {
 }
 
 bool validator::check_allowed(const node& schema, const json::value& instance) {
-  if (schema.allowed->contains(canonical_text(instance)))
+  if (!schema.excludes(canonical_text(instance)))
     return true;
   std::string list;
   for (auto entry = schema.allowed->begin(); entry != schema.allowed->end() && list.size() < 200; ++entry)
@@ -189,9 +189,15 @@ bool validator::check_object(const node& schema, const json::value& instance, ma
   for (auto name : schema.required)
     if (!instance.find(name))
       return invalid("the required property is missing") || failure.in_field(name);
-  for (auto [present, needed] : schema.dependent_required)
-    if (instance.find(present) && !instance.find(needed))
-      return invalid("the property is missing, and " + in_quotes(present) + " requires it") || failure.in_field(needed);
+  for (const auto& [present, names] : schema.dependent_required) {
+    if (!instance.find(present))
+      continue;
+    work_.spend(names.size());
+    for (auto needed : names)
+      if (!instance.find(needed))
+        return invalid("the property is missing, and " + in_quotes(present) + " requires it")
+               || failure.in_field(needed);
+  }
   for (auto [present, dependent] : schema.dependent_schemas)
     if (instance.find(present) && !check(*dependent, instance, evaluated))
       return false;
@@ -241,10 +247,12 @@ bool validator::check_alternatives(const std::vector<const node*>& alternatives,
   std::size_t matched = 0;
   std::size_t best_progress = 0;
   fault closest;
+  // A list of documented values is often written as one alternative for each.
+  auto text = instance.items.empty() ? std::optional{canonical_text(instance)} : std::nullopt;
   work_.spend(alternatives.size() / 16);
   for (const auto* alternative : alternatives) {
     offered |= alternative->possible_types;
-    if (!(alternative->possible_types & type))
+    if (!(alternative->possible_types & type) || (text && alternative->excludes(*text)))
       continue;
     auto before = accepted_;
     if (check_apart(*alternative, instance, evaluated)) {
@@ -261,6 +269,8 @@ bool validator::check_alternatives(const std::vector<const node*>& alternatives,
   }
   if (matched > 0)
     return true;
+  if (tried == 0 && (offered & type))
+    return invalid(json::describe(instance) + " matches no alternative");
   if (tried == 0)
     return invalid("expected " + describe_types(offered) + ", found " + json::describe(instance));
   if (tried > 1)

@@ -1,0 +1,7 @@
+// JSON Schemas, their comparison, and documents.
+#include "tests/fuzz/schema_checks.hpp"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  fuzz::check_schemas_and_record(troupe::schema::format::json, {data, size});
+  return 0;
+}

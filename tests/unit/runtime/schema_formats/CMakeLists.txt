@@ -1,0 +1,1 @@
+troupe_test(schema-formats ROOMS runtime/schema)
