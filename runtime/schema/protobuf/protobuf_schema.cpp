@@ -77,12 +77,16 @@ result<schema_ptr> parse_text(std::string text, const resolved_references& refer
 
 result<schema_ptr> parse_schema(std::string_view text, const resolved_references& references) {
   const pb::LogSilencer quiet;
-  if (!is_serialized(text))
-    return parse_text(std::string{text}, references);
-  // The text is what gets stored, so the schema is built from it.
-  return link_source(read_serialized(text), references).and_then([&](const linked_file& linked) {
-    return parse_text(print(*linked.file, declaration_order::as_written), references);
-  });
+  try {
+    if (!is_serialized(text))
+      return parse_text(std::string{text}, references);
+    // The text is what gets stored, so the schema is built from it.
+    return link_source(read_serialized(text), references).and_then([&](const linked_file& linked) {
+      return parse_text(print(*linked.file, declaration_order::as_written), references);
+    });
+  } catch (const pb::FatalException& thrown) {
+    return fail(errc::malformed, "libprotobuf cannot load the schema: " + library_message(thrown.message()));
+  }
 }
 
 const pb::FileDescriptor& file_of(const parsed_schema& parsed) {

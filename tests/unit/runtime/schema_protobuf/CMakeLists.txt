@@ -1,0 +1,1 @@
+troupe_test(schema-protobuf ROOMS runtime/schema)
