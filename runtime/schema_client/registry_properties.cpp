@@ -97,7 +97,8 @@ result<http_settings> read_registry_properties(const std::string& path) {
   if (!login)
     return fail(std::move(login));
   const auto* source = find_setting(*all, "basic.auth.credentials.source");
-  if (source && security::is_same_name(source->value, "SASL_INHERIT"))
+  settings.has_kafka_login = source && security::is_same_name(source->value, "SASL_INHERIT");
+  if (settings.has_kafka_login)
     *login = kafka->security;
   if (*login)
     copy_login(**login, settings.security);

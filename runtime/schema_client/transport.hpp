@@ -34,6 +34,7 @@ struct http_settings {
   security::client_security security{};
   /// Otherwise the login of `security` is sent only over HTTPS or to a loopback address. One in a URL is always sent.
   bool allows_cleartext_login = false;
+  bool has_kafka_login = false; ///< by SASL_INHERIT
 };
 
 /// One endpoint for each URL. Connects to none. Error: invalid_config.

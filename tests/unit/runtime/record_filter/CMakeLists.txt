@@ -1,0 +1,1 @@
+troupe_test(record_filter ROOMS runtime/schema_client)

@@ -1,0 +1,53 @@
+#define CAF_SUITE conditions
+
+#include "runtime/schema_client/record_filter.hpp"
+
+#include "caf/test/unit_test.hpp"
+
+namespace {
+
+using troupe::schema_client::field_condition;
+
+constexpr std::string_view an_order =
+    R"({"id":9007199254740993,"debt":-20,"price":"12.50","zip":"01234","paid":true,"coupon":null,"key":"inner",)"
+    R"("day":"2026-02-01","http.status":404,"customer":{"country":"DE"},"items":[{"sku":"A"},{"sku":"B"}]})";
+
+bool holds(std::string_view condition, std::optional<std::string_view> value = an_order) {
+  return troupe::schema_client::meets_all({field_condition::parse(condition).value()}, "alice", value);
+}
+
+void check_all(bool expected, std::initializer_list<std::string_view> conditions) {
+  for (auto condition : conditions)
+    if (holds(condition) != expected)
+      CAF_ERROR(std::string{condition} << (expected ? " does not hold" : " holds"));
+}
+
+} // namespace
+
+CAF_TEST(numbers compare exactly and also when they are strings) {
+  check_all(true, {"id=9007199254740993", "id>9007199254740992", "debt<-3", "debt<=-20", "price=12.5", "price>9"});
+  check_all(false, {"id=9007199254740992", "debt>-3", "zip=1234", "price='12.5'", "day>1", "debt='-20'", "coupon<1"});
+  CAF_CHECK(holds("value>=2", "2"));
+}
+
+CAF_TEST(paths reach nested fields and array elements and keys) {
+  check_all(true, {" customer.country == \"DE\" ", ".paid=true", "http.status=404", "items.sku=B", "items.0.sku=A",
+                   "items.sku!=C", "key=alice", "value.key=inner", "zip=01234", "day>=2026-01-31"});
+  check_all(false, {"items.1.sku=A", "items.2.sku=A", "items.sku!=B", "customer=DE", "key=inner", "paid='true'"});
+  CAF_CHECK(holds("value=not json", "not json"));
+}
+
+CAF_TEST(a missing field is null) {
+  check_all(true, {"coupon=null", "nothing=null", "id.inner=null", "nothing!=1", "customer!=null"});
+  CAF_CHECK(holds("value=null", std::nullopt));
+  CAF_CHECK(!holds("id=1", "not json"));
+}
+
+CAF_TEST(a deeply nested record matches nothing) {
+  CAF_CHECK(!holds("value=1", std::string(100'000, '[') + "1" + std::string(100'000, ']')));
+}
+
+CAF_TEST(malformed conditions are refused) {
+  for (const auto* text : {"", "id", "=1", "id!1", "id=>1", "id<>1", "id=~a", "items[0].sku=A"})
+    CAF_CHECK(!field_condition::parse(text).has_value());
+}
