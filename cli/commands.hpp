@@ -23,6 +23,7 @@ void add_balance_commands(CLI::App& cluster, invocation& chosen);
 void add_broker_config_commands(CLI::App& cluster, invocation& chosen);
 void add_transaction_commands(CLI::App& app, invocation& chosen);
 void add_topic_commands(CLI::App& app, invocation& chosen);
+void add_schema_commands(CLI::App& app, invocation& chosen);
 void add_group_commands(CLI::App& app, invocation& chosen);
 void add_link_commands(CLI::App& app, invocation& chosen);
 void add_produce_command(CLI::App& app, invocation& chosen);

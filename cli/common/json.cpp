@@ -40,7 +40,10 @@ void repair_strings(json& value) {
 
 std::string dump(json value) {
   repair_strings(value);
-  auto text = value.dump(-1, ' ', false, json::error_handler_t::replace);
+  return escape_controls(value.dump(-1, ' ', false, json::error_handler_t::replace));
+}
+
+std::string escape_controls(std::string text) {
   if (is_below_delete(text))
     return text;
   // The library leaves DEL, C1 and bidirectional controls as they are, unless it escapes all other text too.

@@ -14,6 +14,9 @@ using json = nlohmann::ordered_json;
 std::string dump(json value);
 inline std::string to_line(json value) { return dump(std::move(value)) + '\n'; }
 
+/// Makes JSON text safe for a terminal in the same way.
+std::string escape_controls(std::string text);
+
 /// An array of `convert(item)` for each item.
 template <class Items, class Convert>
 json json_array(const Items& items, Convert convert) {

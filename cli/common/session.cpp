@@ -65,10 +65,12 @@ result<std::unique_ptr<session>> session::open(const connection_arguments& argum
   if (!options)
     return fail(std::move(options));
   admin_client_options waiting{.timeout_ms = arguments.timeout_ms, .bootstrap_wait_ms = arguments.wait_ms};
-  return std::unique_ptr<session>{new session{std::make_unique<parts>(std::move(*options), waiting)}};
+  return std::unique_ptr<session>{
+      new session{std::make_unique<parts>(std::move(*options), waiting), arguments.command_config}};
 }
 
-session::session(std::unique_ptr<parts> opened) : parts_(std::move(opened)) {}
+session::session(std::unique_ptr<parts> opened, std::string properties_file)
+    : parts_(std::move(opened)), properties_file_(std::move(properties_file)) {}
 session::~session() = default;
 
 admin_client& session::admin() { return parts_->client; }

@@ -38,6 +38,8 @@ public:
   /// As HOST:PORT; never empty.
   const std::vector<std::string>& servers() const;
   const security::client_security& credentials() const;
+  /// The path of --command-config; may be empty.
+  const std::string& properties_file() const { return properties_file_; }
   /// How many connections were lost.
   std::uint64_t reconnects() const;
   /// Error: authentication_failed, once a broker has rejected the credentials. Does not wait.
@@ -45,9 +47,10 @@ public:
 
 private:
   struct parts;
-  explicit session(std::unique_ptr<parts> opened);
+  session(std::unique_ptr<parts> opened, std::string properties_file);
 
   std::unique_ptr<parts> parts_;
+  std::string properties_file_;
 };
 
 } // namespace troupe::command

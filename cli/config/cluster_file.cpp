@@ -2,6 +2,7 @@
 
 #include "actors/builtin/builtin_actors.hpp"
 #include "cli/program.hpp"
+#include "cli/schema/declared_schemas.hpp"
 #include "cli/topology/states.hpp"
 #include "config/node/environment.hpp"
 #include "config/node/host_checks.hpp"
@@ -36,9 +37,13 @@ config::mistakes check_resources(config::topology file, bool for_running_cluster
 config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request) {
   request.host_name = config::local_host_name();
   auto for_running_cluster = request.for_running_cluster;
+  auto is_for_one_node = request.selects_node; // which starts even if its machine lacks the schemas' files
   auto file = config::load_topology(path, config::with_topic_checks(std::move(request)));
   if (file && file->declares_resources)
     if (auto found = check_resources(*file, for_running_cluster); !found.empty())
+      return tl::unexpected(std::move(found));
+  if (file && !is_for_one_node)
+    if (auto found = check_declared_schemas(*file); !found.empty())
       return tl::unexpected(std::move(found));
   return file;
 }

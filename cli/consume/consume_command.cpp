@@ -6,6 +6,7 @@
 #include "cli/consume/queue_reader.hpp"
 #include "cli/consume/record_format.hpp"
 #include "cli/consume/record_reader.hpp"
+#include "cli/consume/record_selection.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -28,6 +29,7 @@ struct consume_arguments {
   bool shows_progress = false;
   bool is_queue = false;
   client::acknowledge_type verdict = client::acknowledge_type::accept;
+  selection_arguments selecting;
 };
 
 result<read_options> to_read_options(const consume_arguments& arguments) {
@@ -68,53 +70,63 @@ result<void> add_matching_topics(admin_client& client, read_options& options) {
 struct record_printer {
   const consume_arguments& arguments;
   const record_format& format;
+  record_selection& selection;
   std::ostream& out;
   std::uint64_t printed = 0;
   std::uint64_t size_bytes = 0;
   std::string text{};
+  result<void> status{};
 
-  bool wants_more() const { return out && printed < arguments.count; }
+  bool wants_more() const { return out && status && printed < arguments.count; }
 
   std::string summary() const {
     return with_commas(printed) + " records, " + bytes_for_people(static_cast<double>(size_bytes));
   }
 
-  void print(const client::record_batch& batch, const client::received_record& record) {
+  /// False: the record has not been handled, and `status` says why.
+  bool print(const client::record_batch& batch, const client::received_record& record) {
     shown_record shown{batch.topic(), batch.partition(), record.offset,   record.timestamp,
                        record.key,    record.value,      record.headers()};
     text.clear();
+    auto is_selected = selection.take(record, shown);
+    if (!is_selected)
+      status = tl::unexpected{is_selected.error()};
+    if (!is_selected.value_or(false))
+      return is_selected.has_value();
     if (arguments.is_json)
       append_json(shown, text);
     else
       format.append(shown, text);
     out << text;
     ++printed;
+    return true;
   }
 
   std::size_t operator()(const std::vector<client::acquired_record>& records) {
     std::size_t count = 0;
-    for (; count < records.size() && wants_more(); ++count) {
-      print(records[count].batch, *records[count].record);
+    for (; count < records.size() && wants_more() && print(records[count].batch, *records[count].record); ++count)
       size_bytes += text.size();
-    }
     return out.flush() ? count : 0;
   }
 
   offset operator()(const client::record_batch& batch, offset end) {
     auto next = batch.next_offset();
     for (const auto& record : batch) {
-      if (record.offset >= end || !wants_more()) {
+      if (record.offset >= end || !wants_more() || !print(batch, record)) {
         next = record.offset;
         break;
       }
-      print(batch, record);
     }
     size_bytes += batch.size_bytes();
     return out.flush() ? next : batch.first_offset();
   }
 };
 
-int report_output(const streams& to) { return to.out ? exit_done : report(to, "cannot write to standard output"); }
+int report_output(const streams& to, const record_printer& printer) {
+  if (!printer.status)
+    return report(to, printer.status.error().detail);
+  return to.out ? exit_done : report(to, "cannot write to standard output");
+}
 
 int run_consume(const consume_arguments& arguments, const streams& to, session& connected) {
   auto& client = connected.admin();
@@ -124,13 +136,16 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
     return report_usage(to, options ? format.error() : options.error());
   if (auto matched = arguments.is_regex ? add_matching_topics(client, *options) : result<void>{}; !matched)
     return report(to, matched.error());
+  auto warn = [&](const std::string& warning) { report(to, warning); };
+  auto selection = record_selection::open(arguments.selecting, connected, warn);
+  if (!selection)
+    return report(to, selection.error());
   std::optional<interruption> interrupted; // a member commits and leaves before it exits
   if (options->group)
     interrupted.emplace();
   if (arguments.is_queue) // a member that dies of a closed pipe would stay in its group
     ::signal(SIGPIPE, SIG_IGN);
-  record_printer printer{arguments, *format, to.out};
-  auto warn = [&](const std::string& warning) { report(to, warning); };
+  record_printer printer{arguments, *format, *selection, to.out};
   progress shown{to.err, arguments.shows_progress};
   if (arguments.is_queue) {
     auto wanted = [&] {
@@ -139,7 +154,7 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
     };
     auto read =
         read_queue(client, {*options, arguments.from.has_value(), arguments.verdict, wanted, std::ref(printer), warn});
-    return !read ? report(to, read.error()) : report_output(to);
+    return !read ? report(to, read.error()) : report_output(to, printer);
   }
   record_reader reader{client, *options, std::ref(printer), warn};
   result<void> login;
@@ -154,7 +169,7 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
       && options->from.where == start_point::kind::end)
     report(to,
            "nothing to print: reading began at the end of each partition; use --from beginning for existing records");
-  return report_output(to);
+  return report_output(to, printer);
 }
 
 void add_range_options(CLI::App& consume, consume_arguments& arguments) {
@@ -192,7 +207,7 @@ void add_queue_options(CLI::App& consume, consume_arguments& arguments) {
   auto* queue =
       consume.add_flag("--queue", arguments.is_queue,
                        "Make --group a share group, in which each record goes to one member [console-share-consumer]");
-  for (const auto* other : {"--partition", "--until", "--isolation"})
+  for (const auto* other : {"--partition", "--until", "--isolation", "--filter", "--where"})
     queue->excludes(other);
   add_choice(consume, "--acknowledge", arguments.verdict, verdicts, "What to do with each printed record [accept]")
       ->needs(queue)
@@ -217,6 +232,7 @@ void add_consume_command(CLI::App& app, invocation& chosen) {
                     ->type_name("NAME");
   add_partition_filter(*consume.app, arguments->consuming.partitions)->excludes(group);
   add_range_options(*consume.app, *arguments);
+  arguments->selecting.add_to(*consume.app);
   add_queue_options(*consume.app, *arguments);
   consume
       ->add_option("-f,--format", arguments->format,

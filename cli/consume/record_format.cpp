@@ -75,13 +75,13 @@ void append_part(char placeholder, const shown_record& record, std::string& out)
     out += std::to_string(record.time.value());
     break;
   case 'k':
-    out += record.key.value_or(std::string_view{});
+    out += record.decoded_key.or_else(record.key).value_or(std::string_view{});
     break;
   case 'K':
     out += std::to_string(size_or_null(record.key));
     break;
   case 's':
-    out += record.value.value_or(std::string_view{});
+    out += record.decoded_value.or_else(record.value).value_or(std::string_view{});
     break;
   case 'S':
     out += std::to_string(size_or_null(record.value));
@@ -95,6 +95,18 @@ void append_part(char placeholder, const shown_record& record, std::string& out)
   default:
     break;
   }
+}
+
+/// The JSON text is appended as it is, because parsing it would round large numbers.
+void set_part(json& line, std::string& decoded_members, const std::string& name, std::optional<std::string_view> raw,
+              const decoded_part& decoded) {
+  if (decoded.json.empty())
+    set_bytes(line, name, raw);
+  else
+    decoded_members +=
+        ",\"" + name + "_schema_id\":" + std::to_string(decoded.schema_id) + ",\"" + name + "\":" + decoded.json;
+  if (!decoded.error.empty())
+    line[name + "_error"] = decoded.error;
 }
 
 } // namespace
@@ -139,14 +151,16 @@ void append_json(const shown_record& record, std::string& out) {
   line["partition"] = record.partition.value();
   line["offset"] = record.offset.value();
   line["timestamp"] = record.time.value();
-  set_bytes(line, "key", record.key);
-  set_bytes(line, "value", record.value);
+  std::string decoded_members;
+  set_part(line, decoded_members, "key", record.key, record.decoded_key);
+  set_part(line, decoded_members, "value", record.value, record.decoded_value);
   line["headers"] = json_array(record.headers, [](auto& header) {
     json entry{{"key", header.key}};
     set_bytes(entry, "value", header.value);
     return entry;
   });
   out += to_line(std::move(line));
+  out.insert(out.size() - std::string_view{"}\n"}.size(), decoded_members);
 }
 
 std::string unescape(std::string_view text) {

@@ -12,6 +12,17 @@
 
 namespace troupe::command {
 
+/// A key or value as its schema reads it.
+struct decoded_part {
+  std::string json{}; ///< on one line; empty: it was not decoded
+  std::int32_t schema_id = 0;
+  std::string error{}; ///< why not, if it names a schema
+
+  std::optional<std::string_view> or_else(std::optional<std::string_view> raw) const {
+    return json.empty() ? raw : std::string_view{json};
+  }
+};
+
 /// A record as it is shown. The bytes belong to whoever owns the batch.
 struct shown_record {
   std::string_view topic;
@@ -21,6 +32,8 @@ struct shown_record {
   std::optional<std::string_view> key;
   std::optional<std::string_view> value;
   std::vector<record::header_view> headers;
+  decoded_part decoded_key{};
+  decoded_part decoded_value{};
 };
 
 /// Placeholders: %t topic, %p partition, %o offset, %T milliseconds since 1970, %k key, %K its size, %s
@@ -46,7 +59,8 @@ private:
 std::string unescape(std::string_view text);
 
 /// {"topic":…,"partition":…,"offset":…,"timestamp":…,"key":…,"value":…,"headers":[…]} and the end of the
-/// line. Bytes that are not UTF-8 are in base64, under key_base64 and value_base64.
+/// line. Bytes that are not UTF-8 are in base64, under key_base64 and value_base64. A decoded value is JSON itself and
+/// comes with value_schema_id, one that failed to decode with value_error; likewise a key.
 void append_json(const shown_record& record, std::string& out);
 
 } // namespace troupe::command

@@ -15,8 +15,11 @@ namespace {
 /// What an option takes that has a few words only. A test holds the names to the command line.
 struct word_choice {
   std::string_view option;
-  std::array<std::string_view, 6> words;
+  std::array<std::string_view, 7> words;
 };
+
+constexpr std::array<std::string_view, 7> compatibility_words{
+    "none", "backward", "backward_transitive", "forward", "forward_transitive", "full", "full_transitive"};
 
 constexpr word_choice word_choices[] = {
     {"--compression", {"none", "gzip", "snappy", "lz4", "zstd"}},
@@ -27,6 +30,9 @@ constexpr word_choice word_choices[] = {
     {"--to", {"beginning", "end", "@"}},
     {"--isolation", {"read_committed", "read_uncommitted"}},
     {"--input-format", {"lines", "json", "whole"}},
+    {"--type", {"avro", "protobuf", "json"}},
+    {"--compatibility", compatibility_words},
+    {"--level", compatibility_words},
     {"--admin", {"none"}},
     {"--addressing", {"auto", "path", "virtual"}},
     {"--credentials", {"auto", "file", "environment", "web_identity", "container", "instance"}},
@@ -38,6 +44,9 @@ struct place_in_command {
   const CLI::Option* value_of = nullptr; // the last word is its value
   bool only_arguments = false;           // behind "--"
   std::vector<std::string> servers;
+  std::string registry{};
+  std::size_t arguments = 0;
+  std::function<std::vector<std::string>()> subjects{};
 };
 
 bool takes_value(const CLI::Option& option) { return option.get_items_expected_max() > 0; }
@@ -53,6 +62,8 @@ void take_word(place_in_command& at, const std::string& word) {
   if (at.value_of) {
     if (is_server(at.value_of))
       at.servers.push_back(word);
+    if (at.value_of->check_name("--registry"))
+      at.registry = word;
     at.value_of = nullptr;
   } else if (word == "--") {
     at.only_arguments = true;
@@ -63,8 +74,12 @@ void take_word(place_in_command& at, const std::string& word) {
       at.value_of = option;
     else if (is_server(option) && equals != word.npos)
       at.servers.push_back(word.substr(equals + 1));
+    else if (word.starts_with("--registry="))
+      at.registry = word.substr(equals + 1);
   } else if (auto* next = subcommand_of(*at.app, word)) {
     at.app = next;
+  } else {
+    ++at.arguments;
   }
 }
 
@@ -80,6 +95,8 @@ std::vector<std::string> names_of_group(std::string_view group, const std::strin
 std::vector<std::string> values_of(const CLI::Option& option, const place_in_command& at, const topic_source& topics) {
   if (option.get_type_name() == "URL")
     return {};
+  if (option.get_type_name().starts_with("SUBJECT"))
+    return at.subjects();
   for (auto& choice : word_choices)
     if (option.check_name(std::string{choice.option})) {
       std::vector<std::string> words(choice.words.begin(), choice.words.end());
@@ -110,6 +127,8 @@ std::vector<std::string> arguments_of(const place_in_command& at, const topic_so
   for (auto* option : at.app->get_options())
     if (auto name = option->get_positional() ? option->get_name(true) : ""; name == "TOPIC")
       return topics(at.servers);
+    else if (name == "SUBJECT" && at.arguments == 0)
+      return at.subjects();
     else if (name == "FILE" || name == "DIR")
       return {std::string{complete_files}};
   return {};
@@ -126,8 +145,9 @@ std::vector<std::string> options_of(const CLI::App& app) {
 } // namespace
 
 std::vector<std::string> complete(const CLI::App& program, const std::vector<std::string>& words,
-                                  const topic_source& topics) {
+                                  const topic_source& topics, const subject_source& subjects) {
   place_in_command at{&program, nullptr, false, {}};
+  at.subjects = [&] { return subjects ? subjects(at.servers, at.registry) : std::vector<std::string>{}; };
   if (words.empty())
     return {};
   for (std::size_t i = 0; i + 1 < words.size(); ++i)

@@ -3,6 +3,7 @@
 #include "cli/common/session.hpp"
 #include "cli/help/completion.hpp"
 #include "cli/help/manual.hpp"
+#include "cli/schema/registry_access.hpp"
 #include "runtime/base/text.hpp"
 
 #include <ostream>
@@ -15,7 +16,7 @@ namespace {
 /// Whoever presses Tab does not wait for a node that is not there.
 constexpr std::int64_t completion_timeout_ms = 400;
 
-std::vector<std::string> topics_at(const std::vector<std::string>& servers) {
+connection_arguments completion_connection(const std::vector<std::string>& servers) {
   connection_arguments arguments;
   if (auto* from_environment = std::getenv("TROUPE_SERVER"); from_environment && *from_environment)
     arguments.servers = CLI::detail::split(from_environment, ',');
@@ -24,9 +25,23 @@ std::vector<std::string> topics_at(const std::vector<std::string>& servers) {
   arguments.timeout_ms = completion_timeout_ms;
   if (auto* path = std::getenv("TROUPE_COMMAND_CONFIG"))
     arguments.command_config = path;
+  return arguments;
+}
+
+std::vector<std::string> subjects_at(const std::vector<std::string>& servers, const std::string& registry) {
   std::vector<std::string> names;
   std::ostringstream ignored;
-  with_client({ignored, ignored}, arguments, [&](admin_client& client) {
+  with_registry({ignored, ignored}, completion_connection(servers), registry, [&](const auto& client) {
+    names = client.subjects().value_or(names);
+    return exit_done;
+  });
+  return names;
+}
+
+std::vector<std::string> topics_at(const std::vector<std::string>& servers) {
+  std::vector<std::string> names;
+  std::ostringstream ignored;
+  with_client({ignored, ignored}, completion_connection(servers), [&](admin_client& client) {
     for (const auto& topic : client.list_topics().value_or(std::vector<topic_info>{}))
       names.push_back(topic.name);
     return exit_done;
@@ -83,7 +98,7 @@ bool wants_candidates(const std::vector<std::string>& arguments) {
 }
 
 int print_candidates(const CLI::App& app, const std::vector<std::string>& arguments, const streams& to) {
-  for (auto& candidate : complete(app, {arguments.begin() + 2, arguments.end()}, topics_at))
+  for (auto& candidate : complete(app, {arguments.begin() + 2, arguments.end()}, topics_at, subjects_at))
     to.out << printable(candidate) << '\n';
   to.out.flush();
   return exit_done;

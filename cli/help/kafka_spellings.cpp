@@ -38,6 +38,8 @@ constexpr foreign_spelling foreign_spellings[] = {
     {"troupe group config", "--delete-config", "use '--reset NAME'"},
     {"troupe produce", "--producer.config", "use '--command-config FILE'"},
     {"troupe produce", "--property", "use '--key-separator' to read keys"},
+    {"troupe schema", "create", "use 'troupe schema register'"},
+    {"troupe schema", "describe", "use 'troupe schema get'"},
     {"troupe topic", "--add-config", "use '--config NAME=VALUE'"},
     {"troupe topic", "--alter", "use 'troupe topic alter'"},
     {"troupe topic", "--create", "use 'troupe topic create'"},

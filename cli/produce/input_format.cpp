@@ -3,6 +3,7 @@
 #include "runtime/base/input_file.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"
+#include "runtime/security/text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -37,6 +38,46 @@ std::optional<bytes> input_bytes(const nlohmann::json& object, const std::string
   throw std::invalid_argument{'"' + name + "_base64\" is not valid base64"};
 }
 
+/// The text of the top-level member `name` of a valid JSON object. Printing the parsed member would round its numbers.
+std::string_view member_text(std::string_view object, const std::string& name) {
+  std::string_view found;
+  std::size_t depth = 0;
+  std::size_t member_start = 0;
+  std::size_t colon = 0;
+  for (std::size_t at = 0; at < object.size(); ++at) {
+    auto c = object[at];
+    if (c == '"')
+      for (++at; object[at] != '"'; at += object[at] == '\\' ? 2 : 1) {
+      }
+    if (depth == 1 && c == ':')
+      colon = at;
+    if (depth == 1 && (c == ',' || c == '}') && colon > member_start) {
+      auto key = nlohmann::json::parse(object.substr(member_start, colon - member_start)).get<std::string>();
+      if (key == name || (found.empty() && security::is_same_name(key, name)))
+        found = object.substr(colon + 1, at - colon - 1);
+    }
+    if (c == '{' || c == '[')
+      ++depth;
+    if (depth == 1 && (c == ',' || c == '{'))
+      member_start = at + 1;
+    if ((c == '}' || c == ']') && --depth == 0)
+      break;
+  }
+  return found;
+}
+
+std::optional<bytes> input_part(const nlohmann::json& object, std::string_view text, const std::string& name,
+                                bool is_json) {
+  const auto* part = input_field(object, name);
+  if (!is_json && part && !part->is_string() && object.contains(name + "_schema_id"))
+    throw std::invalid_argument{'"' + name + "\" was decoded with a schema: name a subject with --" + name + "-schema"};
+  if (!is_json)
+    return input_bytes(object, name);
+  if (input_field(object, name + "_base64"))
+    throw std::invalid_argument{'"' + name + "_base64\" cannot be encoded with a schema: give JSON in \"" + name + '"'};
+  return part ? std::optional{bytes::copy_of(member_text(text, name))} : std::nullopt;
+}
+
 /// -1 stands for none.
 std::int64_t input_number(const nlohmann::json& object, const std::string& name, std::uint64_t most) {
   const auto* number = input_field(object, name);
@@ -50,8 +91,9 @@ std::int64_t input_number(const nlohmann::json& object, const std::string& name,
 /// Gives the fields their lower-case names. One that exists in both spellings keeps the other, and so counts as
 /// unknown.
 void normalize_fields(nlohmann::json& object, std::vector<std::string>& warnings) {
-  static constexpr std::array<std::string_view, 9> known{"topic", "partition",  "offset",       "timestamp", "key",
-                                                         "value", "key_base64", "value_base64", "headers"};
+  static constexpr std::array<std::string_view, 11> known{"topic",   "partition",     "offset",         "timestamp",
+                                                          "key",     "value",         "key_base64",     "value_base64",
+                                                          "headers", "key_schema_id", "value_schema_id"};
   if (!object.is_object())
     return;
   std::vector<std::string> others;
@@ -79,7 +121,8 @@ void check_timestamp_unit(std::int64_t timestamp, std::vector<std::string>& warn
         "\"timestamp\" looks like microseconds or nanoseconds, but is read as milliseconds since 1970");
 }
 
-client::new_record record_of_json(std::string_view text, bool keeps_partition, std::vector<std::string>& warnings) {
+client::new_record record_of_json(std::string_view text, const input_format& format,
+                                  std::vector<std::string>& warnings) {
   if (is_json_too_deep(text))
     throw std::invalid_argument{"the JSON is nested deeper than " + std::to_string(input_depth_max) + " levels"};
   auto object = nlohmann::json::parse(text, nullptr, false);
@@ -88,10 +131,11 @@ client::new_record record_of_json(std::string_view text, bool keeps_partition, s
   normalize_fields(object, warnings);
   if (!object.contains("value") && !object.contains("value_base64"))
     throw std::invalid_argument{"the object has no \"value\"; to send the line itself, leave out --input-format"};
-  client::new_record record{input_bytes(object, "key"), input_bytes(object, "value")};
+  client::new_record record{input_part(object, text, "key", format.has_json_key),
+                            input_part(object, text, "value", format.has_json_value)};
   record.timestamp = timestamp_ms{input_number(object, "timestamp", INT64_MAX)};
   check_timestamp_unit(record.timestamp.value(), warnings);
-  if (keeps_partition)
+  if (format.keeps_partitions)
     record.partition = partition_id{static_cast<std::int32_t>(input_number(object, "partition", INT32_MAX))};
   if (auto headers = object.find("headers"); headers != object.end())
     for (auto& header : *headers) {
@@ -105,6 +149,11 @@ client::new_record record_of_json(std::string_view text, bool keeps_partition, s
 }
 
 } // namespace
+
+bool input_format::is_filler(std::string_view line) const {
+  auto holds_json = kind == input_kind::json_lines || (kind == input_kind::lines && has_json_value && !empty_is_null);
+  return holds_json && line.find_first_not_of(" \t") == line.npos;
+}
 
 result<std::string_view> input_format::clean(std::string_view line, bool is_first) const {
   if (is_raw || kind == input_kind::whole)
@@ -122,7 +171,7 @@ result<std::string_view> input_format::clean(std::string_view line, bool is_firs
 result<client::new_record> input_format::parse(std::string_view text, std::vector<std::string>* warnings) const try {
   std::vector<std::string> unwanted;
   auto at = key_separator.empty() ? text.npos : text.find(key_separator);
-  auto record = kind == input_kind::json_lines ? record_of_json(text, keeps_partitions, warnings ? *warnings : unwanted)
+  auto record = kind == input_kind::json_lines ? record_of_json(text, *this, warnings ? *warnings : unwanted)
                 : at == text.npos              ? client::make_record(text)
                                   : client::make_record(text.substr(0, at), text.substr(at + key_separator.size()));
   if (empty_is_null && record.value && record.value->empty())

@@ -6,6 +6,7 @@
 #include "cli/consume/record_format.hpp"
 #include "cli/produce/input_format.hpp"
 #include "cli/produce/line_input.hpp"
+#include "cli/produce/record_encoder.hpp"
 #include "cli/produce/record_writer.hpp"
 #include "runtime/record/partitioner.hpp"
 
@@ -33,6 +34,7 @@ struct produce_arguments {
   connection_arguments connection;
   write_options producing;
   input_format format;
+  encoding_arguments encoding;
   std::vector<std::string> files;
   std::optional<std::int32_t> partition;
   std::vector<std::string> headers;
@@ -50,8 +52,10 @@ struct partition_total {
 /// A record's id is its line number, counted across all files.
 class produce_run {
 public:
-  produce_run(const produce_arguments& arguments, const streams& to, session& connected, const topic_info& topic)
-      : arguments_(arguments), to_(to), session_(connected), progress_(to.err, arguments.shows_progress),
+  produce_run(const produce_arguments& arguments, const streams& to, session& connected, const topic_info& topic,
+              record_encoder encoder)
+      : arguments_(arguments), encoder_(std::move(encoder)), to_(to), session_(connected),
+        progress_(to.err, arguments.shows_progress),
         writer_(connected.admin().access(), arguments.producing, [this](auto& done, auto) { take_delivery(done); }),
         keyless_(static_cast<std::int32_t>(topic.partitions.size())) {
     for (std::string_view header : arguments.headers) {
@@ -74,6 +78,7 @@ private:
   void print_summary(std::ostream& out) const;
 
   const produce_arguments& arguments_;
+  record_encoder encoder_;
   streams to_;
   session& session_;
   progress progress_;
@@ -161,13 +166,15 @@ void produce_run::name_sick_brokers() {
 }
 
 void produce_run::add_line(std::string_view line) {
-  if (arguments_.format.kind == input_kind::json_lines && line.find_first_not_of(" \t") == line.npos)
+  if (arguments_.format.is_filler(line))
     return;
   bytes_ += line.size();
   std::vector<std::string> warnings;
   auto record = arguments_.format.parse(line, &warnings);
   if (!record)
     return name_line(failed_, lines_, record.error().detail);
+  if (auto encoded = encoder_.encode(*record); !encoded)
+    return name_line(failed_, lines_, encoded.error().detail);
   for (const auto& warning : warnings)
     if (warned_.size() < lines_named_max && warned_.insert(warning).second)
       report(to_, place_of(lines_) + ": warning: " + warning + " (reported once)");
@@ -266,10 +273,18 @@ void produce_run::print_summary(std::ostream& out) const {
 int run_produce(const produce_arguments& arguments, const streams& to, session& connected) {
   if (arguments.format.kind != input_kind::lines && !arguments.format.key_separator.empty())
     return report_usage(to, {errc::invalid_argument, "--key-separator applies only to --input-format lines"});
+  if (!arguments.encoding.registry.empty() && !arguments.format.has_json_key && !arguments.format.has_json_value)
+    return report_usage(to, {errc::invalid_argument, "--registry needs --schema or --key-schema"});
+  if (arguments.format.has_json_key && arguments.format.kind != input_kind::json_lines
+      && arguments.format.key_separator.empty())
+    return report_usage(to, {errc::invalid_argument, "--key-schema needs --key-separator or --input-format json"});
+  auto encoder = record_encoder::open(arguments.encoding, connected);
+  if (!encoder)
+    return report(to, encoder.error());
   auto topic = connected.admin().await_topic(arguments.producing.topic, true);
   if (topic && arguments.partition)
     topic = topic->only({partition_id{*arguments.partition}});
-  return topic ? produce_run{arguments, to, connected, *topic}.run() : report(to, topic.error());
+  return topic ? produce_run{arguments, to, connected, *topic, *encoder}.run() : report(to, topic.error());
 }
 
 void add_input_options(CLI::App& produce, produce_arguments& arguments) {
@@ -304,6 +319,7 @@ void add_options(CLI::App& produce, produce_arguments& arguments) {
       ->check(non_negative())
       ->type_name("N");
   add_input_options(produce, arguments);
+  arguments.encoding.add_to(produce, arguments.format);
   produce.add_option("-H,--header", arguments.headers, "Add this header to every record; may be repeated")
       ->check([](const std::string& text) {
         return text.find('=') == std::string::npos ? "'" + text + "' has no value: write NAME=VALUE" : std::string{};

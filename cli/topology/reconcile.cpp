@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "cli/link/link_plan.hpp"
+#include "cli/schema/schema_plan.hpp"
 #include "cli/security/security_plan.hpp"
 #include "cli/topology/states.hpp"
 #include "runtime/wire/raft_voters.hpp"
@@ -96,6 +97,29 @@ struct operation_runner {
   }
 };
 
+/// After the topics, which must not wait for a registry while a cluster starts, and before the actors that use them.
+result<void> add_schema_steps(admin_client& admin, const config::topology& file, const reconcile_options& options,
+                              reconciliation& made) {
+  auto planned = plan_schemas(admin, file, options);
+  if (!planned && options.scope == topology::plan_scope::everything)
+    return fail(std::move(planned));
+  if (!planned) {
+    auto repeat_error = [cause = planned.error()]() -> result<void> {
+      return fail(cause == errc::invalid_config ? errc::io_error : cause.code, cause.detail); // it may not be up yet
+    };
+    planned = reconciliation{.steps = {{{topology::change_action::create, "schema", "registry"}, repeat_error}}};
+  }
+  auto first_actor = std::ranges::find_if(made.steps, [](const step& one) {
+    return one.change.kind == "actor" && one.change.action != topology::change_action::remove;
+  });
+  auto removals = std::ranges::find_if(planned->steps, [](const step& one) { return one.change.discards_data; });
+  made.steps.insert(first_actor, planned->steps.begin(), removals);
+  made.steps.insert(made.steps.end(), removals, planned->steps.end());
+  config::append(made.problems, std::move(planned->problems));
+  config::append(made.warnings, std::move(planned->warnings));
+  return {};
+}
+
 } // namespace
 
 result<reconciliation> reconcile(admin_client& admin, const config::topology& file, const reconcile_options& options) {
@@ -125,7 +149,7 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   for (auto& topic : file.topics)
     if (actual->topics.contains(topic.name))
       made.existing_topics.push_back(topic.name);
-  return made;
+  return add_schema_steps(admin, file, options, made).map([&] { return std::move(made); });
 }
 
 } // namespace troupe::command

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/cluster/replica_placement.hpp"
+#include "cli/schema/registry_access.hpp"
 #include "cli/topology/resource_planner.hpp"
 #include "runtime/topology/plan.hpp"
 
@@ -14,12 +15,14 @@ struct reconcile_options {
   std::function<result<void>(const placement&)> await_moves = {};
   /// Waits until a drained broker is empty.
   std::function<result<void>(std::int32_t broker)> await_drain = {};
+  registry_source registry = {};
 };
 
 struct reconciliation {
-  std::vector<step> steps;
-  config::mistakes problems;
-  std::vector<std::string> existing_topics; ///< of those that the file declares
+  std::vector<step> steps = {};
+  config::mistakes problems = {};
+  config::mistakes warnings = {};
+  std::vector<std::string> existing_topics = {}; ///< of those that the file declares
 };
 
 /// Changes nothing. The arguments must outlive the steps.

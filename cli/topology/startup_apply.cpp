@@ -21,7 +21,7 @@ bool is_final_refusal(errc code) {
   using enum errc;
   return code == invalid_topic || code == invalid_partitions || code == invalid_config || code == invalid_request
          || code == invalid_argument || code == policy_violation || code == unsupported_version
-         || code == topic_authorization_failed || code == permission_denied;
+         || code == topic_authorization_failed || code == permission_denied || code == malformed;
 }
 
 } // namespace
@@ -112,6 +112,7 @@ void apply_in_background(const config::topology& file, const std::string& path, 
     auto opened = session::open(connection);
     if (!opened)
       return spdlog::error("node: cannot apply the file: {}", sentence_of(opened.error()));
+    startup.use(**opened);
     for (auto& admin = (*opened)->admin(); !startup.is_done(); sleep_ms(startup_retry_ms))
       startup.attempt(admin);
   }}.detach();

@@ -15,6 +15,8 @@ public:
   /// `scope` is missing or additive. New topics wait a while for `brokers` brokers, to be spread over all of them.
   startup_apply(config::topology file, topology::plan_scope scope, std::size_t brokers, message_sink print);
 
+  /// Tells it the credentials for the schema registry.
+  void use(const session& connected) { options_.registry = {{}, connected.properties_file(), connected.credentials()}; }
   /// To be repeated until is_done().
   void attempt(admin_client& admin);
   bool is_done() const noexcept { return is_done_; }

@@ -23,6 +23,7 @@ struct topology_arguments {
   std::string file;
   config::topology_request request;
   connection_arguments connection;
+  std::string registry;
   bool is_json = false;
   bool checks = false;
   bool prunes = false;
@@ -43,8 +44,9 @@ std::string change_title(const topology::change& what) {
 
 class plan_run {
 public:
-  plan_run(const topology_arguments& arguments, const config::topology& file, const streams& to, admin_client& admin)
-      : arguments_(arguments), file_(file), to_(to), admin_(admin) {
+  plan_run(const topology_arguments& arguments, const config::topology& file, const streams& to, session& connected)
+      : arguments_(arguments), file_(file), to_(to), admin_(connected.admin()) {
+    options_.registry = {arguments.registry, connected.properties_file(), connected.credentials()};
     options_.prune = arguments.prunes;
     options_.await_moves = [this](const placement& moves) {
       progress shown{to_.err, arguments_.shows_progress};
@@ -100,6 +102,8 @@ private:
     auto planned = reconcile(admin_, file_, options_);
     if (!planned)
       return report(to_, planned.error());
+    for (auto& warning : planned->warnings)
+      report(to_, "warning: " + warning.message());
     report(to_, planned->problems);
     steps_ = std::move(planned->steps);
     return planned->problems.empty() ? exit_done : exit_usage;
@@ -180,8 +184,8 @@ int run_against_cluster(const topology_arguments& arguments, const config::topol
   }
   if (connection.command_config.empty())
     connection.command_config = declared.command_config;
-  return with_client(to, connection, [&](admin_client& admin) {
-    return (plan_run{arguments, file, to, admin}.*Action)();
+  return with_session(to, connection, [&](session& connected) {
+    return (plan_run{arguments, file, to, connected}.*Action)();
   });
 }
 
@@ -220,6 +224,7 @@ void add_plan_options(CLI::App& app, topology_arguments& arguments) {
       ->type_name("HOST:PORT")
       ->description(
           "Brokers to connect to, comma-separated; by default the file's nodes or, without any, TROUPE_SERVER");
+  add_registry_option(app, arguments.registry);
   app.add_flag("--prune", arguments.prunes,
                "Delete the topics, actors and other resources that the file does not declare");
   add_json_flag(app, arguments.is_json, "Print one JSON object per change");

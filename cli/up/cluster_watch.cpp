@@ -149,6 +149,7 @@ void cluster_watch::run() {
     lock.unlock();
     return is_awaited ? tell(all_ready) : void();
   }
+  startup_.use(**connected);
   do {
     auto brokers = awaited(); // only a later look counts: an earlier one may show a broker's previous run
     look((*connected)->admin());

@@ -2,6 +2,8 @@
 #include "cli/produce/input_format.hpp"
 #include "runtime/base/check.hpp"
 
+#include <nlohmann/json.hpp>
+
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe::command;
   input_format keyed{.key_separator = ":"};
@@ -12,5 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(split && (split->key ? split->key->size() + 1 : 0) + split->value->size() == line->size());
   auto parsed = input_format{.kind = input_kind::json_lines, .keeps_partitions = true}.parse(*line);
   CHECK(parsed ? parsed->partition.value() >= -1 && parsed->timestamp.value() >= -1 : !parsed.error().detail.empty());
+  auto typed = input_format{.kind = input_kind::json_lines, .has_json_key = true, .has_json_value = true}.parse(*line);
+  CHECK(!typed || !typed->value || nlohmann::json::accept(typed->value->view()));
   return 0;
 }

@@ -70,7 +70,8 @@ ROOMS = {
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/scheduler", "actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
-    "actors/admin": ["runtime/links", "runtime/tier:tier_board", "runtime/directories", "actors/admin_client", "actors/application:public", "actors/remote", "runtime/client", "runtime/security", "runtime/topology", "runtime/wire",
+    "actors/admin": ["actors/registry:gateway", "runtime/registry", "runtime/schema", "runtime/schema_client",
+                     "runtime/links", "runtime/tier:tier_board", "runtime/directories", "actors/admin_client", "actors/application:public", "actors/remote", "runtime/client", "runtime/security", "runtime/topology", "runtime/wire",
                      "runtime/worker", "actors/security", "runtime/net", "actors/supervision", "config", "actors/http", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
     "actors/admin_client": ["runtime/links", "runtime/metadata", "runtime/worker",
                             "runtime/security", "actors/interface", "actors/remote", "runtime/base", "runtime/client", "runtime/wire"],
@@ -94,6 +95,7 @@ ROOMS = {
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
                             "runtime/links", "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier"],
+                            "runtime/schema", "runtime/schema_client",
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.

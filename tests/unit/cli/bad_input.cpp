@@ -153,6 +153,22 @@ std::vector<refusals> with_link_refusals(std::vector<refusals> all) {
   return all;
 }
 
+std::vector<refusals> with_schema_refusals(std::vector<refusals> all) {
+  all.push_back({{"schema", "list"}, "--registry", {"", "ftp://127.0.0.1:1", "http://"}});
+  all.push_back({{"schema", "get"}, "--id", no_count});
+  all.push_back({{"schema", "compatibility"}, "--level", {"", "strict"}});
+  for (const auto* verb : {"register", "check"}) {
+    all.push_back({{"schema", verb, "s", "s.avsc"}, "--type", {"", "thrift"}});
+    all.push_back({{"schema", verb, "s", "s.avsc"}, "--reference", {"", "name", "=s", "name=", "name=s@0"}});
+    all.push_back({{"schema", verb, "s", "s.avsc"}, "--compatibility", {"", "strict"}});
+  }
+  for (const auto* option : {"--schema", "--key-schema"})
+    all.push_back({{"produce", "x"}, option, {"", "@1", "s@0", "s@-1", "s@99999999999"}});
+  all.push_back({{"consume", "x"}, "--filter", {"(", "a{2,1}"}});
+  all.push_back({{"consume", "x"}, "--where", {"", "total", "=1", "a=>1", "a[0]=1"}});
+  return all;
+}
+
 std::vector<refusals> all_refusals() {
   std::vector<refusals> all{
       {{"topic", "list"}, "--timeout", no_duration},
@@ -220,6 +236,7 @@ std::vector<refusals> all_refusals() {
     all.push_back({command, "--linger", no_duration});
     all.push_back({command, "--warmup", no_duration});
   }
+  all = with_schema_refusals(std::move(all));
   return with_recovery_refusals(with_store_refusals(with_security_refusals(with_link_refusals(std::move(all)))), file);
 }
 
@@ -248,6 +265,9 @@ const std::vector<refusals>& free_options() {
       {{"link"}, "--group", {}},
       {{"consume"}, "--group", {}},
       {{"produce"}, "--key-separator", {}},
+      {{"produce"}, "--message", {}},
+      {{"produce"}, "--key-message", {}},
+      {{"schema", "list"}, "--prefix", {}},
       {{"bench"}, "--topic", {}},
       {{"cert", "authority"}, "--name", {}},
       {{"cert", "node"}, "--host", {}},

@@ -1,0 +1,12 @@
+// The planner for a topology's [[schema]] entries. A file without any leaves the registry alone.
+#pragma once
+
+#include "cli/topology/reconcile.hpp"
+
+namespace troupe::command {
+
+/// Fills in steps, problems and warnings. Error: the registry could not be read.
+result<reconciliation> plan_schemas(admin_client& admin, const config::topology& file,
+                                    const reconcile_options& options);
+
+} // namespace troupe::command

@@ -1,0 +1,85 @@
+#include "cli/schema/schema_pruning.hpp"
+
+#include "cli/schema/declared_schemas.hpp"
+#include "cli/schema/version_check.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+/// The other subjects that any version refers to.
+result<std::set<std::string>> referenced_subjects(const schema_client::registry_client& registry,
+                                                  const std::string& subject) {
+  auto versions = live_versions(registry, subject);
+  if (!versions)
+    return fail(std::move(versions));
+  std::set<std::string> targets;
+  for (auto number : *versions) {
+    auto one = registry.version(subject, number);
+    if (!one)
+      return fail(std::move(one));
+    for (const auto& reference : one->source.references)
+      targets.insert(reference.subject);
+  }
+  targets.erase(subject);
+  return targets;
+}
+
+result<std::set<std::string>> unused_subjects(const schema_client::registry_client& registry,
+                                              const config::topology& file) {
+  auto all = registry.subjects();
+  if (!all)
+    return fail(std::move(all));
+  std::set<std::string> unused(all->begin(), all->end());
+  std::vector<std::string> unvisited;
+  auto keep = [&](const std::string& subject) {
+    if (unused.erase(subject) > 0)
+      unvisited.push_back(subject);
+  };
+  for (const auto& entry : file.schemas) {
+    keep(entry.subject);
+    for (const auto& reference : entry.references)
+      keep(reference.subject);
+  }
+  for (const auto& topic : file.topics)
+    for (const auto* suffix : {"-key", "-value"})
+      keep(topic.name + suffix);
+  while (!unvisited.empty() && !unused.empty()) {
+    auto targets = referenced_subjects(registry, unvisited.back());
+    if (!targets)
+      return targets;
+    unvisited.pop_back();
+    std::ranges::for_each(*targets, keep);
+  }
+  return unused;
+}
+
+} // namespace
+
+result<std::vector<step>> plan_subject_removals(const schema_client::registry_client& registry,
+                                                const config::topology& file, bool prune) {
+  auto unused = unused_subjects(registry, file);
+  if (!unused)
+    return fail(std::move(unused));
+  subject_graph referrers;
+  for (const auto& subject : *unused) {
+    referrers.try_emplace(subject);
+    auto targets = prune ? referenced_subjects(registry, subject) : std::set<std::string>{};
+    if (!targets)
+      return fail(std::move(targets));
+    for (const auto& target : *targets)
+      if (unused->contains(target))
+        referrers[target].insert(subject);
+  }
+  std::vector<step> steps;
+  for (const auto& subject : dependency_order(referrers))
+    steps.push_back(
+        {{topology::change_action::remove, "schema", subject, {}, true}, [registry, subject]() -> result<void> {
+           if (auto done = registry.delete_subject(subject); !done && done.error() != errc::not_found)
+             return fail(std::move(done));
+           return {};
+         }});
+  return steps;
+}
+
+} // namespace troupe::command
