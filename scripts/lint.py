@@ -20,7 +20,7 @@ FLAGS = ["-std=c++20", "-w", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPD
 WORK = Path("build/lint")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "troupe-lint"
 WEB_TOOLS = Path("scripts/web_lint")
-THIRD_PARTY = ["preact/dist/preact.umd.js", "preact/hooks/dist/hooks.umd.js", "@dagrejs/dagre/dist/dagre.min.js"]
+THIRD_PARTY = ["preact/dist/preact.umd.js", "preact/hooks/dist/hooks.umd.js", "@dagrejs/dagre/dist/dagre.min.js", "diff/dist/diff.min.js"]
 INCLUDE = re.compile(r'^#include ["<](.+?)[">].*$', re.M)
 
 

@@ -8,7 +8,7 @@ file(GLOB_RECURSE names RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/web CONFIGURE_DEPEN
 list(TRANSFORM names PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/web/ OUTPUT_VARIABLE files)
 list(APPEND names lib/chart.min.js)
 list(APPEND files ${TROUPE_CHART_JS})
-foreach(name dagre.min.js preact.umd.js hooks.umd.js licenses.txt)
+foreach(name dagre.min.js diff.min.js preact.umd.js hooks.umd.js licenses.txt)
   list(APPEND names lib/${name})
   list(APPEND files ${PROJECT_SOURCE_DIR}/third_party/${name})
 endforeach()
@@ -21,6 +21,6 @@ add_custom_command(OUTPUT ${embedded}
 set_source_files_properties(${embedded} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_library(actors/admin
   SOURCES ${embedded}
-  DEPENDS runtime/directories actors/admin_client actors/application actors/http actors/interface actors/remote actors/security actors/supervision config runtime/base runtime/client
-          runtime/links runtime/metadata runtime/metrics runtime/net runtime/record runtime/security runtime/tier runtime/topology runtime/wire runtime/worker
+  DEPENDS runtime/directories actors/admin_client actors/application actors/http actors/interface actors/registry actors/remote actors/security actors/supervision config runtime/base runtime/client
+          runtime/links runtime/metadata runtime/metrics runtime/net runtime/record runtime/registry runtime/schema runtime/schema_client runtime/security runtime/tier runtime/topology runtime/wire runtime/worker
   LINK spdlog::spdlog nlohmann_json::nlohmann_json re2)

@@ -64,6 +64,14 @@ json to_json(const std::optional<shown_bytes>& data) {
     out["text"] = content;
   else
     out["hex"] = hex(content, data->max_bytes);
+  if (const auto& decoding = data->decoding; decoding && !decoding->error.empty())
+    out["decode_error"] = decoding->error;
+  else if (decoding)
+    out["decoded"] = {{"schema_id", decoding->schema_id},
+                      {"json", decoding->json.substr(0, decoding->json.size() < decoding->json_bytes
+                                                            ? whole_characters(decoding->json)
+                                                            : std::string::npos)},
+                      {"json_bytes", decoding->json_bytes}};
   return out;
 }
 

@@ -20,11 +20,20 @@
 
 namespace troupe::admin {
 
+/// What a schema makes of a key or value.
+struct shown_decoding {
+  std::int32_t schema_id = 0;
+  std::string json{};         ///< as far as it is shown
+  std::size_t json_bytes = 0; ///< of the whole
+  std::string error{};        ///< instead of the others
+};
+
 /// Bytes as far as they are shown.
 struct shown_bytes {
   std::string content;
   std::size_t size_bytes = 0;    ///< of the whole
   std::size_t max_bytes = 1'024; ///< shown of text; a quarter of it of binary data
+  std::optional<shown_decoding> decoding{};
 };
 
 struct shown_record {

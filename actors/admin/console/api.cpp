@@ -19,8 +19,8 @@ bool api_call::matches_filter(std::string_view name) const {
 route_match find_route(const http_request& request) {
   static const auto routes = [] {
     http::router<api_route> all;
-    for (const auto& family : {cluster_api(), topic_api(), record_api(), group_api(), transaction_api(), link_api(),
-                               topology_api(), actor_call_api(), security_api()})
+    for (const auto& family : {cluster_api(), topic_api(), record_api(), schema_api(), group_api(), transaction_api(),
+                               link_api(), topology_api(), actor_call_api(), security_api()})
       for (const auto& route : family)
         all.add(route.kind == route_kind::query || route.kind == route_kind::write ? "POST" : "GET",
                 std::string{api_path_prefix}.append(route.name), route);

@@ -1,5 +1,6 @@
 // Reading and producing records.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/record_matcher.hpp"
 #include "actors/admin/console/record_search.hpp"
 #include "actors/admin_client/start_point.hpp"
 #include "runtime/client/open_batches.hpp"
@@ -7,8 +8,6 @@
 #include "runtime/record/partitioner.hpp"
 #include "runtime/wire/fetch.hpp"
 #include "runtime/wire/produce.hpp"
-
-#include <re2/re2.h>
 
 namespace troupe::admin {
 
@@ -71,17 +70,6 @@ result<partition_ranges> requested_ranges(api_call& call, const admin_client::to
   return ranges;
 }
 
-bool record_contains(const client::received_record& record, const RE2& pattern, std::string_view field) {
-  auto found_in = [&](std::string_view name, const std::optional<std::string_view>& text) {
-    return text && (field.empty() || field == name) && RE2::PartialMatch({text->data(), text->size()}, pattern);
-  };
-  auto in_header = [&](const record::header_view& header) {
-    return found_in("headers", header.key) || found_in("headers", header.value);
-  };
-  return pattern.pattern().empty() || found_in("key", record.key) || found_in("value", record.value)
-         || std::ranges::any_of(record.headers(), in_header);
-}
-
 json range_bounds(const partition_ranges& ranges, offset offset_range::*bound) {
   auto out = json::object();
   for (const auto& [partition, range] : ranges)
@@ -112,12 +100,9 @@ result<json> record_page_json(const record_page& page, const partition_ranges& s
 
 result<json> post_search(api_call& call) {
   const auto& arguments = call.arguments;
-  RE2::Options options{RE2::Quiet};
-  options.set_literal(!arguments.flag("regex"));
-  options.set_case_sensitive(arguments.flag("regex"));
-  const RE2 pattern{arguments.text("filter"), options};
-  if (!pattern.ok())
-    return fail(errc::invalid_argument, "'filter' is not a valid RE2 expression: " + pattern.error());
+  auto matcher = record_matcher::open(call);
+  if (!matcher)
+    return fail(std::move(matcher));
   auto topic = chosen_partitions(call, arguments.text("topic"));
   if (!topic)
     return fail(std::move(topic));
@@ -131,8 +116,9 @@ result<json> post_search(api_call& call) {
     return fail(std::move(ranges));
   record_query query;
   query.fetch = [&](partition_id partition, offset from) { return fetch_batches(call, *topic, partition, from); };
-  query.matches = [&, field = arguments.text("field")](const client::received_record& record) {
-    return record_contains(record, pattern, field);
+  query.matches = [&](const client::received_record& record) { return matcher->matches(record); };
+  query.annotate = [&](const client::received_record& record, shown_record& shown) {
+    matcher->annotate(record, shown);
   };
   query.time_used = [began = std::chrono::steady_clock::now()] {
     return (std::chrono::steady_clock::now() - began) / search_budget;
@@ -145,7 +131,11 @@ result<json> post_search(api_call& call) {
   }
   auto page = search_records(query, *ranges);
   page.errors.merge(offline);
-  return record_page_json(page, *ranges);
+  auto body = record_page_json(page, *ranges);
+  if (body && !matcher->blind_spot().empty())
+    (*body)["errors"].push_back("the filter may have missed records that could not be decoded: "
+                                + matcher->blind_spot());
+  return body;
 }
 
 /// Sent once: without a producer id, a retry could write the record twice.
@@ -193,7 +183,8 @@ route_list record_api() {
            {topic, partition, parameter::integer("offset", 0, INT64_MAX), parameter::integer("time_ms", 0, INT64_MAX),
             parameter::offsets("from"), parameter::offsets("to"), parameter::flag("newest_first"),
             parameter::flag("uncommitted"), parameter::text("filter", 1'000), parameter::flag("regex"),
-            parameter::choice("field", {"key", "value", "headers"}), parameter::integer("limit", 1, 500)},
+            parameter::text("where", 1'000), parameter::choice("field", {"key", "value", "headers"}),
+            parameter::integer("limit", 1, 500)},
            metadata::quota_type::consumer_byte_rate},
           {"records/produce",
            route_kind::write,

@@ -33,8 +33,11 @@ private:
   static constexpr std::int64_t window_max = std::int64_t{1} << 40;
 
   shown_record show(const client::received_record& record) const {
-    return show_record(partition_.value(), record.offset, record.timestamp, record.raw, query_.shown_max_bytes,
-                       query_.headers_max);
+    auto shown = show_record(partition_.value(), record.offset, record.timestamp, record.raw, query_.shown_max_bytes,
+                             query_.headers_max);
+    if (query_.annotate)
+      query_.annotate(record, shown);
+    return shown;
   }
 
   /// One fetch, which advances `span`. Going forward it stops at `limit` matches; going back it keeps the last ones.

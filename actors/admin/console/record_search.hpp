@@ -24,6 +24,8 @@ struct record_query {
   /// Returns batches from the offset on.
   std::function<result<std::vector<client::record_batch>>(partition_id, offset)> fetch{};
   std::function<bool(const client::received_record&)> matches{};
+  /// Optional: adds to what is shown of the record that has just matched.
+  std::function<void(const client::received_record&, shown_record&)> annotate{};
   /// The part of the time budget that has been used. Partitions share it evenly; from 2 on, none is started.
   std::function<double()> time_used{};
   bool newest_first = false;

@@ -10,6 +10,7 @@ import { GroupList } from "./pages/groups.js";
 import { LinkPage, LinksPage } from "./pages/links.js";
 import { NodePage } from "./pages/node.js";
 import { overviewPage } from "./pages/overview.js";
+import { SchemaPage, SubjectPage, SubjectsPage } from "./pages/schemas.js";
 import { securityPage } from "./pages/security.js";
 import { TopicPage } from "./pages/topic.js";
 import { TopicsPage } from "./pages/topics.js";
@@ -17,9 +18,9 @@ import { TopologyPage } from "./pages/topology.js";
 import { TransactionsPage } from "./pages/transactions.js";
 
 const TOAST_MS = 8000;
-const SECTIONS = ["Overview", "Topics", "Groups", "Queues", "Topology", "Transactions", "Links", "Security"];
+const SECTIONS = ["Overview", "Topics", "Schemas", "Groups", "Queues", "Topology", "Transactions", "Links", "Security"];
 /** @type {Fields} */
-const PARENTS = { node: "overview", topic: "topics", group: "groups", queue: "queues", actor: "topology", link: "links" };
+const PARENTS = { node: "overview", topic: "topics", subject: "schemas", schema: "schemas", group: "groups", queue: "queues", actor: "topology", link: "links" };
 
 /** @param {string} name @param {Fields} query @param {Session} session @param {Poll<Cluster>} cluster */
 function content(name, query, session, cluster) {
@@ -29,6 +30,9 @@ function content(name, query, session, cluster) {
     case "node": return h(NodePage, { query });
     case "topics": return h(TopicsPage, null);
     case "topic": return h(TopicPage, { query });
+    case "schemas": return h(SubjectsPage, null);
+    case "subject": return h(SubjectPage, { query });
+    case "schema": return h(SchemaPage, { id: query.name });
     case "groups": return page("Groups", null, h(GroupList, { title: "Consumer groups", query: { share: false } }));
     case "queues": return page("Queues", null, h(GroupList, { title: "Share groups", query: { share: true } }));
     case "group":

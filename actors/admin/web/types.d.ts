@@ -4,6 +4,7 @@ declare const preact: typeof import("preact");
 declare const preactHooks: typeof import("preact/hooks");
 declare const Chart: typeof import("chart.js").Chart;
 declare const dagre: typeof import("@dagrejs/dagre");
+declare const Diff: typeof import("diff");
 
 type Content = import("preact").ComponentChildren;
 type Maybe<T> = T | null | undefined;
@@ -71,7 +72,8 @@ interface Partition {
 }
 interface Config { name: string; value: string | null; source: string; read_only: boolean; documentation: string | null }
 
-type Bytes = { size_bytes: number; text?: string; hex?: string } | null;
+interface Decoded { schema_id: number; json: string; json_bytes: number }
+type Bytes = { size_bytes: number; text?: string; hex?: string; decoded?: Decoded; decode_error?: string } | null;
 interface LogRecord { partition: number; offset: number; timestamp_ms: number; key: Bytes; value: Bytes; headers: { key: Bytes; value: Bytes }[] }
 interface RecordPage { records: LogRecord[]; errors: string[]; remaining: number; from: Offsets; to: Offsets; ends: Offsets }
 
@@ -111,6 +113,12 @@ interface ClusterLinkDetails extends ClusterLink {
   groups: { name: string; is_share_group: boolean; state: string; partitions: number; lag: number; can_move: boolean }[];
 }
 
+interface SchemaReference { name: string; subject: string; version: number }
+interface SubjectRow { subject: string; version?: number; id?: number; format?: string; error?: string }
+interface SchemaVersion { subject: string; version: number; id: number; format: string; schema: string; references: SchemaReference[] }
+interface Subject { versions: number[]; compatibility: string | null; shown: SchemaVersion; base: SchemaVersion | null }
+interface SchemaById { format: string; schema: string; references: SchemaReference[]; versions: { subject: string; version: number }[] }
+
 /** What each GET route returns. */
 interface Routes {
   session: Session;
@@ -127,6 +135,9 @@ interface Routes {
   link: ClusterLinkDetails;
   topology: Topology;
   actor: Actor;
+  subjects: { registry: "built-in" | "external" | null; subjects: SubjectRow[]; count: number };
+  subject: Subject;
+  schema: SchemaById;
   users: { users: Query[] };
   acls: { acls: Query[] };
   quotas: { quotas: Query[] };

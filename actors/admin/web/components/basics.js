@@ -12,7 +12,7 @@ export function name(text) {
   return h("span", { class: "name", title: text }, h("span", null, characters.join("")), h("span", null, suffix));
 }
 
-/** @param {"topic" | "group" | "queue" | "actor" | "link"} page @param {string} text */
+/** @param {"topic" | "group" | "queue" | "actor" | "link" | "subject"} page @param {string} text */
 export const link = (page, text) => h("a", { href: pageUrl(page, { name: text }), "aria-label": text }, name(text));
 
 /** @param {number} id */

@@ -82,7 +82,7 @@ export function repeat(load, report, intervalMs = POLL_MS) {
  * @param {(data: Routes[R]) => void} [observe] sees each response before it is rendered
  * @returns {Poll<Routes[R]>}
  */
-export function usePoll(route, query = {}, observe) {
+export function usePoll(route, query = {}, observe, intervalMs = POLL_MS) {
   const path = query && `/v2/${route}?${queryString(query)}`;
   const [state, setState] = useState(/** @type {Poll<Routes[R]>} */ ({}));
   const [epoch, setEpoch] = useState(0);
@@ -92,7 +92,7 @@ export function usePoll(route, query = {}, observe) {
     return repeat(() => send(path).then(bodyOf), outcome => {
       if (outcome.data) observe?.(outcome.data);
       setState(before => ({ ...before, ...outcome }));
-    });
+    }, intervalMs);
   }, [path, epoch]);
   return state;
 }

@@ -34,6 +34,7 @@ function SearchForm({ partitions, onSearch }) {
     start === "time" && timeInput(),
     numberInput("Partition", "partition", { max: partitions - 1, placeholder: "All" }),
     input("Contains", "filter", { type: "search" }), select("In", "field", FIELDS),
+    input("JSON field", "where", { placeholder: "customer.country=DE" }),
     checkbox("Regex", "regex"), checkbox("Read uncommitted", "uncommitted"), h("button", { class: "primary" }, "Search"));
 }
 
@@ -46,6 +47,12 @@ const recordTable = (records, open, empty) => table("Records", records, [
   { title: "Value", cell: record => preview(record.value) },
   { title: "Headers", width: 5.5, numeric: true, cell: record => record.headers.length || "" },
 ], { rowKey: record => `${record.partition} ${record.offset}`, empty });
+
+/** @param {LogRecord[]} records */
+function decodeNote(records) {
+  const cause = records.map(({ key, value }) => value?.decode_error ?? key?.decode_error).find(Boolean);
+  return cause && note(`Some records are not decoded: ${cause}`);
+}
 
 /** @param {{topic: Topic}} props */
 export function RecordBrowser({ topic }) {
@@ -69,6 +76,7 @@ export function RecordBrowser({ topic }) {
     h("div", { class: "toolbar spread" },
       h(SearchForm, { partitions: topic.partitions, onSearch: fields => setSearch(newSearch(topic.name, fields)) }), h("div", { class: "toolbar" }, controls)),
     loaded(state, ({ records, errors, remaining }) =>
-      [problem(errors.slice(0, 5).join("; ")), recordTable(records, open, remaining > 0 || isLive ? "No records so far." : "No records found.")]),
+      [problem(errors.slice(0, 5).join("; ")), decodeNote(records),
+        recordTable(records, open, remaining > 0 || isLive ? "No records so far." : "No records found.")]),
     opened && h(RecordDialog, { topic: topic.name, record: opened, onClose: () => open(null) }));
 }

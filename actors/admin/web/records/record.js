@@ -4,44 +4,37 @@ import { Dialog } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { messageOf, post } from "../core/api.js";
 import { bytes, timestamp } from "../core/format.js";
+import { highlightJson } from "../core/json.js";
 import { h, useEffect, useMemo, useState } from "../core/preact.js";
+import { pageUrl } from "../core/router.js";
 
-const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:]+/g;
 const INDENTED_MAX = 200000;
-const DEPTH_MAX = 30;
-
-/** Works on tokens, because parsing would round 64-bit numbers and reorder keys. @param {string} text */
-function indentJson(text) {
-  try {
-    JSON.parse(text);
-  } catch {
-    return text;
-  }
-  let depth = 0;
-  const newline = (/** @type {number} */ level) => `\n${"  ".repeat(Math.min(level, DEPTH_MAX))}`;
-  return text.match(JSON_TOKEN)?.map((token, i, tokens) => {
-    if (token === "{" || token === "[") return token + newline(++depth);
-    if (token === "}" || token === "]") return newline(--depth) + token;
-    if (token === ",") return token + newline(depth);
-    if (token === ":") return ": ";
-    return tokens[i + 1] === ":" ? h("span", { class: "json-key" }, token) : token;
-  });
-}
 
 /** @param {Bytes} data */
-const textOf = data => (data ? data.text ?? `0x${data.hex}` : h("i", { class: "note" }, "null"));
+const textOf = data => (data ? data.decoded?.json ?? data.text ?? `0x${data.hex}` : h("i", { class: "note" }, "null"));
 
 /** @param {Bytes} data */
 export const preview = data => h("code", { class: "line" }, textOf(data));
 
+/** @param {string} text */
+const indented = text => (text.length <= INDENTED_MAX ? highlightJson(text) : text);
+
+/** @param {string} title @param {number} size @param {Decoded} decoded */
+function decodedPayload(title, size, { schema_id: id, json, json_bytes: jsonBytes }) {
+  const shownBytes = new Blob([json]).size;
+  return [h("h3", null, title, h("span", { class: "note" }, ` ${bytes(size)}, `, h("a", { href: pageUrl("schema", { name: id }) }, `schema ${id}`))),
+    h("pre", { "aria-label": title }, indented(json)), shownBytes < jsonBytes && note(`Only the first ${bytes(shownBytes)} of the JSON are shown.`)];
+}
+
 /** @param {string} title @param {Bytes} data @param {boolean} isRaw */
 function payload(title, data, isRaw) {
   if (!data) return [h("h3", null, title), preview(data)];
+  if (data.decoded && !isRaw) return decodedPayload(title, data.size_bytes, data.decoded);
   const { text, hex = "", size_bytes: size } = data;
   const shownBytes = text === undefined ? hex.length / 2 : new Blob([text]).size;
-  const content = text && !isRaw && text.length <= INDENTED_MAX ? indentJson(text) : text ?? hex.replace(/../g, "$& ");
+  const content = text && !isRaw ? indented(text) : text ?? hex.replace(/../g, "$& ");
   return [h("h3", null, title, h("span", { class: "note" }, ` ${bytes(size)}${hex && ", binary"}`)), h("pre", { "aria-label": title }, content),
-    shownBytes < size && note(`Only the first ${bytes(shownBytes)} are shown.`)];
+    shownBytes < size && note(`Only the first ${bytes(shownBytes)} are shown.`), data.decode_error && problem(`Not decoded: ${data.decode_error}`)];
 }
 
 /** @param {string} topic @param {LogRecord} record */

@@ -1,0 +1,123 @@
+// Subjects, their versions, and schemas by id.
+#include "actors/admin/console/schema_access.hpp"
+#include "runtime/registry/registry.hpp"
+
+namespace troupe::admin {
+
+namespace {
+
+using schema_client::registered_schema;
+using schema_client::registry_client;
+
+constexpr std::size_t subject_rows_max = 50;
+
+/// The built-in registry's rule. The console applies it to an external registry too, which does not know the user.
+bool may_see_subject(const api_call& call, std::string_view subject) {
+  return call.may_describe(troupe::registry::topic_of_subject(subject));
+}
+
+json source_json(const schema_client::schema_source& source) {
+  auto references = json::array();
+  for (const auto& one : source.references)
+    references.push_back({{"name", one.name}, {"subject", one.subject}, {"version", one.version}});
+  return {{"format", schema::name(source.type)}, {"schema", source.text}, {"references", std::move(references)}};
+}
+
+json schema_version_json(const registered_schema& one) {
+  auto out = source_json(one.source);
+  out.update({{"subject", one.subject}, {"version", one.version}, {"id", one.id}});
+  return out;
+}
+
+json subject_row(const api_call& call, const registry_client& registry, const std::string& subject) {
+  if (!call.has_time())
+    return {{"subject", subject}};
+  auto latest = registry.version(subject);
+  if (!latest)
+    return {{"subject", subject}, {"error", latest.error().detail}};
+  return {{"subject", subject},
+          {"version", latest->version},
+          {"id", latest->id},
+          {"format", schema::name(latest->source.type)}};
+}
+
+result<json> get_subjects(api_call& call) {
+  const auto& environment = call.request.environment;
+  auto rows = json::array();
+  if (!has_schema_registry(environment))
+    return json{{"registry", nullptr}, {"subjects", rows}, {"count", 0}};
+  auto registry = registry_for(call);
+  if (!registry)
+    return fail(std::move(registry));
+  auto names = registry->subjects();
+  if (!names)
+    return fail(std::move(names));
+  std::erase_if(*names, [&](const auto& name) { return !call.matches_filter(name) || !may_see_subject(call, name); });
+  for (auto i = call.arguments.integer<std::size_t>("skip"); i < names->size() && rows.size() < subject_rows_max; ++i)
+    rows.push_back(subject_row(call, *registry, (*names)[i]));
+  return json{{"registry", environment.schemas ? "built-in" : "external"},
+              {"subjects", std::move(rows)},
+              {"count", names->size()}};
+}
+
+result<json> get_subject(api_call& call) {
+  auto subject = call.arguments.text("name");
+  if (!may_see_subject(call, subject))
+    return fail(errc::permission_denied, "subject " + subject + " needs Describe on its topic");
+  auto registry = registry_for(call);
+  if (!registry)
+    return fail(std::move(registry));
+  auto versions = registry->versions(subject);
+  if (!versions)
+    return fail(std::move(versions));
+  auto shown = registry->version(subject, call.arguments.integer("version", schema_client::latest_version));
+  if (!shown)
+    return fail(std::move(shown));
+  json out{{"versions", *versions}, {"shown", schema_version_json(*shown)}, {"base", nullptr}};
+  auto later = std::ranges::lower_bound(*versions, shown->version);
+  if (auto number = call.arguments.integer("base", later == versions->begin() ? 0 : *std::prev(later)); number > 0) {
+    auto base = registry->version(subject, number);
+    if (!base)
+      return fail(std::move(base));
+    out["base"] = schema_version_json(*base);
+  }
+  auto level = registry->level(subject);
+  out["compatibility"] = level ? json(schema::name(*level)) : json();
+  return out;
+}
+
+result<json> get_schema_by_id(api_call& call) {
+  auto id = call.arguments.integer("id");
+  auto registry = registry_for(call);
+  if (!registry)
+    return fail(std::move(registry));
+  auto found = registry->by_id(id);
+  if (!found)
+    return fail(std::move(found));
+  auto uses = registry->versions_of_id(id);
+  if (!uses && uses.error() != errc::not_found)
+    return fail(std::move(uses));
+  auto versions = json::array();
+  for (const auto& [subject, version] : uses.value_or(std::vector<schema_client::subject_version>{}))
+    if (may_see_subject(call, subject))
+      versions.push_back({{"subject", subject}, {"version", version}});
+  if (versions.empty() && !call.request.environment.schemas
+      && !call.allows(metadata::acl_operation::describe, metadata::acl_resource::cluster))
+    return fail(errc::permission_denied, "schema " + std::to_string(id) + " needs Describe on a topic that uses it");
+  auto out = source_json(found->source);
+  out["versions"] = std::move(versions);
+  return out;
+}
+
+} // namespace
+
+route_list schema_api() {
+  return {{"subjects", route_kind::read, get_subjects, {parameter::text("filter"), parameter::integer("skip")}},
+          {"subject",
+           route_kind::read,
+           get_subject,
+           {parameter::text("name").required(), parameter::integer("version", 1), parameter::integer("base", 1)}},
+          {"schema", route_kind::read, get_schema_by_id, {parameter::integer("id", 1).required()}}};
+}
+
+} // namespace troupe::admin
