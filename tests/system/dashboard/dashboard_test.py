@@ -16,6 +16,7 @@ import group_wire  # noqa: E402
 import linked  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
+import schema_samples  # noqa: E402
 import secure_node  # noqa: E402
 import shop  # noqa: E402
 import tiered  # noqa: E402
@@ -466,6 +467,44 @@ def links_show_their_progress_and_problems(bench):
     page.tile("State", "unreachable")
     page.go("topics")
     link("delete", "--delete-mirrors", "--yes")
+
+
+@cases.case
+def schemas_are_listed_compared_and_decode_records(bench):
+    bench.page.go("schemas").shows("no schema registry")
+    with schema_samples.RegistryNode() as broker:
+        broker.register("money", schema_samples.MONEY)
+        for fields in ([], [{"name": "note", "type": "string", "default": "", "doc": MARKUP}]):
+            broker.register("orders-value", schema_samples.order(*fields), "-r", "shop.Money=money")
+        broker.register(MARKUP, f'syntax = "proto3";\nmessage Click {{ string url = 1 [json_name = "{MARKUP}"]; }}\n', suffix=".proto")
+        broker.produce("orders", [{**schema_samples.an_order(i), "note": MARKUP} for i in (1, 2, 2**53 + 1)], "--schema", "orders-value")
+        console_api.produce(broker, "orders", ["\0\0\0\x7f\x7fan unknown id"])
+        page = bench.open(broker.admin_port).go("schemas")
+        check_equal(page.rows("Subjects"), [[MARKUP, "Protobuf", "1", "4"], ["money", "Avro", "1", "1"], ["orders-value", "Avro", "2", "3"]], "subjects")
+        page.screenshot("subjects")
+        page.click(MARKUP)
+        page.shows("<img src=x", "pre")
+        page.go("subject", name="orders-value").tile("Compatibility", "BACKWARD")
+        added = page.until("[...document.querySelectorAll('ins')].map(e => e.textContent).join('')")
+        check('"name": "note"' in added and MARKUP in added and "total" not in added, added)
+        check_equal(page.value("document.querySelectorAll('del, main img').length"), 0, "removed lines and markup")
+        check_equal(page.rows("References"), [["shop.Money", "money", "1"]], "references")
+        page.screenshot("subject")
+        check_nothing_is_clipped(page)
+        check_themes_and_phone(page)
+        page.fill(version="1")
+        page.until("!document.querySelector('ins') && !document.querySelector('pre').textContent.includes('note')")
+        page.go("topic", name="orders").shows("Some records are not decoded")
+        page.screenshot("decoded-records")
+        page.submit(where="id>2")
+        page.click(page.rows("Records", lambda rows: len(rows) == 1)[0][0])
+        page.shows('{\n  "id": 9007199254740993,', "dialog")
+        page.shows(MARKUP, "dialog")
+        check_equal(page.value("document.querySelectorAll('main img').length"), 0, "markup from a record")
+        page.screenshot("decoded-record")
+        page.click("schema 3")
+        check_equal(page.rows("Versions"), [["orders-value", "2"]], "the uses of the id")
+        page.tab.call("Page.navigate", url="about:blank")  # before its node stops
 
 
 @cases.case

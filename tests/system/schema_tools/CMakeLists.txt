@@ -1,0 +1,2 @@
+troupe_system_tests(schema_tools)
+set_tests_properties(schema_tools/manual PROPERTIES RESOURCE_LOCK default-ports)
