@@ -39,7 +39,7 @@ ROOMS = {
     "config": ["runtime/directories", "runtime/security", "runtime/base", "runtime/metadata", "runtime/net:address",
                "runtime/object_store"],
     "actors/supervision": ["actors/scheduler", "runtime/base"],
-    "actors/interface": ["runtime/mirror:local_log", "runtime/share:outcome", "runtime/share:request", "runtime/memory",
+    "actors/interface": ["runtime/share:outcome", "runtime/share:request", "runtime/memory",
                          "runtime/security:principal", "runtime/net", "actors/supervision:supervision_log",
                          "actors/scheduler:deadline_timer", "runtime/base", "runtime/record", "runtime/raft",
                          "runtime/metadata", "runtime/coordinator"],
@@ -94,8 +94,8 @@ ROOMS = {
     "cli": ["runtime/directories", "actors/application:public", "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
-                            "runtime/links", "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier"],
-                            "runtime/schema", "runtime/schema_client",
+                            "runtime/links", "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier",
+                            "runtime/schema", "runtime/schema_client"],
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.
@@ -129,7 +129,8 @@ OPT_IN = {
 }
 
 # A module, and a plain struct of a higher one that it includes without linking that library.
-HEADER_ONLY = {("runtime/metadata", "config/node_options.hpp")}
+HEADER_ONLY = {("runtime/metadata", "config/node_options.hpp"), ("actors/interface", "runtime/mirror/local_log.hpp"),
+               ("actors/partition", "runtime/mirror/local_log.hpp")}
 
 # These use the rooms; no room uses them.
 USERS = ["tests", "examples"]

@@ -169,6 +169,27 @@ std::vector<refusals> with_schema_refusals(std::vector<refusals> all) {
   return all;
 }
 
+std::vector<refusals> with_bench_refusals(std::vector<refusals> all) {
+  for (auto kind : {"produce", "consume", "latency"})
+    all.push_back({{"bench", kind}, "--seconds", {"", "0", "-1", "x", "1e300", "nan"}});
+  all.push_back({{"bench", "latency"}, "--size", {"0", "7"}}); // the time when a record is due does not fit
+  for (auto kind : {"produce", "latency"}) {
+    words command{"bench", kind};
+    all.push_back({command, "--rate", {"", "-1", "x", "1e300", "nan"}});
+    all.push_back({command, "--size", no_size});
+    all.push_back({command, "--partitions", no_count});
+    all.push_back({command, "--partitions", {"20001"}});
+    all.push_back({command, "--producers", no_count});
+    all.push_back({command, "--producers", {"65"}});
+    all.push_back({command, "--acks", no_acks});
+    all.push_back({command, "--compression", no_codec});
+    all.push_back({command, "--batch-size", no_size});
+    all.push_back({command, "--linger", no_duration});
+    all.push_back({command, "--warmup", no_duration});
+  }
+  return all;
+}
+
 std::vector<refusals> all_refusals() {
   std::vector<refusals> all{
       {{"topic", "list"}, "--timeout", no_duration},
@@ -218,26 +239,9 @@ std::vector<refusals> all_refusals() {
     all.push_back({command, "--overlay", {"/nonexistent.toml"}});
   all.push_back({{"apply", file}, "--give-up", no_duration});
   all.push_back({{"topology", "draw", file}, "--format", {"png"}});
-  for (auto kind : {"produce", "consume", "latency"})
-    all.push_back({{"bench", kind}, "--seconds", {"", "0", "-1", "x", "1e300", "nan"}});
   all.insert(all.end(), std::begin(client_refusals), std::end(client_refusals));
-  all.push_back({{"bench", "latency"}, "--size", {"0", "7"}}); // the time when a record is due does not fit
-  for (auto kind : {"produce", "latency"}) {
-    words command{"bench", kind};
-    all.push_back({command, "--rate", {"", "-1", "x", "1e300", "nan"}});
-    all.push_back({command, "--size", no_size});
-    all.push_back({command, "--partitions", no_count});
-    all.push_back({command, "--partitions", {"20001"}});
-    all.push_back({command, "--producers", no_count});
-    all.push_back({command, "--producers", {"65"}});
-    all.push_back({command, "--acks", no_acks});
-    all.push_back({command, "--compression", no_codec});
-    all.push_back({command, "--batch-size", no_size});
-    all.push_back({command, "--linger", no_duration});
-    all.push_back({command, "--warmup", no_duration});
-  }
-  all = with_schema_refusals(std::move(all));
-  return with_recovery_refusals(with_store_refusals(with_security_refusals(with_link_refusals(std::move(all)))), file);
+  all = with_schema_refusals(with_link_refusals(with_bench_refusals(std::move(all))));
+  return with_recovery_refusals(with_store_refusals(with_security_refusals(std::move(all))), file);
 }
 
 /// Options for which every text is a value, as far as a command can know without a node.
