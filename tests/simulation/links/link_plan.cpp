@@ -22,10 +22,8 @@ plan draw_linked_cluster(std::int64_t fault_time_ms, bool compacts, bool needs_t
   auto replicas = drawn.nodes.front().offsets_topic_replication_factor;
   auto min_insync = replicas == 3 ? 2 : 1;
   drawn.topics = {{transaction_topic, 3, static_cast<std::int16_t>(replicas), min_insync}};
-  for (auto& node : drawn.nodes) {
+  for (auto& node : drawn.nodes)
     node.default_replication_factor = replicas;
-    node.min_insync_replicas = min_insync;
-  }
   drawn.rot = false; // a corrupt batch that a failback has discarded elsewhere cannot be repaired
   drawn.recreates_topics = true;
   drawn.think_max_ms = 250;
