@@ -133,7 +133,10 @@ errc group_shard::admit_from_link(group_map::const_iterator of, const commit_off
   if (of == groups_.end())
     return errc::none;
   const auto& [members, offsets] = std::tie(of->second.members, of->second.offsets);
-  auto is_own = [since](const auto& one) { return one.second.link_version < 0 && one.second.committed_at >= since; };
+  auto is_own = [&](const auto& one) {
+    return one.second.link_version < 0
+           && one.second.committed_at >= cluster_->mirrored_since(one.first.topic).value_or(since);
+  };
   if (!members.is_deserted() || offsets.has_pending() || std::ranges::any_of(offsets.committed(), is_own))
     return errc::group_not_empty;
   // A write in flight may be a client's. An older version is that of a coordinator that the link has replaced.

@@ -9,11 +9,11 @@ using namespace troupe::coordinator;
 namespace {
 
 struct mirrored_story : group_story {
-  mirrored_story() { cluster().mirrors_since = timestamp_ms{0}; }
+  mirrored_story() { cluster().mirrors["t"] = timestamp_ms{0}; }
 
-  std::string copy(std::int64_t at, std::int64_t version = 5) {
+  std::string copy(std::int64_t at, std::int64_t version = 5, const std::string& topic = "t") {
     commit_offsets what;
-    what.offsets.push_back({{"t", 0}, offset{at}, no_leader_epoch, {}});
+    what.offsets.push_back({{topic, 0}, offset{at}, no_leader_epoch, {}});
     what.link_version = version;
     return ask_code(what);
   }
@@ -45,14 +45,16 @@ CAF_TEST(a link leaves a group with members alone) {
 CAF_TEST(a failback overwrites what was committed before it) {
   commit("", -1, 20);
   pass(1);
-  cluster().mirrors_since = now().wall;
+  cluster().mirrors["t"] = now().wall;
+  cluster().mirrors["new"] = timestamp_ms{0};
+  CAF_CHECK_EQUAL(copy(1, 5, "new"), "none");
   CAF_CHECK_EQUAL(copy(7), "none");
 }
 
 CAF_TEST(a late commit of a link is refused) {
   copy(7, 6);
   CAF_CHECK_EQUAL(copy(3, 5), "busy");
-  cluster().mirrors_since.reset();
+  cluster().mirrors.clear();
   CAF_CHECK_EQUAL(copy(3, 9), "unknown_topic_or_partition");
   CAF_CHECK_EQUAL(committed(), 7);
 }
@@ -62,7 +64,7 @@ CAF_TEST(copied offsets expire only after the promotion) {
   auto retention_ms = group_settings{}.offsets_retention_ms;
   pass(2 * retention_ms);
   CAF_CHECK_EQUAL(committed(), 7);
-  cluster().mirrors_since.reset();
+  cluster().mirrors.clear();
   pass(retention_ms);
   CAF_CHECK_EQUAL(committed(), -1);
 }

@@ -41,11 +41,14 @@ public:
   }
   group_configs configs_of(const std::string&) const override { return configs; }
   bool is_actor(const std::string&) const override { return has_actor; }
-  std::optional<timestamp_ms> mirrored_since(std::string_view) const override { return mirrors_since; }
+  std::optional<timestamp_ms> mirrored_since(std::string_view name) const override {
+    auto found = mirrors.find(name);
+    return found == mirrors.end() ? std::nullopt : std::optional{found->second};
+  }
 
   group_configs configs;
   bool has_actor = false;
-  std::optional<timestamp_ms> mirrors_since;
+  std::map<std::string, timestamp_ms, std::less<>> mirrors;
 
 private:
   std::map<std::string, std::int32_t> sizes_{{"t", 4}};
