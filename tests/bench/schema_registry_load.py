@@ -53,8 +53,8 @@ def load(options):
                     broker.registry.ok("GET", f"/schemas/ids/{SCHEMAS}")
                 figures.append((time.monotonic() - began, process.rss_bytes(one.pid) / 1e6))
                 one.stop()
-    for name, figures in zip(("without the registry", f"until schema {SCHEMAS:,} is served"), times.values()):
-        seconds, megabytes = map(statistics.median, zip(*figures))
+    for name, figures in zip(("without the registry", f"until schema {SCHEMAS:,} is served"), times.values(), strict=True):
+        seconds, megabytes = map(statistics.median, zip(*figures, strict=True))
         print(f"start {name}: {seconds:.2f} s, {megabytes:.0f} MB resident", flush=True)
 
 

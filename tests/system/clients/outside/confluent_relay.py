@@ -17,7 +17,7 @@ SERVERS, URL = sys.argv[1:3]
 sys.path.insert(0, sys.argv[3])
 from shop.order_pb2 import Basket  # noqa: E402
 
-NOON = datetime.datetime(2024, 2, 29, 12, tzinfo=datetime.timezone.utc)
+NOON = datetime.datetime(2024, 2, 29, 12, tzinfo=datetime.UTC)
 # It lacks the actor's `items`, has a `coupon` that the actor lacks, and its id is an int.
 AVRO = json.dumps({"type": "record", "name": "shop.Order", "fields": [
     {"name": "note", "type": ["string", "null"]}, {"name": "id", "type": "int"}, {"name": "coupon", "type": "string"},
