@@ -244,7 +244,8 @@ private:
 std::set<std::string> undeclared_topics(const desired_state& desired, const cluster_state& actual) {
   std::set<std::string> names;
   for (auto& [name, topic] : actual.topics)
-    if (!desired.topics.contains(name) && !metadata::is_internal_topic(name) && !topic.has_link)
+    if (!desired.topics.contains(name) && !metadata::is_internal_topic(name) && name != metadata::schemas_topic_name
+        && !topic.has_link)
       names.insert(name);
   for (auto& [name, actor] : desired.actors) {
     names.erase(metadata::changelog_topic(name));
