@@ -4,6 +4,7 @@
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/coordinator/shard.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/record/transactional_producer_id.hpp"
 #include "runtime/wire/add_offsets_to_txn.hpp"
 #include "runtime/wire/add_partitions_to_txn.hpp"
 #include "runtime/wire/end_txn.hpp"
@@ -96,12 +97,25 @@ public:
   }
 };
 
+/// A Flink job that resumes from a checkpoint repeats the commit of the checkpoint's transaction, which has ended at
+/// the source. It goes on after INVALID_TXN_STATE, and fails for good after INVALID_PRODUCER_ID_MAPPING.
+bool is_of_former_source(const metadata::metadata_image& image, producer_id producer) {
+  if (record::is_transactional_producer(producer))
+    return false;
+  auto has_promoted = false;
+  image.for_each_topic([&](const metadata::topic& topic) { has_promoted |= topic.mirror && !topic.is_mirror(); });
+  return has_promoted;
+}
+
 class end_txn_operation final : public transaction_operation<wire::end_txn_response> {
 public:
   void start(const operation_context& context, const wire::request_header& header, wire::end_txn_request& request) {
     constexpr wire::api_version bumps_epoch_since = 5;
     coordinator::end_transaction command{identity_in(request), request.committed, header.version >= bumps_epoch_since};
-    auto fill = [this, version = header.version](auto&, transaction_reply& reply) {
+    auto fill = [this, version = header.version, producer = command.producer.id](const operation_context& later,
+                                                                                 transaction_reply& reply) {
+      if (reply.code == errc::invalid_producer_id_mapping && is_of_former_source(*later.view.image, producer))
+        reply.code = errc::invalid_txn_state;
       response_ = {0, transaction_error_number(reply.code, version >= producer_fenced_since),
                    reply.what.producer.id.value(), reply.what.producer.epoch.value()};
     };
