@@ -39,7 +39,7 @@ result<void> validate_mirrors(link_check& check, std::span<checked_topic*> topic
   for (const auto& verdict : response->topics) {
     auto topic = std::ranges::find_if(topics, [&](const auto* one) { return one->info.name == verdict.name; });
     auto valid = kafka_result(verdict.error_code, verdict.error_message);
-    if (!valid && valid.error() == errc::topic_authorization_failed) // the link itself needs no such permission
+    if (!valid && is_denied(valid.error())) // the link itself needs no such permission
       check.add(finding_severity::warning, "permission", verdict.name,
                 "cannot check that its mirror can be created: this needs Create in this cluster");
     else if (!valid)

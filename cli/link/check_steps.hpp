@@ -20,6 +20,10 @@ struct link_finding {
   std::string message;
 };
 
+inline bool is_denied(const error& why) {
+  return why == errc::topic_authorization_failed || why == errc::permission_denied;
+}
+
 struct checked_topic {
   admin_client::topic_info info;
   described_configs configs{};

@@ -19,7 +19,7 @@ constexpr std::int32_t first_batch_fetch_bytes = 1;
 void explain_unmatched_pattern(link_check& check, const std::string& pattern) {
   auto is_denied = metadata::check_topic_name(pattern) == errc::none && [&] {
     auto described = check.source.describe_topic(pattern);
-    return !described && described.error() == errc::topic_authorization_failed;
+    return !described && is_denied(described.error());
   }();
   if (is_denied)
     check.add(finding_severity::error, "permission", pattern, "the link's user may not describe it at the source");
@@ -75,7 +75,7 @@ link_finding probe_finding(const std::string& topic, const partition_probe& prob
             "partition " + std::to_string(probe.index) + " has a transaction open since offset "
                 + std::to_string(probe.bounds->stable.value()) + "; a promotion waits for its end"};
   const auto& why = probe.bounds.error();
-  if (why == errc::topic_authorization_failed)
+  if (is_denied(why))
     return {finding_severity::error, "permission", topic, "the link's user may not read it at the source"};
   if (why == errc::wrong_format)
     return {finding_severity::error, "message_format", topic,

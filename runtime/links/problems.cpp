@@ -73,7 +73,7 @@ void add_source_problems(const wire::link_sync_report& round, link_status& into)
     into.problems.push_back({{},
                              {},
                              true,
-                             source + " is no longer cluster " + into.link.source_cluster_id,
+                             round.problems.empty() ? source + " is another cluster" : round.problems.front(),
                              "correct --source with " + command_text("alter", into) + ", or keep the records with "
                                  + command_text("failover", into)});
   } else if (!round.is_source_reachable) {
