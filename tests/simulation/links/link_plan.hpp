@@ -15,11 +15,11 @@ enum class link_ending : std::uint8_t { promotion, failover, source_lost, repair
 enum class promotion_step : std::uint8_t { closing, offset_stored, aborts_appended, closed, promoted };
 enum class promotion_victim : std::uint8_t { partition_leader, link_coordinator, controller };
 
-constexpr std::array link_ending_names{"promotion", "failover", "failover without the source",
-                                       "unclean election, repair and promotion"};
-constexpr std::array promotion_step_names{"closing", "promotion offset stored", "aborts appended", "closed",
-                                          "promoted"};
-constexpr std::array promotion_victim_names{"partition leader", "link coordinator", "controller"};
+inline constexpr std::array link_ending_names{"promotion", "failover", "failover without the source",
+                                              "unclean election, repair and promotion"};
+inline constexpr std::array promotion_step_names{"closing", "promotion offset stored", "aborts appended", "closed",
+                                                 "promoted"};
+inline constexpr std::array promotion_victim_names{"partition leader", "link coordinator", "controller"};
 
 struct promotion_crash {
   promotion_step step = promotion_step::closing;

@@ -1,11 +1,13 @@
 """Groups move without a gap or a repeat."""
 import functools
+import struct
 
 import confluent_kafka
 import node
 import packages
 import process
 import share_wire
+import wire
 from kafka_sources import java, output_of
 from linking import PATIENCE_S, Destination, bounds, commit, expect, leader_epoch, numbered, write
 from report import Cases, check, check_equal
@@ -84,17 +86,22 @@ def groups_move_from_a_source_with_lower_epochs(kafka):
 @cases.case
 def offsets_follow_resets_until_the_group_has_moved(kafka):
     def metadata():
-        consumer = confluent_kafka.Consumer({"bootstrap.servers": target.address, "group.id": "follows"})
-        committed, = consumer.committed([confluent_kafka.TopicPartition("resets", 0)], PATIENCE_S)
-        consumer.close()
-        return committed.offset, committed.metadata, committed.leader_epoch
+        """From OffsetFetch 5, because confluent-kafka reads past the end of the metadata."""
+        with target.members[0].connect() as connection:
+            reader = connection.call(9, 5, wire.string("follows") + struct.pack(">i", 1) + wire.string("resets") + struct.pack(">ii", 1, 0))
+        reader.number("i")
+
+        def partition():
+            _, offset, epoch, text, _ = reader.number("i"), reader.number("q"), reader.number("i"), reader.string(), reader.number("h")
+            return offset, text, epoch
+        return [found for _, partitions in reader.array(lambda: (reader.string(), reader.array(partition))) for found in partitions]
 
     write(kafka, kafka.create_topic("resets"), numbered(0, 100))
     with Destination() as target:
         target.link(kafka, "resets")
         for offset, copied in ((80, 80), (30, 30), (500, 100)):
             commit(kafka, "follows", "resets", offset, f"at {offset}")
-            expect(metadata, (copied, f"at {offset}", None), "the offset, its metadata and no epoch")
+            expect(metadata, [(copied, f"at {offset}", -1)], "the offset, its metadata and no epoch")
         commit(target.members[0], "follows", "resets", 55)
         commit(kafka, "follows", "resets", 10)
         for offset in (1, 2):  # two further rounds
@@ -109,10 +116,15 @@ def a_share_group_resumes_at_its_start_offset(kafka):
     with kafka.connect() as connection:
         share_wire.configure(connection, "workers", {"share.auto.offset.reset": "earliest"})
     check_equal(read_with_java("share", kafka, "workers", "jobs", 60), [f"v{i}" for i in range(60)], "jobs at the source")
-    write(kafka, "jobs", numbered(60, 100))
+    write(kafka, "jobs", numbered(60, 70))
+    check_equal(read_with_java("share", kafka, "workers", "jobs", 10), [f"v{i}" for i in range(60, 70)], "further jobs at the source")
+    write(kafka, "jobs", numbered(70, 100))
+    with kafka.connect() as connection:
+        start = share_wire.offsets(connection, "workers")[1][0][0]  # Kafka's may be one acknowledgement behind
+    check_equal(start in (60, 70), True, f"a start offset of {start} at the source")
     with Destination() as target:
         link = target.link(kafka, "jobs")
         link.catch_up("--group", "workers")
         check_equal(link.differences(), [], "what `link verify` finds")
         link("promote")
-        check_equal(read_with_java("share", target, "workers", "jobs", 40), [f"v{i}" for i in range(60, 100)], "jobs after the move")
+        check_equal(read_with_java("share", target, "workers", "jobs", 100 - start), [f"v{i}" for i in range(start, 100)], "jobs after the move")

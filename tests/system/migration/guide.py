@@ -5,7 +5,7 @@ import pathlib
 import manual
 import node
 import process
-from linking import PATIENCE_S, Destination, check_same_records, commit, numbered, write
+from linking import PATIENCE_S, Destination, check_same_records, commit, numbered, troupe, write
 from report import check, check_equal
 
 
@@ -23,7 +23,7 @@ def follow(source, secure_address, add_user):
             terminal.run(dataclasses.replace(command, line=line), 2 * PATIENCE_S)
         for topic in ("orders", "orders-eu"):
             check_equal(check_same_records(source, target, topic), (100, 100), f"records of {topic}")
-        check(not target.leaders("unrelated"), "other topics are not copied")
+        check("unrelated" not in troupe(target, "topic", "list"), "other topics are not copied")
         write(target, "orders", numbered(100, 110))
         read = process.run(["kcat", "-b", target.address, "-G", "billing", "-e", "orders"], PATIENCE_S).stdout.decode().split()
         check_equal(read, [f"v{i}" for i in range(60, 110)], "what the group reads after the move")

@@ -43,6 +43,7 @@ def write_varied(source, topic, first):
 
 def write_interleaved(source, topic):
     """30 committed, 20 aborted and 5 plain records. A commit and an abort lie inside another producer's transaction."""
+    before = len(values(source, topic))
     outer, inner = transactor(source, f"{topic}-outer", **{"compression.type": "zstd"}), transactor(source, f"{topic}-inner")
     for commits in (False, True):
         transact(outer, topic, numbered(0, 10, f"outer-{commits}"), None)
@@ -50,7 +51,7 @@ def write_interleaved(source, topic):
         (outer.commit_transaction if commits else outer.abort_transaction)(PATIENCE_S)
     write(source, topic, numbered(20, 25))
     transact(outer, topic, numbered(25, 35), True)
-    expect(lambda: len(values(source, topic)) % 35, 0, "the last commit marker")
+    expect(lambda: len(values(source, topic)), before + 35, "the last commit marker")
 
 
 def compact(source, topic, is_done):

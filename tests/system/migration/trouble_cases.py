@@ -24,8 +24,7 @@ def an_unclean_election_fails_the_partition_until_it_is_repaired(kafka):
 
     kafka.create_topic("unclean", 1, {"unclean.leader.election.enable": "true"})
     write(kafka, "unclean", numbered(0, 50))
-    with Destination(3) as target, kafka.broker(2).launch() as second, kafka.broker(3).launch() as third:
-        expect(lambda: second.answers() and third.answers(), True, "two more brokers")
+    with Destination(3) as target, kafka.broker(2) as second, kafka.broker(3) as third:
         link = target.link(kafka, "unclean")
         kafka.move("unclean", [2, 3])
         write(kafka, "unclean", numbered(50, 100))

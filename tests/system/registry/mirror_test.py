@@ -1,5 +1,6 @@
 """A _schemas topic of another registry, mirrored by a cluster link."""
 import json
+import time
 
 import linked
 import process
@@ -17,7 +18,7 @@ def write(source, keytype, value, **key):
         return part and json.dumps(part, separators=(",", ":")).encode()
     record = wire.record(0, encoded({"keytype": keytype, **key, "magic": int(keytype == "SCHEMA")}), encoded(value and key | value))
     with source.connect() as connection:
-        check_equal(connection.produce(TOPIC, 0, wire.batch([], body=record, count=1))[0], 0, "writing to the source")
+        check_equal(connection.produce(TOPIC, 0, wire.batch([], first_time=time.time_ns() // 10**6, body=record, count=1))[0], 0, "writing to the source")
 
 
 def write_schema(source, subject, version, schema_id, schema):

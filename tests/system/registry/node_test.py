@@ -9,7 +9,7 @@ import wire
 from report import Cases, check, check_equal, main
 from schema_registry import TOPIC, RegistryNode, avro_record, framed
 
-INVALID_TOPIC, POLICY_VIOLATION, INVALID_RECORD = 17, 44, 87
+INVALID_TOPIC, INVALID_REQUEST, INVALID_RECORD = 17, 42, 87
 VALIDATED = {"confluent.value.schema.validation": "true"}
 cases = Cases("registry")
 
@@ -62,7 +62,7 @@ def the_topic_is_guarded_only_while_the_registry_is_on():
         broker.registry.register("a", avro_record("a"))
         with broker.connect() as connection:
             check_equal(connection.produce(TOPIC, 0, record)[0], INVALID_TOPIC, "producing")
-            check_equal(connection.delete_topic(TOPIC), POLICY_VIOLATION, "deleting")
+            check_equal(connection.delete_topic(TOPIC), INVALID_REQUEST, "deleting, in a version without TOPIC_DELETION_DISABLED")
         check("cleanup.policy=compact" in refusal(broker, "topic", "alter", TOPIC, "-o", "cleanup.policy=compact,delete"), "retention")
         check("more partitions" in refusal(broker, "topic", "alter", TOPIC, "--partitions", 2), "adding partitions")
         check_equal(broker.stop(), 0, "exit code")

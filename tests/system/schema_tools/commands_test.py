@@ -62,7 +62,7 @@ def every_format_makes_a_round_trip(broker):
     broker.register("clicks-value", CLICK, suffix=".proto")
     broker.register("readings-value", READING, suffix=".json")
     for topic, document, more in [("trip", an_order(2**63 - 1), []), ("readings", {"level": 0.5, "note": "a\x1b\u202e"}, []),
-                                  ("clicks", {"page": {"url": "/é"}, "user": "7"}, ["--message", "web.Click"])]:
+                                  ("clicks", {"page": {"url": "/é"}, "user": 7}, ["--message", "web.Click"])]:
         broker.produce(topic, [document], "--schema", f"{topic}-value", *more)
         check_equal(broker.consume(topic, "--decode"), [document], topic)
     check(broker.run("consume", "readings", "--from-beginning", "-e", "-d")[0].strip().isprintable(), "controls are escaped")

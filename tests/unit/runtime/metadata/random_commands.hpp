@@ -107,7 +107,7 @@ public:
                        text(),
                        text(),
                        {{text(), id(), number(), {{text(), text()}}}},
-                       std::vector<acl_binding>{{acl_resource::group, text()}},
+                       std::vector<acl_binding>{{acl_resource::group, text(), acl_pattern::prefixed, text()}},
                        {id()}};
     case 31:
       return commit_mirrors{node(), {{id(), partition(), leader_epoch{number()}, make_.progress()}}};

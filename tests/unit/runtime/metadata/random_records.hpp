@@ -109,7 +109,13 @@ public:
     case 31:
       return retired_topic_record{id(), flip() ? std::optional{flip()} : std::nullopt};
     case 32:
-      return link_record{{text(), link(), {text(), flip()}, flip(), flip(), {{acl_resource::group, text()}}}, flip()};
+      return link_record{{text(),
+                          link(),
+                          {text(), flip()},
+                          flip(),
+                          flip(),
+                          {{acl_resource::group, text(), acl_pattern::prefixed, text()}}},
+                         flip()};
     case 33:
       return topic_mirror_record{id(), {text(), text(), id(), mirror_state::paused, timestamp_ms{number()}, {text()}}};
     case 34:
