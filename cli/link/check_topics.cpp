@@ -17,11 +17,11 @@ constexpr std::int32_t first_batch_fetch_bytes = 1;
 
 /// A topic that the user may not describe is not listed, but a request by name tells it from a missing one.
 void explain_unmatched_pattern(link_check& check, const std::string& pattern) {
-  auto is_denied = metadata::check_topic_name(pattern) == errc::none && [&] {
+  auto is_hidden = metadata::check_topic_name(pattern) == errc::none && [&] {
     auto described = check.source.describe_topic(pattern);
     return !described && is_denied(described.error());
   }();
-  if (is_denied)
+  if (is_hidden)
     check.add(finding_severity::error, "permission", pattern, "the link's user may not describe it at the source");
   else
     check.add(check.topics.empty() ? finding_severity::error : finding_severity::warning, "selection", "",
