@@ -19,6 +19,7 @@ FLAGS = ["-std=c++20", "-w", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPD
          '-DTROUPE_VERSION=""', '-DTROUPE_SOURCE_DIR=""', '-DTROUPE_BUILD_DIR=""']
 WORK = Path("build/lint")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "troupe-lint"
+GENERATED = WORK / "generated"
 WEB_TOOLS = Path("scripts/web_lint")
 THIRD_PARTY = ["preact/dist/preact.umd.js", "preact/hooks/dist/hooks.umd.js", "@dagrejs/dagre/dist/dagre.min.js", "diff/dist/diff.min.js"]
 INCLUDE = re.compile(r'^#include ["<](.+?)[">].*$', re.M)
@@ -69,6 +70,14 @@ def translation_units(new: list[str]) -> list[str]:
     return units
 
 
+def generate_protobuf_classes() -> None:
+    """Runs protoc as every troupe_protobuf() call of the build does, since the sources include its headers."""
+    GENERATED.mkdir(exist_ok=True)
+    for path in map(Path, output("git", "ls-files", "*CMakeLists.txt")):
+        for files in re.findall(r"^troupe_protobuf\(\S+ (.+)\)$", path.read_text(), re.M):
+            output("protoc", f"-I{path.parent}", f"--cpp_out={GENERATED}", *files.split())
+
+
 def tidy(unit: str, new: list[str]) -> bool:
     inputs = sorted(included_by(unit))
     checked = "--header-filter=(" + "|".join(path for path in inputs if path in new) + ")$"
@@ -78,7 +87,8 @@ def tidy(unit: str, new: list[str]) -> bool:
         return True
     source = WORK / f"{key[:16]}.cpp"
     source.write_text(unit)
-    done = subprocess.run([CLANG_TIDY, "--quiet", checked, str(source), "--", *FLAGS], capture_output=True, text=True)
+    done = subprocess.run([CLANG_TIDY, "--quiet", checked, str(source), "--", *FLAGS, f"-isystem{GENERATED}"],
+                          capture_output=True, text=True)
     source.unlink()
     if done.returncode != 0:
         print(done.stdout + done.stderr, flush=True)
@@ -131,6 +141,7 @@ def main() -> int:
                       for path in new if path.endswith("/go.mod")),
         **lint_console(),
     }
+    generate_protobuf_classes()
     with ThreadPoolExecutor(int(os.environ.get("JOBS", "2"))) as pool:
         results["clang-tidy"] = all(list(pool.map(lambda unit: tidy(unit, cpp), translation_units(cpp))))
     print(f"lint: {len(cpp)} C++, {len(python)} Python and {len(shell)} shell files;",
