@@ -21,7 +21,7 @@ checked<std::optional<admin_address>> parse_registry_listener(const node_options
 
 bool is_http_url(std::string_view url) { return url.starts_with("http://") || url.starts_with("https://"); }
 
-std::string without_credentials(std::string_view url) {
+std::string without_user_info(std::string_view url) {
   auto at = url.rfind('@');
   return at == url.npos ? std::string{url} : std::string{url.substr(0, url.find("//") + 2)}.append(url.substr(at + 1));
 }
@@ -55,7 +55,7 @@ std::string advertised_registry_url(const node_options& node) {
   }
   std::string urls;
   for (auto url : metadata::split_list(node.schema_registry_url))
-    urls += (urls.empty() ? "" : ",") + without_credentials(url);
+    urls += (urls.empty() ? "" : ",") + without_user_info(url);
   return urls;
 }
 

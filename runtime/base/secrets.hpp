@@ -14,15 +14,15 @@ inline bool is_secret_key(std::string_view key) {
   return std::ranges::any_of(words, [key](const char* word) { return key.find(word) != std::string_view::npos; });
 }
 
-/// Hides the user and password of a URL. Other text is unchanged.
+/// Hides the user and password of each URL in a list. Other text is unchanged.
 inline std::string without_credentials(std::string url) {
   constexpr std::string_view separator = "://";
-  auto scheme_end = url.find(separator);
-  if (scheme_end == std::string::npos)
-    return url;
-  auto begin = scheme_end + separator.size();
-  auto at = url.rfind('@', url.find_first_of("/?#", begin));
-  return at == std::string::npos || at < begin ? url : url.replace(begin, at - begin, "(hidden)");
+  for (auto begin = url.find(separator); begin != std::string::npos; begin = url.find(separator, begin)) {
+    begin += separator.size();
+    if (auto at = url.rfind('@', url.find_first_of("/?#", begin)); at != std::string::npos && at >= begin)
+      url.replace(begin, at - begin, "(hidden)");
+  }
+  return url;
 }
 
 } // namespace troupe

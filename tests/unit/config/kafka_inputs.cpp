@@ -235,6 +235,8 @@ CAF_TEST(secrets stay out of hints and effective values) {
                        "sasl.oauthbearer.expected.issuer=i\nsasl.oauthbearer.expected.audience=a"),
                   "");
   CAF_CHECK_EQUAL(shown("sasl_oauthbearer_jwks_endpoint_url"), "https://(hidden)@login.example/a@b");
+  CAF_CHECK_EQUAL(load("schema.registry.url=https://a:b@one,https://a:b@two"), "");
+  CAF_CHECK_EQUAL(shown("schema_registry_url"), "https://(hidden)@one,https://(hidden)@two");
 }
 
 CAF_TEST(each source overrides the one before) {
