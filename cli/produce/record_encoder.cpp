@@ -2,6 +2,7 @@
 
 #include "cli/common/arguments.hpp"
 #include "cli/schema/registry_access.hpp"
+#include "runtime/schema/framing.hpp"
 
 namespace troupe::command {
 
@@ -77,6 +78,10 @@ result<record_encoder> record_encoder::open(const encoding_arguments& arguments,
 }
 
 result<void> record_encoder::encode(client::new_record& record) const {
+  // Readers prefer the id in such a header, and would take the new id in front of the payload for data.
+  std::erase_if(record.headers, [this](const client::new_header& one) {
+    return (key_ && one.key == schema::key_schema_id_header) || (value_ && one.key == schema::value_schema_id_header);
+  });
   return encode_part(record.key, key_, arguments_.key, "key").and_then([&] {
     return encode_part(record.value, value_, arguments_.value, "value");
   });
