@@ -76,6 +76,7 @@ registered_schema to_schema(const json& object) {
 }
 
 errc code_of(int status, std::int32_t error_code) {
+  constexpr std::int32_t no_route = 404;
   constexpr std::int32_t invalid_schema = 42201;
   constexpr std::int32_t schema_too_large = 42209;
   if (status >= 500 || status == 408 || status == 429)
@@ -86,7 +87,7 @@ errc code_of(int status, std::int32_t error_code) {
     return errc::permission_denied;
   if (status == 413 || error_code == schema_too_large)
     return errc::too_large;
-  if (error_code == 0)
+  if (error_code == 0 || error_code == no_route)
     return errc::invalid_config;
   if (status == 404)
     return errc::not_found;
@@ -121,8 +122,8 @@ registry_error read_refusal(const std::string& server, const response& refusal) 
   if (failure.code == errc::authentication_failed)
     failure.detail = server + " requires a valid login: " + failure.detail;
   else if (failure.code == errc::invalid_config)
-    failure.detail = server + " does not respond like one, so check its URL: " + failure.detail + " "
-                     + excerpt(refusal.body, quoted_max_bytes);
+    failure.detail = server + " does not respond like one, so check its URL: " + failure.detail
+                     + (message.empty() ? " " + excerpt(refusal.body, quoted_max_bytes) : "");
   return failure;
 }
 

@@ -1,6 +1,7 @@
 #include "runtime/schema_client/record_filter.hpp"
 
 #include "runtime/base/text.hpp"
+#include "runtime/schema/avro/logical.hpp"
 #include "runtime/schema/limits.hpp"
 
 #include <algorithm>
@@ -58,6 +59,20 @@ std::partial_ordering compare_numbers(const std::string& a, const std::string& b
   return whole_text_as<double>(a).value_or(0) <=> whole_text_as<double>(b).value_or(0);
 }
 
+/// Timestamps with a time zone compare as instants, whatever their offsets and their digits after the point.
+std::partial_ordering compare_texts(std::string_view a, std::string_view b) {
+  for (std::size_t digits : {9, 6}) { // 64 bits of nanoseconds end in the year 2262
+    schema::avro::node timestamp;
+    timestamp.logical = schema::avro::logical_type::timestamp;
+    timestamp.scale = digits;
+    auto first = parse_temporal(timestamp, a);
+    auto second = parse_temporal(timestamp, b);
+    if (first && second)
+      return *first <=> *second;
+  }
+  return a <=> b;
+}
+
 /// Decimals and Protobuf's 64-bit integers are strings in JSON, and compare as numbers too.
 std::partial_ordering compare_field(const nlohmann::json& field, const field_condition& condition) {
   if (field.is_structured() || (condition.is_quoted && !field.is_string()))
@@ -66,7 +81,7 @@ std::partial_ordering compare_field(const nlohmann::json& field, const field_con
   if (!condition.is_quoted && is_number_text(condition.literal))
     return is_number_text(text) ? compare_numbers(text, condition.literal) : std::partial_ordering::unordered;
   if (field.is_string())
-    return text <=> condition.literal;
+    return compare_texts(text, condition.literal);
   return text == condition.literal ? std::partial_ordering::equivalent : std::partial_ordering::unordered;
 }
 

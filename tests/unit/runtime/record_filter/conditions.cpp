@@ -37,6 +37,13 @@ CAF_TEST(paths reach nested fields and array elements and keys) {
   CAF_CHECK(holds("value=not json", "not json"));
 }
 
+CAF_TEST(timestamps compare as instants) {
+  constexpr auto event = R"({"at":"2026-01-31T12:00:00.250Z","until":"9999-12-31T00:00:00.000001Z"})";
+  for (const auto* condition : {"at>2026-01-31T12:00:00Z", "at=2026-01-31T13:00:00.25+01:00", "at>2026-01-31",
+                                "at<2026-01-31T08:00:00-05:00", "until>9999-12-31T00:00:00Z"})
+    CAF_CHECK(holds(condition, event));
+}
+
 CAF_TEST(a missing field is null) {
   check_all(true, {"coupon=null", "nothing=null", "id.inner=null", "nothing!=1", "customer!=null"});
   CAF_CHECK(holds("value=null", std::nullopt));

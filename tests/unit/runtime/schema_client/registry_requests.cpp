@@ -37,13 +37,15 @@ CAF_TEST(a_refusal_is_final_and_keeps_its_code) {
       {{403, R"({"error_code":40301,"message":"Denied"})"}, "permission_denied: Denied"},
       {{404, "<html>"},
        "invalid_config: the schema registry at a does not respond like one, so check its URL: HTTP 404 <html>"},
+      {{404, R"({"error_code":404,"message":"No route"})"},
+       "invalid_config: the schema registry at a does not respond like one, so check its URL: No route"},
       {{200, R"({"id":"7"})"},
        R"(invalid_config: the schema registry's response is not a schema id, so check its URL: {"id":"7"})"}};
   for (const auto& [given, expected] : cases) {
     responses["POST /subjects/s/versions"] = given;
     CAF_CHECK_EQUAL(error_of(client({"a", "b"}).register_schema("s", {})), expected);
   }
-  CAF_CHECK_EQUAL(servers_asked, "aaaaaaa");
+  CAF_CHECK_EQUAL(servers_asked, "aaaaaaaa");
   CHECK_VALUE(client().by_id(1).error().error_code, 40403);
 }
 
