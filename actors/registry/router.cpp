@@ -113,11 +113,15 @@ private:
     }));
   }
 
-  static call_reply unreachable(call_fate fate, node_id node, const error& why) {
+  call_reply unreachable(call_fate fate, node_id node, const error& why) const {
     auto is_late = why == errc::timed_out;
-    return call_reply::failure(fate, is_late ? api_code::timed_out : api_code::forwarding_failed,
-                               "Broker " + std::to_string(node.value()) + " serves the schema registry, but "
-                                   + why.detail + (is_late ? "; every broker needs schema_registry_listener" : ""));
+    auto text = "Broker " + std::to_string(node.value()) + " serves the schema registry, but " + why.detail;
+    if (const auto* broker = image_->find_broker(node); broker && broker->is_sick())
+      text += "; it is sick: " + metadata::sickness_text(broker->sickness);
+    else if (is_late)
+      text += node == settings_.self ? "; check its disk and the other replicas of _schemas"
+                                     : "; check its log, and that it has schema_registry_listener";
+    return call_reply::failure(fate, is_late ? api_code::timed_out : api_code::forwarding_failed, text);
   }
 
   void finish(outgoing call, call_reply reply) {

@@ -82,6 +82,23 @@ reply<std::vector<std::int32_t>> versions_to_delete(const schema_arguments& argu
   return registry.version(subject, *version, scope).map([](const auto& one) { return std::vector{one.version}; });
 }
 
+/// What a dry run can foresee of the registry's refusal.
+result<void> check_unreferenced(const schema_arguments& arguments, const std::vector<std::int32_t>& versions,
+                                const registry_client& registry) {
+  const auto& subject = arguments.chosen.subject;
+  auto is_deleted_too = [&](const schema_client::subject_version& one) {
+    return one.subject == subject && !arguments.chosen.version;
+  };
+  for (auto version : versions)
+    for (auto id : registry.referenced_by(subject, version).value_or(std::vector<std::int32_t>{}))
+      for (const auto& one : registry.versions_of_id(id).value_or(std::vector<schema_client::subject_version>{}))
+        if (!is_deleted_too(one))
+          return fail(errc::invalid_request,
+                      printable(subject + " version " + std::to_string(version) + " cannot be deleted: " + one.subject
+                                + " version " + std::to_string(one.version) + " refers to it"));
+  return {};
+}
+
 reply<void> delete_versions(const schema_arguments& arguments, std::int32_t version, const registry_client& registry) {
   constexpr std::array deleted_already{40401, 40402, 40404, 40406};
   auto remove = [&](schema_client::deletion how) {
@@ -134,6 +151,8 @@ int check_schema(const schema_arguments& arguments, const streams& to, const reg
     return report_candidate(to, arguments, messages.error());
   if (arguments.is_json) {
     to.out << to_line({{"subject", subject}, {"compatible", messages->empty()}, {"messages", *messages}});
+  } else if (auto versions = live_versions(registry, subject); versions && versions->empty()) {
+    to.out << "valid; " << printable(subject) << " has no version to compare it with\n";
   } else {
     to.out << (messages->empty() ? "compatible with " : "not compatible with ") << printable(subject) << '\n';
     for (const auto& message : *messages)
@@ -147,6 +166,8 @@ int delete_schema(const schema_arguments& arguments, const streams& to, const re
   auto versions = versions_to_delete(arguments, registry);
   if (!versions)
     return report(to, versions.error().detail);
+  if (auto unused = arguments.is_dry_run ? check_unreferenced(arguments, *versions, registry) : result<void>{}; !unused)
+    return report(to, unused.error().detail);
   if (!arguments.is_dry_run && !versions->empty())
     if (auto done = delete_versions(arguments, versions->back(), registry); !done)
       return report(to, done.error().detail);

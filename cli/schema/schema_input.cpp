@@ -52,7 +52,9 @@ result<schema::format> infer_format(const std::string& text, const std::string& 
     return *found;
   if (extension == ".json" && !nlohmann::json::accept(text))
     return schema::format::json; // whose parser names the place of the syntax error
-  return fail(errc::invalid_argument, "cannot tell the schema's format: set it to avro, protobuf or json");
+  return fail(
+      errc::invalid_argument,
+      "cannot tell the schema's format: set it to avro, protobuf or json, with --type or a topology's 'format'");
 }
 
 result<void> clean_schema_text(std::string& text) {

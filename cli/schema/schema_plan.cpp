@@ -96,9 +96,9 @@ result<std::optional<std::int32_t>> schema_planner::resolve(const config::schema
     return found->version;
   if (found.error() != errc::not_found)
     return fail(std::move(found));
-  made_.problems.push_back(
-      schema_mistake(file_, entry, "references", "has an unknown reference",
-                     found.error().detail + "; declare the subject in a [[schema]], and leave out 'version'"));
+  made_.problems.push_back(schema_mistake(file_, entry, "references", "has an unknown reference",
+                                          "declare the subject in a [[schema]], and give the reference no 'version'. "
+                                              + found.error().detail));
   return std::nullopt;
 }
 
@@ -191,8 +191,9 @@ result<void> schema_planner::add(const declared_schema& declared) {
     else if (found.error() != errc::not_found && found.error() != errc::malformed)
       return fail(std::move(found));
     if (found && found->version != versions->back())
-      made_.warnings.push_back(schema_mistake(file_, entry, {}, "is version " + std::to_string(found->version),
-                                              "the subject's latest version is " + std::to_string(versions->back())));
+      made_.warnings.push_back(
+          schema_mistake(file_, entry, {}, "is version " + std::to_string(found->version),
+                         "the subject's latest version is " + std::to_string(versions->back()) + ", and stays so"));
   }
   if (!versions->empty() && only_missing_) {
     outcomes_.try_emplace(entry.subject, subject_outcome{versions->back()});

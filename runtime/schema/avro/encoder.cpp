@@ -49,6 +49,7 @@ std::optional<std::string> duration_bytes(const json::value& source) {
 }
 
 std::string expectation(const node& type, bool is_default) {
+  const auto precision = ", with at most " + std::to_string(type.scale) + " digits after the point";
   switch (is_default ? logical_type::none : type.logical) {
   case logical_type::decimal:
     return "a decimal with at most " + std::to_string(type.precision - type.scale) + " digits before the point and "
@@ -62,11 +63,11 @@ std::string expectation(const node& type, bool is_default) {
   case logical_type::date:
     return "a date such as \"2024-01-31\"";
   case logical_type::time:
-    return "a time such as \"23:59:00.000\"";
+    return "a time such as \"23:59:00.000\"" + precision;
   case logical_type::timestamp:
-    return "a timestamp such as \"2024-01-31T23:59:00.000Z\"";
+    return "a timestamp such as \"2024-01-31T23:59:00.000Z\"" + precision;
   case logical_type::local_timestamp:
-    return "a local timestamp such as \"2024-01-31T23:59:00.000\"";
+    return "a local timestamp such as \"2024-01-31T23:59:00.000\"" + precision;
   case logical_type::none:
     break;
   }
