@@ -56,6 +56,17 @@ bool startup_apply::awaits_brokers(admin_client& admin) {
   return count < brokers_ && monotonic_ms() < awaits_until_ms_;
 }
 
+/// A standby may start while its primary is down. The link and the topics that it selects then wait, and the rest goes
+/// on.
+bool startup_apply::waits_for_source(const topology::change& what, const error& why) {
+  auto waits = what.kind == "link" ? why == errc::invalid_config && options_.scope == topology::plan_scope::missing
+                                   : is_link_missing_ && what.kind == "topic" && why == errc::invalid_request;
+  if (waits)
+    print_once(what.kind + ' ' + what.name + ": " + sentence_of(why) + "; retrying");
+  is_link_missing_ |= waits;
+  return waits;
+}
+
 bool startup_apply::run(const step& one) {
   auto& what = one.change;
   auto subject = what.kind + ' ' + what.name;
@@ -69,6 +80,8 @@ bool startup_apply::run(const step& one) {
     print_once(subject + ": not applied, because the change discards data; use `troupe apply`");
   else if (auto done = one.run())
     print_once(subject + (creates ? ": created" : ": updated"));
+  else if (waits_for_source(what, done.error()))
+    return true;
   else if (done.error() == errc::topic_already_exists || !give_up(subject, done.error()))
     return false;
   if (creates_topic)
@@ -94,7 +107,8 @@ void startup_apply::attempt(admin_client& admin) {
     });
   if (!topics_left_.empty() && awaits_brokers(admin))
     return;
-  is_done_ = std::ranges::all_of(planned->steps, [this](auto& one) { return run(one); });
+  is_link_missing_ = false;
+  is_done_ = std::ranges::all_of(planned->steps, [this](auto& one) { return run(one); }) && !is_link_missing_;
   has_failed_ |= is_done_ && !topics_left_.empty();
 }
 

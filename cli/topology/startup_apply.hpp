@@ -25,6 +25,7 @@ public:
   bool has_failed() const noexcept { return has_failed_; }
 
 private:
+  bool waits_for_source(const topology::change& what, const error& why);
   bool awaits_brokers(admin_client& admin);
   /// False: try again later.
   bool run(const step& one);
@@ -40,6 +41,7 @@ private:
   std::size_t most_brokers_ = 0;
   std::int64_t awaits_until_ms_ = 0;
   bool is_done_;
+  bool is_link_missing_ = false; ///< in this attempt
   bool has_failed_ = false;
 };
 
