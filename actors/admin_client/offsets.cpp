@@ -59,7 +59,10 @@ result<std::vector<admin_client::deleted_records>> admin_client::delete_records(
       for (const auto& one : entry.partitions) {
         if (one.error_code == wire::number(wire::error_code::not_leader_or_follower))
           return retriable_result(one.error_code);
-        these.push_back({make_outcome(topic, one.error_code, {}, one.partition_index), offset{one.low_watermark}});
+        std::optional<std::string> why;
+        if (one.error_code == wire::number(wire::error_code::policy_violation))
+          why = "the topic is compacted, or is a read-only mirror";
+        these.push_back({make_outcome(topic, one.error_code, why, one.partition_index), offset{one.low_watermark}});
       }
     all.insert(all.end(), these.begin(), these.end());
     return {};

@@ -27,8 +27,9 @@ result<Items> call_for_items(admin_client& admin, const auto& request, Items Res
 } // namespace
 
 result<std::map<std::string, security_admin::user_info>> security_admin::list_users() const {
-  auto described = call_for_items(*admin_, wire::describe_user_scram_credentials_request{.include_details = true},
-                                  &wire::describe_user_scram_credentials_response::results);
+  wire::describe_user_scram_credentials_request request{.include_details = true};
+  request.users.emplace(); // also means all; with null, Kafka sends no response to a user whom it refuses
+  auto described = call_for_items(*admin_, request, &wire::describe_user_scram_credentials_response::results);
   if (!described)
     return fail(std::move(described));
   std::map<std::string, user_info> users;

@@ -72,7 +72,10 @@ void pipeline::write(call_ptr call, std::vector<char>& out, std::int64_t now_ns,
 result<void> pipeline::receive(std::string_view data, std::int64_t now_ns) {
   last_moved_ns_ = now_ns;
   while (!data.empty()) {
+    auto is_http = data.starts_with("HTTP/");
     auto frame = frames_.next(data);
+    if (!frame && is_http)
+      frame.error().detail = "the server speaks HTTP, not the Kafka protocol; check the port";
     if (!frame)
       return fail(std::move(frame));
     if (*frame)
