@@ -17,7 +17,7 @@ error explain_missing_links(error problem) {
 result<void> link_verdict(const auto& response, const std::string& permission) {
   return kafka_result(response.error_code, response.error_message).map_error([&](error problem) {
     if (response.error_code == wire::number(wire::error_code::cluster_authorization_failed))
-      problem.detail += "; this needs " + permission + " on the cluster";
+      problem.detail = "CLUSTER_AUTHORIZATION_FAILED: this needs " + permission + " on the cluster";
     else if (!response.error_message.value_or("").empty())
       problem.detail = *response.error_message;
     return problem;
@@ -69,6 +69,10 @@ result<links::overview> describe_links(admin_client& admin, const wire::describe
     return tl::unexpected<error>{last};
   auto all = links::merge(responses);
   all.unreachable = std::move(unreachable);
+  if (auto cluster = all.links.empty() ? admin_client::cluster_info{} : admin.describe_cluster())
+    for (const auto& broker : cluster->brokers)
+      if (!broker.sickness.empty())
+        all.sick.push_back("broker " + std::to_string(broker.id) + " is sick: " + broker.sickness);
   return all;
 }
 

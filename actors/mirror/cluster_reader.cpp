@@ -98,14 +98,15 @@ void cluster_reader::read_share_offsets(node_id broker, const std::string& name,
                                                          [&group](const error& why) { take_group_error(group, why); });
 }
 
-void cluster_reader::read_ends(const partitions_by_broker& partitions, bool read_committed, offset_table& into) const {
+void cluster_reader::read_bounds(const partitions_by_broker& partitions, bound which, offset_table& into) const {
   for (const auto& [broker, names] : partitions) {
     wire::list_offsets_request request;
-    request.isolation_level = read_committed ? 1 : 0;
+    request.isolation_level = which == bound::stable ? 1 : 0;
     for (const auto& [topic, partition] : names) {
       if (request.topics.empty() || request.topics.back().name != topic)
         request.topics.push_back({topic, {}});
-      request.topics.back().partitions.push_back({partition.value(), -1, list_offset::latest});
+      request.topics.back().partitions.push_back(
+          {partition.value(), -1, which == bound::start ? list_offset::earliest : list_offset::latest});
     }
     auto take = [&into](const wire::list_offsets_response& response) {
       for (const auto& topic : response.topics)
@@ -115,7 +116,7 @@ void cluster_reader::read_ends(const partitions_by_broker& partitions, bool read
     };
     stage.ask<wire::list_offsets_response>(
         cluster, client::destination::broker(broker), request, take,
-        std::bind_front(problem, "read the end offsets of broker " + std::to_string(broker.value())));
+        std::bind_front(problem, "read the log offsets of broker " + std::to_string(broker.value())));
   }
 }
 

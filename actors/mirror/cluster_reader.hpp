@@ -1,4 +1,4 @@
-// Reads groups and end offsets from either cluster of a link, as part of a request_stage.
+// Reads groups and log offsets from either cluster of a link, as part of a request_stage.
 #pragma once
 
 #include "actors/mirror/request_stage.hpp"
@@ -19,7 +19,8 @@ struct cluster_reader {
   /// `per_request`: for how many groups one OffsetFetch may ask.
   void read_groups(node_id broker, const metadata::name_filter& filter, std::size_t per_request,
                    group_table& into) const;
-  void read_ends(const partitions_by_broker& partitions, bool read_committed, offset_table& into) const;
+  enum class bound : std::uint8_t { start, stable, end };
+  void read_bounds(const partitions_by_broker& partitions, bound which, offset_table& into) const;
 
 private:
   void read_offsets(node_id broker, const std::vector<std::string>& groups, group_table& into) const;

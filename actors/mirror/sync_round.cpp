@@ -4,6 +4,7 @@
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/mirror/acl_plan.hpp"
 #include "runtime/mirror/failback.hpp"
+#include "runtime/mirror/fault_text.hpp"
 #include "runtime/mirror/source_access.hpp"
 #include "runtime/mirror/source_routes.hpp"
 #include "runtime/security/wire_conversion.hpp"
@@ -134,6 +135,8 @@ void sync_round::read_details() {
         [this](const error& why) { report("read the source's links", why); });
   if (link_.is_active() && !link_.settings.acl_principals.empty())
     read_acls();
+  if (!link_.is_promoted && !link_.settings.groups.empty())
+    note_hidden_groups();
   if (has_mirrors && !link_.settings.groups.empty()) {
     const metadata::name_filter filter{link_.settings.groups, link_.settings.excluded_groups};
     auto is_batched = max_version_of(versions_, wire::api_key::offset_fetch) >= batched_offset_fetch_version;
@@ -180,6 +183,16 @@ void sync_round::read_acls() {
       failed);
 }
 
+void sync_round::note_hidden_groups() {
+  stage_.ask<wire::describe_cluster_response>(
+      ports_.source, {}, wire::describe_cluster_request{.include_cluster_authorized_operations = true},
+      [this](const auto& response) {
+        if (auto warning = hidden_groups_warning(response); !warning.empty())
+          report_.notes.push_back(std::move(warning));
+      },
+      [](const error&) {}); // the round's other requests report an unreachable source
+}
+
 void sync_round::read_local_groups() {
   const metadata::name_filter filter{link_.settings.groups, link_.settings.excluded_groups};
   image_->for_each_broker([&](const metadata::broker& broker) {
@@ -195,8 +208,10 @@ void sync_round::read_source_ends() {
       for (const auto& one : survey_.topics.at(name).partitions)
         if (one.leader_id >= 0)
           partitions[node_id{one.leader_id}].push_back({name, partition_id{one.partition_index}});
-  reader_of(ports_.source, false).read_ends(partitions, false, survey_.source_ends);
-  reader_of(ports_.source, false).read_ends(partitions, true, survey_.source_stable);
+  auto reader = reader_of(ports_.source, false);
+  reader.read_bounds(partitions, cluster_reader::bound::end, survey_.source_ends);
+  reader.read_bounds(partitions, cluster_reader::bound::stable, survey_.source_stable);
+  reader.read_bounds(copied_to_source(partitions), cluster_reader::bound::start, survey_.source_starts);
   then(&sync_round::read_local_ends);
 }
 
@@ -211,8 +226,19 @@ void sync_round::read_local_ends() {
         partitions[partition->leader].push_back({name, id});
     read_epoch_ends(*topic);
   }
-  reader_of(ports_.local, false).read_ends(partitions, false, survey_.local_ends);
+  auto reader = reader_of(ports_.local, false);
+  reader.read_bounds(partitions, cluster_reader::bound::end, survey_.local_ends);
+  reader.read_bounds(copied_to_source(partitions), cluster_reader::bound::start, survey_.local_starts);
   then(&sync_round::write_changes);
+}
+
+partitions_by_broker sync_round::copied_to_source(const partitions_by_broker& partitions) const {
+  partitions_by_broker copied;
+  for (const auto& [broker, names] : partitions)
+    for (const auto& name : names)
+      if (copy_at_source(context(), *image_->find_topic(name.topic)))
+        copied[broker].push_back(name);
+  return copied;
 }
 
 void sync_round::read_epoch_ends(const metadata::topic& topic) {
@@ -258,7 +284,7 @@ void sync_round::write_topics() {
         "no topic at the source matches the link's patterns, of those that its user may describe");
   for (const auto& wanted : plan.changes)
     if (!image_->find_topic(wanted.name))
-      report_topic(wanted.name, "the mirror is being created");
+      report_topic(wanted.name, being_created_text);
   for_each_chunk(plan.changes, [this](const auto& topics) { ask_controller({.topics = topics}); });
   if (acls_)
     ask_controller({.acls = std::move(acls_)});

@@ -40,7 +40,10 @@ private:
   void read_acls();
   void read_source_ends();
   void read_local_ends();
+  /// Those whose topic at the source is, or was, a mirror of the local one.
+  partitions_by_broker copied_to_source(const partitions_by_broker& partitions) const;
   void read_epoch_ends(const metadata::topic& topic);
+  void note_hidden_groups();
   void read_local_groups();
   void write_changes();
   void write_topics();

@@ -51,6 +51,7 @@ std::vector<std::string> failed_links(admin_client& client) {
   std::vector<std::string> failed;
   auto all = describe_links(client).value_or(links::overview{});
   all.unreachable.clear();
+  all.sick.clear();
   for (const auto& link : all.links) {
     auto status = links::status_of(all, link);
     if (!status.has_failed())

@@ -2,6 +2,7 @@
 #include "cli/link/check_steps.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/mirror/acl_plan.hpp"
+#include "runtime/mirror/source_access.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
 #include <set>
@@ -114,6 +115,11 @@ void check_source_groups(link_check& check) {
 }
 
 void check_source_security(link_check& check) {
+  auto cluster = check.source.call_any<wire::describe_cluster_response>(
+      wire::describe_cluster_request{.include_cluster_authorized_operations = true});
+  if (auto warning = cluster ? mirror::hidden_groups_warning(*cluster) : "";
+      !warning.empty() && !check.settings.groups.empty())
+    check.add(finding_severity::warning, "permission", "", std::move(warning));
   check_source_acls(check);
   report_missing(check, &security_admin::list_users, "SCRAM users", [&](const std::string& user) {
     check.add(finding_severity::warning, "user", user, "passwords cannot be copied: run `troupe user create`");

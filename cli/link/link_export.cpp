@@ -59,6 +59,8 @@ result<void> export_range(admin_client& admin, const links::loss& range, std::FI
 /// An incomplete file is removed.
 result<void> export_ranges(admin_client& admin, const std::vector<links::loss>& ranges, exported_file& file) {
   const export_stream out{std::fopen(file.path.c_str(), "wxe"), &std::fclose};
+  if (!out && errno == EEXIST)
+    return fail(errc::already_exists, file.path + " exists, so nothing was changed; export to another directory");
   if (!out)
     return export_failure(file.path);
   result<void> written;

@@ -81,6 +81,10 @@ int promote_link(const link_arguments& arguments, const streams& to, admin_clien
   });
   if (!read)
     return report(to, read.error());
+  // Waiting is no use to a user who may not promote. Other obstacles are reported below, in more detail.
+  if (auto allowed = alter_link(admin, metadata::link_action::promote, {.name = arguments.name, .validate_only = true});
+      !allowed && allowed.error() == errc::permission_denied && !arguments.only_shows)
+    return report(to, allowed.error());
   auto is_closed = [](const links::topic_status& topic) {
     return topic.state >= links::topic_state::promoting && topic.state <= links::topic_state::promoted;
   };

@@ -36,12 +36,18 @@ std::string loss_plan_text(const links::loss_plan& plan) {
   table.row({"TOPIC", "PARTITION", "OFFSETS", "COUNT", "EFFECT", "REASON"});
   for (const auto& loss : plan.losses) {
     auto is_known = loss.until >= 0;
+    if (is_known && loss.until <= loss.from)
+      continue;
     table.row({loss.topic, std::to_string(loss.partition),
                std::to_string(loss.from) + " to " + (is_known ? std::to_string(loss.until - 1) : "unknown"),
                is_known ? with_commas(static_cast<std::uint64_t>(loss.until - loss.from)) : "unknown",
                loss.is_discarded ? "discarded" : "missing", loss.reason});
   }
-  auto text = plan.losses.empty() ? "No record is known to be lost.\n" : table.str();
+  auto text = plan.losses.empty() ? std::string{} : table.str();
+  for (const auto& warning : plan.warnings)
+    text += printable(warning) + ".\n";
+  if (text.empty())
+    text = "No record is known to be lost.\n";
   for (const auto& topic : plan.copied_again)
     text += printable(topic) + " is deleted and copied again. Records that the source no longer has do not return.\n";
   return text;
@@ -91,9 +97,12 @@ public:
           {"topic", file.topic}, {"path", file.path}, {"records", file.records}, {"is_undecided", file.is_undecided}};
     });
     std::string shown = arguments_.only_shows ? "Nothing was changed." : text;
-    print_link_result(
-        arguments_, to_, action_, outcome && !arguments_.only_shows, outcome ? shown : "",
-        {{"topics", plan_.topics}, {"copied_again", plan_.copied_again}, {"losses", losses}, {"exported", files}});
+    print_link_result(arguments_, to_, action_, outcome && !arguments_.only_shows, outcome ? shown : "",
+                      {{"topics", plan_.topics},
+                       {"copied_again", plan_.copied_again},
+                       {"losses", losses},
+                       {"warnings", plan_.warnings},
+                       {"exported", files}});
     return outcome ? exit_done : report(to_, outcome.error());
   }
 
@@ -167,7 +176,7 @@ int fail_over_link(const link_arguments& arguments, const streams& to, admin_cli
   if (plan.topics.empty() && (status->link.is_promoted || !arguments.topics.empty()))
     return change.finish({}, "none of the topics is a mirror");
   change.show(status->has_complete_round()
-                  ? "The source is reachable, so `troupe link promote` can move without any loss.\n"
+                  ? "The source is reachable, so try `troupe link promote`, which loses nothing.\n"
                   : "The source may have accepted more records and group offsets since it was last reached.\n");
   auto done = change.confirm("stops copying " + counted(plan.topics.size(), "topic")
                              + " for good and aborts open transactions");

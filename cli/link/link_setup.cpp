@@ -59,7 +59,9 @@ int create_link(const link_arguments& arguments, const streams& to, admin_client
 int reconfigure_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
   if (arguments.edits.empty())
     return report_usage(to, {errc::invalid_argument, "nothing to change: see `troupe link alter --help`"});
+  auto is_promoted = false;
   auto done = read_link(admin, arguments).and_then([&](const links::link_status& status) {
+    is_promoted = status.link.is_promoted;
     return alter_link(admin, metadata::link_action::alter,
                       {.name = arguments.name,
                        .settings = arguments.settings(status.link.settings),
@@ -69,6 +71,8 @@ int reconfigure_link(const link_arguments& arguments, const streams& to, admin_c
     return report(to, done.error());
   print_link_result(arguments, to, "alter", !arguments.only_shows,
                     (arguments.only_shows ? "would alter " : "altered ") + link_subject(arguments, 0));
+  if (is_promoted)
+    report(to, "note: the link is promoted, so it copies no new topics");
   return exit_done;
 }
 

@@ -52,7 +52,7 @@ std::string link_heading_text(const links::link_status& status) {
                            + (settings.keeps_deleted ? " (deleted records are kept)" : "")});
   table.row({"Groups", link_selection_text(settings.groups, settings.excluded_groups)});
   if (!settings.acl_principals.empty())
-    table.row({"ACLs", std::to_string(link.sync ? link.sync->acls : 0) + " of "
+    table.row({"ACLs", (status.state() == "active" && link.sync ? std::to_string(link.sync->acls) + " of " : "")
                            + link_selection_text(settings.acl_principals, {})});
   if (settings.bytes_per_second > 0)
     table.row({"Rate limit", link_rate_text(settings.bytes_per_second)});

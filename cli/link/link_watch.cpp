@@ -25,7 +25,11 @@ result<void> link_watch::await(const std::function<bool(const links::link_status
       return fail(std::move(read));
     }
     if (has_timed_out())
-      return fail(errc::timed_out, "gave up after " + config::format_duration(arguments_.give_up_ms) + ' ' + awaited_);
+      return fail(errc::timed_out, "gave up after " + config::format_duration(arguments_.give_up_ms) + ' ' + awaited_
+                                       + (2 * status_.link.settings.sync_interval_ms >= arguments_.give_up_ms
+                                              ? "; the link's --sync-interval is "
+                                                    + config::format_duration(status_.link.settings.sync_interval_ms)
+                                              : ""));
     shown_.show([&] { return printable(awaited_); });
     sleep_ms(
         remaining_ms(deadline_ms_, std::clamp<std::int64_t>(status_.link.settings.sync_interval_ms / 4, 50, 1000)));

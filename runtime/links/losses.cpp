@@ -37,11 +37,29 @@ void plan_partition_repairs(const topic_status& topic, loss_plan& into) {
     into.copied_again.push_back(topic.name);
 }
 
+/// The two logs start at different offsets if one side has deleted records that the other has kept.
+void warn_of_older_records(const topic_status& topic, const link_status& status, loss_plan& into) {
+  const auto& offer = *topic.restart;
+  auto is_truncated = !offer.cuts.empty();
+  if (offer.older_here > 0 && !(is_truncated && status.link.settings.keeps_deleted))
+    into.warnings.push_back(topic.name + " loses its oldest " + std::to_string(offer.older_here)
+                            + " offset(s), which the source no longer has. They are not exported; "
+                            + (is_truncated
+                                   ? "to keep them, first run " + command_text("alter", status) + " with --keep-deleted"
+                                   : "save them first with `troupe consume --json`"));
+  if (offer.older_at_source > 0 && is_truncated)
+    into.warnings.push_back(
+        topic.name + " does not get back " + std::to_string(offer.older_at_source)
+        + " older offset(s) that only the source has. To copy them too, delete the mirror after the failback");
+}
+
 } // namespace
 
 loss_plan plan_failover(const link_status& status) {
   loss_plan plan;
   for (const auto& topic : status.topics) {
+    if (topic.state == topic_state::waiting)
+      plan.losses.push_back({topic.name, 0, false, 0, -1, "the topic has no mirror, so all partitions are missing"});
     if (!topic.is_mirror)
       continue;
     plan.topics.push_back(topic.name);
@@ -86,6 +104,7 @@ loss_plan plan_failback(const link_status& status) {
     if (offer.cuts.empty())
       plan.copied_again.push_back(topic.name);
     discard_tails(topic, offer.cuts.empty() ? offer.promoted_offsets : offer.cuts, "only this cluster has them", plan);
+    warn_of_older_records(topic, status, plan);
   }
   return plan;
 }

@@ -22,6 +22,7 @@ struct loss_plan {
   std::vector<std::string> copied_again{};     ///< those of them that are deleted and created again
   std::vector<wire::restart_offer> restarts{}; ///< for the action `restart`
   std::vector<loss> losses{};
+  std::vector<std::string> warnings{}; ///< about older records, which an export does not include
 
   bool operator==(const loss_plan&) const = default;
 };

@@ -1,5 +1,6 @@
 #include "runtime/links/problems.hpp"
 
+#include "runtime/metadata/topic_name.hpp"
 #include "runtime/mirror/fault_text.hpp"
 
 #include <algorithm>
@@ -12,9 +13,17 @@ using metadata::mirror_fault;
 
 constexpr std::int64_t round_grace_ms = 60'000;
 
-std::string fault_advice(mirror_fault fault, const link_status& status) {
+/// Without --topics, a failover would end the whole link.
+std::string topic_failover_text(const topic_status& topic, const link_status& status) {
+  std::string pattern;
+  for (auto one : topic.name)
+    pattern += one == '.' ? std::string{"\\."} : std::string{one};
+  return "`troupe link failover " + status.link.name + " --topics '" + pattern + "'`";
+}
+
+std::string fault_advice(mirror_fault fault, const topic_status& topic, const link_status& status) {
   auto repair = command_text("repair", status);
-  auto failover = command_text("failover", status);
+  auto failover = topic_failover_text(topic, status);
   switch (fault) {
   case mirror_fault::diverged:
   case mirror_fault::source_behind:
@@ -44,7 +53,7 @@ std::vector<problem> partition_problems(const topic_status& topic, const link_st
       add_partition_problem({topic.name, {}, has_failed, std::move(message), std::move(advice)}, number, found);
     };
     if (partition.fault() != mirror_fault::none && topic.state == topic_state::failed)
-      add(true, fault_text(partition), fault_advice(partition.fault(), status));
+      add(true, fault_text(partition), fault_advice(partition.fault(), topic, status));
     else if (partition.described.leader_id < 0)
       add(false, "the mirror has no leader", "start its brokers; see `troupe status`");
     else if (report && !report->problem.empty() && (!status.link.sync || status.link.sync->is_source_reachable))
@@ -59,11 +68,13 @@ std::string topic_advice(const topic_status& topic, const wire::topic_sync_repor
     return command_text("failback", status) + " shows what this cluster must discard to mirror it";
   if (topic.restart)
     return command_text("repair", status) + " replaces the mirror with the new topic, and "
-           + command_text("failover", status) + " keeps it";
+           + topic_failover_text(topic, status) + " keeps it";
   if (!round.has_failed)
     return "the link keeps trying";
   if (topic.is_mirror)
-    return "keep the records with " + command_text("failover", status) + " and --topics, or delete the mirror";
+    return "keep the records with " + topic_failover_text(topic, status) + ", or delete the mirror";
+  if (topic.name == metadata::schemas_topic_name)
+    return {}; // excluding it would hide the problem
   return "see --exclude-topics of " + command_text("alter", status);
 }
 
@@ -102,6 +113,8 @@ std::string fault_text(const partition_status& partition) {
 void add_link_problems(const overview& all, link_status& into) {
   for (const auto& message : all.unreachable)
     into.problems.push_back({{}, {}, false, message, "its partitions are missing from this report"});
+  for (const auto& message : all.sick)
+    into.problems.push_back({{}, {}, false, message, "see `troupe status`"});
   if (!into.link.sync) {
     if (into.state() == "active")
       into.notes.emplace_back("the link's coordinator has not finished a sync round yet");
@@ -109,6 +122,8 @@ void add_link_problems(const overview& all, link_status& into) {
   }
   const auto& round = *into.link.sync;
   into.notes = round.notes;
+  if (into.link.is_promoted)
+    into.notes.emplace_back("the link is promoted, so it copies no new topics; create another link for them");
   if (into.link.is_promoted && std::ranges::none_of(all.topics, [&](const wire::described_mirror& topic) {
         return topic.link == into.link.name && static_cast<topic_state>(topic.state) != topic_state::promoted;
       }))
@@ -126,7 +141,7 @@ void add_link_problems(const overview& all, link_status& into) {
 }
 
 void add_topic_problems(const topic_status& topic, const wire::topic_sync_report& round, link_status& into) {
-  if (topic.progress.left_behind > 0 && !topic.restart)
+  if (topic.has_left_records_behind())
     into.problems.push_back(
         {topic.name,
          {},

@@ -61,6 +61,8 @@ std::vector<problem> promotion_obstacles(const link_status& first, const link_st
     add_reported_obstacles(second.has_complete_round() ? first : second, {}, found);
     return found;
   }
+  if (second.topics.empty() && !second.link.is_promoted)
+    return {{{}, {}, true, "the link has no topics", "change --topics with " + command_text("alter", second)}};
   for (const auto& topic : second.topics) {
     auto before = std::ranges::lower_bound(first.topics, topic.name, {}, &topic_status::name);
     if (topic.state == topic_state::mirroring)
@@ -80,18 +82,26 @@ std::optional<problem> group_obstacle(const link_status& status, const std::stri
   const auto& settings = status.link.settings;
   if (!metadata::name_filter{settings.groups, settings.excluded_groups}.matches(group))
     return about(true, "is not selected by the link", "change --groups with " + command_text("alter", status));
+  auto promoted = std::ranges::count(status.topics, topic_state::promoted, &topic_status::state);
+  if (promoted > 0 && promoted == std::ssize(status.topics))
+    return std::nullopt;
   if (!status.has_complete_round())
     return about(false, "has not been compared with the source");
   auto found = std::ranges::find(status.groups, group, [](const group_status& one) { return one.report.name; });
   if (found == status.groups.end())
-    return about(status.progress.is_caught_up, "has no offsets for the link's topics at the source");
+    return about(status.progress.is_caught_up, std::string{"has no offsets at the source for the link's "}
+                                                   + (promoted > 0 ? "topics that are not promoted yet" : "topics"));
   if (found->can_move())
     return std::nullopt;
-  if (found->state == group_state::active_at_source)
+  if (found->report.is_active_at_source)
     return about(false, "has members at the source", "stop them");
   if (found->state == group_state::failed)
     return about(false, "cannot be synced: " + found->report.problem);
-  return about(false, "is " + std::to_string(found->report.lag) + " offset(s) behind its position at the source");
+  auto behind = "is " + std::to_string(found->report.lag) + " offset(s) behind its position at the source";
+  if (found->state == group_state::moved)
+    return about(true, "has run here, and " + behind,
+                 "stop it and delete it here with `troupe group delete`, so that its offsets are copied again");
+  return about(false, behind);
 }
 
 } // namespace troupe::links

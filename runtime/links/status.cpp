@@ -2,6 +2,7 @@
 
 #include "runtime/links/problems.hpp"
 #include "runtime/metadata/link_settings.hpp"
+#include "runtime/mirror/fault_text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -59,7 +60,8 @@ topic_status mirror_status(const wire::described_link& link, const wire::describ
     one.source_end = std::max(one.round.source_end, report.source_end);
     one.local_end = std::max({one.round.local_end, report.high_watermark, report.log_end});
     one.progress = progress_of(one, state);
-    if (one.progress.lag != 0 && link.sync && !link.sync->is_source_reachable)
+    if (one.progress.lag != 0
+        && (state == topic_state::paused || link.is_paused || (link.sync && !link.sync->is_source_reachable)))
       one.progress.seconds_left.reset();
     has_failed |= one.fault() != metadata::mirror_fault::none;
     topic.progress.add(one.progress);
@@ -83,8 +85,10 @@ topic_status missing_mirror_status(const wire::topic_sync_report& round) {
   return topic;
 }
 
-/// Whether the restart that the round has offered has been carried out since.
+/// Whether the mirror has been created since the round, or the restart that it has offered has been carried out.
 bool is_outdated(const wire::topic_sync_report& round, const wire::described_mirror& mirror) {
+  if (round.problem == mirror::being_created_text)
+    return true;
   return round.restart
          && (round.restart->topic != mirror.topic_id
              || (round.restart->source_topic == mirror.source_topic_id
@@ -147,6 +151,7 @@ bool link_status::has_complete_round() const {
 
 bool link_status::has_failed() const {
   return std::ranges::any_of(problems, &problem::has_failed)
+         || std::ranges::any_of(topics, &topic_status::has_left_records_behind)
          || (state() == "active" && link.sync && !link.sync->is_source_reachable);
 }
 

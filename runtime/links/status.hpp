@@ -55,6 +55,7 @@ struct topic_status {
   std::optional<wire::restart_offer> restart{};
   copy_progress progress{};
 
+  bool has_left_records_behind() const { return progress.left_behind > 0 && !restart; }
   /// The source took this topic over from this cluster.
   bool can_fail_back() const { return restart && !restart->promoted_offsets.empty(); }
 };
@@ -63,7 +64,11 @@ struct group_status {
   wire::group_sync_report report{};
   group_state state = group_state::syncing;
 
-  bool can_move() const { return state == group_state::synced || state == group_state::moved; }
+  /// A group that has moved once may have gone back to the source since.
+  bool can_move() const {
+    return state == group_state::synced
+           || (state == group_state::moved && report.lag == 0 && !report.is_active_at_source);
+  }
 };
 
 struct problem {

@@ -24,7 +24,10 @@ std::optional<wire::restart_offer> failback_offer(const topic_context& context, 
     auto end = offset_in(context.survey.local_ends, name);
     auto epoch_end = context.survey.epoch_ends.find(name);
     auto has_epoch = theirs.promoted_source_epoch >= 0;
-    if (end == no_offset || (has_epoch && epoch_end == context.survey.epoch_ends.end())
+    auto start = offset_in(context.survey.local_starts, name);
+    auto their_start = index < copy.partitions.size() ? offset_in(context.survey.source_starts, name) : start;
+    if (end == no_offset || start == no_offset || their_start == no_offset
+        || (has_epoch && epoch_end == context.survey.epoch_ends.end())
         || (local.mirror->source_topic == copy.topic_id && partition.mirror->promoted_at > at))
       return std::nullopt;
     // This cluster may have lost records that the other one had copied, and have written others in their place.
@@ -34,6 +37,8 @@ std::optional<wire::restart_offer> failback_offer(const topic_context& context, 
     is_prefix &= end >= at && has_same_history;
     offer.promoted_offsets.push_back(has_same_history ? at.value()
                                                       : std::clamp(epoch_end->second.second, offset{0}, at).value());
+    offer.older_here += std::max<std::int64_t>(std::min(their_start, at) - start, 0);
+    offer.older_at_source += std::max<std::int64_t>(std::min(start, at) - their_start, 0);
     ++name.partition;
   }
   if (is_prefix)

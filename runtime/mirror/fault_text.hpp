@@ -5,6 +5,9 @@
 
 namespace troupe::mirror {
 
+/// A sync round's problem for a topic whose mirror it has asked the controller for.
+inline constexpr const char* being_created_text = "the mirror is being created";
+
 std::string explain(const metadata::mirror_failure& failure);
 
 } // namespace troupe::mirror

@@ -1,6 +1,7 @@
 #include "runtime/mirror/source_access.hpp"
 
 #include "runtime/metadata/configs/config_option.hpp"
+#include "runtime/metadata/security_types.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -56,10 +57,20 @@ wire::api_version max_version_of(const wire::api_versions_response& source, wire
 }
 
 result<void> check_source_version(const wire::api_versions_response& source) {
+  if (max_version_of(source, wire::api_key::metadata) < 0)
+    return fail(errc::unsupported_version, "the address is a controller's; name a broker's listener");
   if (max_version_of(source, wire::api_key::metadata) < topic_ids_metadata_version
       || max_version_of(source, wire::api_key::fetch) < diverging_epoch_fetch_version)
     return fail(errc::unsupported_version, "the source is older than Kafka 2.8, so its topics have no ids");
   return {};
+}
+
+std::string hidden_groups_warning(const wire::describe_cluster_response& source) {
+  constexpr auto describe_bit = 1U << static_cast<unsigned>(metadata::acl_operation::describe);
+  if (source.error_code != 0 || (static_cast<std::uint32_t>(source.cluster_authorized_operations) & describe_bit) != 0)
+    return {};
+  return "the link's user lacks Describe on the source cluster, so groups that it may not describe are left out "
+         "unnoticed";
 }
 
 // Troupe 0.1.0 has no transactions, and releases after 0.2.0 have APIs of their own. 0.2.0 has KIP-848 with

@@ -4,6 +4,7 @@
 #include "runtime/metadata/link_state.hpp"
 #include "runtime/security/client_security.hpp"
 #include "runtime/wire/api_versions.hpp"
+#include "runtime/wire/describe_cluster.hpp"
 
 namespace troupe::mirror {
 
@@ -20,6 +21,9 @@ result<source_access> read_source_access(const metadata::link_settings& settings
 wire::api_version max_version_of(const wire::api_versions_response& source, wire::api_key key);
 /// Error: unsupported_version.
 result<void> check_source_version(const wire::api_versions_response& source);
+/// Empty, or a warning that the source lists only some groups to this user. The request must ask for the authorized
+/// operations.
+std::string hidden_groups_warning(const wire::describe_cluster_response& source);
 /// Whether the source is Troupe: see metadata::link_source.
 bool may_have_legacy_batches(const wire::api_versions_response& source);
 

@@ -36,6 +36,8 @@ struct source_survey {
   offset_table source_ends{};
   offset_table source_stable{};
   offset_table local_ends{};
+  offset_table source_starts{}; ///< this and the next: only for a failback
+  offset_table local_starts{};
   /// For a failback: where the local records of the epoch end that the other cluster had last copied.
   std::map<named_partition, std::pair<leader_epoch, offset>> epoch_ends{};
   group_table source_groups{};

@@ -103,6 +103,9 @@ private:
       report.problem = "the topic exists here, and the source has promoted its mirror of it";
     else if (copy)
       report.problem = "the source's topic is a mirror of this one, so the links would form a cycle";
+    else if (local.name == metadata::schemas_topic_name)
+      report.problem = "this cluster has a schema registry of its own, so the ids in mirrored records mean other "
+                       "schemas here: turn the registry off, delete the topic, and turn it on again";
     else
       report.problem = "a topic of that name exists here already: delete it, or exclude it from the link";
   }

@@ -57,6 +57,8 @@ struct restart_offer {
   std::vector<std::int64_t> cuts{}; ///< empty: the topic is copied again
   /// For a failback, by partition: the records from here on exist only in this cluster. Otherwise empty.
   std::vector<std::int64_t> promoted_offsets{};
+  std::int64_t older_here = 0;      ///< for a failback: offsets below the source's log start that this cluster has
+  std::int64_t older_at_source = 0; ///< and the reverse
 
   bool operator==(const restart_offer&) const = default;
 };
@@ -68,6 +70,8 @@ void describe(F& f, restart_offer& m) {
   f("partitions", m.partitions);
   f("cuts", m.cuts);
   f("promoted_offsets", m.promoted_offsets);
+  f("older_here", m.older_here);
+  f("older_at_source", m.older_at_source);
 }
 
 /// Of a mirror, or of a source topic that the link selects but cannot mirror.

@@ -19,13 +19,19 @@ bool has_failed(const topic& t) {
   return std::ranges::any_of(t.partitions, [](const partition& p) { return bool{p.mirror->failure}; });
 }
 
-error check_source(const metadata_image& image, const alter_link& what) {
+error check_settings(const metadata_image& image, const alter_link& what) {
   if (auto valid = validate(what.settings); !valid)
     return std::move(valid).error();
   if (what.source.cluster_id.empty())
     return {errc::invalid_request, "the source has no cluster id"};
   if (what.source.cluster_id == image.cluster_id())
     return {errc::invalid_request, what.settings.source + " is this cluster; a link needs another one as its source"};
+  const auto* known = image.find_link(what.name);
+  if (auto wanted = what.settings.replication_factor; wanted > static_cast<std::int64_t>(image.broker_count())
+                                                      && (!known || known->settings.replication_factor != wanted))
+    return {errc::invalid_replication_factor, "a replication factor of " + std::to_string(wanted)
+                                                  + " needs as many brokers, and "
+                                                  + std::to_string(image.broker_count()) + " are registered"};
   return {};
 }
 
@@ -42,7 +48,7 @@ error link_control::alter(const alter_link& what) {
   auto link = *known;
   switch (what.action) {
   case link_action::alter:
-    if (auto wrong = check_source(image(), what); wrong != errc::none)
+    if (auto wrong = check_settings(image(), what); wrong != errc::none)
       return wrong;
     if (what.source.cluster_id != link.source.cluster_id)
       return {errc::invalid_request, what.settings.source + " is cluster " + what.source.cluster_id + ", but link "
@@ -69,12 +75,8 @@ error link_control::create(const alter_link& what) {
     return {errc::already_exists, "cluster link " + what.name + " exists already"};
   if (image().links().size() >= links_max)
     return {errc::policy_violation, "a cluster can have at most " + std::to_string(links_max) + " links"};
-  if (auto wrong = check_source(image(), what); wrong != errc::none)
+  if (auto wrong = check_settings(image(), what); wrong != errc::none)
     return wrong;
-  if (auto wanted = what.settings.replication_factor; wanted > static_cast<std::int64_t>(image().broker_count()))
-    return {errc::invalid_replication_factor, "a replication factor of " + std::to_string(wanted)
-                                                  + " needs as many brokers, and "
-                                                  + std::to_string(image().broker_count()) + " are registered"};
   draft({link_record{{what.name, what.settings, what.source}}});
   return {};
 }

@@ -46,6 +46,8 @@ def mistakes_fail_at_create(source, target):
         says(link(action, code=1), "there is no cluster link wrong")
     says(link("create", "--source", source.address, "--topics", "orders*"), "no topic at the source matches")
     says(link("create", "--source", source.address, code=1), "exists already")
+    says(link("alter", "--replicas", 4, code=1), "3 are registered")
+    says(link("promote", code=1), "the link has no topics")
     link("delete")
 
 
@@ -63,6 +65,11 @@ def topics_and_groups_move_one_at_a_time(source, target):
     says(produce(target, "shop.a", "x", code=1), "read-only mirror")
     says(link("status", "--wait", "--group", "billing"), r"night\x1b[2Jshift")
     check_equal(run(target, "consume", "shop.a", "--group", "billing", "--until-end"), "3\n", "what the group reads next")
+    console_api.commit(source, "billing", "shop.b", 1)
+    says(link("status", "--wait", "--group", "billing", code=1), "has run here, and is 1 offset(s) behind", "troupe group delete")
+    run(target, "group", "delete", "billing")
+    link("status", "--wait", "--group", "billing")
+    check_equal(run(target, "consume", "shop.b", "--group", "billing", "--until-end"), "2\n3\n", "what it reads after going back")
     link.until(lambda status: {group["name"]: group["state"] for group in status["groups"]} == {"billing": "moved", ESCAPING_GROUP: "synced"})
     says(link("status", "--wait", "--group", "biling", code=1), "has no offsets")
     says(link("status", "--wait", "--group", "private", code=1), "is not selected")
@@ -74,7 +81,7 @@ def topics_and_groups_move_one_at_a_time(source, target):
     check("mirror" not in json.loads(run(target, "topic", "describe", "shop.a", "--json")), "a promoted topic is no mirror")
     produce(source, "shop.a", "late", "later")
     link.until(lambda status: status["left_behind"] == 2)
-    says(link("status"), "2 offset(s) that were not copied")
+    says(link("status", code=1), "2 offset(s) that were not copied")
 
     says(link("delete", code=1), "still has 1 mirror")
     says(link("delete", "--delete-mirrors", code=1), "0 to 2", "nothing was changed")

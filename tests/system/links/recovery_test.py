@@ -110,7 +110,7 @@ def failover_and_back(primary, standby):
     says(back("failback", code=1), "2 to 6", "orders.state is deleted and copied again", "--export", "nothing was changed")
     folder = primary.folder / "unsent"
     back("failback", "--export", folder, "--dry-run")
-    says(back("failback", "--export", folder, "--yes", code=1), "File exists")
+    says(back("failback", "--export", folder, "--yes", code=1), "exists, so nothing was changed")
     check_equal(back.states(), {"orders": "conflict", "orders.state": "conflict"}, "the states")
     folder = primary.folder / "unsent-2"
     back("failback", "--export", folder, "--yes")
@@ -138,6 +138,42 @@ def an_export_sets_undecided_records_apart(primary, standby):
     folder = primary.folder / "open"
     says(Link(primary, "open").create(standby, "open")("failback", "--export", folder, "--yes"), "follow an open transaction")
     check_equal((exported(folder / "open.jsonl"), exported(folder / "open.undecided.json")), (["v"], ["v", "plain"]), "the export")
+
+
+@cases.case
+def a_failback_warns_of_older_records_on_one_side(primary, standby):
+    primary.create_topic("kept")
+    produce(primary, "kept", "a", "b", "c")
+    link = Link(standby, "kept").create(primary, "kept", "--keep-deleted").catch_up()
+    run(primary, "topic", "delete-records", "kept", "--before", "2")
+    link("failover", "--yes")
+    link("delete")
+    back = Link(primary, "kept").create(standby, "kept")
+    says(back("failback", "--yes"), "kept does not get back 2 older offset(s)")
+    back.catch_up()
+    back("promote")
+    back("delete")
+    says(link.create(primary, "kept")("failback", "--dry-run"), "kept loses its oldest 2 offset(s)", "--keep-deleted")
+    link("alter", "--keep-deleted")
+    says(link("failback", "--yes"), "No record is known to be lost")
+    link.catch_up()
+    check_equal(values(standby, "kept"), ["a", "b", "c"], "the records on the standby")
+
+
+@cases.case
+def a_declared_link_waits_for_its_source(primary, _):
+    primary.create_topic("late.in")
+    primary.stop()
+    late = single_node("late")
+    file = late.folder / "late.toml"
+    file.write_text(f'[[link]]\nname = "late"\nsource = "{primary.address}"\ntopics = "late.*"\n'
+                    '[[topic]]\nname = "late.out"\n[[topic]]\nname = "other"\n')
+    argv = late.argv()
+    late.argv = lambda: [*argv, "--config", str(file)]
+    with late:
+        process.wait_until(lambda: "other" in run(late, "topic", "list"), 60, "a topic that the link does not select")
+        primary.start()
+        process.wait_until(lambda: {"late.in", "late.out"} <= set(run(late, "topic", "list").split()), 60, "the link's topics")
 
 
 if __name__ == "__main__":

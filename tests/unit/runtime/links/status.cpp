@@ -3,6 +3,7 @@
 
 #include "runtime/links/losses.hpp"
 #include "runtime/links/promotion.hpp"
+#include "runtime/mirror/fault_text.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -77,6 +78,14 @@ CAF_TEST(a failover keeps what the leader has appended) {
   CAF_CHECK(!status().progress.seconds_left);
 }
 
+CAF_TEST(a failover loses a topic that has no mirror yet) {
+  round.topics.push_back({"refunds", "cannot read the topic's configs"});
+  auto plan = links::plan_failover(status());
+  CAF_REQUIRE_EQUAL(plan.losses.size(), 1u);
+  CAF_CHECK_EQUAL(plan.losses[0].topic, "refunds");
+  CAF_CHECK(plan.topics == std::vector<std::string>{"orders"});
+}
+
 CAF_TEST(a promotion needs two quiet and complete rounds) {
   CAF_CHECK_EQUAL(obstacles(), "");
   auto before = status();
@@ -106,6 +115,52 @@ CAF_TEST(a group cannot move while it runs at the source or lags) {
   for (const auto* group : {"running", "behind"})
     CAF_CHECK(!links::group_obstacle(status(), group).value_or(links::problem{.has_failed = true}).has_failed);
   CAF_CHECK(links::group_obstacle(status(), "unknown").value_or(links::problem{}).has_failed);
+}
+
+CAF_TEST(a group that went back to the source cannot move on its old offsets) {
+  round.groups = {{.name = "ahead", .has_moved = true},
+                  {.name = "running", .has_moved = true, .is_active_at_source = true},
+                  {.name = "behind", .has_moved = true, .lag = 5}};
+  auto obstacle = [this](const char* group) {
+    return links::group_obstacle(status(), group).value_or(links::problem{});
+  };
+  CAF_CHECK(!links::group_obstacle(status(), "ahead"));
+  CAF_CHECK_EQUAL(obstacle("running").advice, "stop them");
+  CAF_CHECK(obstacle("behind").has_failed && obstacle("behind").advice.find("group delete") != std::string::npos);
+}
+
+CAF_TEST(every group can move once all topics are promoted) {
+  mirror.state = static_cast<std::int8_t>(metadata::mirror_state::promoted);
+  CAF_CHECK(!links::group_obstacle(status(), "billing"));
+}
+
+CAF_TEST(a link without topics is not promoted) {
+  round.topics.clear();
+  mirror.link.clear();
+  CAF_CHECK_EQUAL(obstacles(), "the link has no topics; change --topics with `troupe link alter old`");
+}
+
+CAF_TEST(records that were left behind need an operator) {
+  mirror.state = static_cast<std::int8_t>(metadata::mirror_state::promoted);
+  for (auto& partition : mirror.partitions)
+    partition.promoted_at = 10;
+  CAF_CHECK(!status().has_failed());
+  ends().source_end = 11;
+  CAF_CHECK(status().has_failed());
+}
+
+CAF_TEST(the advice for a failed mirror fails over only that topic) {
+  mirror.name = round.topics[0].name = "orders.eu";
+  fail_with(mirror_fault::diverged, 6);
+  CAF_CHECK(status().problems.at(0).advice.ends_with(R"(`troupe link failover old --topics 'orders\.eu'` keeps them)"));
+}
+
+CAF_TEST(a stalled link names a full disk and not an old round) {
+  round.topics[0] = {"orders", troupe::mirror::being_created_text};
+  link.sync = round;
+  auto problems = links::status_of({{link}, {mirror}, {}, {"broker 1 is sick"}}, link).problems;
+  CAF_REQUIRE_EQUAL(problems.size(), 1u);
+  CAF_CHECK_EQUAL(problems[0].text(), "broker 1 is sick; see `troupe status`");
 }
 
 CAF_TEST(a repair truncates where it can and otherwise copies again) {

@@ -33,6 +33,7 @@ struct surveyed : linked_cluster {
 
   /// The source's topic t is a promoted mirror of the local one.
   void promote_at_source(std::int64_t at) {
+    survey.source_starts[t0] = survey.local_starts[t0] = offset{0};
     list("t", 2);
     survey.mirrors["t"] = {"t",    source_id(2), "", static_cast<std::int8_t>(metadata::mirror_state::promoted),
                            "here", topic("t").id};
@@ -114,6 +115,17 @@ CAF_TEST(a failback truncates only a common history) {
   survey.mirrors["t"].state = 0;
   auto report = topics().reports.at(0);
   CAF_CHECK(!report.restart && report.problem.ends_with("would form a cycle"));
+}
+
+CAF_TEST(a failback counts the older records that only one side has) {
+  create("t");
+  promote_at_source(12);
+  survey.source_starts[t0] = offset{5};
+  auto offer = topics().reports.at(0).restart.value();
+  CAF_CHECK(offer.older_here == 5 && offer.older_at_source == 0);
+  survey.local_starts[t0] = offset{8};
+  offer = topics().reports.at(0).restart.value();
+  CAF_CHECK(offer.older_here == 0 && offer.older_at_source == 3);
 }
 
 CAF_TEST(the cluster that was promoted last is offered no failback) {
