@@ -151,7 +151,7 @@ def typed_records(folder):
         app.apply(topology())
         app.command("produce", "orders", "--schema", "orders-value", lines=['{"customer": "ada", "cents": 250}'])
         app.await_actor("billing", "the order")
-        invoices = process.wait_until(lambda: app.command("consume", "invoices", "--from-beginning", "--until-end"), 30, "the invoice")
+        invoices = process.wait_until(lambda: app.command("consume", "invoices", "--from-beginning", "--until-end", "--decode"), 30, "the invoice")
         must(invoices == ['{"customer":"ada","cents":250}'], f"an order of the older version has one item: {invoices}")
 
 
