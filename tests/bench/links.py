@@ -13,6 +13,8 @@ from report import check
 
 RECORD_BYTES, BACKLOG_PARTITIONS, STREAM_PARTITIONS, STREAM_RATE = 1024, 12, 4, 10_000
 WARM_UP_SHARE, WARM_UP_S = 1 / 3, 3
+# A small cache, which would otherwise hide the link's share of the node's memory.
+TARGET = {"admin_listener": "off", "cache_bytes": "32MiB"}
 # The heap and collector of connect-mirror-maker.sh.
 MIRROR_MAKER_JVM = ["-Xms256m", "-Xmx2g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"]
 MIRROR_MAKER = {"plugin.discovery": "service_load", "offset.lag.max": 100, "tasks.max": 2, "offset.storage.partitions": 1, "status.storage.partitions": 1,
@@ -94,7 +96,7 @@ def measure_lag(source, target, topic, seconds):
 
 def measure(source, name, total, options):
     stream = source.create_topic(f"stream-{name}", STREAM_PARTITIONS)
-    with node.Node(process.workdir("bench-link"), settings={"admin_listener": "off"}) as target, COPIERS[name](source, target, f"backlog,{stream}") as pids:
+    with node.Node(process.workdir("bench-link"), settings=TARGET) as target, COPIERS[name](source, target, f"backlog,{stream}") as pids:
         rate, cpu_s = measure_backlog(target, total, [target.pid, *pids])
         p50, p99 = measure_lag(source, target, stream, options.seconds)
         own_mb, node_mb = (sum(process.rss_bytes(pid, "VmHWM") for pid in some) / 1e6 for some in (pids, [target.pid]))

@@ -70,6 +70,7 @@ def requests_per_second(url, folder, request, seconds):
 def lookups(options):
     brokers = RegistryCluster()
     option = brokers.settings.pop("schema_registry_listener")
+    brokers.settings["auto_leader_rebalance_enable"] = "false"  # a new leader would load the schemas during a measurement
     brokers.members[0].admin = f"127.0.0.1:{brokers.fresh_port()}"
     brokers.write()
     with brokers:
