@@ -51,24 +51,24 @@ CAF_TEST(a normalized lookup finds a schema that was stored as it was sent) {
 
 CAF_TEST(errors have Confluent codes) {
   add("a", one);
-  for (auto [line, code] : std::map<std::string, int>{{"GET /subjects/x/versions", 40401},
-                                                      {"GET /subjects/x/versions/1", 40401},
-                                                      {"GET /subjects/a/versions/2", 40402},
-                                                      {"GET /subjects/a/versions/0", 42202},
-                                                      {"GET /subjects/a/versions/99999999999", 42202},
-                                                      {"GET /schemas/ids/2", 40403},
-                                                      {"GET /schemas/ids/x", 40403},
-                                                      {"GET /schemas/guids/x", 40403},
-                                                      {"GET /config/a", 40408},
-                                                      {"GET /mode/a", 40409},
-                                                      {"DELETE /config/a", 40401},
-                                                      {"GET /subjects/:.other:a/versions", 42208},
-                                                      {"GET /schemas/ids/1?subject=:.other:a", 42208},
-                                                      {"GET /subjects/:.:a/versions/", 0},
-                                                      {"GET /associations/resources/-/a", 404},
-                                                      {"GET /internal/check/1", 404},
-                                                      {"PUT /subjects", 405},
-                                                      {"POST /subjects/a/versions", 400}})
+  for (const auto& [line, code] : std::map<std::string, int>{{"GET /subjects/x/versions", 40401},
+                                                             {"GET /subjects/x/versions/1", 40401},
+                                                             {"GET /subjects/a/versions/2", 40402},
+                                                             {"GET /subjects/a/versions/0", 42202},
+                                                             {"GET /subjects/a/versions/99999999999", 42202},
+                                                             {"GET /schemas/ids/2", 40403},
+                                                             {"GET /schemas/ids/x", 40403},
+                                                             {"GET /schemas/guids/x", 40403},
+                                                             {"GET /config/a", 40408},
+                                                             {"GET /mode/a", 40409},
+                                                             {"DELETE /config/a", 40401},
+                                                             {"GET /subjects/:.other:a/versions", 42208},
+                                                             {"GET /schemas/ids/1?subject=:.other:a", 42208},
+                                                             {"GET /subjects/:.:a/versions/", 0},
+                                                             {"GET /associations/resources/-/a", 404},
+                                                             {"GET /internal/check/1", 404},
+                                                             {"PUT /subjects", 405},
+                                                             {"POST /subjects/a/versions", 400}})
     CAF_CHECK_EQUAL(line + ' ' + std::to_string(error_of(line)), line + ' ' + std::to_string(code));
   CAF_CHECK_EQUAL(error_of("POST /subjects/a", {{"schema", two}}), 40403);
   CAF_CHECK_EQUAL(error_of("POST /subjects/a/versions", {{"schema", json::parse(two)}}), 42201);

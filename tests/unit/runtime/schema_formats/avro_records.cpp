@@ -62,7 +62,7 @@ CAF_TEST(unions take plain and wrapped values) {
 CAF_TEST(logical types read and write as text) {
   auto money = logical("bytes", "decimal", R"(,"precision":30,"scale":2)");
   auto fixed_money = logical("fixed", "decimal", R"(,"name":"M","size":3,"precision":6,"scale":2)");
-  for (auto [type, text] :
+  for (const auto& [type, text] :
        {std::pair{logical("int", "date"), R"("1969-12-31")"},
         {logical("int", "time-millis"), R"("23:59:59.999")"},
         {logical("long", "timestamp-micros"), R"("1969-12-31T23:59:59.000001Z")"},
