@@ -79,7 +79,8 @@ class FurtherBroker(node.Kafka):
     brokers_known = range(1, 4)
 
     def __init__(self, first, number):
-        super().__init__(first.folder / f"broker-{number}", settings={**SETTINGS, **self.open_authorizer, "early_start_listeners": ""})
+        super().__init__(first.folder / f"broker-{number}",
+                         settings={**SETTINGS, **self.open_authorizer, "super.users": "User:ANONYMOUS", "early_start_listeners": ""})
         self.first, self.number = first, number
 
     def properties(self):
