@@ -15,7 +15,9 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Conversions;
 import org.apache.avro.Schema;
@@ -87,6 +89,14 @@ public class AvroJudge {
         }
     }
 
+    static boolean isReadable(Schema reader, Schema writer, String payload) throws IOException {
+        try {
+            return rewritten(reader, writer, binary(payload)) != null;
+        } catch (AvroRuntimeException e) {
+            return false;
+        }
+    }
+
     static void checkLogical(Schema schema, String payload, String given, String printed) throws IOException {
         String text = printed.replace("\"", "");
         Object datum = new GenericDatumReader<>(schema, schema, CONVERTING).read(null, binary(payload));
@@ -115,14 +125,30 @@ public class AvroJudge {
                 expect(c[4], encoded(parse(c[2]), c[5]));
             }
             case "evolved" -> expect(encoded(parse(c[2]), c[5]), rewritten(parse(c[2]), parse(c[3]), binary(c[4])));
+            case "unreadable" -> expect(false, isReadable(parse(c[2]), parse(c[3]), c[4]));
             case "logical" -> checkLogical(parse(c[2]), c[3], c[4], c[5]);
             default -> throw new IllegalArgumentException("unknown kind");
         }
     }
 
+    static Set<String> fullNames(String text) {
+        var parser = new Schema.Parser();
+        parser.parse(text);
+        return parser.getTypes().keySet();
+    }
+
+    static boolean hasNameInTwoNamespaces(String reader, String writer) {
+        UnaryOperator<String> simple = name -> name.substring(name.lastIndexOf('.') + 1);
+        Set<String> written = fullNames(writer);
+        return fullNames(reader).stream().anyMatch(
+            one -> written.stream().anyMatch(other -> !one.equals(other) && simple.apply(one).equals(simple.apply(other))));
+    }
+
     /**
      * Avro's parser allows a use before the definition, and equal definitions of one name; the specification does not.
-     * Its reader overflows on a record that must contain itself, and does not find a renamed type in a union.
+     * Its reader overflows on a record that must contain itself, and does not find a renamed type in a union. Unlike
+     * its verdict, it also ignores the field aliases of a record that has changed its namespace, and confuses such types
+     * in a union. After it has applied an alias to the writer's schema, it rejects defaults that use the old name.
      */
     static boolean isKnownDifference(String[] columns, Throwable e) {
         String kind = columns[0];
@@ -130,7 +156,8 @@ public class AvroJudge {
             return columns[3].matches(".*(define it before its first use|refer to it by its name).*");
         if (e instanceof StackOverflowError)
             return kind.equals("record") || kind.equals("evolved");
-        return kind.equals("evolved") && String.valueOf(e.getMessage()).matches("Found [\\w.]*T\\d+, expecting union.*");
+        return kind.equals("evolved") && (String.valueOf(e.getMessage()).matches(".*(Found [\\w.]*T\\d+, expecting union|Invalid default for).*")
+            || hasNameInTwoNamespaces(columns[2], columns[3]));
     }
 
     public static void main(String[] args) throws IOException {

@@ -52,8 +52,11 @@ void print_pair(std::uint64_t seed) {
   print_case("record", seed,
              {writer_text, *json, hexadecimal(data), writer->decode(data, {.style = json_style::exact}).value()});
   auto evolved = writer->decode(data, {reader.get(), json_style::exact});
-  if (is_compatible && (evolved || !evolved.error().detail.ends_with("not UTF-8")))
-    print_case("evolved", seed, {reader_text, writer_text, hexadecimal(data), evolved.value()});
+  // The verdict may rest on a union's branch from another namespace, while a reader takes the one with the full name.
+  if (is_compatible && !evolved && !evolved.error().detail.ends_with("not UTF-8"))
+    print_case("unreadable", seed, {reader_text, writer_text, hexadecimal(data), evolved.error().detail});
+  else if (is_compatible && evolved)
+    print_case("evolved", seed, {reader_text, writer_text, hexadecimal(data), *evolved});
 }
 
 void print_logical(std::uint64_t seed) {
