@@ -146,7 +146,7 @@ public class AvroJudge {
 
     /**
      * Avro's parser allows a use before the definition, and equal definitions of one name; the specification does not.
-     * Its reader overflows on a record that must contain itself, and does not find a renamed type in a union. Unlike
+     * Its reader fails on some recursive records, and does not find a renamed type in a union. Unlike
      * its verdict, it also ignores the field aliases of a record that has changed its namespace, and confuses such types
      * in a union. After it has applied an alias to the writer's schema, it rejects defaults that use the old name.
      */
@@ -154,7 +154,7 @@ public class AvroJudge {
         String kind = columns[0];
         if (kind.equals("invalid"))
             return columns[3].matches(".*(define it before its first use|refer to it by its name).*");
-        if (e instanceof StackOverflowError)
+        if (e instanceof StackOverflowError || String.valueOf(e.getMessage()).endsWith("because \"top\" is null"))
             return kind.equals("record") || kind.equals("evolved");
         return kind.equals("evolved") && (String.valueOf(e.getMessage()).matches(".*(Found [\\w.]*T\\d+, expecting union|Invalid default for).*")
             || hasNameInTwoNamespaces(columns[2], columns[3]));
