@@ -76,7 +76,7 @@ int report_deletion(const topic_arguments& arguments, const streams& to, const a
     to.out << name << ": the log start offset " << (arguments.only_validates ? "would be " : "is now ")
            << about.first_offset.value() << '\n';
   } else {
-    report(to, name + ": " + wire::name(about.code));
+    report(to, name + ": " + wire::name(about.code) + (about.message.empty() ? "" : ": " + about.message));
   }
   return about.ok() ? exit_done : exit_failed;
 }

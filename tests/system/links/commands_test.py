@@ -63,6 +63,7 @@ def topics_and_groups_move_one_at_a_time(source, target):
     check_equal(records(target, "shop.a"), records(source, "shop.a"), "the records")
     says(run(target, "topic", "describe", "shop.a"), "read-only mirror of cluster link shop")
     says(produce(target, "shop.a", "x", code=1), "read-only mirror")
+    says(run(target, "topic", "delete-records", "shop.a", "--before", 1, code=1), "read-only mirror")
     says(link("status", "--wait", "--group", "billing"), r"night\x1b[2Jshift")
     check_equal(run(target, "consume", "shop.a", "--group", "billing", "--until-end"), "3\n", "what the group reads next")
     console_api.commit(source, "billing", "shop.b", 1)

@@ -26,6 +26,11 @@ def there_are_no_link_metrics_without_a_link(_, standby):
 
 
 @cases.case
+def an_http_port_is_no_source(primary, standby):
+    says(Link(primary, "http")("create", "--source", standby.admin, code=1), "speaks HTTP")
+
+
+@cases.case
 def repair_skips_what_the_source_has_deleted(primary, standby):
     primary.create_topic("short")
     produce(primary, "short", 0, 1)

@@ -117,6 +117,10 @@ CAF_TEST(a failback truncates only a common history) {
   CAF_CHECK(!report.restart && report.problem.ends_with("would form a cycle"));
 }
 
+CAF_TEST(a server without Metadata is a controller and not an old broker) {
+  CAF_CHECK(check_source_version({}).error().detail.starts_with("the address is a controller's"));
+}
+
 CAF_TEST(a failback counts the older records that only one side has) {
   create("t");
   promote_at_source(12);
