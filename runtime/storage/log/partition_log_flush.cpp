@@ -214,8 +214,9 @@ offset partition_log::retained_start(retention_limits limits, timestamp_ms now, 
 }
 
 std::optional<flush_request> partition_log::next_deletion(offset high_watermark) {
-  if (flush_outstanding() || deletable_end() == log_start_)
+  if (flush_outstanding())
     return std::nullopt;
+  // Also if the log start stays: a follower, which applies no retention, may have flushed segments below it since.
   return order_removal(removable({}, no_timestamp, high_watermark));
 }
 

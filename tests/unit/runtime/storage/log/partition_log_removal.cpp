@@ -188,6 +188,24 @@ CAF_TEST(a deletion waits for the order before it) {
   CAF_CHECK_EQUAL(next->checkpoint.log_start.value(), 2);
 }
 
+CAF_TEST(segments that are flushed after the log start has passed them are removed) {
+  log_options options;
+  options.segment_bytes = 2 * batch_bytes;
+  log_fixture f{options};
+  for (int i = 0; i < 5; ++i)
+    f.append({});
+  f.delete_before(4);
+  while (f.flush()) {
+  }
+  auto order = f.log.next_deletion(offset{5});
+  CAF_REQUIRE(order);
+  CAF_CHECK_EQUAL(order->removed.size(), 2u);
+  CAF_CHECK_EQUAL(order->checkpoint.log_start.value(), 4);
+  f.log.on_flushed(flush_result{order->partition, order->checkpoint.flushed_end});
+  CAF_CHECK_EQUAL(f.bases(4), "4");
+  CAF_CHECK(!f.log.next_deletion(offset{5}));
+}
+
 CAF_TEST(a deletion that failed is ordered again with what was asked for since) {
   log_fixture f;
   for (int i = 0; i < 4; ++i)
