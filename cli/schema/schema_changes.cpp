@@ -89,13 +89,20 @@ result<void> check_unreferenced(const schema_arguments& arguments, const std::ve
   auto is_deleted_too = [&](const schema_client::subject_version& one) {
     return one.subject == subject && !arguments.chosen.version;
   };
-  for (auto version : versions)
-    for (auto id : registry.referenced_by(subject, version).value_or(std::vector<std::int32_t>{}))
-      for (const auto& one : registry.versions_of_id(id).value_or(std::vector<schema_client::subject_version>{}))
-        if (!is_deleted_too(one))
-          return fail(errc::invalid_request,
-                      printable(subject + " version " + std::to_string(version) + " cannot be deleted: " + one.subject
-                                + " version " + std::to_string(one.version) + " refers to it"));
+  for (auto version : versions) {
+    auto ids = registry.referenced_by(subject, version);
+    if (!ids && ids.error() != errc::not_found) // which means that the version is soft-deleted
+      return fail(std::move(ids));
+    for (auto id : ids.value_or(std::vector<std::int32_t>{})) {
+      auto users = registry.versions_of_id(id);
+      if (!users)
+        return fail(std::move(users));
+      if (auto one = std::ranges::find_if_not(*users, is_deleted_too); one != users->end())
+        return fail(errc::invalid_request,
+                    printable(subject + " version " + std::to_string(version) + " cannot be deleted: " + one->subject
+                              + " version " + std::to_string(one->version) + " refers to it"));
+    }
+  }
   return {};
 }
 
