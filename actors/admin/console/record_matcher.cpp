@@ -53,9 +53,12 @@ bool record_matcher::matches(const client::received_record& record) {
     return true;
   const auto decoded_key = decode(record, record_part::key);
   const auto decoded_value = decode(record, record_part::value);
-  if (decoded_value && !*decoded_value)
-    if (const auto& cause = decoded_value->error(); cause != errc::not_found && cause != errc::invalid_record)
-      blind_spot_ = cause.detail;
+  auto note_failure = [this](const decoding& decoded) {
+    if (decoded && !*decoded && decoded->error() != errc::not_found && decoded->error() != errc::invalid_record)
+      blind_spot_ = decoded->error().detail;
+  };
+  note_failure(decoded_key);
+  note_failure(decoded_value);
   auto text_of = [](const decoding& decoded, std::optional<std::string_view> raw) {
     return decoded && *decoded ? std::string_view{(*decoded)->json} : raw;
   };

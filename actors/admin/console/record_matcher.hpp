@@ -22,7 +22,7 @@ public:
   bool matches(const client::received_record& record);
   /// Adds the JSON of the key and the value, or why there is none.
   void annotate(const client::received_record& record, shown_record& shown);
-  /// Why the filters had to look at the raw bytes of a value that has a schema; else empty.
+  /// Why the filters had to look at the raw bytes of a key or value that has a schema; else empty.
   const std::string& blind_spot() const { return blind_spot_; }
 
 private:

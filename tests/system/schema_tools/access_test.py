@@ -14,6 +14,7 @@ from schema_samples import MONEY, RegistryNode, SchemaCommands, troupe
 cases = Cases("schema_access")
 RESPONSES = {"/subjects": ["open-value", "secret-value"], "/schemas/ids/1": {"schema": json.dumps(MONEY)},
              "/schemas/ids/1/versions": [{"subject": "secret-value", "version": 1}],
+             "/subjects/open-value/versions": [1], "/subjects/open-value/versions/1/referencedby": "not a list",
              "/subjects/open-value/versions/latest": {"subject": "open-value", "version": 1, "id": 1, "schema": json.dumps(MONEY)}}
 
 
@@ -114,6 +115,15 @@ def an_unreachable_registry_loses_no_record():
         check_equal(broker.run(*member, "--registry", url)[0], '{"cents":5}\n', "the second run")
         page = console_api.Console(broker.admin_port)("records/search", topic="open", where="cents=5")
         check("could not be decoded" in page["errors"][0], page)
+        broker.produce("keyed", [{"key": {"cents": 5}, "value": "x"}], "--input-format", "json", "--key-schema", "open-value", "--registry", url)
+        page = console_api.Console(broker.admin_port)("records/search", topic="keyed", where="key.cents=5")
+        check(any("could not be decoded" in error for error in page["errors"]), page)
+
+
+@cases.case
+def a_dry_run_fails_if_it_cannot_read_the_references():
+    with external_registry() as (url, _):
+        check("not a list" in troupe("schema", "delete", "open-value", "--dry-run", "--registry", url, code=1)[1], "the cause")
 
 
 if __name__ == "__main__":
