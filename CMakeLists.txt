@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(troupe VERSION 0.3.0 LANGUAGES CXX
+project(troupe VERSION 0.4.0 LANGUAGES CXX
         DESCRIPTION "A distributed event-streaming platform as an actor-model runtime")
 
 option(TROUPE_FUZZ "Build the fuzz targets (needs clang)" OFF)

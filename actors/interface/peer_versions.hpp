@@ -12,7 +12,8 @@ namespace peer_protocol {
 constexpr std::int16_t initial = 4;     ///< the first release
 constexpr std::int16_t features = 5;    ///< version ranges in the handshake; the command update_features
 constexpr std::int16_t release_0_3 = 6; ///< messages that 0.2.0 cannot read
-constexpr std::int16_t latest = release_0_3;
+constexpr std::int16_t release_0_4 = 7; ///< messages that 0.3.0 cannot read
+constexpr std::int16_t latest = release_0_4;
 } // namespace peer_protocol
 
 /// The default is the first release, which announces nothing.

@@ -30,6 +30,7 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.bootstrap_credentials = parts.ports.security->bootstrap_credentials();
   config.check_broker_config = check_dynamic_config;
   config.seed = parts.ports.seed;
+  config.started_at = parts.ports.clock->wall();
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;
   config.session_timeout_max_ms = parts.options.broker_session_timeout_max_ms;
   config.auto_leader_rebalance_enable = parts.options.auto_leader_rebalance_enable;

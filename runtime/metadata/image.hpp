@@ -140,6 +140,7 @@ public:
   /// Deleted topics that may still have objects in the object store, with their remote.log.delete.restored.
   const persistent_map<topic_id, bool>& retired_topics() const { return retired_topics_; }
 
+  writer_token store_writer() const { return store_writer_; }
   const link_table& links() const { return links_; }
   /// Null if there is none.
   const cluster_link* find_link(std::string_view name) const;
@@ -193,6 +194,7 @@ private:
   std::size_t partition_count_ = 0;
   metadata::move_settings move_settings_;
   persistent_map<topic_id, bool> retired_topics_;
+  writer_token store_writer_{0};
   link_table links_;
 };
 

@@ -221,6 +221,12 @@ public:
     return {};
   }
 
+  result<void> on(const store_writer_record& r) {
+    image_->store_writer_ = r.token;
+    delta_.cluster = true;
+    return {};
+  }
+
   result<void> on(const excluded_brokers_record& r) {
     auto t = edit(r.topic);
     if (!t)

@@ -301,6 +301,13 @@ struct mirror_progress_record {
   friend bool operator==(const mirror_progress_record&, const mirror_progress_record&) = default;
 };
 
+/// Replaces metadata_image::store_writer(). Since metadata.version 10.
+struct store_writer_record {
+  writer_token token;
+
+  friend bool operator==(const store_writer_record&, const store_writer_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 using record =
     std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
@@ -310,7 +317,7 @@ using record =
                  acl_record, credential_record, quota_record, client_metrics_record, excluded_brokers_record,
                  broker_sickness_record, offline_replicas_record, broker_drain_record, broker_absence_record,
                  partition_placement_record, move_settings_record, unsynced_replicas_record, tier_record,
-                 retired_topic_record, link_record, topic_mirror_record, mirror_progress_record>;
+                 retired_topic_record, link_record, topic_mirror_record, mirror_progress_record, store_writer_record>;
 
 /// Never fails for records that controller_core made.
 bytes encode(std::span<const record> records);

@@ -76,6 +76,8 @@ std::vector<record> records_of(const metadata_image& image) {
   image.retired_topics().for_each([&](const topic_id& id, bool deletes_restored) {
     records.push_back(retired_topic_record{id, deletes_restored});
   });
+  if (image.store_writer() != writer_token{0})
+    records.push_back(store_writer_record{image.store_writer()});
   for (const auto& [name, link] : image.links())
     records.push_back(link_record{*link});
   for (auto& [name, configs] : image.actors())

@@ -6,6 +6,7 @@
 #include "runtime/metadata/shared_state.hpp"
 
 #include <string>
+#include <vector>
 
 namespace troupe::metadata {
 
@@ -13,6 +14,34 @@ enum class tier_kind : std::uint8_t {
   none,
   tiered, ///< the store is part of the log: replicas may remove their records below `end`
   backup, ///< the store has a copy of a compacted log
+};
+
+/// Tells copies of one cluster apart in the object store. The controller draws a new one whenever all brokers have
+/// restarted, which is how every copy begins. 0: the cluster is below metadata.version 10.
+using writer_token = named<struct writer_token_tag, std::uint32_t>;
+
+/// From `first_sequence` on, a partition's commits were made under this token.
+struct tier_writer {
+  writer_token token;
+  std::uint64_t first_sequence = 0;
+
+  friend bool operator==(const tier_writer&, const tier_writer&) = default;
+};
+
+/// How a state relates to the heads in the store. Since metadata.version 10.
+struct tier_history {
+  static constexpr std::size_t writers_max = 16;
+
+  std::vector<tier_writer> writers{}; ///< the latest ones, in order; none: all commits were made without a token
+  /// If set, leaders of this epoch and later have served without having compared the state with the heads.
+  leader_epoch unchecked_epoch = no_leader_epoch;
+  std::uint64_t checked_sequence = 0; ///< then: of the last state that they had compared
+  bool is_adopted = false;            ///< the manifest is from a head that these metadata had missed
+
+  writer_token writer() const { return writers.empty() ? writer_token{0} : writers.back().token; }
+  bool is_checked() const { return unchecked_epoch == no_leader_epoch; }
+
+  friend bool operator==(const tier_history&, const tier_history&) = default;
 };
 
 struct tier_state {
@@ -26,12 +55,14 @@ struct tier_state {
   std::int64_t size_bytes = 0;               ///< of the batches in the store
   timestamp_ms max_timestamp = no_timestamp;
   timestamp_ms uploaded_at = no_timestamp; ///< of the last data object
+  tier_history history{};
 
   bool is_tiered() const { return kind == tier_kind::tiered; }
   bool has_records() const { return start < end; }
   bool is_valid() const {
     return kind <= tier_kind::backup && sequence > 0 && offset{0} <= start && start <= end && size_bytes >= 0
-           && (!has_records() || (kind != tier_kind::none && !manifest.empty()));
+           && (!has_records() || (kind != tier_kind::none && !manifest.empty()))
+           && history.writers.size() <= tier_history::writers_max;
   }
   /// `epoch` is that of the record before `at`.
   void raise_start(offset at, leader_epoch epoch) {

@@ -2,14 +2,13 @@
 #pragma once
 
 #include "runtime/base/cluster_lineage.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/image.hpp"
 
 namespace troupe::recovery {
 
-/// The lost log entries may have handed out epochs and producer ids that clients and replicas still hold. The recovered
-/// cluster skips so many of them.
-constexpr std::int32_t epoch_gap = 1'000'000;
-constexpr std::int64_t producer_id_gap = 1'000'000'000;
+using metadata::epoch_gap;
+using metadata::producer_id_gap;
 
 /// The snapshot of `image` at `version`, with the new lineage and the gaps. Every broker is fenced and no partition has
 /// a leader. In-sync replicas become eligible leader replicas, so whichever returns first with its data may lead.

@@ -37,6 +37,7 @@ struct describe_tiers_response {
     std::int64_t lag_ms = 0; ///< how long the oldest pending record has waited, at most
     bool is_loading = false;
     std::string problem{}; ///< has details only with Describe on the cluster
+    bytes head{};          ///< the whole state, encoded as in the store; empty before 0.4.0
 
     bool operator==(const partition&) const = default;
   };
@@ -55,6 +56,8 @@ struct describe_tiers_response {
   std::optional<std::string> object_store{};
   std::vector<std::string> problems{};
   std::vector<topic> topics{};
+  std::int64_t writer = 0;             ///< the cluster's token in the store; 0: it has none
+  std::vector<std::string> warnings{}; ///< need Describe on the cluster too
 
   bool operator==(const describe_tiers_response&) const = default;
 };
@@ -67,6 +70,8 @@ void describe(F& f, describe_tiers_response& m) {
   f("object_store", m.object_store);
   f("problems", m.problems);
   f("topics", m.topics);
+  f("writer", m.writer, since(0).tagged(0));
+  f("warnings", m.warnings, since(0).tagged(1));
 }
 
 template <class F>
@@ -88,6 +93,7 @@ void describe(F& f, describe_tiers_response::partition& m) {
   f("lag_ms", m.lag_ms);
   f("is_loading", m.is_loading);
   f("problem", m.problem);
+  f("head", m.head, since(0).tagged(0));
 }
 
 } // namespace troupe::wire

@@ -1,5 +1,5 @@
 // RestoreTopic (key 16001), version 0, which only Troupe has: creates a topic whose partitions continue from manifests
-// in the cluster's object store.
+// in the cluster's object store, or gives partitions of an existing topic a repaired manifest.
 #pragma once
 
 #include "runtime/wire/message.hpp"
@@ -50,6 +50,14 @@ struct restore_topic_request {
     bool operator==(const partition&) const = default;
   };
 
+  struct repair {
+    std::int32_t partition_index = 0;
+    std::int64_t previous_sequence = 0; ///< of the state that it replaces; any other state stays
+    bytes head{};                       ///< the new state, encoded as in the store
+
+    bool operator==(const repair&) const = default;
+  };
+
   std::string name{};
   std::int32_t num_partitions = 0;
   std::int16_t replication_factor = 0;
@@ -58,6 +66,7 @@ struct restore_topic_request {
   std::int64_t next_producer_id = 0;   ///< no lower id is allocated afterwards
   std::int32_t timeout_ms = 60'000;
   bool validate_only = false;
+  std::vector<repair> repairs{}; ///< if there are any, no topic is created
 
   bool operator==(const restore_topic_request&) const = default;
 };
@@ -72,6 +81,14 @@ void describe(F& f, restore_topic_request& m) {
   f("next_producer_id", m.next_producer_id);
   f("timeout_ms", m.timeout_ms);
   f("validate_only", m.validate_only);
+  f("repairs", m.repairs, since(0).tagged(0));
+}
+
+template <class F>
+void describe(F& f, restore_topic_request::repair& m) {
+  f("partition_index", m.partition_index);
+  f("previous_sequence", m.previous_sequence);
+  f("head", m.head);
 }
 
 template <class F>

@@ -196,9 +196,28 @@ void serialize(Archive& archive, move_settings_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, tier_writer& r, unsigned version) {
+  fields<tier_writer>(archive, version, r.token, r.first_sequence);
+}
+
+/// The top bit of the kind says that a history follows. A new class version would lock 0.3.0 out of every state.
+template <class Archive>
 void serialize(Archive& archive, tier_state& r, unsigned version) {
-  fields<tier_state>(archive, version, r.kind, r.sequence, r.start, r.end, r.last_epoch, r.manifest, r.size_bytes,
+  constexpr unsigned with_history = 0x80;
+  auto& history = r.history;
+  auto kind = static_cast<std::uint8_t>(static_cast<unsigned>(r.kind) | (history == tier_history{} ? 0 : with_history));
+  fields<tier_state>(archive, version, kind, r.sequence, r.start, r.end, r.last_epoch, r.manifest, r.size_bytes,
                      r.max_timestamp, r.uploaded_at);
+  if constexpr (!Archive::is_saving::value)
+    r.kind = static_cast<tier_kind>(kind & ~with_history);
+  if ((kind & with_history) != 0)
+    fields<tier_state>(archive, version, history.writers, history.unchecked_epoch, history.checked_sequence,
+                       history.is_adopted);
+}
+
+template <class Archive>
+void serialize(Archive& archive, store_writer_record& r, unsigned version) {
+  fields<store_writer_record>(archive, version, r.token);
 }
 
 template <class Archive>
@@ -247,6 +266,8 @@ TROUPE_ARCHIVED_CLASS(broker_drain_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_absence_record, 1)
 TROUPE_ARCHIVED_CLASS(partition_placement_record, 1)
 TROUPE_ARCHIVED_CLASS(move_settings_record, 1)
+TROUPE_ARCHIVED_CLASS(tier_writer, 1)
 TROUPE_ARCHIVED_CLASS(tier_state, 1)
+TROUPE_ARCHIVED_CLASS(store_writer_record, 1)
 TROUPE_ARCHIVED_CLASS(tier_record, 1)
 TROUPE_ARCHIVED_CLASS(retired_topic_record, 1)

@@ -7,6 +7,7 @@
 // A broker that registers again begins anew, whatever it was before: what it had not on disk is gone. See
 // partition_change.hpp for what becomes of partitions.
 #include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -87,6 +88,19 @@ decision controller_core::on(const register_unsynced_broker& what) {
   return admit(broker, [&named](const topic& t) { return named.empty() || named.contains(t.id); });
 }
 
+/// While no registered broker runs, these metadata may be an older copy, or a clone beside their original. Nothing
+/// tells that from a restart, so what a copy must not share with the original changes at every such start.
+void controller_core::note_cold_start(decision& into) {
+  auto is_cold = tentative_->level() >= metadata_level::release_0_4;
+  tentative_->for_each_broker([&](const broker& b) { is_cold &= !watch_.is_alive(b.node, b.epoch, now_ms_); });
+  if (!is_cold)
+    return;
+  if (auto floor = producer_id_floor(config_.started_at); floor > tentative_->next_producer_id())
+    draft(into, {producer_ids_record{floor}});
+  if (tentative_->store_writer() != writer_token{0})
+    draw_store_writer(into);
+}
+
 decision controller_core::admit(const register_broker& what, const std::function<bool(const topic&)>& lost_cache) {
   decision made;
   if (auto wrong = check_registration(what); wrong.code != errc::none) {
@@ -100,6 +114,8 @@ decision controller_core::admit(const register_broker& what, const std::function
     made.answer = register_broker_reply{{}, known->epoch};
     return made;
   }
+  if (!same_process && tentative_->last_broker_epoch() > broker_epoch{0})
+    note_cold_start(made);
   auto epoch = tentative_->last_broker_epoch() + 1;
   auto served_epoch = known ? known->served_epoch : broker_epoch{};
   auto is_older_copy = !same_process && what.last_epoch > broker_epoch{} && what.last_epoch < served_epoch;

@@ -62,6 +62,9 @@ decision controller_core::decide(const command& what, std::int64_t now_ms) {
   now_ms_ = now_ms;
   auto made = std::visit([this](const auto& concrete) { return on(concrete); }, what);
   bootstrap_users(made);
+  auto uses_store = config_.defaults.node().set.contains("object.store") || std::holds_alternative<commit_tiers>(what);
+  if (uses_store && !made.records.empty() && tentative_->store_writer() == writer_token{0})
+    draw_store_writer(made);
   pending_ += made.records.empty() ? 0 : 1;
   return made;
 }

@@ -53,6 +53,7 @@ struct controller_config {
   error (*check_broker_config)(const std::string& key, const std::string& value) = nullptr;
   std::int64_t session_timeout_max_ms = 0;                ///< up to which the session timeout adapts; 0: it does not
   std::optional<broker_incarnation> own_incarnation = {}; ///< of a broker in this process
+  timestamp_ms started_at{0};                             ///< the wall clock at the start of this process
 };
 
 /// What follows from an expired session. Only the first two lead to fencing.
@@ -180,6 +181,8 @@ private:
   decision on(const commit_mirrors& what);
   friend class link_control;
   void bootstrap_users(decision& into);
+  void note_cold_start(decision& into);
+  void draw_store_writer(decision& into);
   error check_registration(const register_broker& what) const;
   error check_broker(node_id node, broker_epoch epoch) const;
   decision change_fencing(node_id node, broker_epoch epoch, bool fenced);

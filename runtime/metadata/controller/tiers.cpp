@@ -70,6 +70,11 @@ std::vector<record> restored_records(const restore_topic& what, const topic& cre
 
 } // namespace
 
+void controller_core::draw_store_writer(decision& into) {
+  if (tentative_->level() >= metadata_level::release_0_4)
+    draft(into, {store_writer_record{writer_token{static_cast<std::uint32_t>(1 + random_.below(UINT32_MAX))}}});
+}
+
 decision controller_core::on(const commit_tiers& what) {
   decision made;
   auto wrong = check_broker(what.node, what.epoch);

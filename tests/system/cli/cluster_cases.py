@@ -104,7 +104,7 @@ def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
                                                    {"name": "share.version", "from": 1, "to": 1},
                                                    {"name": "transaction.version", "from": 2, "to": 2}]}, "the JSON")
     meta = single.data / "meta"
-    lines = meta.read_bytes().split(b"checksum ")[0].replace(b"metadata.version=9", b"metadata.version=99")
+    lines = meta.read_bytes().split(b"checksum ")[0].replace(b"metadata.version=10", b"metadata.version=99")
     meta.write_bytes(lines + b"checksum %08x\n" % wire.crc32c(lines))
     said = "".join(run(*single.argv()[1:], code=1))
     check("does not support metadata.version 99" in said, said)

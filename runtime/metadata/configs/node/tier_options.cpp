@@ -31,6 +31,8 @@ constexpr node_row tier_rows[] = {
              described},
     node_row{"remote_backup_users", boolean, &node_options::remote_backup_users, 0, 0, "",
              "Whether the metadata in the object store includes the users' SCRAM verifiers.", described},
+    node_row{"remote_deletion_delay_ms", duration, &node_options::remote_deletion_delay_ms, 0, 365 * 86'400'000LL, "",
+             "How long the objects of a deleted topic stay, so that `troupe restore --topic` can bring it back."},
 };
 
 } // namespace
