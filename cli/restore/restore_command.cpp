@@ -7,6 +7,7 @@
 #include "cli/restore/source_choice.hpp"
 #include "cli/tier/cluster_store.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 namespace troupe::command {
 
@@ -37,7 +38,7 @@ result<void> check_restore_choices(const restore_choices& choices) {
   for (const auto& name : names) {
     if (auto wrong = metadata::check_new_topic_name(name); wrong != errc::none)
       return fail(wrong.code, "'" + name + "' is not a valid topic name: " + wrong.detail);
-    if (metadata::is_internal_topic(name))
+    if (!metadata::traits_of(name).is_restorable)
       return fail(errc::invalid_argument,
                   "'" + name + "' is an internal topic; group offsets are restored with the topics that they are for");
   }

@@ -1,7 +1,7 @@
 #include "cli/restore/topic_planning.hpp"
 
 #include "runtime/metadata/configs/tier_config.hpp"
-#include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 namespace troupe::command {
 
@@ -149,7 +149,7 @@ std::string some_names(const std::vector<std::string>& names) {
 void plan_restored_topics(const backup& source, const std::optional<restore_target>& target, restore_plan& plan) {
   topic_remarks remarks;
   for (const auto& [name, stored] : source.topics) {
-    if (metadata::is_internal_topic(name))
+    if (!metadata::traits_of(name).is_restorable)
       continue;
     auto topic = plan_one_topic(source, stored, plan.choices);
     judge_topic(source, stored, target, topic, plan);

@@ -1,6 +1,7 @@
 #include "runtime/metadata/topic_name.hpp"
 
 #include "runtime/base/limits.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
 #include <string>
@@ -41,8 +42,6 @@ error lookalike_error(std::string_view name, std::string_view other) {
                                    + " only by dots and underscores, which metrics can't tell apart"};
 }
 
-bool is_internal_topic(std::string_view name) noexcept {
-  return name == offsets_topic_name || name == transaction_topic_name;
-}
+bool is_internal_topic(std::string_view name) noexcept { return traits_of(name).is_internal; }
 
 } // namespace troupe::metadata

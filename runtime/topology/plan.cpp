@@ -1,6 +1,6 @@
 #include "runtime/topology/plan.hpp"
 
-#include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 #include "runtime/topology/checks.hpp"
 #include "runtime/topology/node_plan.hpp"
 #include "runtime/worker/report.hpp"
@@ -240,12 +240,11 @@ private:
   std::set<std::pair<std::string, std::string>> refused_; ///< kind and name
 };
 
-/// Not internal, not declared, not a link's, and not used by a declared actor.
+/// Prunable, not declared, not a link's, and not used by a declared actor.
 std::set<std::string> undeclared_topics(const desired_state& desired, const cluster_state& actual) {
   std::set<std::string> names;
   for (auto& [name, topic] : actual.topics)
-    if (!desired.topics.contains(name) && !metadata::is_internal_topic(name) && name != metadata::schemas_topic_name
-        && !topic.has_link)
+    if (!desired.topics.contains(name) && metadata::traits_of(name).is_prunable && !topic.has_link)
       names.insert(name);
   for (auto& [name, actor] : desired.actors) {
     names.erase(metadata::changelog_topic(name));

@@ -1,6 +1,7 @@
 #include "runtime/metadata/configs/tier_config.hpp"
 
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 namespace troupe::metadata {
 
@@ -70,7 +71,7 @@ void resolve_tiering(topic_options& options) {
 tier_kind wanted_tier(const topic_options& options, std::string_view topic_name, tier_kind current) {
   if (options.remote_storage || (current == tier_kind::tiered && !options.remote_delete_on_disable))
     return tier_kind::tiered;
-  auto is_copied = options.cleanup_compact && !options.remote_copy_disable && topic_name != transaction_topic_name;
+  auto is_copied = options.cleanup_compact && !options.remote_copy_disable && traits_of(topic_name).is_backed_up;
   return is_copied ? tier_kind::backup : tier_kind::none;
 }
 

@@ -2,10 +2,10 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -15,6 +15,7 @@ namespace troupe::metadata {
 namespace {
 
 constexpr std::string_view write_caching_key = "write.caching";
+constexpr std::string_view unclean_election_key = "unclean.leader.election.enable";
 /// Kafka's default of flush.ms is no limit, because its operating system writes the page cache back.
 constexpr std::string_view cached_flush_ms = "1000";
 
@@ -23,15 +24,15 @@ class resolver {
 public:
   resolver(const config_overrides& topic, broker_overrides dynamic, const broker_settings& node,
            std::string_view topic_name = {})
-      : topic_(topic), dynamic_(dynamic), node_(node), always_syncs_(always_syncs(topic_name)) {}
+      : topic_(topic), dynamic_(dynamic), node_(node), traits_(traits_of(topic_name)) {}
 
   /// f(name, value, source) for each place that says something, the strongest first, until f returns true.
   template <class F>
   void for_each_place(const config_option& option, F&& f) const {
     auto found_in = [&](const config_overrides& overrides, std::string_view name, config_source source) {
       auto found = overrides.find(name);
-      return found != overrides.end() && !(always_syncs_ && option.name == write_caching_key)
-             && validate_value(option, found->second) && f(name, std::string_view{found->second}, source);
+      return found != overrides.end() && applies(option, source) && validate_value(option, found->second)
+             && f(name, std::string_view{found->second}, source);
     };
     if (found_in(topic_, option.name, config_source::topic))
       return;
@@ -62,10 +63,16 @@ public:
   std::int32_t number32(std::string_view name) const { return static_cast<std::int32_t>(number(name)); }
 
 private:
+  bool applies(const config_option& option, config_source source) const {
+    if (option.name == unclean_election_key)
+      return !traits_.gives_out_ids || source == config_source::topic;
+    return !traits_.is_always_synced || option.name != write_caching_key;
+  }
+
   const config_overrides& topic_;
   broker_overrides dynamic_;
   const broker_settings& node_;
-  bool always_syncs_;
+  topic_traits traits_;
 };
 
 bool is_replica_list(const config_option& option) {
@@ -169,18 +176,16 @@ result<void> check_config_level(const config_overrides& overrides, metadata_leve
   return {};
 }
 
-bool always_syncs(std::string_view topic_name) {
-  return is_internal_topic(topic_name) || topic_name.ends_with(changelog_topic({}))
-         || topic_name.ends_with(repartition_topic({}));
-}
+bool always_syncs(std::string_view topic_name) { return traits_of(topic_name).is_always_synced; }
 
 result<void> check_write_caching(std::string_view topic_name, const config_overrides& overrides) {
   auto found = overrides.find(write_caching_key);
   if (found == overrides.end() || !to_flag(found->second) || !always_syncs(topic_name))
     return {};
-  return fail(errc::invalid_config, "write.caching = true: " + std::string{topic_name}
-                                        + " is always synced, like every internal topic and every topic whose name "
-                                          "ends in -changelog or -repartition");
+  return fail(errc::invalid_config,
+              "write.caching = true: " + std::string{topic_name}
+                  + " is always synced, like every internal topic, _schemas, and every topic whose name "
+                    "ends in -changelog or -repartition");
 }
 
 std::int32_t effective_min_insync(const topic_options& options, std::int32_t replication_factor) {
@@ -222,13 +227,15 @@ topic_options topic_defaults::resolve(const config_overrides& topic, broker_over
     if (!std::holds_alternative<std::monostate>(row.member))
       write_member(row.member, o, from.text(row.is.name));
   o.producer_id_expiration_ms = dynamic_number("producer.id.expiration.ms", dynamic);
+  o.cleanup_delete &= !is_registry_topic(topic_name);
   resolve_tiering(o);
   return o;
 }
 
 replica_rules topic_defaults::rules_of(const topic& t, const metadata_image& image) const {
-  resolver from{t.configs, image.overrides_of(every_broker), node_};
-  return {from.number32("min.insync.replicas"), to_flag(from.text("unclean.leader.election.enable"))};
+  resolver from{t.configs, image.overrides_of(every_broker), node_, t.name};
+  return {from.number32("min.insync.replicas"), to_flag(from.text(unclean_election_key)),
+          traits_of(t.name).gives_out_ids};
 }
 
 std::vector<effective_config> topic_defaults::describe(const config_overrides& topic, std::int32_t replication_factor,

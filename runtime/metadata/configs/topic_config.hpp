@@ -33,7 +33,7 @@ result<void> validate_topic_options(const config_overrides& overrides, bool with
 /// configs. Such a node would fall back to the default, and delete or reject records that the others keep.
 result<void> check_config_level(const config_overrides& overrides, metadata_level level);
 
-/// Internal topics, changelogs and repartition topics never use write caching.
+/// Internal topics, _schemas, changelogs and repartition topics never use write caching.
 bool always_syncs(std::string_view topic_name);
 /// Error invalid_config if the overrides turn write caching on for such a topic.
 result<void> check_write_caching(std::string_view topic_name, const config_overrides& overrides);

@@ -190,7 +190,9 @@ error controller_core::alter_topic(const altered_resource& wanted, decision& int
     return std::move(after).error();
   if (auto valid = validate_topic_options(*after, hints_left_ > 0); !valid)
     return std::move(valid).error();
-  if (auto allowed = check_write_caching(wanted.name, *after); !allowed)
+  // 0.3.0 accepted it on _schemas, where it has no effect now.
+  if (auto allowed = check_write_caching(wanted.name, *after);
+      !allowed && check_write_caching(wanted.name, known->configs))
     return std::move(allowed).error();
   if (config_.defaults.is_registry_topic(wanted.name))
     if (auto problem = schemas_topic_problem(1, *after); !problem.empty())

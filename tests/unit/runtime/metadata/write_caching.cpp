@@ -47,7 +47,7 @@ CAF_TEST(flush options alone do not turn caching on) {
 CAF_TEST(the node default leaves internal topics and changelogs synced) {
   auto defaults = caching_by_default();
   CAF_CHECK(defaults.resolve({}, no_broker_overrides(), "orders").write_caching);
-  for (const auto* name : {"__consumer_offsets", "__transaction_state", "a-changelog", "a-repartition"}) {
+  for (const auto* name : {"__consumer_offsets", "__transaction_state", "_schemas", "a-changelog", "a-repartition"}) {
     CAF_CHECK(!defaults.resolve({}, no_broker_overrides(), name).write_caching);
     auto shown = defaults.describe({}, 3, no_broker_overrides(), name).back();
     CAF_CHECK(shown.option->name == "write.caching" && shown.value == "false");

@@ -1,0 +1,43 @@
+#include "runtime/metadata/topic_traits.hpp"
+
+#include "runtime/metadata/topic_name.hpp"
+
+namespace troupe::metadata {
+
+namespace {
+
+struct traits_row {
+  std::string_view name;
+  topic_traits traits;
+};
+
+constexpr traits_row traits_rows[] = {
+    {offsets_topic_name,
+     {.is_internal = true,
+      .is_always_synced = true,
+      .is_restorable = false,
+      .is_mirrored = false,
+      .is_prunable = false}},
+    {transaction_topic_name,
+     {.is_internal = true,
+      .is_always_synced = true,
+      .is_backed_up = false,
+      .is_restorable = false,
+      .is_mirrored = false,
+      .is_prunable = false}},
+    {schemas_topic_name,
+     {.is_always_synced = true, .is_backed_up_first = true, .gives_out_ids = true, .is_prunable = false}},
+};
+
+} // namespace
+
+topic_traits traits_of(std::string_view topic_name) noexcept {
+  for (const auto& [name, traits] : traits_rows)
+    if (name == topic_name)
+      return traits;
+  // The suffixes are those of actors and of Kafka Streams, and the prefix marks other brokers' own topics.
+  return {.is_always_synced = topic_name.ends_with("-changelog") || topic_name.ends_with("-repartition"),
+          .is_mirrored = !topic_name.starts_with("__")};
+}
+
+} // namespace troupe::metadata
