@@ -4,6 +4,7 @@
 #include "cli/tier/parallel.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 #include "runtime/mirror/topic_plan.hpp"
 
 #include <mutex>
@@ -95,7 +96,7 @@ result<void> check_source_topics(link_check& check) {
     if (is_selected_topic(filter, topic)) {
       names.push_back(name);
       check.topics.push_back({std::move(topic)});
-    } else if (name == metadata::schemas_topic_name) {
+    } else if (metadata::traits_of(name).is_backed_up_first) {
       check.add(finding_severity::warning, "selection", name,
                 "it is not selected, and consumers may need its schemas to read the other topics");
     }

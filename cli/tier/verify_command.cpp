@@ -9,6 +9,7 @@
 #include "cli/tier/store_arguments.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 #include <mutex>
 #include <ostream>
@@ -59,7 +60,7 @@ struct verification {
 bool expects_heads(const metadata::topic& topic) {
   return metadata::is_set(topic.configs, metadata::remote_storage_key) || topic.name == metadata::offsets_topic_name
          || (is_meant_to_be_stored(topic.configs) && !metadata::is_set(topic.configs, "remote.log.copy.disable")
-             && topic.name != metadata::transaction_topic_name);
+             && metadata::traits_of(topic.name).is_backed_up);
 }
 
 void add_checked_partitions(const stored_cluster& cluster, const stored_topic& stored, verification& all) {

@@ -3,6 +3,7 @@
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 #include "runtime/mirror/failback.hpp"
 
 #include <algorithm>
@@ -47,9 +48,8 @@ public:
       if (report != wire::topic_sync_report{name})
         plan_.reports.push_back(std::move(report));
     }
-    // Consumers cannot read the other topics without it.
     std::ranges::stable_partition(plan_.changes,
-                                  [](const auto& one) { return one.name == metadata::schemas_topic_name; });
+                                  [](const auto& one) { return metadata::traits_of(one.name).is_backed_up_first; });
     return std::move(plan_);
   }
 
@@ -153,7 +153,7 @@ private:
 } // namespace
 
 bool is_selected(const metadata::name_filter& filter, const listed_topic& topic) {
-  return topic.name && !topic.is_internal && !topic.name->starts_with("__") && filter.matches(*topic.name)
+  return topic.name && !topic.is_internal && metadata::traits_of(*topic.name).is_mirrored && filter.matches(*topic.name)
          && metadata::check_topic_name(*topic.name) == errc::none;
 }
 

@@ -2,7 +2,7 @@
 #include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
-#include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 #include "runtime/tier/layout.hpp"
 #include "runtime/tier/tier_board.hpp"
 #include "runtime/tier/wire_state.hpp"
@@ -28,7 +28,7 @@ bool is_manifest_key(const std::string& key) {
 
 /// Empty if the controller can judge the rest.
 std::string restore_problem(const wire::restore_topic_request& request) {
-  if (metadata::is_internal_topic(request.name))
+  if (!metadata::traits_of(request.name).is_restorable)
     return "an internal topic cannot be restored";
   for (const auto& one : request.partitions) {
     auto state = tier::state_from_wire(one.state);

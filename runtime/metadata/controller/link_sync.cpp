@@ -2,7 +2,7 @@
 #include "runtime/metadata/controller/link_control.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/security_image.hpp"
-#include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
 
@@ -50,7 +50,7 @@ link_reply link_control::sync(const sync_link& what) {
 error link_control::sync_topic(const cluster_link& link, const sync_link::topic& wanted) {
   auto t = image().share_topic(image().find_topic(wanted.name) ? image().find_topic(wanted.name)->id : topic_id{});
   if (!t) {
-    if (is_internal_topic(wanted.name))
+    if (!traits_of(wanted.name).is_mirrored)
       return {errc::invalid_topic, "an internal topic cannot be a mirror"};
     new_topic fresh{wanted.name, wanted.partitions, link.settings.replication_factor, {}, {}};
     for (const auto& [key, value] : wanted.configs)
