@@ -101,6 +101,7 @@ shard_log::progress shard_driver::replay_records(const fetch_reply& reply) {
   auto transaction = no_producer_id;
   auto on_batch = [&](const record::batch_view& one) {
     transaction = one.is_transactional() ? one.producer_id() : no_producer_id;
+    replay_batch(one);
     read_marker(one);
   };
   auto on_record = [&](std::string_view key, std::optional<std::string_view> value) {

@@ -67,6 +67,8 @@ public:
 protected:
   /// Before every load: fail the waiting requests with not_coordinator and create an empty core.
   virtual void reset() = 0;
+  /// Before the records of each batch that replay() gets.
+  virtual void replay_batch(const record::batch_view&) {}
   /// While loading. A record that fails is logged and skipped.
   virtual result<void> replay(const coordinator::logged_record& record) = 0;
   virtual void loaded() = 0;

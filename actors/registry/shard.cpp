@@ -3,6 +3,7 @@
 #include "actors/scheduler/blocking_pool.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <spdlog/spdlog.h>
@@ -12,8 +13,9 @@ namespace troupe::registry {
 /// Changes that are appended together.
 struct change_group {
   std::vector<pending_ptr> calls;
-  registry_state state;            ///< the committed one, and then with these changes
-  std::vector<decision> decisions; ///< of the first calls; the rest must wait for the next write
+  registry_state state;                               ///< the committed one, and then with these changes
+  std::vector<decision> decisions;                    ///< of the first calls; the rest must wait for the next write
+  std::vector<coordinator::encoded_record> records{}; ///< precede those of the decisions
 };
 
 /// INTERNAL: a call has yielded records.
@@ -39,6 +41,7 @@ namespace {
 constexpr std::size_t group_max_bytes = 256 * limits::kib;
 constexpr std::size_t group_calls_max = 256;
 constexpr std::size_t queued_changes_max = 4'096;
+constexpr std::int64_t skip_retry_ms = 1'000;
 
 using registry_shard_actor =
     shard_actor::extend<caf::reacts_to<call_message>, caf::reacts_to<change_proposed>, caf::reacts_to<group_decided>>;
@@ -90,6 +93,12 @@ private:
     state_ = {};
     editor_.emplace(state_);
     load_started_ms_ = now().ms;
+    ids_to_skip_ = metadata::skipped_epochs(no_leader_epoch, context().epoch);
+  }
+
+  void replay_batch(const record::batch_view& batch) override {
+    if (!batch.is_control())
+      ids_to_skip_ = metadata::skipped_epochs(batch.partition_leader_epoch(), context().epoch);
   }
 
   result<void> replay(const coordinator::logged_record& record) override {
@@ -105,6 +114,7 @@ private:
     followed();
     spdlog::info("{}: {} is loaded: {} schema versions in {} ms{}", name, context().topic, state_.version_count(),
                  now().ms - load_started_ms_, is_mirror_ ? "; it is a mirror, so the registry is read-only" : "");
+    tick();
   }
 
   bool follows_log() const override { return is_mirror_; }
@@ -121,7 +131,14 @@ private:
     }
   }
 
-  void tick() override {}
+  /// The skip does not wait for a registration, so that mirrors and backups get it too.
+  void tick() override {
+    if (ids_to_skip_ == 0 || is_mirror_)
+      return;
+    if (!group_ && read_only_reason().empty())
+      decide_group_of({});
+    wake_at(now().ms + skip_retry_ms);
+  }
 
   void metadata_changed(const metadata_update& update) override {
     if (&update.image->security() != &acls_->security())
@@ -181,8 +198,14 @@ private:
     if (group_ || changes_.empty())
       return;
     auto end = changes_.begin() + static_cast<std::ptrdiff_t>(std::min(changes_.size(), group_calls_max));
-    group_ = std::make_shared<change_group>(change_group{{changes_.begin(), end}, state_, {}});
+    decide_group_of({changes_.begin(), end});
     changes_.erase(changes_.begin(), end);
+  }
+
+  void decide_group_of(std::vector<pending_ptr> calls) {
+    group_ = std::make_shared<change_group>(change_group{std::move(calls), state_, {}});
+    if (ids_to_skip_ > 0)
+      apply_records(group_->state, group_->records = {skip_ids(state_, ids_to_skip_)});
     run_blocking(self_->system(), [group = group_, rules = rules_, image = context().image, shard = self_->address()] {
       decide_group(*group, rules, *image);
       caf::anon_send(caf::actor_cast<caf::actor>(shard), group_decided{group});
@@ -195,7 +218,7 @@ private:
     auto& calls = group->calls;
     changes_.insert(changes_.begin(), calls.begin() + std::ssize(group->decisions), calls.end());
     calls.resize(group->decisions.size());
-    std::vector<coordinator::encoded_record> records;
+    auto& records = group->records;
     for (std::size_t i = 0; i < calls.size(); ++i) {
       std::ranges::move(group->decisions[i].records, std::back_inserter(records));
       calls[i]->mark_attempted();
@@ -209,6 +232,11 @@ private:
   void written(coordinator::write_id, errc code) override {
     auto group = std::exchange(group_, nullptr);
     if (code == errc::none) {
+      if (auto count = std::exchange(ids_to_skip_, 0))
+        spdlog::warn(
+            "{}: skipped {} schema ids after {}, because a recovery, restore, failover or unclean election may "
+            "have lost registrations",
+            name, count, state_.highest_id());
       state_ = group->state;
       followed();
     }
@@ -246,6 +274,7 @@ private:
   metadata::image_ptr acls_;
   std::uint64_t acl_changes_ = 0;
   std::int64_t load_started_ms_ = 0;
+  std::int32_t ids_to_skip_ = 0; ///< the gap in the leader epochs since the log's last batch
   bool is_mirror_ = false;
   bool is_published_ = false;
 };

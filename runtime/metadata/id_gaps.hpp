@@ -9,7 +9,20 @@ namespace troupe::metadata {
 
 /// Skipped after a recovery, a restore, or the adoption of a newer head.
 constexpr std::int32_t epoch_gap = 1'000'000;
+/// Skipped where a log may have lost its end while the metadata have not: by a link's failover, and by an unclean
+/// election of _schemas. It is smaller, so that a recovery also gets past those that it has missed.
+constexpr std::int32_t loss_epoch_gap = 100'000;
 constexpr std::int64_t producer_id_gap = 1'000'000'000;
+
+/// Leaves room for ordinary elections, even if that takes the gap away.
+constexpr leader_epoch after_loss(leader_epoch epoch) {
+  return epoch.value() < INT32_MAX / 2 ? epoch + loss_epoch_gap : epoch;
+}
+
+/// The epochs that were skipped between the two. The schema registry skips as many ids.
+constexpr std::int32_t skipped_epochs(leader_epoch from, leader_epoch to) {
+  return std::max(to.value() - std::max(from.value(), 0), 0) / loss_epoch_gap * loss_epoch_gap;
+}
 
 /// Above every id that a cluster has given out by `now`, if it began at an earlier floor and has used fewer than 10,000
 /// a second. A clock that is far ahead does not use up the ids.

@@ -148,6 +148,12 @@ bool is_quick(const request& what) {
              && !what.query.contains("format"));
 }
 
+coordinator::encoded_record skip_ids(const registry_state& state, std::int32_t count) {
+  auto key = encode_key({record_type::noop, std::string{highest_id_subject}});
+  auto value = encode_highest_id(std::min(state.highest_id(), INT32_MAX - count) + count);
+  return {{key.begin(), key.end()}, std::vector<char>{value.begin(), value.end()}};
+}
+
 void apply_records(registry_state& state, std::span<const coordinator::encoded_record> records) {
   state_editor editor{state};
   for (const auto& [key, value] : records) {

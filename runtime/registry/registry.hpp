@@ -38,6 +38,9 @@ decision decide(const registry_state& state, const request& what, const request_
 /// Whether decide() neither parses a schema nor goes through a list, so that it needs no thread of its own.
 bool is_quick(const request& what);
 
+/// The record that keeps the next `count` ids unused, because lost registrations may have had them.
+coordinator::encoded_record skip_ids(const registry_state& state, std::int32_t count);
+
 void apply_records(registry_state& state, std::span<const coordinator::encoded_record> records);
 
 /// The topic whose ACLs apply: T for T-key and T-value, and otherwise the subject's name.

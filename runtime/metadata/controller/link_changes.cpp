@@ -2,7 +2,7 @@
 #include "runtime/metadata/controller/link_control.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/link_settings.hpp"
-#include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
 
@@ -149,10 +149,10 @@ error link_control::change_topic(link_action action, const cluster_link& link, c
   case link_action::promote:
     return is_open ? promote(link, t) : error{};
   case link_action::failover:
-    if (is_open)
-      begin_epochs(t);
-    if (is_open || state == mirror_state::promoting)
+    if (is_open || state == mirror_state::promoting) {
+      begin_epochs(t, {}, true);
       set_state(t, mirror_state::failing_over);
+    }
     return {};
   case link_action::repair:
     return is_open && has_failed(t) ? repair(t) : error{};
@@ -193,7 +193,7 @@ error link_control::repair(const topic& t) {
 
 error link_control::restart(const cluster_link& link, const mirror_restart& what, timestamp_ms now) {
   auto t = image().share_topic(what.topic);
-  if (!t || is_internal_topic(t->name))
+  if (!t || !traits_of(t->name).is_mirrored)
     return {errc::unknown_topic_or_partition, "topic " + what.topic.to_string() + " was deleted or copied again"};
   if (t->is_mirror() && (t->mirror->link != link.name || t->mirror->is_closing()))
     return {errc::invalid_request, "topic " + t->name + " is being promoted, or is a mirror of another link"};

@@ -1,5 +1,6 @@
 #include "runtime/metadata/controller/link_control.hpp"
 
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_queries.hpp"
 
 namespace troupe::metadata {
@@ -71,11 +72,11 @@ void link_control::set_state(const topic& t, mirror_state state) {
   draft({topic_mirror_record{t.id, std::move(mirror)}});
 }
 
-void link_control::begin_epochs(const topic& t, const progress_change& change) {
+void link_control::begin_epochs(const topic& t, const progress_change& change, bool marks_loss) {
   std::vector<record> records;
   for (std::size_t i = 0; i < t.partitions.size(); ++i) {
     auto after = t.partitions[i];
-    ++after.leader_epoch;
+    after.leader_epoch = (marks_loss ? after_loss(after.leader_epoch) : after.leader_epoch) + 1;
     ++after.partition_epoch;
     if (change) {
       const partition_id id{static_cast<std::int32_t>(i)};

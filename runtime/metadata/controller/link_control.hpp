@@ -37,7 +37,7 @@ private:
   error copy_again(const topic& t, topic_mirror mirror, std::int32_t partitions);
   void set_state(const topic& t, mirror_state state);
   /// Starts a new leader epoch in every partition, which fences what is in flight.
-  void begin_epochs(const topic& t, const progress_change& change = {});
+  void begin_epochs(const topic& t, const progress_change& change = {}, bool marks_loss = false);
   const metadata_image& image() const { return *core_.tentative_; }
   bool can_truncate(const topic& t) const;
   void draft(std::vector<record> records) { core_.draft(into_, std::move(records)); }

@@ -1,5 +1,6 @@
 #include "runtime/metadata/controller/partition_change.hpp"
 
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 
@@ -196,6 +197,8 @@ node_id partition_change::best_unsynced() const {
 }
 
 void partition_change::lead_alone(node_id node) {
+  if (rules_.marks_losses && !holds_everything(node))
+    after_.leader_epoch = after_loss(after_.leader_epoch);
   after_.leader = node;
   after_.isr = {node};
 }

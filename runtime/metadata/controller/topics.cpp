@@ -1,14 +1,17 @@
 // The commands that concern topics. The checks and their order are Kafka's; what is wrong with one topic does
 // not touch the others of its request.
+#include "runtime/base/cluster_lineage.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/controller/placement.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
 #include <map>
@@ -145,6 +148,19 @@ void add_partitions(const metadata_image& image, const topic_id& topic, std::siz
   }
 }
 
+/// A topic that gives out ids may have had a predecessor that was lost whole, so it starts behind the cluster's gaps.
+void inherit_epoch_gaps(const metadata_image& image, std::vector<record>& records) {
+  auto recoveries = std::min<std::int64_t>(cluster_lineage::parse(image.lineage()).recoveries, 1'000);
+  leader_epoch highest{static_cast<std::int32_t>(recoveries * epoch_gap)};
+  image.for_each_topic([&](const topic& t) {
+    for (const auto& p : t.partitions)
+      highest = std::max(highest, p.leader_epoch);
+  });
+  for (auto& one : records)
+    if (auto* created = std::get_if<partition_record>(&one))
+      created->leader_epoch = leader_epoch{skipped_epochs(leader_epoch{0}, highest)};
+}
+
 /// The names that come more than once.
 template <class Items, class NameOf>
 std::set<std::string> repeated_names(const Items& items, NameOf name_of) {
@@ -204,6 +220,8 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
   for (auto& [key, value] : *overrides)
     records.push_back(topic_config_record{made.id, key, value});
   add_partitions(*tentative_, made.id, 0, *placed, !wanted.assignments.empty(), records);
+  if (traits_of(wanted.name).gives_out_ids)
+    inherit_epoch_gaps(*tentative_, records);
   draft(into, std::move(records));
   return made;
 }

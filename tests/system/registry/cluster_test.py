@@ -9,7 +9,7 @@ import threading
 import process
 import wire
 from report import Cases, check, check_equal, main
-from schema_registry import RegistryCluster, avro_record, framed
+from schema_registry import TOPIC, RegistryCluster, avro_record, framed
 
 FAILOVERS = int(os.environ.get("FAILOVERS", "2"))
 WRITERS = 6
@@ -88,6 +88,22 @@ def every_node_serves_and_validates():
         controller.ok("DELETE", "/subjects/orders-value?permanent=true")
         process.wait_until(lambda: all(m.registry.error("GET", f"/schemas/ids/{schema_id}") == 40403 for m in brokers.alive()), 10,
                            "the caches to drop a deleted id", step_s=0.1)
+
+
+@cases.case
+def an_unclean_election_reuses_no_id():
+    with RegistryCluster(nodes=2, controllers=1, offsets_topic_replication_factor=2, min_insync_replicas=1) as brokers:
+        registry, (lagging, lost) = brokers.controllers[0].registry, brokers.members
+        registry.register("first-value", avro_record("a"))
+        check_equal(lagging.stop(), 0, "exit code")
+        check_equal(registry.register("lost-value", avro_record("b")), 2, "the id that one replica lacks")
+        lost.kill()
+        lagging.start()
+        process.wait_until(lambda: brokers.leaders(TOPIC) == {0: -1}, 30, "the topic to have no leader")
+        process.wait_until(lambda: lagging.tool("cluster", "elect-leaders", TOPIC, "--unclean", "--server", lagging.address).returncode == 0,
+                           30, "the election", step_s=0.1)
+        check_equal(registry.register("next-value", avro_record("c")), 100_002, "the next id")
+        check_equal(registry.error("GET", "/schemas/ids/2"), 40403, "the lost id")
 
 
 if __name__ == "__main__":

@@ -54,5 +54,21 @@ def is_served_as_it_grows_and_writable_after_promotion():
         check("cannot be read" not in target.log_text(), target.log_text())
 
 
+@cases.case
+def a_failover_skips_the_ids_that_it_may_have_missed():
+    with RegistryNode(**linked.SETTINGS) as source, RegistryNode(**linked.SETTINGS) as target:
+        source.registry.register("orders-value", avro_record("a"))
+        link = linked.Link(target, "old").create(source, TOPIC).catch_up()
+        link("pause")
+        check_equal(source.registry.register("missed-value", avro_record("b")), 2, "the id that the mirror lacks")
+        source.kill()
+        link("failover", "--yes")
+        process.wait_until(lambda: target.registry.ok("GET", "/schemas/ids/1?fetchMaxId=true")["maxId"] == 100_001, 20,
+                           "the skip, without a registration")
+        target.kill()
+        target.start()
+        check_equal(target.registry.register("people-value", avro_record("c")), 100_002, "the next id, also after a restart")
+
+
 if __name__ == "__main__":
     main(cases)
