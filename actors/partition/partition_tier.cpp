@@ -19,7 +19,7 @@ partition_tier::readiness partition_tier::prepare_to_lead() {
   const auto& log = replica_.log();
   if (!context_.role.state.tier)
     return readiness::ready;
-  if (tier.kind != tier_kind::backup && has_diverged()) {
+  if (tier.kind != tier_kind::backup ? has_diverged() : !tier.has_records() && log.log_end() < tier.end) {
     context_.log_event(partition_event::resumed_from_store,
                        "the local log lacks records of the object store; continuing at offset "
                            + std::to_string(tier.end.value()));
