@@ -45,6 +45,8 @@ result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vec
       has_any = true;
       if (response->object_store)
         all.stores[broker] = *response->object_store;
+      all.writer = metadata::writer_token{static_cast<std::uint32_t>(response->writer)};
+      all.warnings.insert(response->warnings.begin(), response->warnings.end());
       for (const auto& problem : response->problems)
         all.problems.push_back(about + problem);
       for (auto& topic : response->topics) {

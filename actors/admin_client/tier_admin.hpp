@@ -3,7 +3,10 @@
 #pragma once
 
 #include "runtime/metadata/security_types.hpp"
+#include "runtime/metadata/tier_state.hpp"
 #include "runtime/wire/describe_tiers.hpp"
+
+#include <set>
 
 #include <troupe/admin.hpp>
 
@@ -16,6 +19,8 @@ struct tier_overview {
   std::vector<std::string> problems;          ///< of brokers
   std::vector<std::string> unreachable;       ///< a message for each broker that did not respond
   std::map<std::string, wire::describe_tiers_response::topic> topics;
+  metadata::writer_token writer{0};
+  std::set<std::string> warnings;
 };
 
 /// Merges the reports of all live brokers. Without `topics`, has all that use the store.

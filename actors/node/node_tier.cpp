@@ -53,6 +53,7 @@ result<void> open_tier(node_parts& parts) {
   chosen.page_objects = ports.sizes.tier_page_objects;
   chosen.cache_bytes = static_cast<std::size_t>(ports.pools->plan.download_bytes);
   chosen.backs_up_users = options.remote_backup_users;
+  chosen.deletion_delay_ms = options.remote_deletion_delay_ms;
   ports.tier = std::make_shared<tier_resources>(std::move(*store), chosen, upload_bytes);
   return {};
 }

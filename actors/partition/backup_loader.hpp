@@ -1,5 +1,6 @@
-// Loads a compacted partition's backup into the log of an elected leader that lacks it: after a restore, or after the
-// loss of every replica. The leadership begins afterwards, and followers copy from it as usual.
+// Completes the log of an elected leader from the object store: after a restore, or after the loss of every replica. It
+// loads a compacted partition's backup, and closes the transactions whose markers the store lacks. The leadership
+// begins afterwards, and followers copy from it as usual.
 #pragma once
 
 #include "actors/partition/local_replica.hpp"
@@ -10,7 +11,6 @@ class backup_loader {
 public:
   static bool is_needed(const partition_context& context, const local_replica& replica);
 
-  /// The log is a prefix of the backup, is empty at its start, or turns out to have another history and is kept.
   backup_loader(const partition_context& context, local_replica& replica);
   backup_loader(const backup_loader&) = delete;
   backup_loader& operator=(const backup_loader&) = delete;
@@ -18,13 +18,19 @@ public:
 
   /// True once the log is complete and durable. To be called when it has become durable, and now and then.
   [[nodiscard]] bool advance();
+  /// After that: the log is of no use to build on, and the whole backup is readable. It is to be loaded into an empty
+  /// log.
+  bool replaces_log() const { return phase_ == phase::verified; }
   void on_read(fetch_reply& reply);
 
 private:
-  enum class phase : std::uint8_t { comparing, copying, closing, done };
+  enum class phase : std::uint8_t { comparing, verifying, verified, copying, closing, done };
 
+  void compare();
   void request(offset from, std::uint32_t max_bytes);
   void append(const std::vector<bytes>& slices);
+  std::optional<bool> outcome_of(producer_id producer, offset first) const;
+  bool knows_outcomes() const;
   void close_transactions(const std::vector<record::aborted_transaction>& aborted);
   void report(const std::string& problem);
   bool is_restored() const;
@@ -33,6 +39,7 @@ private:
   const partition_context& context_;
   local_replica& replica_;
   phase phase_;
+  offset verified_end_;
   std::uint64_t round_;
   bool is_reading_ = false;
   bool has_problem_ = false;

@@ -1,16 +1,18 @@
 #include "actors/partition/leader_uploads.hpp"
 
+#include "runtime/metadata/topic_traits.hpp"
+
 namespace troupe {
 
 namespace {
 
 constexpr std::size_t waiting_deletions_max = 256;
 
-tier::archiver_start archiver_start_of(const partition_context& context) {
+tier::archiver_start archiver_start_of(const partition_context& context, bool has_paused) {
   auto seed = random_source{static_cast<std::uint64_t>(context.now_ns())}.next()
               ^ static_cast<std::uint64_t>(context.wall().value());
   return {context.name, tier::partition_folder(context.environment.tier->cluster_id, context.name),
-          context.role.state.leader_epoch, seed};
+          context.role.state.leader_epoch, seed, has_paused};
 }
 
 } // namespace
@@ -20,14 +22,14 @@ struct leader_uploads::reservation {
   memory::byte_semaphore::permit permit;
 };
 
-leader_uploads::leader_uploads(const partition_context& context, local_replica& replica)
+leader_uploads::leader_uploads(const partition_context& context, local_replica& replica, bool has_paused)
     : context_(context), replica_(replica), service_(*context.environment.tier),
       store_(*service_.resources->store, context.self->address(), [this] { advance(); }),
       ports_{store_, *context.environment.clock, service_.resources->options, *service_.resources->board},
       archiver_(ports_,
                 {std::bind_front(&leader_uploads::read, this), std::bind_front(&leader_uploads::reserve, this),
                  [this](metadata::tier_commit commit) { context_.self->send(service_.commits, std::move(commit)); }},
-                replica.log(), archiver_start_of(context)),
+                replica.log(), archiver_start_of(context, has_paused)),
       read_round_(static_cast<std::uint64_t>(context.now_ns())) {}
 
 leader_uploads::~leader_uploads() {
@@ -35,6 +37,7 @@ leader_uploads::~leader_uploads() {
     caf::anon_send(one.reply_to, delete_records_reply{one.tag, errc::not_leader});
   ports_.board.erase(context_.name);
   replica_.set_manifest(nullptr);
+  replica_.doubt_store(false);
 }
 
 tier::archiver_goal leader_uploads::goal() const {
@@ -48,22 +51,33 @@ tier::archiver_goal leader_uploads::goal() const {
   for (const auto& one : deletions_)
     wanted.start = std::max(wanted.start, one.before);
   wanted.is_urgent = replica_.awaits_upload_for_space();
-  wanted.is_held = !service_.resources->may_upload;
+  const auto& shared = *service_.resources;
+  wanted.is_held = !shared.may_upload;
+  wanted.is_eager = metadata::traits_of(context_.topic_name).is_backed_up_first;
+  wanted.is_leading = is_leading_;
+  wanted.writer = shared.writer;
+  wanted.may_remove = context_.now_ms() < shared.may_remove_until_ms;
+  wanted.has_rival = shared.has_rival;
   return wanted;
 }
 
 void leader_uploads::advance() {
   answer_deletions();
   archiver_.advance(context_.role.state.tier, goal());
-  replica_.set_manifest(archiver_.known_manifest());
+  replica_.set_manifest(archiver_.is_manifest_lost() ? nullptr : archiver_.known_manifest());
+  replica_.doubt_store(archiver_.is_manifest_lost());
   timer_.set(archiver_.due_ms());
-  publish_report();
+  if (reports_)
+    publish_report();
+  const std::array verdicts{archiver_.may_lead(), archiver_.has_tried_manifest(), archiver_.wants_pause()};
+  if (std::exchange(verdicts_, verdicts) != verdicts && (!is_leading_ || archiver_.wants_pause()))
+    context_.self->send(context_.self, housekeep{});
 }
 
 void leader_uploads::publish_report() {
   auto report = archiver_.report();
   if (!std::exchange(has_problem_, !report.problem.empty()) && has_problem_)
-    context_.log_event(partition_event::tier_failed, "failed to update the object store; retrying: " + report.problem);
+    context_.log_event(partition_event::tier_failed, "cannot use the object store: " + report.problem);
   report.topic = context_.topic_name;
   ports_.board.set(context_.name, std::move(report));
 }

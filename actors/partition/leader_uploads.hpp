@@ -10,12 +10,18 @@ namespace troupe {
 
 class leader_uploads {
 public:
-  /// The node has an object store.
-  leader_uploads(const partition_context& context, local_replica& replica);
+  /// The node has an object store. `has_paused`: see tier::archiver_start.
+  leader_uploads(const partition_context& context, local_replica& replica, bool has_paused);
   leader_uploads(const leader_uploads&) = delete;
   leader_uploads& operator=(const leader_uploads&) = delete;
   ~leader_uploads();
 
+  /// Until then, it only settles the partition's state with the store.
+  void begin_leading() { is_leading_ = true; }
+  /// The backup_loader does so meanwhile.
+  void set_reports(bool reports) { reports_ = reports; }
+  /// The actor gets a housekeep message when one of the archiver's verdicts changes.
+  const tier::archiver& archiver() const { return archiver_; }
   void advance();
   void check_retention() { archiver_.check_retention(); }
   /// Answered once the metadata have the new start, which then holds for every later leader.
@@ -42,6 +48,9 @@ private:
   std::uint64_t read_round_;
   std::vector<delete_records_request> deletions_;
   bool has_problem_ = false;
+  bool is_leading_ = false;
+  bool reports_ = true;
+  std::array<bool, 3> verdicts_{};
   deadline_timer timer_{context_.self, [this] { advance(); }, [this] { return context_.now_ms(); }};
 };
 

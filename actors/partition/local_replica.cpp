@@ -128,7 +128,7 @@ offset local_replica::removable_end() const {
   if (!context_.is_tiered())
     return high_watermark_;
   const auto& service = context_.environment.tier;
-  auto is_uploaded = context_.tier().is_tiered() && service && service->resources->is_store_shared;
+  auto is_uploaded = context_.tier().is_tiered() && service && service->resources->is_store_shared && !doubts_store_;
   return std::min(high_watermark_, is_uploaded ? context_.tier().end : log_start());
 }
 

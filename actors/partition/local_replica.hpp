@@ -38,6 +38,8 @@ public:
   tier::remote_log remote() const { return {context_.role.state.tier, manifest_}; }
   /// The manifest of the current tier state, or null. Without it, epochs below the local log are unknown.
   void set_manifest(tier::manifest_ptr committed) { manifest_ = std::move(committed); }
+  /// While the store lacks what it should have, the local records stay.
+  void doubt_store(bool doubts) { doubts_store_ = doubts; }
   bool knows_remote_epochs() const { return manifest_ && !manifest_->epochs.empty() && context_.tier().is_tiered(); }
   storage::epoch_end end_offset_for(leader_epoch epoch) const;
   leader_epoch epoch_at(offset at) const;
@@ -141,6 +143,7 @@ private:
   std::optional<storage::partition_log> log_;
   std::unique_ptr<write_cache> write_cache_;
   tier::manifest_ptr manifest_;
+  bool doubts_store_ = false;
   offset tiered_end_;            ///< at the last follow_tier()
   std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before another segment goes
   offset high_watermark_;

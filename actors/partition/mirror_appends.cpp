@@ -6,6 +6,17 @@
 
 namespace troupe {
 
+namespace {
+
+/// A failover aborts what is open. But a mirror that was loaded from the object store may only lack the marker.
+bool was_committed(const local_replica& replica, producer_id producer) {
+  const auto* open = replica.log().transactions().find_open(producer);
+  auto listed = replica.remote().known;
+  return open != nullptr && listed && listed->outcome_of(producer, open->first).value_or(false);
+}
+
+} // namespace
+
 void refuse_on_mirror(const partition_context& context, const append_request& request) {
   append_reply reply;
   reply.tag = request.tag;
@@ -41,6 +52,12 @@ bool mirror_appends::append(mirror_request& request) {
     auto facts = storage::facts_of(*view);
     if (facts.base != replica_.log().log_end())
       break;
+    if (facts.part == storage::transaction_part::abort && was_committed(replica_, facts.producer)) {
+      batch = record::build_marker({facts.producer, facts.producer_epoch, true, 0}, now);
+      record::assign_offsets(batch, facts.base, facts.epoch);
+      view = record::batch_view::parse(batch.view());
+      facts = storage::facts_of(*view);
+    }
     core_.appended(facts.end(), replication::required_acks::none, 0);
     context_.counters->appended_batches.add_alone();
     context_.counters->appended_records.add_alone(static_cast<std::uint64_t>(view->record_count()));

@@ -79,9 +79,15 @@ void partition_state::lead() { leader_.emplace(context_, replica_, reads_, std::
 void partition_state::review_tier() {
   if (truncation_.active())
     return;
-  if (tier_.has_loaded())
-    lead();
-  tier_.review(leader_.has_value());
+  auto pauses = leader_ && tier_.begins_pause();
+  if (pauses) {
+    leave_role();
+    resumes_ = true;
+  }
+  if (pauses || tier_.has_loaded())
+    prepare_to_lead();
+  if (!truncation_.active())
+    tier_.review(leader_.has_value());
 }
 
 void partition_state::report_lost_cache() {

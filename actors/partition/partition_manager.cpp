@@ -55,6 +55,8 @@ void partition_manager_state::update(const metadata_update& update) {
   *settings_.environment.large_batches = update.image->level() >= metadata::metadata_level::large_batches;
   *settings_.environment.expires_markers = update.image->level() >= metadata::metadata_level::release_0_3;
   *settings_.environment.allows_tiering = update.image->level() >= metadata::metadata_level::release_0_3;
+  if (const auto& tier = settings_.environment.tier)
+    tier->resources->writer = update.image->store_writer();
   if (!plays_ || update.delta->everything || update.delta->broker_configs)
     set_quotas();
   find_cached_topics(update,

@@ -15,16 +15,18 @@ public:
   enum class readiness : std::uint8_t {
     ready,
     truncating, ///< call prepare_to_lead() again when the truncation has finished
-    loading,    ///< until has_loaded()
+    loading,    ///< it waits for the store: call prepare_to_lead() again after has_loaded()
   };
 
   partition_tier(const partition_context& context, local_replica& replica, log_truncation& truncation);
   ~partition_tier();
 
   [[nodiscard]] readiness prepare_to_lead();
-  bool is_loading() const { return loader_ != nullptr; }
-  /// Continues loading. True when that has just ended, and the leadership may begin.
+  bool is_loading() const { return loader_ != nullptr || is_waiting_; }
+  /// Continues loading. True when that has just ended.
   [[nodiscard]] bool has_loaded();
+  /// Whether the leader must resign and prepare again, to adopt a newer head.
+  [[nodiscard]] bool begins_pause();
   void resign();
 
   /// After a change of the metadata, the options or the segments, and now and then. Not during a truncation.
@@ -36,6 +38,10 @@ public:
 
 private:
   bool has_diverged() const;
+  bool must_wait();
+  void start_uploads();
+  void resume_from_store();
+  readiness load_backup();
   void trust_store();
 
   const partition_context& context_;
@@ -44,6 +50,10 @@ private:
   std::unique_ptr<backup_loader> loader_;
   std::unique_ptr<leader_uploads> uploads_;
   bool has_warned_ = false;
+  bool is_waiting_ = false;
+  bool has_paused_ = false;
+  bool has_loaded_ = false;   ///< in this leadership
+  bool replaces_log_ = false; ///< by the backup, which the loader has verified
 };
 
 } // namespace troupe

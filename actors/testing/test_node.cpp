@@ -59,11 +59,35 @@ public:
     if (auto started = process_.start(options_.node, disk_, std::move(ports), events()); !started)
       return started;
     run_until([this] { return process_.access() || process_.end_reason(); }, answer_time);
-    if (process_.access())
+    if (process_.access()) {
+      await_stored_partitions();
       return {};
+    }
     auto why = process_.end_reason().value_or("the node did not become ready");
     crash(false);
     return fail(errc::io_error, why);
+  }
+
+  /// After a start they look at the object store before they lead.
+  void await_stored_partitions() {
+    run();
+    const auto image = answers_->view ? answers_->view->image : metadata::metadata_image::empty();
+    auto deadline_ms = runtime_.clock.ms() + std::chrono::milliseconds{answer_time}.count();
+    image->for_each_topic([&](const metadata::topic& topic) {
+      for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i)
+        while (topic.find_partition(partition_id{i})->tier && refuses_clients(topic.name, i)
+               && runtime_.clock.ms() < deadline_ms)
+          advance(std::chrono::milliseconds{1});
+    });
+  }
+
+  bool refuses_clients(const std::string& topic, std::int32_t partition) {
+    auto* actor = find(topic, partition);
+    answers_->fetch.reset();
+    if (actor)
+      caf::anon_send(*actor, fetch_request{{}, no_offset, no_leader_epoch, 0, false, 0, reader_});
+    run();
+    return answers_->fetch && answers_->fetch->code == errc::not_leader;
   }
 
   result<void> stop() {

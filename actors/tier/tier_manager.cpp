@@ -64,10 +64,18 @@ private:
     keeper_->advance(is_current);
     settings_.resources->is_store_shared = keeper_->is_store_shared();
     settings_.resources->may_upload = keeper_->may_upload();
+    const auto& writers = keeper_->writers();
+    settings_.resources->may_remove_until_ms = writers.may_remove_until_ms();
+    settings_.resources->has_rival = writers.has_rival();
+    if (auto warning = writers.warning(); warning != settings_.resources->board->warning()) {
+      if (!warning.empty())
+        spdlog::warn("tier_manager: {}", warning);
+      settings_.resources->board->set_warning(std::move(warning));
+    }
     if (auto problem = keeper_->problem(); problem != problem_) {
-      if (problem.empty())
+      if (problem.empty() && !writers.has_rival())
         spdlog::info("tier_manager: the object store works again");
-      else if (problem_.empty())
+      else if (problem_.empty() && !problem.empty())
         spdlog::error("tier_manager: {}", problem);
       problem_ = problem;
       settings_.resources->board->set_problem(&tier::tier_board::problems::cluster, std::move(problem));

@@ -53,8 +53,12 @@ struct tier_resources {
   const std::shared_ptr<tier::tier_board> board = std::make_shared<tier::tier_board>();
   /// Shared on its own: a permit may end on the store's thread, which must not destroy the store.
   const std::shared_ptr<memory::byte_semaphore> uploads;
-  std::atomic<bool> is_store_shared{true}; ///< see tier::cluster_keeper
-  std::atomic<bool> may_upload{false};     ///< likewise
+  std::atomic<bool> is_store_shared{true};          ///< see tier::cluster_keeper
+  std::atomic<bool> may_upload{false};              ///< likewise
+  std::atomic<std::int64_t> may_remove_until_ms{0}; ///< see tier::writer_watch
+  std::atomic<bool> has_rival{false};               ///< likewise
+  /// Set by the partition manager, before it assigns the roles that come with it.
+  std::atomic<metadata::writer_token> writer{metadata::writer_token{0}};
 };
 
 struct tier_service {

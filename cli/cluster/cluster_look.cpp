@@ -153,8 +153,10 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
     if (auto workers = list_workers(connected.admin()))
       status.actor_problems = topology::actor_problems(*workers, *actors);
   admin_client impatient{connected.admin().access(), {.timeout_ms = tiers_timeout_ms}};
-  if (auto tiers = describe_tiers(impatient, std::nullopt)) // fails without an object store
+  if (auto tiers = describe_tiers(impatient, std::nullopt)) { // fails without an object store
     status.tier_problems = tier_problems_of(*tiers);
+    status.warnings.assign(tiers->warnings.begin(), tiers->warnings.end());
+  }
   status.link_problems = failed_links(impatient);
   if (admin)
     status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());

@@ -190,6 +190,8 @@ std::string status_as_text(const cluster_status& status) {
                            + std::to_string(status.leaderless.count) + " without a leader, "
                            + std::to_string(status.under_replicated.count) + " under-replicated"});
   table.row({"admin", status.admin ? admin_text(*status.admin) : "unreachable, so corruption was not checked"});
+  for (const auto& warning : status.warnings)
+    table.row({"warning", warning});
   table.row({"health", problems.empty() ? "good" : counted(problems.size(), "problem")});
   return table.str();
 }
@@ -207,6 +209,8 @@ std::string status_as_json(const cluster_status& status) {
   if (status.admin)
     line["admin"] = admin_as_json(*status.admin);
   line["problems"] = problems;
+  if (!status.warnings.empty())
+    line["warnings"] = status.warnings;
   return dump(line);
 }
 

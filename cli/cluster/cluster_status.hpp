@@ -69,6 +69,7 @@ struct cluster_status {
   std::vector<std::string> actor_problems{};
   std::vector<std::string> tier_problems{};
   std::vector<std::string> link_problems{};
+  std::vector<std::string> warnings{}; ///< they need an operator, but the cluster is healthy
 };
 
 void count_topics(const std::vector<topic_info>& topics, cluster_status& into);

@@ -16,13 +16,15 @@ struct cluster_snapshot {
   metadata::image_ptr image;
   timestamp_ms taken_at = no_timestamp;
   std::vector<std::string> unreadable{}; ///< a message for each newer snapshot
+  bool has_deleted = false;              ///< it was chosen for a topic that the cluster no longer has
 };
 
 struct stored_partition {
   std::string folder{}; ///< empty: it has no objects
   metadata::tier_state state{};
   tier::manifest_ptr manifest{}; ///< set if the state has records
-  std::string damage{};          ///< why the state is unknown
+  std::string damage{};          ///< why the newest head is not whole; `state` is then the best that there is, if any
+  std::string other_history{};   ///< describes a head that is neither this one nor a predecessor
 };
 
 struct stored_topic {

@@ -4,8 +4,8 @@
 #include "cli/tier/parallel.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/object_store/blocking_store.hpp"
-#include "runtime/tier/catalog.hpp"
 #include "runtime/tier/framing.hpp"
+#include "runtime/tier/history.hpp"
 
 #include <charconv>
 #include <future>
@@ -70,6 +70,13 @@ void mark_missing_folders(stored_topic& stored, const std::string& cluster) {
 
 } // namespace
 
+std::string other_history_text(const std::vector<tier::stored_head>& others) {
+  auto found = std::ranges::find_if(others, [](const auto& one) { return one.state.has_records(); });
+  return found == others.end() ? ""
+                               : "another history up to offset " + std::to_string(found->state.end.value() - 1)
+                                     + ", by writer " + std::to_string(found->state.history.writer().value());
+}
+
 result<std::vector<stored_cluster>> backup_reader::clusters() const {
   objects::blocking_store calls{*store_};
   auto folders = calls.list_folders("");
@@ -90,13 +97,17 @@ result<std::vector<stored_cluster>> backup_reader::clusters() const {
   return found;
 }
 
-result<cluster_snapshot> backup_reader::snapshot(const std::string& cluster) const {
+result<cluster_snapshot>
+backup_reader::snapshot(const std::string& cluster,
+                        const std::function<bool(const metadata::metadata_image&)>& accepts) const {
   objects::blocking_store calls{*store_};
   auto listed = calls.list(tier::snapshots_folder(cluster));
   if (!listed)
     return fail(std::move(listed));
   std::ranges::reverse(*listed);
   std::vector<std::string> unreadable;
+  std::optional<cluster_snapshot> of_another_writer;
+  auto has_any = false;
   for (const auto& one : *listed) {
     auto name = tier::snapshot_of(cluster, one.key);
     if (!name)
@@ -105,13 +116,35 @@ result<cluster_snapshot> backup_reader::snapshot(const std::string& cluster) con
     if (!data && !is_damage(data.error()))
       return fail(std::move(data));
     auto image = data.and_then([](const bytes& content) { return metadata::decode_snapshot(content.view()); });
-    if (image && (*image)->cluster_id() == cluster)
-      return cluster_snapshot{*image, name->taken_at, std::move(unreadable)};
+    if (image && (*image)->cluster_id() == cluster) {
+      has_any = true;
+      if (accepts && !accepts(**image))
+        continue;
+      cluster_snapshot found{*image, name->taken_at, unreadable};
+      if (!writer_ || (*image)->store_writer() == writer_)
+        return found;
+      of_another_writer = of_another_writer.value_or(std::move(found));
+      continue;
+    }
     unreadable.push_back("snapshot " + one.key + " is unreadable: "
                          + (image ? "it is of cluster " + (*image)->cluster_id() : image.error().message()));
   }
+  if (of_another_writer)
+    return *of_another_writer;
+  if (has_any)
+    return fail(errc::not_found, "cluster " + cluster + " has no such snapshot");
   return fail(errc::corrupt, "cluster " + cluster + " has no readable snapshot"
                                  + (unreadable.empty() ? "" : "; " + unreadable.front()));
+}
+
+result<std::vector<tier::writer_marker>> backup_reader::writer_markers(const std::string& cluster) const {
+  return objects::blocking_store{*store_}.list(tier::writers_folder(cluster)).map([&](const tier::listing& found) {
+    std::vector<tier::writer_marker> markers;
+    for (const auto& one : found)
+      if (auto marker = tier::writer_marker_of(cluster, one.key))
+        markers.push_back(*marker);
+    return markers;
+  });
 }
 
 result<backup> backup_reader::find_partitions(cluster_snapshot snapshot,
@@ -151,12 +184,9 @@ result<void> backup_reader::load_states(backup& into) const {
         used.push_back(&partition);
   auto load = [&](std::size_t index) -> result<void> {
     auto loaded = load_state(*used[index]);
-    for (auto attempt = 1; attempt < head_attempts && !loaded && loaded.error() == errc::not_found; ++attempt)
+    for (auto attempt = 1; attempt < head_attempts && loaded && !used[index]->damage.empty(); ++attempt)
       loaded = load_state(*used[index]);
-    if (loaded || !is_damage(loaded.error()))
-      return loaded;
-    used[index]->damage = sentence_of(loaded.error());
-    return {};
+    return loaded;
   };
   return try_each_parallel(used.size(), load).map([&] {
     for (auto& [name, topic] : into.topics)
@@ -164,36 +194,106 @@ result<void> backup_reader::load_states(backup& into) const {
   });
 }
 
+// A copy of the store may have a head before the objects that it leads to, and then still has an older one.
 result<void> backup_reader::load_state(stored_partition& into) const {
-  auto state = head(into.folder);
-  if (!state)
-    return fail(std::move(state));
-  if (state->sequence == 0) // a leader writes a head before any other object
-    return fail(errc::not_found, "folder " + into.folder + " has objects but no head");
-  if (state->has_records()) {
-    auto loaded = manifest(state->manifest);
-    if (!loaded)
-      return fail(std::move(loaded));
-    if (loaded->parts.empty() || loaded->parts.front().base > state->start || loaded->parts.back().end < state->end)
-      return fail(errc::corrupt, "object " + state->manifest + " lacks offsets that its head names");
-    into.manifest = std::make_shared<const tier::manifest>(std::move(*loaded));
+  into = {into.folder};
+  auto keys = head_keys(into.folder);
+  if (!keys || keys->empty()) { // a leader writes a head before any other object
+    into.damage = "folder " + into.folder + " has objects but no head";
+    return keys.map([](const auto&) {});
   }
-  into.state = std::move(*state);
-  return {};
+  auto newest = whole_head(keys->front());
+  if (!newest)
+    return fail(std::move(newest));
+  into.damage = newest->damage;
+  auto best = newest->damage.empty() || newest->missing_from != no_offset ? *newest : tier::stored_head{};
+  auto is_readable = newest->state.sequence > 0;
+  for (std::size_t i = 1; i < keys->size() && !into.damage.empty(); ++i) {
+    if (is_readable && !tier::is_own(newest->state, *tier::head_name_of(into.folder, (*keys)[i])))
+      continue;
+    auto older = whole_head((*keys)[i]);
+    if (!older)
+      return fail(std::move(older));
+    if (older->damage.empty() && older->state.has_records()
+        && (!older->state.is_tiered() || older->state.end >= newest->missing_from)) {
+      best = std::move(*older);
+      break;
+    }
+  }
+  if (best.missing_from != no_offset && !best.state.is_tiered()) // what is left of a backup shows when it is read
+    into.damage.clear();
+  into.state = best.state;
+  into.manifest = best.listed;
+  auto is_single = !is_readable || std::ranges::all_of(*keys, [&](const std::string& key) {
+    return tier::is_own(newest->state, *tier::head_name_of(into.folder, key));
+  });
+  return is_single ? result<void>{} : other_heads(into.folder, newest->state).map([&](const auto& others) {
+    into.other_history = other_history_text(others);
+  });
+}
+
+result<std::vector<std::string>> backup_reader::head_keys(const std::string& folder) const {
+  return objects::blocking_store{*store_}.list(tier::heads_folder(folder)).map([&](const tier::listing& found) {
+    std::vector<std::string> keys;
+    for (const auto& one : found)
+      if (tier::head_name_of(folder, one.key))
+        keys.push_back(one.key);
+    std::ranges::reverse(keys);
+    auto is_chosen = [&](const std::string& key) { return tier::head_name_of(folder, key)->writer == writer_; };
+    if (auto chosen = std::ranges::find_if(keys, is_chosen); chosen != keys.end())
+      std::rotate(keys.begin(), chosen, chosen + 1);
+    return keys;
+  });
 }
 
 result<metadata::tier_state> backup_reader::head(const std::string& folder) const {
-  return wait_for_load<metadata::tier_state>([&](auto done) { tier::load_newest_head(*store_, folder, done); });
+  return head_keys(folder).and_then([this](const std::vector<std::string>& keys) -> result<metadata::tier_state> {
+    if (keys.empty())
+      return metadata::tier_state{};
+    return wait_for_load<metadata::tier_state>([&](auto done) { tier::load_state(*store_, keys.front(), done); });
+  });
+}
+
+result<tier::stored_head> backup_reader::whole_head(const std::string& key) const {
+  return wait_for_load<tier::stored_head>([&](auto done) { tier::load_head(*store_, key, done); });
+}
+
+result<std::vector<tier::stored_head>> backup_reader::other_heads(const std::string& folder,
+                                                                  const metadata::tier_state& state) const {
+  auto keys = head_keys(folder);
+  if (!keys)
+    return fail(std::move(keys));
+  std::vector<tier::stored_head> others;
+  for (const auto& key : *keys) {
+    if (tier::is_own(state, *tier::head_name_of(folder, key)))
+      continue;
+    auto other = whole_head(key);
+    if (!other)
+      return fail(std::move(other));
+    if (writer_ || !tier::descends_from(other->state, state)) // or a running cluster has just written it
+      others.push_back(std::move(*other));
+  }
+  return others;
+}
+
+result<std::set<std::string>> backup_reader::listed_keys(const std::string& manifest_key) const {
+  auto loaded = manifest(manifest_key);
+  if (!loaded)
+    return fail(std::move(loaded));
+  tier::stored_head found{manifest_key, {}, std::make_shared<const tier::manifest>(std::move(*loaded))};
+  return wait_for_load<tier::part_list>([&](auto done) { tier::load_all_parts(*store_, found.listed, done); })
+      .map([&](tier::part_list&& parts) {
+        found.parts = std::move(parts);
+        return found.keys();
+      });
 }
 
 result<tier::manifest> backup_reader::manifest(const std::string& key) const {
-  return naming_missing(key,
-                        wait_for_load<tier::manifest>([&](auto done) { tier::load_manifest(*store_, key, done); }));
+  return wait_for_load<tier::manifest>([&](auto done) { tier::load_manifest(*store_, key, done); });
 }
 
 result<tier::part_list> backup_reader::page(const tier::manifest& of, const tier::part& entry) const {
-  return naming_missing(of.key_of(entry),
-                        wait_for_load<tier::part_list>([&](auto done) { tier::load_page(*store_, of, entry, done); }));
+  return wait_for_load<tier::part_list>([&](auto done) { tier::load_page(*store_, of, entry, done); });
 }
 
 result<tier::footer> backup_reader::footer(const std::string& key, const tier::part& object) const {

@@ -29,6 +29,10 @@ public:
       found_.referenced = {tier::head_key(folder_, found_.state), found_.state.manifest};
     if (found_.state.has_records())
       check_manifest();
+    if (auto others =
+            found_.state.sequence > 0 ? reader_.other_heads(folder_, found_.state) : std::vector<tier::stored_head>{};
+        note(others, tier::heads_folder(folder_), no_offset, no_offset))
+      found_.other_heads = std::move(*others);
     std::ranges::sort(found_.damage, {}, &object_damage::base);
     return failure_.map([&] { return std::move(found_); });
   }
@@ -57,8 +61,7 @@ private:
   void check_manifest() {
     const auto& state = found_.state;
     auto listed = reader_.manifest(state.manifest);
-    if (listed
-        && (listed->parts.empty() || listed->parts.front().base > state.start || listed->parts.back().end < state.end))
+    if (listed && !listed->covers(state))
       listed = fail(errc::corrupt, "object " + state.manifest + " lacks offsets that its head names");
     if (!note(listed, state.manifest, state.start, state.end))
       return;

@@ -21,6 +21,7 @@ struct partition_check {
   std::vector<objects::listed_object> own_objects{};
   std::set<std::string> referenced{}; ///< keys, also in the folders of its sources
   std::uint64_t data_objects = 0;
+  std::vector<tier::stored_head> other_heads{};
 };
 
 struct check_options {

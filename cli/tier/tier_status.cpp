@@ -7,6 +7,7 @@
 #include "cli/tier/backup.hpp"
 #include "cli/tier/own_command.hpp"
 #include "cli/tier/tier_problems.hpp"
+#include "cli/tier/upkeep_commands.hpp"
 
 #include <ostream>
 
@@ -127,6 +128,7 @@ std::string tier_partitions_text(const tier_topic& topic, const admin_client::pa
 std::vector<std::string> tier_status_problems(const tier_overview& overview) {
   auto problems = tier_problems_of(overview);
   problems.insert(problems.end(), overview.unreachable.begin(), overview.unreachable.end());
+  problems.insert(problems.end(), overview.warnings.begin(), overview.warnings.end());
   for (const auto& [name, topic] : overview.topics)
     if (auto count = std::ranges::count(topic.partitions, -1, &tier_partition::leader_id); count > 0)
       problems.push_back("topic '" + name + "' has " + counted(count, "partition") + " without a leader");
@@ -154,11 +156,18 @@ int show_tier_status(const tier_status_arguments& arguments, const streams& to, 
             json_array(named.second.partitions, [&](const auto& one) { return tier_partition_json(one, known_ends); });
       return line;
     });
-    to.out << to_line(
-        {{"healthy", problems.empty()}, {"object_store", store}, {"topics", topics}, {"problems", problems}});
+    to.out << to_line({{"healthy", problems.empty()},
+                       {"object_store", store},
+                       {"topics", topics},
+                       {"problems", problems},
+                       {"writer", overview->writer.value()}});
   } else {
     if (store.is_string())
-      to.out << text_table{}.row({"object store", store.get<std::string>()}).str() << '\n';
+      to.out << text_table{}
+                    .row({"object store", store.get<std::string>()})
+                    .row({"writer", std::to_string(overview->writer.value())})
+                    .str()
+             << '\n';
     to.out << (is_one ? tier_partitions_text(overview->topics[arguments.topic], known_ends)
                       : tier_topics_text(*overview));
     for (const auto& problem : problems)
@@ -181,6 +190,7 @@ void add_tier_commands(CLI::App& app, invocation& chosen) {
   add_json_flag(*status.app, status.arguments->is_json, "Print one JSON object");
   add_verify_command(*tier, chosen);
   add_own_command(*tier, chosen);
+  add_upkeep_commands(*tier, chosen);
 }
 
 } // namespace troupe::command

@@ -4,12 +4,14 @@
 #include "cli/common/moment.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
+#include "cli/tier/cleanup.hpp"
 #include "cli/tier/parallel.hpp"
 #include "cli/tier/partition_check.hpp"
 #include "cli/tier/store_arguments.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"
+#include "runtime/tier/writer_watch.hpp"
 
 #include <mutex>
 #include <ostream>
@@ -38,6 +40,7 @@ struct checked_partition {
   std::size_t number = 0;
   std::string folder;
   std::int64_t head_deadline_ms = 0;
+  metadata::writer_token writer{0}; ///< of the snapshot
   partition_check found{};
 
   bool is_absent() const { return found.state.sequence == 0 && found.damage.empty() && found.own_objects.empty(); }
@@ -49,6 +52,8 @@ struct verification {
   std::vector<std::string> problems{}; ///< of snapshots
   std::vector<std::string> unknown_folders{};
   std::vector<objects::listed_object> unreferenced{};
+  std::vector<objects::listed_object> unknown{};                    ///< of those: no cluster removes them by itself
+  std::vector<std::string> notes{};                                 ///< of other histories and writers
   std::vector<std::pair<std::string, std::string>> absent_topics{}; ///< cluster and topic
 
   bool is_intact() const {
@@ -63,7 +68,8 @@ bool expects_heads(const metadata::topic& topic) {
              && metadata::traits_of(topic.name).is_backed_up);
 }
 
-void add_checked_partitions(const stored_cluster& cluster, const stored_topic& stored, verification& all) {
+void add_checked_partitions(const stored_cluster& cluster, const stored_topic& stored, metadata::writer_token writer,
+                            verification& all) {
   auto has_folder = [](const stored_partition& one) { return !one.folder.empty(); };
   if (!expects_heads(*stored.topic) && std::ranges::none_of(stored.partitions, has_folder))
     return;
@@ -73,7 +79,7 @@ void add_checked_partitions(const stored_cluster& cluster, const stored_topic& s
       all.partitions.push_back(
           {cluster.id, stored.topic, i,
            tier::partition_folder(cluster.id, {stored.topic->id, partition_id{static_cast<std::int32_t>(i)}}),
-           monotonic_ms() + first_head_patience_ms - age_ms});
+           monotonic_ms() + first_head_patience_ms - age_ms, writer});
 }
 
 result<void> check_once_written(objects::object_store& store, const check_options& options, checked_partition& one) {
@@ -108,7 +114,13 @@ result<void> find_checked_partitions(const backup_reader& reader, const verify_a
     std::ranges::move(found->snapshot.unreadable, std::back_inserter(all.problems));
     std::ranges::move(found->unknown_folders, std::back_inserter(all.unknown_folders));
     for (const auto& [name, topic] : found->topics)
-      add_checked_partitions(cluster, topic, all);
+      add_checked_partitions(cluster, topic, found->snapshot.image->store_writer(), all);
+    auto markers = reader.writer_markers(cluster.id);
+    if (!markers)
+      return fail(std::move(markers));
+    if (!tier::rivals_among(*markers).empty())
+      all.notes.push_back("Several copies of cluster " + cluster.id
+                          + " have written here side by side. Only each partition's highest head was checked.");
   }
   if (!unknown.empty() && all.problems.empty())
     return fail(errc::not_found, "no snapshot in the store has a topic '" + *unknown.begin() + "'");
@@ -149,8 +161,15 @@ void judge_references(verification& all) {
         && std::ranges::none_of(found.own_objects, is_referenced))
       found.damage.push_back({tier::heads_folder(one.folder), true, no_offset, no_offset,
                               "folder " + one.folder + " has objects but no head"});
-    if (found.damage.empty()) // otherwise the references are incomplete
-      std::ranges::remove_copy_if(found.own_objects, std::back_inserter(all.unreferenced), is_referenced);
+    if (auto other = other_history_text(found.other_heads); !other.empty())
+      all.notes.push_back(partition_label(one.topic->name, one.number) + " has " + other + '.');
+    for (const auto& object : found.own_objects) {
+      if (!found.damage.empty() || is_referenced(object)) // with damage, the references are incomplete
+        continue;
+      all.unreferenced.push_back(object);
+      if (is_unknown(one.folder, found.state, one.writer, object.key))
+        all.unknown.push_back(object);
+    }
   }
 }
 
@@ -236,16 +255,30 @@ json verification_json(const verification& all, bool is_full) {
                 {"data_objects", sum.objects},
                 {"bytes", sum.size_bytes}};
   });
-  auto unreferenced = json_array(all.unreferenced, [](const auto& one) {
-    return json{{"key", one.key}, {"bytes", one.size_bytes}};
-  });
+  auto object_json = [](const auto& one) { return json{{"key", one.key}, {"bytes", one.size_bytes}}; };
+  auto unreferenced = json_array(all.unreferenced, object_json);
   auto absent = json_array(all.absent_topics, [](const auto& one) {
     return json{{"cluster", one.first}, {"topic", one.second}};
   });
-  return {{"intact", all.is_intact()}, {"full", is_full},
-          {"clusters", clusters},      {"damage", damage},
-          {"problems", all.problems},  {"unreferenced", unreferenced},
-          {"absent_topics", absent},   {"unknown_folders", all.unknown_folders}};
+  return {{"intact", all.is_intact()},
+          {"full", is_full},
+          {"clusters", clusters},
+          {"damage", damage},
+          {"problems", all.problems},
+          {"unreferenced", unreferenced},
+          {"absent_topics", absent},
+          {"unknown_folders", all.unknown_folders},
+          {"unknown", json_array(all.unknown, object_json)},
+          {"notes", all.notes}};
+}
+
+void print_objects(const streams& to, const tier::listing& objects, const char* noun, const char* explanation) {
+  if (!objects.empty())
+    to.out << counted(objects.size(), noun) << explanation;
+  for (std::size_t i = 0; i < std::min(objects.size(), unreferenced_shown_max); ++i)
+    to.out << "  " << printable(objects[i].key) << '\n';
+  if (objects.size() > unreferenced_shown_max)
+    to.out << "  ... (--json lists all)\n";
 }
 
 void print_verification(const streams& to, const verification& all, bool is_full) {
@@ -257,13 +290,14 @@ void print_verification(const streams& to, const verification& all, bool is_full
                bytes_for_people(static_cast<double>(sum.size_bytes))});
   }
   to.out << table.str();
-  if (!all.unreferenced.empty())
-    to.out << counted(all.unreferenced.size(), "unreferenced object")
-           << ", which a running cluster commits or removes by itself:\n";
-  for (std::size_t i = 0; i < std::min(all.unreferenced.size(), unreferenced_shown_max); ++i)
-    to.out << "  " << printable(all.unreferenced[i].key) << '\n';
-  if (all.unreferenced.size() > unreferenced_shown_max)
-    to.out << "  ... (--json lists all)\n";
+  const std::set<objects::listed_object> unknown{all.unknown.begin(), all.unknown.end()};
+  auto passing = all.unreferenced;
+  std::erase_if(passing, [&](const auto& one) { return unknown.contains(one); });
+  print_objects(to, passing, "unreferenced object", ", which a running cluster commits or removes by itself:\n");
+  print_objects(to, all.unknown, "unknown object",
+                ", of another history or of an interrupted upload, which only `troupe tier clean` removes:\n");
+  for (const auto& note : all.notes)
+    to.out << printable(note) << '\n';
   for (const auto& folder : all.unknown_folders)
     to.out << "Folder " << printable(folder)
            << " is of a topic that the snapshot does not know, and was not checked.\n";

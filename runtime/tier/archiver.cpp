@@ -1,8 +1,5 @@
 #include "runtime/tier/archiver.hpp"
 
-#include "runtime/record/thin_batch.hpp"
-#include "runtime/tier/catalog.hpp"
-
 namespace troupe::tier {
 
 namespace {
@@ -13,21 +10,23 @@ using metadata::tier_state;
 constexpr std::int64_t commit_resend_ms = 1'000;
 constexpr std::int64_t urgent_pause_ms = 1'000;
 constexpr std::int64_t blocked_pause_ms = 500;
+constexpr std::int64_t eager_pause_ms = 100;
+constexpr std::int64_t watch_pause_max_ms = 60'000;
 constexpr std::size_t upload_read_bytes = 1 * limits::mib;
 
-bool is_lost(const error& why) { return why == errc::not_found || why == errc::corrupt; }
+/// Whether a restore gets the same from both.
+bool has_same_content(tier_state one, const tier_state& other) {
+  one.sequence = other.sequence;
+  one.history = other.history;
+  return one == other;
+}
 
 } // namespace
-
-bool continues(const storage::partition_log& log, const tier_state& state) {
-  auto own = log.epoch_at(state.end - 1);
-  return log.log_end() >= state.end
-         && (own == state.last_epoch || own == no_leader_epoch || state.last_epoch == no_leader_epoch);
-}
 
 struct archiver::upload {
   manifest_draft draft;
   std::uint64_t previous = 0;
+  metadata::writer_token writer;
   bool wants_data = false;
   offset commit_end{0}; ///< no commit ends below it
   offset limit{0};
@@ -38,7 +37,9 @@ struct archiver::upload {
 archiver::archiver(const tier_ports& ports, archiver_ports partition, const storage::partition_log& log,
                    archiver_start start)
     : ports_(ports), partition_(std::move(partition)), log_(log), start_(std::move(start)), random_(start_.seed),
-      schedule_(ports.options.upload_interval_ms, ports.now_ms()), sweeper_(ports, start_.folder, start_.epoch) {}
+      schedule_(ports.options.upload_interval_ms, ports.now_ms()),
+      succession_(ports, log, state_, others_, start_.epoch, start_.has_paused),
+      sweeper_(ports, others_, start_.folder, start_.epoch) {}
 
 void archiver::advance(const metadata::shared_tier_state& committed, const archiver_goal& goal) {
   state_ = committed;
@@ -48,27 +49,40 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
   schedule_.observe(log_.log_end(), state_->end, ports_.now_ms()); // records behind an open transaction wait too
   if (state_->is_tiered())
     wanted_start_ = std::max(wanted_start_, goal.start);
+  if (auto next = proposal_ ? std::nullopt : succession_.advance(goal.writer, goal.is_leading))
+    propose(std::move(*next));
   if (!proposal_ && pacer_.may_begin())
     take_step();
-  if (known_manifest() && has_checked_heads_)
+  if (known_manifest() && goal.is_leading && succession_.is_settled())
     apply_retention();
-  if (known_manifest() && head_ == head_key(start_.folder, *state_))
-    sweeper_.advance(*state_, manifest_);
+  if (may_sweep())
+    sweeper_.advance(*state_, head_key(start_.folder, head_), manifest_);
   send_commit();
 }
 
+bool archiver::may_sweep() const {
+  return goal_.may_remove && goal_.is_leading && succession_.is_settled() && known_manifest() && has_head();
+}
+
 std::int64_t archiver::due_ms() const {
-  auto due_ms = sent_ ? resend_at_ms_ : INT64_MAX;
-  if (known_manifest() && head_ == head_key(start_.folder, *state_))
-    due_ms = std::min(due_ms, sweeper_.due_ms());
+  auto due_ms = std::min(sent_ ? resend_at_ms_ : INT64_MAX, may_sweep() ? sweeper_.due_ms() : INT64_MAX);
   if (proposal_ || !state_)
     return due_ms;
+  auto now_ms = ports_.now_ms();
+  due_ms = std::min({due_ms, succession_.due_ms(),
+                     !goal_.is_leading && !has_tried_manifest() ? succession_.patient_until_ms() : INT64_MAX});
   if (!pacer_.may_begin())
     return std::min(due_ms, pacer_.earliest_ms(0));
   if (!may_upload())
     return due_ms;
-  auto now_ms = ports_.now_ms(); // an upload that is overdue waits for something else
+  if (goal_.is_eager)
+    return std::min(due_ms, now_ms + eager_pause_ms);
+  // An upload that is overdue waits for something else.
   return std::min(due_ms, schedule_.due_ms() > now_ms ? schedule_.due_ms() : now_ms + blocked_pause_ms);
+}
+
+bool archiver::has_tried_manifest() const {
+  return known_manifest() || !succession_.is_patient() || !pacer_.problem().empty();
 }
 
 partition_report archiver::report() const {
@@ -78,7 +92,11 @@ partition_report archiver::report() const {
     report.pending_since_ms = schedule_.since_ms();
   }
   report.remote_bytes = state_->size_bytes;
-  report.problem = pacer_.problem().empty() ? sweeper_.problem() : pacer_.problem();
+  report.problem = succession_.problem();
+  if (report.problem.empty())
+    report.problem = pacer_.problem().empty() ? sweeper_.problem() : pacer_.problem();
+  if (report.problem.empty() && succession_.is_settled())
+    report.problem = others_.problem();
   return report;
 }
 
@@ -123,16 +141,18 @@ void archiver::send_commit() {
 // --- planning ---
 
 void archiver::take_step() {
-  if (goal_.kind != state_->kind)
+  if (goal_.kind != state_->kind && goal_.is_leading)
     change_kind();
-  else if (!state_ || goal_.is_held)
+  else if (!state_ || (!succession_.is_settled() && succession_.is_patient())) // the state may yet be replaced
     return;
-  else if (!has_checked_heads_)
-    check_heads();
-  else if (head_ != head_key(start_.folder, *state_))
-    write_head();
-  else if (!known_manifest())
+  else if (!known_manifest() && (has_head() || !is_ready_to_write()))
     load_committed_manifest();
+  else if (!is_ready_to_write())
+    return;
+  else if (!has_head())
+    write_head();
+  else if (!others_.empty() && ports_.now_ms() >= watch_at_ms_)
+    watch_other_heads();
   else if (state_->is_tiered() && state_->has_records() && log_.log_start() > state_->end)
     bridge_gap();
   else if (auto is_due = is_upload_due(); is_due || needs_trimming())
@@ -152,30 +172,44 @@ void archiver::change_kind() {
            .start = start,
            .end = start,
            .last_epoch = log_.epoch_at(start - 1),
-           .manifest = state_->manifest});
+           .manifest = state_->manifest,
+           .history = succession_.next_history()});
 }
 
-// A head above the committed state shows that `troupe recover` has rebuilt the metadata from an older copy.
-void archiver::check_heads() {
-  auto done = pacer_.then<tier_state>([this](const tier_state& newest) {
-    has_checked_heads_ = newest.sequence <= state_->sequence;
-    if (has_checked_heads_)
-      return;
-    auto next = newest.kind == state_->kind && continues(log_, newest) ? newest : *state_;
-    next.sequence = newest.sequence + 1;
-    propose(std::move(next));
-  });
-  load_newest_head(ports_.store, start_.folder, [done](result<tier_state> newest) {
-    done(!newest && newest.error() == errc::corrupt ? tier_state{} : std::move(newest)); // it is written again
-  });
+// A claim changes nothing that a restore reads, so a start of the cluster writes no head. That lasts until the history
+// is about to forget the old one, or until a restore has to tell this writer from a rival.
+bool archiver::has_head() const {
+  auto is_current = head_.history.writer() == state_->history.writer();
+  return head_.sequence > 0 && has_same_content(head_, *state_)
+         && (is_current
+             || (!goal_.has_rival && state_->sequence < head_.sequence + metadata::tier_history::writers_max / 2));
 }
 
 void archiver::write_head() {
-  auto key = head_key(start_.folder, *state_);
-  ports_.store.put(key, {encode_head(*state_)}, pacer_.then<void>([this, key] {
-    if (!head_.empty())
-      sweeper_.discard(head_);
-    head_ = key;
+  if (const auto& key = others_.own_highest(); !has_sought_head_ && !key.empty()) {
+    auto done = pacer_.then<tier_state>([this](tier_state found) {
+      has_sought_head_ = true;
+      head_ = std::move(found);
+    });
+    load_state(ports_.store, key, [done](result<tier_state> found) {
+      done(!found && is_damage(found.error()) ? tier_state{} : std::move(found)); // it is written again
+    });
+    return;
+  }
+  has_sought_head_ = true;
+  ports_.store.put(head_key(start_.folder, *state_), {encode_head(*state_)}, pacer_.then<void>([this, state = *state_] {
+    if (auto old = head_key(start_.folder, head_); head_.sequence > 0 && old < head_key(start_.folder, state))
+      sweeper_.discard(std::move(old));
+    head_ = state;
+  }));
+}
+
+// An operator may have removed them, which ends the problem and frees what only they needed.
+void archiver::watch_other_heads() {
+  watch_at_ms_ = ports_.now_ms() + std::min(ports_.options.grace_ms(), watch_pause_max_ms);
+  others_.refresh(pacer_.then<void>([this, count = others_.size()] {
+    if (others_.size() < count)
+      sweeper_.search_soon();
   }));
 }
 
@@ -191,9 +225,13 @@ void archiver::load_committed_manifest() {
     return;
   }
   load_manifest(ports_.store, key, [this, done = pacer_.then<manifest>(adopt)](result<manifest> loaded) {
-    // Only a tiered partition has records that the log cannot supply again.
-    is_manifest_lost_ = !loaded && is_lost(loaded.error()) && !(state_->is_tiered() && state_->has_records());
-    done(is_manifest_lost_ ? manifest{} : std::move(loaded));
+    is_manifest_lost_ = !loaded && is_damage(loaded.error());
+    if (!is_manifest_lost_)
+      done(std::move(loaded));
+    else if (state_->is_tiered() && state_->has_records()) // which the log cannot supply again
+      done(fail(loaded.error().code, loaded.error().detail + "; `troupe tier repair` lists the objects again"));
+    else
+      done(manifest{});
   });
 }
 
@@ -223,12 +261,12 @@ bool archiver::needs_rewrite() const {
              || !continues(log_, *state_));
 }
 
-// A restored partition copies its manifest at once: the source may remove it.
+// A restored or adopted manifest is copied at once: its writer may remove it.
 bool archiver::needs_trimming() const {
   if (needs_rewrite())
     return false;
   const auto& parts = manifest_->parts;
-  return is_restored() || is_manifest_lost_
+  return is_restored() || is_manifest_lost_ || (state_->history.is_adopted && !state_->manifest.empty())
          || (!parts.empty() && (!state_->has_records() || parts.front().end <= state_->start || parts.front().is_page));
 }
 
@@ -243,8 +281,8 @@ bool archiver::is_upload_due() const {
   auto is_pending = goal_.stable_end > state_->end;
   if (needs_rewrite()) // a copy that ends below the compacted end would lack the keys whose records lie above it
     return goal_.stable_end >= std::max(log_.compacted_end(), std::min(state_->end, log_.log_end()))
-           && (now_ms >= rewrite_at_ms_ || (is_pending && now_ms >= schedule_.due_ms()));
-  if (!is_pending || now_ms >= schedule_.due_ms())
+           && (now_ms >= rewrite_at_ms_ || (is_pending && (goal_.is_eager || now_ms >= schedule_.due_ms())));
+  if (!is_pending || goal_.is_eager || now_ms >= schedule_.due_ms())
     return is_pending;
   auto ready_bytes = log_.size_above(state_->end).estimated_bytes - log_.size_above(goal_.stable_end).estimated_bytes;
   return state_->is_tiered()
@@ -256,17 +294,17 @@ bool archiver::is_upload_due() const {
 archiver::upload_ptr archiver::new_upload(bool with_data) {
   if (std::exchange(may_leave_objects_, true))
     sweeper_.search_soon();
-  return std::make_shared<upload>(upload{{*manifest_, *state_, start_.folder}, state_->sequence, with_data});
+  return std::make_shared<upload>(
+      upload{{*manifest_, *state_, start_.folder}, state_->sequence, state_->history.writer(), with_data});
 }
 
 // Retention ran on this replica before tiering began, or it has lost segments. Empty batches stand for what is gone,
 // so that the older records in the store are not lost with it.
 void archiver::bridge_gap() {
   auto work = new_upload(false);
-  auto& builder = work->builder.emplace(state_->end, ports_.options.block_bytes());
-  auto epoch = std::max({state_->last_epoch, log_.epoch_at(log_.log_start() - 1), leader_epoch{0}});
-  while (builder.end() < log_.log_start())
-    builder.add(record::empty_batch(builder.end(), std::min(log_.log_start(), builder.end() + INT32_MAX) - 1, epoch));
+  auto epoch = std::max(state_->last_epoch, log_.epoch_at(log_.log_start() - 1));
+  work->builder = gap_object(state_->end, log_.log_start(), epoch, ports_.options.block_bytes());
+  work->draft.forget_transactions();
   put_object(work);
 }
 
@@ -283,7 +321,9 @@ void archiver::begin_upload(bool with_data) {
   continue_upload(work);
 }
 
-object_id archiver::next_id(const upload& work) { return {work.previous + 1, start_.epoch, random_.next()}; }
+object_id archiver::next_id(const upload& work) {
+  return {work.previous + 1, start_.epoch, nonce_of(work.writer, random_.next())};
+}
 
 void archiver::continue_upload(const upload_ptr& work) {
   auto& draft = work->draft;
@@ -332,8 +372,11 @@ void archiver::read_more(const upload_ptr& work) {
   auto max_bytes = std::min<std::size_t>(upload_read_bytes, ports_.options.object_bytes - builder.size_bytes());
   partition_.read(builder.end(), work->limit, max_bytes,
                   pacer_.then<std::vector<bytes>>([this, work](const std::vector<bytes>& slices) {
-                    for (const auto& slice : slices)
+                    for (const auto& slice : slices) {
                       work->builder->add(slice);
+                      if (work->writer != no_writer)
+                        work->draft.follow_transactions(slice);
+                    }
                     read_more(work);
                   }));
 }
@@ -341,6 +384,7 @@ void archiver::read_more(const upload_ptr& work) {
 void archiver::put_object(const upload_ptr& work) {
   auto [entry, content, epochs] = std::move(*work->builder).finish(log_.transactions().aborted());
   work->builder.reset();
+  work->draft.note_outcomes(entry.end, log_.transactions().aborted());
   entry.id = next_id(*work);
   entry.uploaded_at = ports_.clock.wall();
   auto done = pacer_.then<void>([this, work, entry = entry, epochs = std::move(epochs)] {

@@ -3,12 +3,14 @@
 //   data objects and pages -> manifest -> commit in the metadata log -> head -> removal of what was dropped
 //
 // Nothing counts before its commit shows in the metadata. A step that fails is dropped and planned again from there.
+// The succession comes first, and decides when the partition may lead.
 #pragma once
 
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/storage/log/partition_log.hpp"
 #include "runtime/tier/manifest_draft.hpp"
+#include "runtime/tier/succession.hpp"
 #include "runtime/tier/sweeper.hpp"
 #include "runtime/tier/upload_schedule.hpp"
 
@@ -28,6 +30,7 @@ struct archiver_start {
   std::string folder;
   leader_epoch epoch;
   std::uint64_t seed = 0;
+  bool has_paused = false; ///< its predecessor in this leader epoch has asked for that
 };
 
 /// What the topic and the node ask for at the moment.
@@ -40,10 +43,12 @@ struct archiver_goal {
   offset start{0};        ///< DeleteRecords asks for it
   bool is_urgent = false; ///< the disk needs the space
   bool is_held = false;   ///< the store may not be the one that the other brokers use
+  bool is_eager = false;  ///< uploads do not wait for the interval
+  bool is_leading = true; ///< false: the log is still being prepared, and takes no appends
+  metadata::writer_token writer = no_writer;
+  bool may_remove = true; ///< no other writer is known
+  bool has_rival = false; ///< one has run beside this cluster
 };
-
-/// Whether the log reaches the end of `state`, with the same history as far as can be told.
-bool continues(const storage::partition_log& log, const metadata::tier_state& state);
 
 class archiver {
 public:
@@ -53,11 +58,18 @@ public:
   /// Takes the next step. To be called after any change, and at due_ms().
   void advance(const metadata::shared_tier_state& committed, const archiver_goal& goal);
   std::int64_t due_ms() const;
+  bool may_lead() const { return succession_.may_lead(); }
+  /// The store has a newer head, and the partition must stop leading so that a new archiver can adopt it.
+  bool wants_pause() const { return succession_.wants_pause(); }
+  /// Whether the manifest is known, or is not worth waiting for any longer.
+  bool has_tried_manifest() const;
   /// Applies retention once, as soon as the manifest is known.
   void check_retention() { is_retention_due_ = true; }
 
   /// The committed one; null until it is loaded.
   manifest_ptr known_manifest() const { return manifest_key_ == state_->manifest ? manifest_ : nullptr; }
+  /// The store lacks it. For a backup, known_manifest() is an empty one then.
+  bool is_manifest_lost() const { return is_manifest_lost_; }
   partition_report report() const;
 
 private:
@@ -76,7 +88,10 @@ private:
   void take_step();
   void propose(metadata::tier_state state, manifest_ptr content = {}, std::vector<std::string> dropped = {});
   void change_kind();
-  void check_heads();
+  bool is_ready_to_write() const { return goal_.is_leading && !goal_.is_held && succession_.is_settled(); }
+  bool has_head() const;
+  bool may_sweep() const;
+  void watch_other_heads();
   void load_committed_manifest();
   void write_head();
   void apply_retention();
@@ -104,8 +119,9 @@ private:
   manifest_ptr manifest_;
   std::string manifest_key_;
   bool is_manifest_lost_ = false;
-  bool has_checked_heads_ = false;
-  std::string head_; ///< the last one written
+  metadata::tier_state head_; ///< the last one written or found
+  bool has_sought_head_ = false;
+  std::int64_t watch_at_ms_ = 0;
   bool is_retention_due_ = false;
   bool may_leave_objects_ = false; ///< an upload has begun since the last commit
   std::optional<proposal> proposal_;
@@ -115,6 +131,8 @@ private:
   std::int64_t urgent_at_ms_ = 0;
   upload_schedule schedule_;
   step_pacer pacer_{ports_};
+  other_heads others_{ports_.store, start_.folder, state_};
+  succession succession_;
   sweeper sweeper_;
 };
 

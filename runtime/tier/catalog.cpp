@@ -11,6 +11,8 @@ namespace {
 template <class T, class Decode>
 void load_object(objects::object_store& store, const std::string& key, Decode decode, objects::completion<T> done) {
   store.get(key, std::nullopt, [key, decode, done = std::move(done)](result<bytes> data) {
+    if (!data && data.error() == errc::not_found) // a store gives only a path, or no name at all
+      data = fail(errc::not_found, "object " + key + " is missing");
     done(data ? in_object(key, decode(data->view())) : fail(std::move(data)));
   });
 }
@@ -33,18 +35,96 @@ void load_pages_from(objects::object_store& store, const manifest_ptr& of, std::
   });
 }
 
+/// Loads one stored_head. Each completion keeps it alive.
+class head_loader : public std::enable_shared_from_this<head_loader> {
+public:
+  head_loader(objects::object_store& store, const std::string& key, objects::completion<stored_head> done)
+      : store_(store), found_{key}, done_(std::move(done)) {}
+
+  void start() {
+    load_state(store_, found_.key, then<metadata::tier_state>([this](metadata::tier_state state) {
+                 found_.state = std::move(state);
+                 if (found_.state.has_records())
+                   load_manifest(store_, found_.state.manifest,
+                                 then<manifest>(std::bind_front(&head_loader::take, this)));
+                 else
+                   done_(std::move(found_));
+               }));
+  }
+
+private:
+  template <class T>
+  objects::completion<T> then(std::function<void(T)> next) {
+    return [self = shared_from_this(), next = std::move(next)](result<T> outcome) {
+      if (outcome)
+        next(std::move(*outcome));
+      else if (is_damage(outcome.error()))
+        self->give_up(outcome.error().detail);
+      else
+        self->done_(fail(std::move(outcome)));
+    };
+  }
+
+  void give_up(std::string damage) {
+    found_.damage = std::move(damage);
+    done_(std::move(found_));
+  }
+
+  void take(manifest listed) {
+    if (!listed.covers(found_.state))
+      return give_up("object " + found_.state.manifest + " lacks offsets that its head names");
+    found_.listed = std::make_shared<const manifest>(std::move(listed));
+    found_.parts = found_.listed->parts;
+    load_all_parts(store_, found_.listed, then<part_list>([this](part_list parts) {
+                     found_.parts = std::move(parts);
+                     list_from(0);
+                   }));
+  }
+
+  void list_from(std::size_t index) {
+    if (index == found_.listed->folders.size())
+      return look_for_objects();
+    store_.list(found_.listed->folders[index], then<listing>([this, index](listing found) {
+                  for (auto& one : found)
+                    present_.insert(std::move(one.key));
+                  list_from(index + 1);
+                }));
+  }
+
+  void look_for_objects() {
+    const part* first = nullptr;
+    for (const auto& one : found_.parts)
+      if (one.end > found_.state.start && !present_.contains(found_.listed->key_of(one))
+          && (!first || one.base < first->base))
+        first = &one;
+    if (!first)
+      return done_(std::move(found_));
+    found_.missing_from = first->base;
+    give_up("object " + found_.listed->key_of(*first) + " is missing");
+  }
+
+  objects::object_store& store_;
+  stored_head found_;
+  objects::completion<stored_head> done_;
+  std::set<std::string> present_;
+};
+
 } // namespace
 
-void load_newest_head(objects::object_store& store, const std::string& folder,
-                      objects::completion<metadata::tier_state> done) {
-  store.list(heads_folder(folder), [&store, folder, done = std::move(done)](auto heads) {
-    if (!heads)
-      return done(fail(std::move(heads)));
-    std::erase_if(*heads, [&](const auto& one) { return !sequence_of_head(folder, one.key); });
-    if (heads->empty())
-      return done(metadata::tier_state{});
-    load_object(store, heads->back().key, decode_head, done);
-  });
+std::set<std::string> stored_head::keys() const {
+  std::set<std::string> all{key, state.manifest};
+  for (const auto& one : parts)
+    all.insert(listed->key_of(one));
+  return all;
+}
+
+void load_head(objects::object_store& store, const std::string& key, objects::completion<stored_head> done) {
+  std::make_shared<head_loader>(store, key, std::move(done))->start();
+}
+
+void load_state(objects::object_store& store, const std::string& head_key,
+                objects::completion<metadata::tier_state> done) {
+  load_object(store, head_key, decode_head, std::move(done));
 }
 
 void load_manifest(objects::object_store& store, const std::string& key, objects::completion<manifest> done) {

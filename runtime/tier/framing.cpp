@@ -7,15 +7,16 @@ namespace troupe::tier {
 namespace {
 
 constexpr char frame_version = '1';
+constexpr char extended_frame_version = '2';
 constexpr std::size_t frame_checksum_bytes = 4;
 
 } // namespace
 
-bytes encode_framed(std::string_view magic, const std::function<void(write_cursor&)>& write) {
+bytes encode_framed(std::string_view magic, const std::function<void(write_cursor&)>& write, bool is_extended) {
   std::vector<char> raw;
   write_cursor out{raw};
   out.put(magic);
-  out.number(frame_version);
+  out.number(is_extended ? extended_frame_version : frame_version);
   write(out);
   out.number(crc32c({raw.data(), raw.size()}));
   return bytes::copy_of({raw.data(), raw.size()});
@@ -28,7 +29,7 @@ result<void> decode_framed(std::string_view magic, std::string_view data,
   auto covered = data.substr(0, data.size() - frame_checksum_bytes);
   if (crc32c(covered) != load_be<std::uint32_t>(data.data() + covered.size()))
     return fail(errc::corrupt, "checksum mismatch");
-  if (covered[magic.size()] != frame_version)
+  if (auto version = covered[magic.size()]; version != frame_version && version != extended_frame_version)
     return fail(errc::wrong_format, "a newer release wrote it");
   read_cursor in{covered.substr(magic.size() + 1)};
   read(in);

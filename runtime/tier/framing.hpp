@@ -9,8 +9,8 @@
 
 namespace troupe::tier {
 
-/// `magic` has seven characters; the version follows as a digit.
-bytes encode_framed(std::string_view magic, const std::function<void(write_cursor&)>& write);
+/// `magic` has seven characters; the version follows as a digit. It is 2 if the content goes on where 0.3.0 ends it.
+bytes encode_framed(std::string_view magic, const std::function<void(write_cursor&)>& write, bool is_extended = false);
 /// `read` fails the cursor on invalid content. Errors: corrupt; wrong_format if a newer release wrote it.
 result<void> decode_framed(std::string_view magic, std::string_view data,
                            const std::function<void(read_cursor&)>& read);

@@ -10,6 +10,11 @@ namespace {
 
 constexpr std::string_view head_suffix = ".head";
 constexpr std::string_view snapshot_suffix = ".snapshot";
+constexpr std::string_view deletion_suffix = ".deleted";
+
+metadata::writer_token token_of(std::uint64_t number) {
+  return metadata::writer_token{static_cast<std::uint32_t>(number)};
+}
 
 std::string padded(std::uint64_t number) {
   constexpr std::size_t digits = 20;
@@ -37,6 +42,12 @@ std::optional<std::array<std::uint64_t, Count>> numbers_in(std::string_view key,
 
 } // namespace
 
+std::uint64_t nonce_of(metadata::writer_token writer, std::uint64_t random) {
+  return writer == no_writer ? random : std::uint64_t{writer.value()} << 32 | random >> 32;
+}
+
+metadata::writer_token writer_of(const object_id& id) { return token_of(id.nonce >> 32); }
+
 std::string cluster_folder(std::string_view cluster_id) { return std::string{cluster_id} + '/'; }
 
 std::string topic_folder(std::string_view cluster_id, const topic_id& topic) {
@@ -50,6 +61,8 @@ std::string partition_folder(std::string_view cluster_id, const topic_partition&
 std::string heads_folder(const std::string& of_partition) { return of_partition + "heads/"; }
 std::string snapshots_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "cluster/"; }
 std::string brokers_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "brokers/"; }
+
+std::string writers_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "writers/"; }
 
 bool is_partition_folder(std::string_view folder) {
   auto first = folder.find('/');
@@ -72,13 +85,47 @@ std::optional<object_id> id_of(const std::string& of_partition, std::string_view
 }
 
 std::string head_key(const std::string& of_partition, const metadata::tier_state& state) {
+  auto writer = state.history.writer();
   return heads_folder(of_partition) + padded(state.sequence) + '-'
-         + padded(static_cast<std::uint64_t>(state.start.value())) + std::string{head_suffix};
+         + padded(static_cast<std::uint64_t>(state.start.value()))
+         + (writer == no_writer ? "" : '-' + std::to_string(writer.value())) + std::string{head_suffix};
 }
 
 std::optional<std::uint64_t> sequence_of_head(const std::string& of_partition, std::string_view key) {
-  auto numbers = numbers_in<2>(key, heads_folder(of_partition), head_suffix);
-  return numbers ? std::optional{numbers->front()} : std::nullopt;
+  auto name = head_name_of(of_partition, key);
+  return name ? std::optional{name->sequence} : std::nullopt;
+}
+
+std::optional<head_name> head_name_of(const std::string& of_partition, std::string_view key) {
+  auto folder = heads_folder(of_partition);
+  if (auto numbers = numbers_in<2>(key, folder, head_suffix))
+    return head_name{numbers->front(), no_writer};
+  if (auto numbers = numbers_in<3>(key, folder, head_suffix); numbers && numbers->back() <= UINT32_MAX)
+    return head_name{numbers->front(), token_of(numbers->back())};
+  return std::nullopt;
+}
+
+std::string writer_key(std::string_view cluster_id, const writer_marker& marker) {
+  return writers_folder(cluster_id) + std::to_string(marker.writer.value()) + '-' + std::to_string(marker.seen.value())
+         + '-' + std::to_string(marker.incarnation) + '-' + std::to_string(marker.time_ms);
+}
+
+std::optional<writer_marker> writer_marker_of(std::string_view cluster_id, std::string_view key) {
+  auto numbers = numbers_in<4>(key, writers_folder(cluster_id), "");
+  if (!numbers || std::max((*numbers)[0], (*numbers)[1]) > UINT32_MAX)
+    return std::nullopt;
+  return writer_marker{token_of((*numbers)[0]), token_of((*numbers)[1]), (*numbers)[2], (*numbers)[3]};
+}
+
+std::string deletion_key(const std::string& of_topic, timestamp_ms deleted_at) {
+  return of_topic + padded(static_cast<std::uint64_t>(deleted_at.value())) + std::string{deletion_suffix};
+}
+
+std::optional<timestamp_ms> deletion_time_of(const std::string& of_topic, std::string_view key) {
+  auto numbers = numbers_in<1>(key, of_topic, deletion_suffix);
+  if (!numbers || numbers->front() > INT64_MAX / 2)
+    return std::nullopt;
+  return timestamp_ms{static_cast<std::int64_t>(numbers->front())};
 }
 
 std::string snapshot_key(std::string_view cluster_id, const snapshot_name& name) {

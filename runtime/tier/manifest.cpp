@@ -20,6 +20,30 @@ void write_text(write_cursor& out, std::string_view text) {
 
 std::string read_text(read_cursor& in) { return std::string{in.take(in.uvarint())}; }
 
+void write_history(write_cursor& out, const metadata::tier_history& history) {
+  out.uvarint(static_cast<std::uint32_t>(history.writers.size()));
+  for (const auto& [token, first_sequence] : history.writers) {
+    out.number(token.value());
+    out.number(first_sequence);
+  }
+  out.number(history.unchecked_epoch.value());
+  out.number(history.checked_sequence);
+  out.number(static_cast<std::uint8_t>(history.is_adopted));
+}
+
+metadata::tier_history read_history(read_cursor& in) {
+  metadata::tier_history history;
+  for (auto count = in.uvarint(); count > 0 && in.ok(); --count) {
+    auto& one = history.writers.emplace_back();
+    read_named(in, one.token);
+    one.first_sequence = in.number<std::uint64_t>();
+  }
+  read_named(in, history.unchecked_epoch);
+  history.checked_sequence = in.number<std::uint64_t>();
+  history.is_adopted = in.number<std::uint8_t>() != 0;
+  return history;
+}
+
 void write_parts(write_cursor& out, std::span<const part> parts) {
   out.uvarint(static_cast<std::uint32_t>(parts.size()));
   for (const auto& one : parts) {
@@ -65,6 +89,11 @@ std::string manifest::key_of(const part& one) const {
   return object_key(folders.at(one.folder), one.id, one.is_page ? page_suffix : data_suffix);
 }
 
+std::optional<bool> manifest::outcome_of(producer_id producer, offset first) const {
+  auto found = std::ranges::find(unfinished, producer, &unfinished_transaction::producer);
+  return found != unfinished.end() && found->first == first ? std::optional{found->commits} : std::nullopt;
+}
+
 std::span<const part> parts_from(std::span<const part> parts, offset from) {
   return {std::ranges::upper_bound(parts, from, {}, &part::end), parts.end()};
 }
@@ -80,7 +109,7 @@ part summary_of(std::span<const part> parts) {
 }
 
 bytes encode_manifest(const manifest& of) {
-  return encode_framed(manifest_magic, [&](write_cursor& out) {
+  auto write = [&](write_cursor& out) {
     out.uvarint(static_cast<std::uint32_t>(of.folders.size()));
     for (const auto& folder : of.folders)
       write_text(out, folder);
@@ -91,7 +120,14 @@ bytes encode_manifest(const manifest& of) {
       out.number(start.value());
     }
     out.number(of.compacted_end.value());
-  });
+    for (const auto& [producer, epoch, first, commits] : of.unfinished) {
+      out.number(producer.value());
+      out.number(epoch.value());
+      out.number(first.value());
+      out.number(static_cast<std::uint8_t>(commits));
+    }
+  };
+  return encode_framed(manifest_magic, write, !of.unfinished.empty());
 }
 
 result<manifest> decode_manifest(std::string_view data) {
@@ -111,6 +147,13 @@ result<manifest> decode_manifest(std::string_view data) {
       last = next;
     }
     read_named(in, found.compacted_end);
+    while (in.ok() && in.remaining() > 0) {
+      auto& one = found.unfinished.emplace_back();
+      read_named(in, one.producer);
+      read_named(in, one.epoch);
+      read_named(in, one.first);
+      one.commits = in.number<std::uint8_t>() != 0;
+    }
   };
   return decode_framed(manifest_magic, data, read).map([&] { return std::move(found); });
 }
@@ -131,7 +174,9 @@ result<part_list> decode_page(std::string_view data, const part& entry, std::siz
 }
 
 bytes encode_head(const metadata::tier_state& state) {
-  return encode_framed(head_magic, [&](write_cursor& out) {
+  const auto& history = state.history;
+  auto has_history = history != metadata::tier_history{};
+  auto write = [&](write_cursor& out) {
     out.number(static_cast<std::uint8_t>(state.kind));
     out.number(state.sequence);
     out.number(state.start.value());
@@ -140,7 +185,10 @@ bytes encode_head(const metadata::tier_state& state) {
     write_text(out, state.manifest);
     for (auto number : {state.size_bytes, state.max_timestamp.value(), state.uploaded_at.value()})
       out.number(number);
-  });
+    if (has_history)
+      write_history(out, history);
+  };
+  return encode_framed(head_magic, write, has_history);
 }
 
 result<metadata::tier_state> decode_head(std::string_view data) {
@@ -155,6 +203,8 @@ result<metadata::tier_state> decode_head(std::string_view data) {
     found.size_bytes = in.number<std::int64_t>();
     read_named(in, found.max_timestamp);
     read_named(in, found.uploaded_at);
+    if (in.ok() && in.remaining() > 0)
+      found.history = read_history(in);
     if (!found.is_valid())
       in.fail();
   };

@@ -29,14 +29,30 @@ struct part {
 /// Consecutive parts, by offset.
 using part_list = std::vector<part>;
 
+/// A transaction that has records in the store, and its marker above the end.
+struct unfinished_transaction {
+  producer_id producer;
+  producer_epoch epoch;
+  offset first;
+  bool commits = false;
+
+  friend bool operator==(const unfinished_transaction&, const unfinished_transaction&) = default;
+};
+
 struct manifest {
   /// The partition's own folder and, after a restore, those of its sources. Entries are only ever appended.
   std::vector<std::string> folders{};
   part_list parts{};
   std::vector<storage::epoch_start> epochs{};
-  offset compacted_end{0}; ///< of the log, when this backup was begun
+  offset compacted_end{0};                          ///< of the log, when this backup was begun
+  std::vector<unfinished_transaction> unfinished{}; ///< since metadata.version 10
 
   std::string key_of(const part& one) const;
+  /// Whether that unfinished transaction was committed; nothing if it is not listed.
+  std::optional<bool> outcome_of(producer_id producer, offset first) const;
+  bool covers(const metadata::tier_state& state) const {
+    return !parts.empty() && parts.front().base <= state.start && parts.back().end >= state.end;
+  }
   friend bool operator==(const manifest&, const manifest&) = default;
 };
 

@@ -1,5 +1,9 @@
 #include "runtime/tier/manifest_draft.hpp"
 
+#include "runtime/record/thin_batch.hpp"
+#include "runtime/record/transactional_producer_id.hpp"
+#include "runtime/storage/log/batch_facts.hpp"
+
 #include "runtime/base/check.hpp"
 
 #include <algorithm>
@@ -26,6 +30,8 @@ void manifest_draft::drop_below(offset start) {
   storage::epoch_cache epochs{std::move(content_.epochs)};
   epochs.truncate_front(start);
   content_.epochs = parts.empty() ? std::vector<storage::epoch_start>{} : epochs.starts();
+  if (parts.empty())
+    content_.unfinished.clear();
 }
 
 void manifest_draft::restart(offset start, offset compacted_end) {
@@ -33,6 +39,28 @@ void manifest_draft::restart(offset start, offset compacted_end) {
   content_.compacted_end = compacted_end;
   state_.start = state_.end = start;
   state_.last_epoch = no_leader_epoch;
+}
+
+void manifest_draft::follow_transactions(const bytes& slice) {
+  auto& unfinished = content_.unfinished;
+  for (record::batch_cursor batches{slice.view()}; auto batch = batches.next();) {
+    auto facts = storage::facts_of(*batch);
+    if (facts.part == storage::transaction_part::none || !record::is_transactional_producer(facts.producer))
+      continue;
+    auto known = std::ranges::find(unfinished, facts.producer, &unfinished_transaction::producer);
+    if (facts.part == storage::transaction_part::records && known == unfinished.end())
+      unfinished.push_back({facts.producer, facts.producer_epoch, facts.base});
+    else if (facts.part != storage::transaction_part::records && known != unfinished.end())
+      unfinished.erase(known);
+  }
+}
+
+void manifest_draft::note_outcomes(offset end, const storage::finished_transactions& aborted) {
+  if (content_.unfinished.empty())
+    return;
+  auto spanning = aborted.overlapping(end - 1, end);
+  for (auto& one : content_.unfinished)
+    one.commits = std::ranges::count(spanning, one.producer, &record::aborted_transaction::producer) == 0;
 }
 
 void manifest_draft::add(part object, const std::vector<storage::epoch_start>& epochs) {
@@ -82,7 +110,16 @@ metadata::tier_state manifest_draft::state(std::string key) const {
   next.manifest = std::move(key);
   next.size_bytes = static_cast<std::int64_t>(all.data_bytes);
   next.max_timestamp = all.max_timestamp;
+  next.history.is_adopted = false;
   return next;
+}
+
+object_builder gap_object(offset base, offset end, leader_epoch epoch, std::size_t block_bytes) {
+  object_builder builder{base, block_bytes};
+  while (builder.end() < end)
+    builder.add(record::empty_batch(builder.end(), std::min(end, builder.end() + INT32_MAX) - 1,
+                                    std::max(epoch, leader_epoch{0})));
+  return builder;
 }
 
 offset retained_start(const manifest& listed, offset start, storage::retention_limits limits, std::uint64_t local_bytes,

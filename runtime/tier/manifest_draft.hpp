@@ -13,6 +13,12 @@ public:
 
   /// Drops all parts, for a backup that is written again from `start`.
   void restart(offset start, offset compacted_end);
+  /// Notes the transactions that begin and end in these batches of the next object.
+  void follow_transactions(const bytes& slice);
+  /// At the end of that object, which is at or below the last stable offset of the log that `aborted` is from.
+  void note_outcomes(offset end, const storage::finished_transactions& aborted);
+  /// Their markers are in a gap.
+  void forget_transactions() { content_.unfinished.clear(); }
   void add(part object, const std::vector<storage::epoch_start>& epochs);
 
   /// The newest data objects, if there are enough for a page. Those at the front stay, because retention needs them.
@@ -37,6 +43,9 @@ private:
   std::uint32_t own_folder_ = 0;
   std::vector<std::string> dropped_;
 };
+
+/// An object of empty batches, which stands for records that are gone.
+object_builder gap_object(offset base, offset end, leader_epoch epoch, std::size_t block_bytes);
 
 /// Where the partition starts once its expired data objects are gone. Stops at the first page. `local_bytes`: of what
 /// the log has beyond the store.

@@ -1,6 +1,6 @@
 #include "runtime/tier/sweeper.hpp"
 
-#include "runtime/tier/catalog.hpp"
+#include "runtime/tier/history.hpp"
 
 #include <set>
 
@@ -14,12 +14,18 @@ constexpr std::size_t keys_per_removal = 1'000;
 
 struct sweeper::search {
   metadata::tier_state state;
+  std::string head;
   std::vector<std::string> folders;
   std::set<std::string> referenced;
 };
 
+// Another topic of this cluster removes its own objects, and after its deletion the topic_purge does.
+bool sweeper::may_remove_from(const std::string& key) const {
+  return key.starts_with(folder_) || (removes_restored_ && !key.starts_with(folder_.substr(0, folder_.find('/') + 1)));
+}
+
 void sweeper::discard(std::string key) {
-  if (removes_restored_ || key.starts_with(folder_))
+  if (may_remove_from(key))
     garbage_.push_back({std::move(key), ports_.now_ms() + ports_.options.grace_ms()});
 }
 
@@ -38,35 +44,38 @@ std::int64_t sweeper::due_ms() const {
   return pacer_.earliest_ms(owes_search_ ? 0 : std::min(search_at_ms_, removal_ms));
 }
 
-void sweeper::advance(const metadata::tier_state& state, const manifest_ptr& listed) {
+void sweeper::advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed) {
   auto now_ms = ports_.now_ms();
   if (now_ms < due_ms())
     return;
   if (!garbage_.empty() && garbage_.front().due_ms <= now_ms) {
-    remove_due();
+    others_.refresh(pacer_.then<void>([this] { remove_due(); }));
     return;
   }
   owes_search_ = true;
   if (now_ms >= search_at_ms_)
     search_at_ms_ = now_ms + ports_.options.sweep_interval_ms();
-  load_all_parts(ports_.store, listed, pacer_.then<part_list>([this, state, listed](const part_list& parts) {
-    auto current = std::make_shared<search>(search{state, {folder_}, {state.manifest}});
+  load_all_parts(ports_.store, listed, pacer_.then<part_list>([=, this](const part_list& parts) {
+    auto current = std::make_shared<search>(search{state, head, {folder_}, {state.manifest}});
     for (const auto& one : parts)
       current->referenced.insert(listed->key_of(one));
     for (const auto& folder : listed->folders)
-      if (removes_restored_ && folder != folder_)
+      if (folder != folder_ && may_remove_from(folder))
         current->folders.push_back(folder);
     list_folder(current, 0);
   }));
 }
 
 void sweeper::remove_due() {
+  std::erase_if(garbage_, [this](const garbage& one) { return others_.need(one.key); });
   std::vector<std::string> keys;
   for (const auto& one : garbage_) {
     if (one.due_ms > ports_.now_ms() || keys.size() == keys_per_removal)
       break;
     keys.push_back(one.key);
   }
+  if (keys.empty())
+    return pacer_.clear();
   const std::set<std::string> removed{keys.begin(), keys.end()};
   ports_.store.remove(std::move(keys), pacer_.then<void>([this, removed] {
     std::erase_if(garbage_, [&](const garbage& one) { return removed.contains(one.key); });
@@ -81,7 +90,6 @@ void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t in
     pacer_.clear();
     return;
   }
-  using listing = std::vector<objects::listed_object>;
   ports_.store.list(current->folders[index], pacer_.then<listing>([this, current, index](const listing& found) {
     for (const auto& one : found)
       if (is_orphan(*current, current->folders[index], one.key))
@@ -91,12 +99,15 @@ void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t in
 }
 
 bool sweeper::is_orphan(const search& current, const std::string& folder, const std::string& key) const {
-  auto is_own = folder == folder_;
-  if (sequence_of_head(folder, key))
-    return !is_own || key < head_key(folder_, current.state);
+  const auto& state = current.state;
+  if (auto head = head_name_of(folder, key))
+    return folder != folder_ || (is_own(state, *head) && key < current.head);
   auto id = id_of(folder, key);
-  return id && !current.referenced.contains(key)
-         && (!is_own || id->sequence <= current.state.sequence || id->epoch < epoch_);
+  if (!id || current.referenced.contains(key) || others_.need(key))
+    return false;
+  auto is_deposed =
+      state.history.writer() != no_writer && writer_of(*id) == state.history.writer() && id->epoch < epoch_;
+  return folder != folder_ || is_own(state, *id) || is_deposed;
 }
 
 } // namespace troupe::tier

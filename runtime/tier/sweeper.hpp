@@ -1,10 +1,10 @@
-// Removes a partition's objects that no commit refers to any more, or ever will.
+// Removes the objects that a partition's own history has abandoned, unless another head needs them.
 //
 // Whether an object can still be committed follows from its key and from one committed state. So even a leader that has
 // been deposed and does not know it removes nothing that its successor needs.
 #pragma once
 
-#include "runtime/tier/manifest.hpp"
+#include "runtime/tier/other_heads.hpp"
 #include "runtime/tier/tier_ports.hpp"
 
 #include <deque>
@@ -13,8 +13,8 @@ namespace troupe::tier {
 
 class sweeper {
 public:
-  sweeper(const tier_ports& ports, std::string folder, leader_epoch epoch)
-      : ports_(ports), folder_(std::move(folder)), epoch_(epoch),
+  sweeper(const tier_ports& ports, other_heads& others, std::string folder, leader_epoch epoch)
+      : ports_(ports), others_(others), folder_(std::move(folder)), epoch_(epoch),
         search_at_ms_(ports.now_ms() + ports.options.grace_ms()) {}
 
   /// A commit has dropped its reference to `key`.
@@ -24,8 +24,8 @@ public:
   /// Whether the objects of a restored partition's sources are removed too.
   void set_removes_restored(bool removes);
 
-  /// Only with a state whose head has been written, so that a restore never follows one to a removed object.
-  void advance(const metadata::tier_state& state, const manifest_ptr& listed);
+  /// Only with a state that has a `head`, so that a restore never follows one to a removed object.
+  void advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed);
   std::int64_t due_ms() const;
   const std::string& problem() const { return pacer_.problem(); }
 
@@ -36,11 +36,13 @@ private:
     std::int64_t due_ms = 0;
   };
 
+  bool may_remove_from(const std::string& key) const;
   void remove_due();
   void list_folder(const std::shared_ptr<search>& current, std::size_t index);
   bool is_orphan(const search& current, const std::string& folder, const std::string& key) const;
 
   const tier_ports& ports_;
+  other_heads& others_;
   std::string folder_;
   leader_epoch epoch_;
   bool removes_restored_ = false;

@@ -46,6 +46,16 @@ public:
     std::string cluster;
   };
 
+  /// Of the cluster-wide work: something that needs an operator, although nothing fails. Empty: none.
+  void set_warning(std::string text) {
+    const std::lock_guard lock{mutex_};
+    warning_ = std::move(text);
+  }
+  std::string warning() const {
+    const std::lock_guard lock{mutex_};
+    return warning_;
+  }
+
   void set(const topic_partition& name, partition_report report) {
     const std::lock_guard lock{mutex_};
     partitions_.insert_or_assign(name, std::move(report));
@@ -71,6 +81,7 @@ private:
   mutable std::mutex mutex_;
   std::map<topic_partition, partition_report> partitions_;
   problems problems_;
+  std::string warning_;
 };
 
 } // namespace troupe::tier

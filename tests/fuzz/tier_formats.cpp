@@ -26,6 +26,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (auto head = decode_head(framed("TRPHEAD").view())) {
     CHECK(decode_head(encode_head(*head).view()).value() == *head);
     CHECK(sequence_of_head("a/", head_key("a/", *head)) == head->sequence);
+    CHECK(head_name_of("a/", head_key("a/", *head))->writer == head->history.writer());
   }
   if (auto index = decode_footer(framed("TRPFOOT").view(), entry))
     CHECK(index->blocks.front().base == entry.base && index->blocks.back().end == entry.end);
@@ -36,7 +37,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (auto name = snapshot_of("a", text))
     CHECK(snapshot_of("a", snapshot_key("a", *name))->number == name->number);
   CHECK(!is_partition_folder(text) || text.ends_with('/'));
-  CHECK(!decode_head(text) || text.starts_with("TRPHEAD1"));
+  if (auto marker = writer_marker_of("a", text))
+    CHECK(writer_marker_of("a", writer_key("a", *marker))->seen == marker->seen);
+  if (auto at = deletion_time_of("a/", text))
+    CHECK(deletion_time_of("a/", deletion_key("a/", *at)) == at);
+  CHECK(!decode_head(text) || text.starts_with("TRPHEAD"));
   if (auto origin = storage::decode_origin(text))
     CHECK(storage::decode_origin(storage::encode_origin(*origin).view())->producers.size() == origin->producers.size());
   return 0;

@@ -4,6 +4,7 @@
 #include "actors/kafka/access/partition_errors.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/create_partitions.hpp"
@@ -158,6 +159,15 @@ inline void create_partitions(guard<wire::create_partitions_request, wire::creat
               });
 }
 
+/// Whether it lets a restored topic delete the objects of its source, which is another topic.
+bool takes_ownership(const metadata::metadata_image& image, const auto& resource) {
+  const auto* topic = image.find_topic(resource.resource_name);
+  return !(topic && metadata::is_set(topic->configs, metadata::delete_restored_key))
+         && std::ranges::any_of(resource.configs, [](const auto& config) {
+              return metadata::is_set({{config.name, config.value.value_or("false")}}, metadata::delete_restored_key);
+            });
+}
+
 // An actor's definition names the principal that it runs as, so changing one is as powerful as creating ACLs.
 void screen_configs(auto& call, auto results, op operation) {
   call.screen(call.request.resources, results, [&](const auto& resource, auto& outcome) {
@@ -165,6 +175,9 @@ void screen_configs(auto& call, auto results, op operation) {
     outcome.resource_name = resource.resource_name;
     switch (static_cast<metadata::resource_kind>(resource.resource_type)) {
     case metadata::resource_kind::topic:
+      if constexpr (requires { resource.configs; })
+        if (takes_ownership(call.client.image(), resource) && !call.client.check(op::alter, on::cluster))
+          return denial_code(on::cluster);
       return call.denial(operation, on::topic, resource.resource_name);
     case metadata::resource_kind::group:
       if constexpr (requires { resource.configs; }) // brokers write dead letters on this client's authority

@@ -3,7 +3,7 @@
 #include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/topic_traits.hpp"
-#include "runtime/tier/layout.hpp"
+#include "runtime/tier/manifest.hpp"
 #include "runtime/tier/tier_board.hpp"
 #include "runtime/tier/wire_state.hpp"
 #include "runtime/wire/describe_tiers.hpp"
@@ -67,6 +67,53 @@ private:
   void refuse_all(errc why) override { response_ = {0, controller_error_number(why), message_of({why, {}})}; }
 };
 
+/// The commit is the one that the leaders would send, so it is fenced as theirs are. The client sees from DescribeTiers
+/// whether it has applied.
+result<metadata::commit_tiers> repair_command(const metadata::metadata_image& image,
+                                              const wire::restore_topic_request& request) {
+  if (image.level() < metadata::metadata_level::release_0_4)
+    return fail(errc::unsupported_version,
+                "a repair needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
+  const auto* topic = image.find_topic(request.name);
+  const auto& [index, previous, head] = request.repairs.front();
+  const auto* known = topic ? topic->find_partition(partition_id{index}) : nullptr;
+  if (!known)
+    return fail(errc::unknown_topic_or_partition, "there is no such partition");
+  auto state = tier::decode_head(head.view());
+  auto folder = tier::partition_folder(image.cluster_id(), {topic->id, partition_id{index}});
+  if (request.repairs.size() != 1 || request.validate_only || !state || !state->is_tiered() || !known->tier->is_tiered()
+      || state->end > known->tier->end || state->start > known->tier->start || state->history.is_adopted
+      || std::cmp_not_equal(state->sequence - 1, previous) || !tier::id_of(folder, state->manifest))
+    return fail(errc::invalid_request,
+                "a repair gives one tiered partition a new manifest for the offsets that it has");
+  const auto* leader = image.find_broker(known->leader);
+  if (!leader)
+    return fail(errc::invalid_request, "the partition has no leader");
+  return metadata::commit_tiers{leader->node,
+                                leader->epoch,
+                                {{topic->id, partition_id{index}, known->leader_epoch, *state, state->sequence - 1}}};
+}
+
+class repair_operation final : public controller_operation<wire::restore_topic_response> {
+public:
+  void start(const operation_context& context, metadata::commit_tiers what, std::int32_t timeout_ms) {
+    ask(context, std::move(what), timeout_ms);
+  }
+
+private:
+  void fill(const operation_context&, controller_reply& reply) override { refuse_all(reply.code); }
+  void refuse_all(errc why) override { response_ = {0, controller_error_number(why), message_of({why, {}})}; }
+};
+
+result<operation_ptr> handle_repair(const operation_context& context, const wire::restore_topic_request& request) {
+  auto what = repair_command(*context.view.image, request);
+  if (!what)
+    return answer(wire::restore_topic_response{0, controller_error_number(what.error().code), what.error().detail});
+  auto work = std::make_unique<repair_operation>();
+  work->start(context, std::move(*what), request.timeout_ms);
+  return work;
+}
+
 class tier_description {
 public:
   tier_description(const operation_context& context, bool with_details)
@@ -78,6 +125,8 @@ public:
     for (const auto& one : topic.partitions) {
       const partition_id id{static_cast<std::int32_t>(described.partitions.size())};
       described.partitions.push_back({id.value(), one.leader.value(), tier::state_to_wire(*one.tier)});
+      if (with_details_ && one.tier)
+        described.partitions.back().head = tier::encode_head(*one.tier);
       if (auto report = reports_.find({topic.id, id}); report != reports_.end() && one.leader == self_)
         add_report(report->second, described.partitions.back());
     }
@@ -121,6 +170,8 @@ result<operation_ptr> handle_restore_topic(const operation_context& context, con
   if (context.view.image->level() < metadata::metadata_level::release_0_3) // the controller may not know the command
     return answer(response{0, wire::number(wire::error_code::unsupported_version),
                            "a restore needs metadata.version 9: " + std::string{metadata::finalize_upgrade_hint}});
+  if (!request->repairs.empty())
+    return handle_repair(context, *request);
   if (auto problem = restore_problem(*request); !problem.empty())
     return answer(response{0, wire::number(wire::error_code::invalid_request), std::move(problem)});
   auto work = std::make_unique<restore_operation>();
@@ -141,6 +192,9 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
   wire::describe_tiers_response response;
   if (with_details) {
     response.object_store = context.environment.options->object_store;
+    response.writer = client.image().store_writer().value();
+    if (auto warning = context.environment.tiers->warning(); !warning.empty())
+      response.warnings.push_back(std::move(warning));
     auto [reading, cluster] = context.environment.tiers->current_problems();
     if (!cluster.empty())
       response.problems.push_back(std::move(cluster));

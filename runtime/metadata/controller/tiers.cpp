@@ -2,6 +2,7 @@
 // log, so a new leader knows every commit of its predecessors.
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 
 namespace troupe::metadata {
 
@@ -22,6 +23,18 @@ tier_state after_commit(const tier_state& current, const tier_commit& commit) {
   if (next.kind != tier_kind::none)
     next.raise_start(commit.start, commit.epoch_before_start);
   return next;
+}
+
+/// The history that is adopted may have used later leader epochs, and the new epoch has the leader prepare its log
+/// again.
+void append_commit(std::vector<record>& records, const tier_commit& commit, partition state, tier_state next) {
+  auto epoch = std::max(state.leader_epoch, next.last_epoch);
+  if (next.history.is_adopted && next.manifest != state.tier->manifest && epoch.value() < INT32_MAX - epoch_gap) {
+    state.leader_epoch = epoch + (epoch < restored_epoch_max ? epoch_gap : 1);
+    ++state.partition_epoch;
+    records.push_back(to_record(commit.topic, static_cast<std::size_t>(commit.partition.value()), std::move(state)));
+  }
+  records.push_back(tier_record{commit.topic, commit.partition, std::move(next)});
 }
 
 /// Disabling deletes records, so it does not rest on a leader's copy of the configs.
@@ -93,7 +106,7 @@ decision controller_core::on(const commit_tiers& what) {
     if (known->tier->is_tiered() && !next.is_tiered() && !allows_disabling(*tentative_->find_topic(commit.topic)))
       continue;
     if (next != *known->tier && changed.insert({commit.topic, commit.partition}).second)
-      records.push_back(tier_record{commit.topic, commit.partition, std::move(next)});
+      append_commit(records, commit, *known, std::move(next));
   }
   for (const auto& id : what.purged)
     if (tentative_->retired_topics().find(id))

@@ -1,5 +1,5 @@
 find_package(nlohmann_json REQUIRED)
 # run_node.cpp stands in for the node, so that nothing here starts one.
 troupe_test(cli
-  ROOMS cli config runtime/metadata runtime/record runtime/wire
+  ROOMS cli config runtime/metadata runtime/record runtime/simulated runtime/wire
   LINK nlohmann_json::nlohmann_json)

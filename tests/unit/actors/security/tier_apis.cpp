@@ -3,8 +3,9 @@
 #include "tests/unit/actors/security/secured_node.hpp"
 
 #include "runtime/metadata/security_image.hpp"
-#include "runtime/tier/layout.hpp"
+#include "runtime/tier/manifest.hpp"
 #include "runtime/tier/tier_board.hpp"
+#include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_tiers.hpp"
 #include "runtime/wire/scram_credentials.hpp"
 
@@ -32,9 +33,9 @@ struct tiered_node : secured_node {
     request.partitions = {{1, 7, {1, 10, 50, 6, tier::object_key(source_folder, {}, tier::manifest_suffix), 900}}};
   }
 
-  void decide_level() {
-    const std::vector<metadata::record> level{metadata::feature_level_record{
-        "metadata.version", static_cast<std::int16_t>(metadata::metadata_level::release_0_3)}};
+  void decide_level(metadata::metadata_level wanted = metadata::metadata_level::release_0_3) {
+    const std::vector<metadata::record> level{
+        metadata::feature_level_record{"metadata.version", static_cast<std::int16_t>(wanted)}};
     core.restore(metadata::apply(core.image(), level, core.image()->version())->image);
     show();
   }
@@ -89,6 +90,47 @@ CAF_TEST(invalid states and internal topics are refused) {
     spoil();
     CAF_CHECK_EQUAL(restore(), wire::number(code::invalid_request));
   }
+}
+
+CAF_TEST(owning the objects of a source needs Alter on the cluster) {
+  CAF_REQUIRE_EQUAL(restore(), 0);
+  auto set = [this](const std::string& value) {
+    const wire::alter_configs_request change{
+        {{2, "restored", {{"remote.storage.enable", "true"}, {"remote.log.delete.restored", value}}}}};
+    return call<wire::alter_configs_response>(change, 2).responses.at(0).error_code;
+  };
+  CAF_CHECK_EQUAL(set("true"), 0);
+  add_acl(op::alter, on::cluster, security::acl_permission::deny);
+  CAF_CHECK_EQUAL(set("true"), 0); // no change
+  CAF_CHECK_EQUAL(set("false"), 0);
+  for (const auto* value : {"true", " TRUE "})
+    CAF_CHECK_EQUAL(set(value), wire::number(code::cluster_authorization_failed));
+}
+
+CAF_TEST(a repair only replaces the manifest of the state that it names) {
+  CAF_REQUIRE_EQUAL(restore(), 0);
+  const topic_partition name{core.image()->find_topic("restored")->id, partition_id{1}};
+  auto valid = *core.image()->find_partition(name)->tier;
+  valid.manifest =
+      tier::object_key(tier::partition_folder(core.image()->cluster_id(), name), {}, tier::manifest_suffix);
+  valid.sequence = 2;
+  auto repair = [&](const std::function<void(metadata::tier_state&)>& change, std::int32_t partition = 1) {
+    auto state = valid;
+    change(state);
+    request.repairs = {{partition, 1, tier::encode_head(state)}};
+    return restore();
+  };
+  CAF_CHECK_EQUAL(repair([](auto&) {}), wire::number(code::unsupported_version));
+  decide_level(metadata::metadata_level::release_0_4);
+  CAF_CHECK_EQUAL(repair([](auto&) {}, 2), wire::number(code::unknown_topic_or_partition));
+  const auto invalid = wire::number(code::invalid_request);
+  CAF_CHECK_EQUAL(repair([](auto&) {}, 0), invalid);
+  CAF_CHECK_EQUAL(repair([](auto& state) { ++state.end; }), invalid);
+  CAF_CHECK_EQUAL(repair([](auto& state) { ++state.start; }), invalid);
+  CAF_CHECK_EQUAL(repair([](auto& state) { ++state.sequence; }), invalid);
+  CAF_CHECK_EQUAL(repair([](auto& state) { state.manifest = source_folder + "0-0-0.list"; }), invalid);
+  CAF_CHECK_EQUAL(repair([](auto&) {}), 0);
+  CAF_CHECK(*core.image()->find_partition(name)->tier == valid);
 }
 
 CAF_TEST(both fail without an object store) {

@@ -122,12 +122,42 @@ CAF_TEST(a transaction whose marker was not uploaded keeps its outcome) {
       cluster.runtime.advance(3s);
       cluster.wipe(1);
       CAF_REQUIRE(cluster.elects("t", 1));
+      CAF_CHECK(cluster.eventually([&] { return cluster.offset_for("t", list_offset::latest) == 2; })); // with a marker
       blocker.end(false);
       first.write("late");
       first.end(true);
       cluster.runtime.advance(1s);
       CAF_CHECK_EQUAL(cluster.keys("t"), commits ? (lines{"early", "late"}) : lines{"late"});
     }
+}
+
+CAF_TEST(a replica that has missed a tombstone is replaced by the backup) {
+  tiered_cluster cluster{3};
+  cluster.start();
+  cluster.create("t", {{1, 2}},
+                 {{"cleanup.policy", "compact"},
+                  {"min.insync.replicas", "1"},
+                  {"delete.retention.ms", "100"},
+                  {"segment.ms", "100"},
+                  {"min.cleanable.dirty.ratio", "0"}});
+  auto put = [&](const std::string& key, std::optional<std::string> value) {
+    producer writer{cluster.client()};
+    writer.send("t", {.key = key, .value = std::move(value)});
+    CAF_REQUIRE(writer.flush());
+    cluster.runtime.advance(2s);
+  };
+  put("erased", "secret");
+  cluster.node(2).process.crash();
+  put("erased", std::nullopt);
+  for (int i = 0; i < 30 && std::ranges::count(cluster.keys("t"), "erased") > 0; ++i)
+    put("other", "v");
+  cluster.runtime.advance(3s);
+  const auto expected = cluster.keys("t");
+  CAF_REQUIRE_EQUAL(std::ranges::count(expected, "erased"), 0);
+  cluster.node(1).process.crash();
+  cluster.restart(2);
+  CAF_REQUIRE(cluster.elects("t", 2));
+  CAF_CHECK_EQUAL(cluster.keys("t"), expected);
 }
 
 CAF_TEST(a replica that returns knows that tiering was enabled meanwhile) {

@@ -23,17 +23,17 @@ struct keepers : tier_rig {
     tier_ports ports;
     cluster_keeper keeper;
     metadata::metadata_version seen;
+    metadata::image_ptr own_image; ///< of a clone
   };
 
   keepers() {
-    brokers.emplace_back(*this, bucket, 1);
-    brokers.emplace_back(*this, bucket, 2);
+    restart_brokers();
     also_advance = [this] {
       auto due_ms = INT64_MAX;
       for (auto& one : brokers) {
         if (std::exchange(one.seen, version) != version)
           one.keeper.update(
-              core.image(),
+              one.own_image ? one.own_image : core.image(),
               {.from = {}, .to = {}, .everything = true, .topics = {}, .removed_topics = {}, .brokers = {}});
         one.keeper.advance(true);
         due_ms = std::min(due_ms, one.keeper.due_ms());
@@ -44,6 +44,32 @@ struct keepers : tier_rig {
 
   metadata::image_ptr newest_snapshot() const {
     return metadata::decode_snapshot(bucket.objects().at(*keys(".snapshot", "one/").rbegin()).view()).value();
+  }
+
+  bool is_in_a_snapshot(const topic_id& topic) const {
+    return std::ranges::any_of(keys(".snapshot", "one/"), [&](const std::string& key) {
+      return metadata::decode_snapshot(bucket.objects().at(key).view()).value()->find_topic(topic) != nullptr;
+    });
+  }
+
+  bool may_remove(const broker& one) const { return time_ms() < one.keeper.writers().may_remove_until_ms(); }
+
+  void delete_topic(const std::string& topic) {
+    run<metadata::delete_topics_reply>(metadata::delete_topics{{{topic, {}}}});
+  }
+
+  void restore_as(const std::string& topic, metadata::tier_state head) {
+    head.history = {};
+    auto restored = run<metadata::create_topics_reply>(metadata::restore_topic{
+        {topic, 1, 1, {}, {{"remote.storage.enable", "true"}}}, {{partition_id{0}, leader_epoch{0}, head}}});
+    name.topic = restored.topics.front().id;
+    leaders.emplace_back(*this, partition().leader, partition().leader_epoch);
+  }
+
+  void restart_brokers() {
+    brokers.clear();
+    brokers.emplace_back(*this, bucket, 1);
+    brokers.emplace_back(*this, bucket, 2);
   }
 
   objects::simulated_bucket other_bucket{2, std::bind_front(&tier_rig::defer, this)};
@@ -90,6 +116,122 @@ CAF_TEST(a deleted topic is forgotten only after a late write has been removed) 
   settle();
   CAF_CHECK(keys().empty());
   CAF_CHECK(image().retired_topics().empty());
+}
+
+CAF_TEST(a deleted topic stays for the delay also if the brokers restart) {
+  options.deletion_delay_ms = 100'000;
+  write(200);
+  pass(20'000);
+  leaders.clear();
+  const auto whole = reachable();
+  delete_topic("t");
+  for (int i = 0; i < 9; ++i) {
+    pass(11'000);
+    restart_brokers();
+  }
+  CAF_CHECK(is_restorable() && reachable() == whole);
+  CAF_CHECK(is_in_a_snapshot(name.topic));
+  pass(20'000);
+  CAF_CHECK(keys({}, topic_folder(cluster_id, name.topic)).empty());
+  CAF_CHECK_EQUAL(keys(".snapshot", "one/").size(), 3u);
+}
+
+CAF_TEST(the objects of a deleted topic stay while a restored copy lists them) {
+  write(600);
+  pass(20'000);
+  const auto source = folder();
+  const auto head = state();
+  leaders.clear();
+  delete_topic("t");
+  restore_as("copy", head);
+  goal.removes_restored = true;
+  settle();
+  CAF_CHECK(store_equals_log());
+  auto before = keys(".data", source).size();
+  goal.start = offset{700};
+  settle();
+  CAF_CHECK(store_equals_log());
+  CAF_CHECK_LESS(keys(".data", source).size(), before);
+  leaders.clear();
+  delete_topic("copy");
+  settle();
+  CAF_CHECK(keys({}, source).empty() && keys().empty());
+}
+
+CAF_TEST(a copy that owns its source removes nothing of a live topic) {
+  write(600);
+  pass(20'000);
+  const auto source = folder();
+  const auto source_keys = keys();
+  leaders.clear();
+  restore_as("copy", state());
+  commit({metadata::topic_config_record{name.topic, "remote.log.delete.restored", "true"}});
+  goal.removes_restored = true;
+  goal.start = offset{700};
+  settle();
+  leaders.clear();
+  delete_topic("copy");
+  settle();
+  CAF_CHECK(keys().empty());
+  CAF_CHECK(keys({}, source) == source_keys);
+}
+
+CAF_TEST(the last snapshot of a topic that the metadata have lost is kept) {
+  write(10);
+  pass(20'000);
+  leaders.clear();
+  commit({metadata::remove_topic_record{name.topic}, metadata::retired_topic_record{name.topic, std::nullopt}});
+  settle();
+  CAF_CHECK(is_restorable() && !keys(".data").empty());
+  CAF_CHECK(is_in_a_snapshot(name.topic));
+  CAF_CHECK_EQUAL(keys(".snapshot", "one/").size(), 4u);
+}
+
+CAF_TEST(a predecessor delays removals only for a while) {
+  pass(5'000);
+  CAF_CHECK(may_remove(brokers.front()));
+  commit({metadata::store_writer_record{metadata::writer_token{7}}});
+  pass(5'000);
+  CAF_CHECK(!may_remove(brokers.front()));
+  pass(10'000);
+  CAF_CHECK(may_remove(brokers.front()));
+  CAF_CHECK(brokers.front().keeper.problem().empty());
+  CAF_CHECK_EQUAL(keys({}, "one/writers/").size(), 1u);
+}
+
+CAF_TEST(two writers report each other and remove nothing until the markers are gone) {
+  write(10);
+  pass(5'000);
+  leaders.clear();
+  const std::vector<metadata::record> start{
+      metadata::store_writer_record{metadata::writer_token{7}},
+      metadata::register_broker_record{
+          node_id{1}, metadata::broker_incarnation{71}, metadata::broker_epoch{71}, {}, {}, false},
+      metadata::register_broker_record{
+          node_id{2}, metadata::broker_incarnation{72}, metadata::broker_epoch{72}, {}, {}, true},
+      metadata::remove_topic_record{name.topic}};
+  brokers.emplace_back(*this, bucket, 1).own_image = metadata::apply(core.image(), start, version)->image;
+  bucket.before_remove = [](const std::string& key) {
+    CAF_CHECK(key.starts_with("one/writers/") || key.starts_with("one/cluster/"));
+  };
+  settle();
+  for (const auto& one : brokers) {
+    CAF_CHECK(!may_remove(one));
+    CAF_CHECK(one.keeper.problem().find("is using the same object store") != std::string::npos);
+  }
+  brokers.pop_back();
+  commit({metadata::store_writer_record{metadata::writer_token{8}}});
+  settle();
+  const auto& left = brokers.front();
+  CAF_CHECK(!may_remove(left));
+  CAF_CHECK(left.keeper.writers().problem().empty());
+  CAF_CHECK(left.keeper.writers().warning().find("troupe tier clean") != std::string::npos);
+  bucket.before_remove = {};
+  for (const auto& key : keys({}, "one/writers/"))
+    bucket.drop(key);
+  pass(5'000);
+  CAF_CHECK(may_remove(left));
+  CAF_CHECK(left.keeper.writers().warning().empty());
 }
 
 CAF_TEST(a broker with another store is noticed) {

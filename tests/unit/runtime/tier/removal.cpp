@@ -138,7 +138,9 @@ CAF_TEST(a restored partition leaves its source alone until it owns it) {
   auto source = folder();
   auto source_keys = keys();
   auto head = state();
+  head.history = {};
   leaders.clear();
+  cluster_id = "two";
   auto restored = run<metadata::create_topics_reply>(metadata::restore_topic{
       {"copy", 1, 1, {}, {{"remote.storage.enable", "true"}}}, {{partition_id{0}, leader_epoch{0}, head}}});
   name.topic = restored.topics.front().id;

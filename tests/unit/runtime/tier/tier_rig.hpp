@@ -25,7 +25,7 @@ inline metadata::controller_config with_object_store() {
 struct tier_rig : metadata::controller_fixture {
   /// One leadership. Once deposed, it keeps the last state that it saw and runs on.
   struct leader {
-    leader(tier_rig& rig, node_id id, leader_epoch in)
+    leader(tier_rig& rig, node_id id, leader_epoch in, bool has_paused = false)
         : epoch(in), store(rig.bucket), ports{store, rig.clock, rig.options, rig.board},
           core(ports,
                {[this, &rig](offset from, offset limit, std::size_t max_bytes, const auto& done) {
@@ -33,7 +33,7 @@ struct tier_rig : metadata::controller_fixture {
                 },
                 [this, &rig](std::size_t, const auto& done) { soon(rig, [done] { done(nullptr); }); },
                 [&rig, id](const metadata::tier_commit& commit) { rig.send_commit(id, commit); }},
-               rig.log, {rig.name, rig.folder(), in, rig.random.next()}) {}
+               rig.log, {rig.name, rig.folder(), in, rig.random.next(), has_paused}) {}
 
     void soon(tier_rig& rig, const std::function<void()>& job) const {
       rig.defer(0, [job, leads = std::weak_ptr{life}] {
@@ -50,8 +50,8 @@ struct tier_rig : metadata::controller_fixture {
     archiver core;
   };
 
-  tier_rig() : controller_fixture(with_object_store()) {
-    commit({metadata::cluster_record{"one"}, metadata::feature_level_record{"metadata.version", 9}});
+  explicit tier_rig(std::int16_t level = 10) : controller_fixture(with_object_store()) {
+    commit({metadata::cluster_record{"one"}, metadata::feature_level_record{"metadata.version", level}});
     add_broker(1);
     add_broker(2);
     name = {spread("t", {1, 2}, {{"remote.storage.enable", "true"}}).id, partition_id{0}};
@@ -83,6 +83,7 @@ struct tier_rig : metadata::controller_fixture {
   std::int64_t advance_cores() {
     auto due_ms = jobs.empty() ? INT64_MAX : jobs.begin()->first;
     goal.stable_end = log.last_stable(log.log_end());
+    goal.writer = image().store_writer();
     for (auto& one : leaders) {
       if (const auto* known = image().find_partition(name); known && known->leader_epoch == one.epoch)
         one.seen = known->tier;
@@ -117,10 +118,46 @@ struct tier_rig : metadata::controller_fixture {
     leaders.emplace_back(*this, partition().leader, partition().leader_epoch);
   }
 
+  /// All brokers start again, with the partition's `older` state. The leader does not serve yet.
+  void start_from(const metadata::tier_state& older) {
+    leaders.clear();
+    commit({metadata::tier_record{name.topic, name.partition, older},
+            metadata::store_writer_record{metadata::writer_token{static_cast<std::uint32_t>(++tokens)}}});
+    elect_other();
+    prepare_again(false);
+  }
+
+  void prepare_again(bool has_paused) {
+    goal.is_leading = false;
+    leaders.clear();
+    leaders.emplace_back(*this, partition().leader, partition().leader_epoch, has_paused);
+  }
+
+  /// Follows a change of the epoch, as the partition does.
+  void await_leading() {
+    for (pass(1); !current().may_lead() || leaders.back().epoch != partition().leader_epoch; pass(1))
+      if (leaders.back().epoch != partition().leader_epoch)
+        prepare_again(false);
+    goal.is_leading = true;
+  }
+
   // --- the log ---
+
+  /// As a disk copy from that moment has it.
+  void roll_back_log(offset end) {
+    auto kept = std::exchange(batches, {});
+    log = storage::partition_log{{}, {.segment_bytes = 10'000}, {}};
+    for (const auto& one : kept)
+      if (one.facts.end() <= end)
+        append_as_is(one.data);
+  }
 
   void append(bytes batch) {
     record::assign_offsets(batch, log.log_end(), partition().leader_epoch);
+    append_as_is(batch);
+  }
+
+  void append_as_is(const bytes& batch) {
     auto facts = storage::facts_of(*record::batch_view::parse(batch.view()));
     batches.push_back({batch, facts});
     log.append(batch, facts, clock.wall());
@@ -267,6 +304,7 @@ struct tier_rig : metadata::controller_fixture {
   archiver_goal goal{.kind = metadata::tier_kind::tiered};
   bool is_controller_down = false;
   std::int64_t commit_delay_ms = 2;
+  int tokens = 0;
   std::list<leader> leaders;
   std::optional<objects::simulated_object_store> reader_store{std::in_place, bucket};
   std::optional<remote_reader> reader{std::in_place, *reader_store, clock, 1'000'000, [](const auto&) {}};

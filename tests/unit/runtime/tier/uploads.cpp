@@ -126,20 +126,31 @@ CAF_TEST(a commit is repeated until the controller has it) {
   CAF_CHECK(store_equals_log());
 }
 
-CAF_TEST(a head that the metadata have lost is adopted) {
-  write(100);
-  pass(1'000);
-  auto older = state();
-  write(300);
-  pass(1'000);
-  remove_local(state().end);
-  leaders.clear();
-  commit({metadata::tier_record{name.topic, name.partition, older}});
-  elect_other();
-  settle();
-  CAF_CHECK(state().start == offset{0});
+CAF_TEST(an eager partition does not wait for the interval) {
+  goal.kind = metadata::tier_kind::backup;
+  goal.is_eager = true;
+  pass(100);
+  write(1);
+  pass(20);
   CAF_CHECK(state().end == log.log_end());
-  CAF_CHECK(store_equals_log());
+}
+
+CAF_TEST(the manifest lists the transactions whose markers lie above the end) {
+  write_in_transaction(1, 1);
+  write_in_transaction(2, 1);
+  write_in_transaction(3, 1);
+  end_transaction(3, false);
+  write_in_transaction(4, 1);
+  end_transaction(1, true);
+  end_transaction(2, false);
+  pass(2'000);
+  auto stored = [&] { return decode_manifest(bucket.objects().at(state().manifest).view()).value(); };
+  CAF_CHECK(stored().unfinished
+            == (std::vector<unfinished_transaction>{{transactional(1), producer_epoch{0}, offset{0}, true},
+                                                    {transactional(2), producer_epoch{0}, offset{2}, false}}));
+  end_transaction(4, true);
+  pass(2'000);
+  CAF_CHECK(stored().unfinished.empty());
 }
 
 CAF_TEST(a backlog of several objects enters a backup in one commit) {

@@ -1,0 +1,49 @@
+#include "runtime/tier/history.hpp"
+
+#include <algorithm>
+
+namespace troupe::tier {
+
+std::optional<metadata::writer_token> writer_at(const metadata::tier_history& history, std::uint64_t sequence) {
+  if (history.writers.empty())
+    return no_writer;
+  std::optional<metadata::writer_token> found;
+  for (const auto& one : history.writers)
+    if (one.first_sequence <= sequence)
+      found = one.token;
+  return found;
+}
+
+bool is_own(const metadata::tier_state& state, const head_name& head) {
+  return head.sequence <= state.sequence && writer_at(state.history, head.sequence) == head.writer;
+}
+
+// Without a token, the whole nonce was random.
+bool is_own(const metadata::tier_state& state, const object_id& object) {
+  auto writer = writer_at(state.history, object.sequence);
+  return object.sequence <= state.sequence && (writer == no_writer || writer == writer_of(object));
+}
+
+bool descends_from(const metadata::tier_state& head, const metadata::tier_state& state) {
+  auto base = state.history.is_checked() ? state.sequence : state.history.checked_sequence;
+  auto ours = writer_at(state.history, base);
+  auto theirs = writer_at(head.history, base);
+  return head.sequence > base && (!ours || !theirs || ours == theirs);
+}
+
+void begin_writer(metadata::tier_history& history, metadata::writer_token token, std::uint64_t first_sequence) {
+  auto& writers = history.writers;
+  if (token == no_writer) {
+    history = {};
+    return;
+  }
+  std::erase_if(writers, [&](const metadata::tier_writer& one) { return one.first_sequence >= first_sequence; });
+  if (writers.empty() && first_sequence > 1)
+    writers.push_back({no_writer, 1});
+  if (history.writer() != token)
+    writers.push_back({token, first_sequence});
+  if (writers.size() > metadata::tier_history::writers_max)
+    writers.erase(writers.begin());
+}
+
+} // namespace troupe::tier

@@ -1,0 +1,25 @@
+// Tells a partition's own commits from those of a lost future or a clone. Pure.
+//
+// Only one copy of a cluster ever commits under a token, so a sequence and a token name one commit, and two states
+// that share a commit share all earlier ones.
+#pragma once
+
+#include "runtime/tier/layout.hpp"
+
+namespace troupe::tier {
+
+/// The token of a commit. Nothing if the history does not reach back that far.
+std::optional<metadata::writer_token> writer_at(const metadata::tier_history& history, std::uint64_t sequence);
+
+/// Whether the head is of `state` or of one of its predecessors.
+bool is_own(const metadata::tier_state& state, const head_name& head);
+/// Whether the object was written for `state` or for one of its predecessors.
+bool is_own(const metadata::tier_state& state, const object_id& object);
+
+/// Whether `head` is a later commit on top of the last one of `state` that was compared with the store.
+bool descends_from(const metadata::tier_state& head, const metadata::tier_state& state);
+
+/// Makes `token` the writer of the commits from `first_sequence` on. Token 0 leaves no history.
+void begin_writer(metadata::tier_history& history, metadata::writer_token token, std::uint64_t first_sequence);
+
+} // namespace troupe::tier

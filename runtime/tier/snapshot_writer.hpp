@@ -1,0 +1,43 @@
+// Keeps copies of the metadata in the object store: the last three, and for each topic that has objects and is gone
+// from the metadata, the last one that describes it.
+#pragma once
+
+#include "runtime/metadata/image.hpp"
+#include "runtime/tier/catalog.hpp"
+#include "runtime/tier/tier_ports.hpp"
+
+namespace troupe::tier {
+
+/// The image without what a restore does not need, and without SCRAM verifiers unless `with_users`.
+bytes encode_backup_image(const metadata::metadata_image& image, bool with_users);
+
+class snapshot_writer {
+public:
+  explicit snapshot_writer(const tier_ports& ports) : ports_(ports) {}
+
+  void update(metadata::image_ptr image, const metadata::metadata_delta& delta);
+  /// `may_write`: this broker is the one to do it. `may_remove`: no other writer is known.
+  void advance(bool may_write, bool may_remove);
+  std::int64_t due_ms() const { return may_write_ ? pacer_.earliest_ms(write_at_ms_) : INT64_MAX; }
+  const std::string& problem() const { return pacer_.problem(); }
+
+private:
+  using keys = std::vector<std::string>;
+
+  std::int64_t delay_ms() const;
+  void write(const listing& found);
+  void read_topics(const keys& snapshots);
+  keys obsolete(const keys& snapshots, const std::function<bool(const topic_id&)>& has_objects) const;
+  void remove(keys snapshots);
+
+  const tier_ports& ports_;
+  metadata::image_ptr image_ = metadata::metadata_image::empty();
+  bool may_write_ = false;
+  bool may_remove_ = false;
+  std::int64_t write_at_ms_ = 0;
+  bool is_stale_ = false;                               ///< the image has changed since the last one was encoded
+  std::map<std::string, std::vector<topic_id>> topics_; ///< of each snapshot
+  step_pacer pacer_{ports_};
+};
+
+} // namespace troupe::tier

@@ -1,0 +1,128 @@
+#define CAF_SUITE tier_repair
+#include "caf/test/unit_test.hpp"
+
+#include "cli/tier/repair.hpp"
+#include "runtime/object_store/blocking_store.hpp"
+#include "tests/unit/runtime/tier/tier_rig.hpp"
+
+using namespace troupe;
+using namespace troupe::command;
+
+namespace {
+
+struct repaired_rig : tier::tier_rig {
+  using tier_rig::tier_rig;
+
+  void put(const std::string& key, std::vector<bytes> content) {
+    CAF_REQUIRE(await<void>([&](auto done) { reader_store->put(key, std::move(content), done); }));
+  }
+
+  /// On a copy of the bucket that responds at once.
+  std::optional<repair_plan> plan() {
+    objects::simulated_bucket copy{1, [](std::int64_t, const std::function<void()>& step) { step(); }};
+    objects::simulated_object_store store{copy};
+    for (const auto& [key, content] : bucket.objects())
+      CAF_REQUIRE(objects::blocking_store{store}.put(key, {content}));
+    return plan_repair(store, folder(), {state(), log.log_start()}, image().store_writer(), 1, clock.wall()).value();
+  }
+
+  repair_plan repair() {
+    auto found = plan().value();
+    for (const auto& [key, content] : found.objects)
+      put(key, content);
+    commit({metadata::tier_record{name.topic, name.partition, found.state}});
+    for (const auto& key : found.dead_heads)
+      bucket.drop(key);
+    settle();
+    open_reader(1'000'000);
+    return found;
+  }
+
+  /// Each object has 20 offsets.
+  void upload(int objects) {
+    for (; objects > 0; --objects) {
+      write(10);
+      pass(1'000);
+    }
+  }
+
+  std::string data_key(std::ptrdiff_t index) const { return *std::next(keys(".data").begin(), index); }
+};
+
+} // namespace
+
+CAF_TEST(a partition that the last release has rolled back gets all its records again) {
+  for (auto has_appended : {false, true}) {
+    repaired_rig rig{9};
+    rig.upload(10);
+    auto older = rig.state();
+    rig.upload(10);
+    rig.settle();
+    const auto records = rig.batches;
+    const auto future = rig.reachable();
+    // 0.3.0 committed the old state above the newer head, although its manifest was gone.
+    older.sequence = rig.state().sequence + 1;
+    rig.put(tier::head_key(rig.folder(), older), {tier::encode_head(older)});
+    rig.roll_back_log(older.end);
+    rig.remove_local(older.end);
+    rig.commit({metadata::feature_level_record{"metadata.version", 10}});
+    rig.start_from(older);
+    rig.await_leading();
+    rig.write(has_appended ? 5 : 0);
+    rig.settle();
+    CAF_REQUIRE(rig.current().report().problem.find("troupe tier repair") != std::string::npos);
+
+    auto done = rig.repair();
+    CAF_CHECK(done.lost.empty() && done.newer_end == offset{400});
+    CAF_REQUIRE_EQUAL(rig.current().wants_pause(), !has_appended);
+    if (has_appended) {
+      CAF_CHECK(rig.current().report().problem.find("another history of offsets 200 to 399") != std::string::npos);
+      CAF_CHECK(std::ranges::includes(rig.keys(), future));
+    } else {
+      rig.prepare_again(true);
+      rig.await_leading();
+      rig.batches = records;
+    }
+    CAF_CHECK(rig.state().end == offset{has_appended ? 210 : 400});
+    CAF_CHECK(rig.store_equals_log());
+  }
+}
+
+CAF_TEST_FIXTURE_SCOPE(tier_repair_tests, repaired_rig)
+
+CAF_TEST(a whole partition needs no repair) {
+  upload(10);
+  CAF_CHECK(!plan());
+}
+
+CAF_TEST(without any manifest or page the data objects are read) {
+  upload(10);
+  settle();
+  remove_local(state().end);
+  for (const auto* suffix : {".list", ".page"})
+    for (const auto& key : keys(suffix))
+      bucket.drop(key);
+  CAF_CHECK(repair().lost.empty());
+  CAF_CHECK(state().end == offset{200} && store_equals_log());
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(what the leader still has is uploaded again and only the rest is lost) {
+  upload(10);
+  settle();
+  remove_local(offset{130});
+  for (auto index : {7, 6, 2})
+    bucket.drop(data_key(index));
+  auto done = repair();
+  CAF_CHECK(done.lost == (std::vector<offset_range>{{offset{40}, offset{60}}, {offset{120}, offset{130}}}));
+  CAF_CHECK(state().start == offset{0} && state().end == offset{200});
+  std::string stored;
+  for (auto from = offset{0}; from < state().end; from = read(from).value().next)
+    stored += joined(read(from).value().slices);
+  CAF_CHECK(stored
+            == joined(batches_in(offset{0}, offset{40})) + joined(batches_in(offset{60}, offset{120}))
+                   + joined(batches_in(offset{130}, offset{200})));
+  CAF_CHECK(!plan());
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()

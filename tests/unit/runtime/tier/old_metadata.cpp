@@ -1,0 +1,196 @@
+// The metadata and the log have gone back in time, and the store has not.
+#define CAF_SUITE old_metadata
+#include "caf/test/unit_test.hpp"
+
+#include "tests/unit/runtime/tier/tier_rig.hpp"
+
+using namespace troupe;
+using namespace troupe::tier;
+
+namespace {
+
+/// The copy has offsets 0 to 199, and the store 0 to 799.
+struct rolled_back : tier_rig {
+  explicit rolled_back(std::int16_t level = 10) : tier_rig(level) {
+    write(100);
+    pass(1'000);
+    older = state();
+    write(300);
+    settle();
+    newer = state();
+    future = reachable();
+    records = batches;
+  }
+
+  void start() {
+    roll_back_log(older.end);
+    start_from(older);
+  }
+
+  bool has_future() const {
+    return std::ranges::all_of(future, [this](const auto& key) { return bucket.objects().contains(key); });
+  }
+
+  bool has_adopted() {
+    batches = records;
+    return state().start == offset{0} && state().end == newer.end && store_equals_log();
+  }
+
+  bool reports(const std::string& text) { return current().report().problem.find(text) != std::string::npos; }
+
+  metadata::tier_state older;
+  metadata::tier_state newer;
+  std::set<std::string> future;
+  std::vector<storage::tail_batch> records;
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(old_metadata_tests, rolled_back)
+
+CAF_TEST(a newer head is adopted before the partition leads) {
+  CAF_REQUIRE(!bucket.objects().contains(older.manifest));
+  start();
+  await_leading();
+  CAF_CHECK(has_adopted());
+  CAF_CHECK_GREATER(partition().leader_epoch.value(), 1'000'000);
+  settle();
+  CAF_CHECK(has_adopted());
+  CAF_CHECK(current().report().problem.empty());
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(it is adopted later if the store is down and nothing is appended) {
+  bucket.faults.is_down = true;
+  start();
+  await_leading();
+  start_from(state());
+  await_leading();
+  CAF_CHECK(state().end == older.end);
+  bucket.faults.is_down = false;
+  settle();
+  CAF_REQUIRE(current().wants_pause());
+  CAF_CHECK(has_future());
+  prepare_again(true);
+  await_leading();
+  CAF_CHECK(has_adopted());
+}
+
+CAF_TEST(a store that hangs delays the leader only for a while) {
+  bucket.faults.latency_min_ms = bucket.faults.latency_max_ms = 60'000;
+  start();
+  auto begin_ms = time_ms();
+  await_leading();
+  CAF_CHECK_LESS(time_ms() - begin_ms, store_patience_ms + 100);
+}
+
+CAF_TEST(both histories stay if records have taken the same offsets) {
+  bucket.faults.is_down = true;
+  start();
+  await_leading();
+  write(400);
+  bucket.faults.is_down = false;
+  settle();
+  CAF_CHECK(!current().wants_pause());
+  CAF_CHECK(state().end == older.end);
+  CAF_CHECK(reports("troupe tier repair"));
+  CAF_CHECK(has_future());
+}
+
+CAF_TEST(a rewritten backup leaves the other history whole until its head is removed) {
+  goal.kind = metadata::tier_kind::backup;
+  commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
+          metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
+  settle();
+  auto copy = state();
+  write(50);
+  settle();
+  future = reachable();
+  auto other_head = *keys(".head").rbegin();
+  roll_back_log(copy.end);
+  bucket.faults.is_down = true;
+  start_from(copy);
+  await_leading();
+  write(20);
+  bucket.faults.is_down = false;
+  settle();
+  CAF_CHECK(state().end == log.log_end() && store_equals_log());
+  CAF_CHECK(has_future());
+  CAF_CHECK(reports("another history of offsets 800 to 899"));
+  CAF_CHECK(*keys(".head").rbegin() == head_key(folder(), state()));
+  bucket.drop(other_head);
+  settle();
+  CAF_CHECK(current().report().problem.empty());
+  CAF_CHECK_EQUAL(keys(".data").size(),
+                  std::ranges::count_if(reachable(), [](auto& key) { return key.ends_with(".data"); }) + 1u);
+}
+
+CAF_TEST(a head that is not whole is skipped and its objects stay) {
+  write(10);
+  pass(1'000);
+  bucket.drop(state().manifest);
+  auto unlisted = *keys(".data").rbegin();
+  start();
+  await_leading();
+  settle();
+  CAF_CHECK(has_adopted());
+  CAF_CHECK(bucket.objects().contains(unlisted));
+  CAF_CHECK(reports("up to offset 819, which cannot be used"));
+}
+
+CAF_TEST(an upload whose commit the metadata have lost stays) {
+  is_controller_down = true;
+  write(10);
+  pass(1'000);
+  auto uploaded = *keys(".data").rbegin();
+  is_controller_down = false;
+  roll_back_log(newer.end);
+  start_from(newer);
+  await_leading();
+  write(20);
+  settle();
+  CAF_CHECK(state().end == log.log_end() && store_equals_log());
+  CAF_CHECK(bucket.objects().contains(uploaded));
+}
+
+CAF_TEST(restarts write few heads and leave none behind) {
+  auto puts = bucket.counters().puts;
+  for (int i = 0; i < 40; ++i) {
+    start_from(state());
+    await_leading();
+    pass(3 * options.grace_ms());
+  }
+  CAF_CHECK_EQUAL(bucket.counters().puts - puts, 5u);
+  CAF_CHECK(current().report().problem.empty());
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(nothing is removed while another writer is known) {
+  goal.may_remove = false;
+  goal.start = offset{700};
+  settle();
+  CAF_CHECK(has_future());
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST(below version 10 a complete log adopts a newer head and a short one stops) {
+  for (auto is_complete : {true, false}) {
+    rolled_back rig{9};
+    if (!is_complete)
+      rig.roll_back_log(rig.older.end);
+    rig.leaders.clear();
+    rig.commit({metadata::tier_record{rig.name.topic, rig.name.partition, rig.older}});
+    rig.elect_other();
+    rig.settle();
+    CAF_CHECK(rig.state().history == metadata::tier_history{});
+    CAF_CHECK(is_complete ? rig.has_adopted() : rig.has_future() && rig.reports("metadata.version 10"));
+    rig.commit({metadata::feature_level_record{"metadata.version", 10},
+                metadata::store_writer_record{metadata::writer_token{7}}});
+    rig.pass(1'000);
+    CAF_CHECK_EQUAL(rig.current().wants_pause(), !is_complete);
+    rig.prepare_again(true);
+    rig.await_leading();
+    CAF_CHECK(rig.has_adopted());
+  }
+}
