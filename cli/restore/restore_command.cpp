@@ -27,19 +27,13 @@ struct restore_arguments {
 struct planned_restore {
   restore_plan plan;
   std::optional<restore_target> target;
-  std::vector<std::string> foreseen{}; ///< see rehearse_restore()
-
-  /// For a restore that is not carried out.
-  restore_plan as_foreseen() const {
-    auto all = plan;
-    all.problems.insert(all.problems.end(), foreseen.begin(), foreseen.end());
-    return all;
-  }
 };
 
 result<void> check_restore_choices(const restore_choices& choices) {
   if (!choices.new_name.empty() && choices.topics.size() != 1)
     return fail(errc::invalid_argument, "--as needs exactly one --topic");
+  if (choices.is_deleted && choices.is_whole_cluster())
+    return fail(errc::invalid_argument, "--deleted needs a --topic");
   auto names = choices.topics;
   if (!choices.new_name.empty())
     names.push_back(choices.new_name);
@@ -53,8 +47,18 @@ result<void> check_restore_choices(const restore_choices& choices) {
   return {};
 }
 
+/// Under its own name, a cluster can only get back what it no longer has.
+result<void> choose_own_topics(admin_client& admin, restore_choices& choices) {
+  choices.is_deleted |= choices.new_name.empty();
+  return admin.list_topics().map([&](const auto& topics) {
+    auto& live = choices.live.emplace();
+    for (const auto& topic : topics)
+      live.insert(topic.id);
+  });
+}
+
 result<planned_restore> make_restore_plan(const restore_arguments& arguments, const opened_store& store,
-                                          admin_client& admin, std::set<std::string>& intact, progress&& shown) {
+                                          admin_client& admin) {
   std::optional<restore_target> target;
   auto reached = admin.describe_cluster();
   auto clusters = find_backups(store, reached ? &admin : nullptr);
@@ -66,10 +70,16 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
       return fail(std::move(found));
     target = std::move(*found);
   }
-  auto source = choose_source(*clusters, store.cluster, target ? target->cluster_id : "", arguments.choices)
-                    .and_then([&](const std::string& cluster) {
-                      return read_restore_source(*store.objects, cluster, arguments.choices, &intact);
-                    });
+  auto choices = arguments.choices;
+  auto cluster = choose_source(*clusters, store.cluster, target ? target->cluster_id : "", choices);
+  if (auto own =
+          cluster && target && *cluster == target->cluster_id ? choose_own_topics(admin, choices) : result<void>{};
+      !own)
+    return fail(std::move(own));
+  auto source =
+      cluster.and_then([&](const std::string& id) { return read_restore_source(*store.objects, id, choices); });
+  if (auto known = source ? check_writer(source->stored, choices) : result<void>{}; !known)
+    return fail(std::move(known));
   if (!source)
     return fail(std::move(source));
   if (target) {
@@ -78,70 +88,59 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
     });
     if (!found)
       return fail(std::move(found));
-    find_target_schemas(admin, *source, *target);
   }
-  auto plan = plan_restore(*source, target, arguments.choices, wall_time());
-  auto foreseen = target ? rehearse_restore(admin, plan, shown) : std::vector<std::string>{};
+  auto plan = plan_restore(*source, target, choices);
+  std::ranges::move(choice_notes(source->stored), std::back_inserter(plan.notes));
   if (!target)
     plan.notes.push_back("this plan assumes an empty cluster, because none responds: " + sentence_of(reached.error()));
-  return planned_restore{std::move(plan), std::move(target), std::move(foreseen)};
+  return planned_restore{std::move(plan), std::move(target)};
 }
 
 int finish_restore(const restore_arguments& arguments, const streams& to, const planned_restore& planned,
                    const restore_outcome* outcome) {
-  auto plan = outcome ? planned.plan : planned.as_foreseen();
-  auto problems = restore_problems(plan, outcome);
+  auto problems = restore_problems(planned.plan, outcome);
   if (arguments.is_json) {
-    to.out << to_line(restore_json(plan, planned.target, outcome));
+    to.out << to_line(restore_json(planned.plan, planned.target, outcome));
     return problems.empty() ? exit_done : exit_failed;
   }
-  to.out << (outcome ? restore_outcome_text(plan, *outcome) : "Nothing was changed.\n");
+  to.out << (outcome ? restore_outcome_text(planned.plan, *outcome) : "Nothing was changed.\n");
   for (const auto& problem : problems)
     report(to, problem);
   if (outcome && !problems.empty())
-    report(to, plan.problems.empty() && planned.foreseen.empty()
+    report(to, planned.plan.problems.empty()
                    ? "the restore is incomplete; once the cause is removed, the same command continues it"
                    : "the restore is incomplete");
   return problems.empty() ? exit_done : exit_failed;
 }
 
-/// Names what will fail before anything changes, also with --yes.
 bool confirm_restore(const restore_arguments& arguments, const streams& to, const planned_restore& planned) {
-  if (arguments.is_json && arguments.is_confirmed)
-    return true;
   if (arguments.is_json)
     to.err << restore_plan_text(planned.plan, planned.target);
-  for (const auto& problem : planned.as_foreseen().problems)
+  for (const auto& problem : planned.plan.problems)
     report(to, problem);
-  return arguments.is_confirmed || ask_for_yes(to, "Type yes to restore this: ");
+  return ask_for_yes(to, "Type yes to restore this: ");
 }
 
 int restore_from_store(const restore_arguments& arguments, const streams& to, opened_store store, admin_client& admin) {
   auto refuse = [&](const error& why) {
     return why == errc::invalid_argument ? report_usage(to, why) : report(to, why);
   };
-  std::set<std::string> intact;
-  auto make_plan = [&] {
-    return make_restore_plan(arguments, store, admin, intact, {to.err, arguments.shows_progress});
-  };
-  auto planned = make_plan();
+  auto planned = make_restore_plan(arguments, store, admin);
   if (!planned)
     return refuse(planned.error());
   if (!arguments.is_json)
     to.out << restore_plan_text(planned->plan, planned->target) << std::flush;
-  if (arguments.is_dry_run || !planned->plan.blockers.empty())
-    return finish_restore(arguments, to, *planned, nullptr);
-  if (!confirm_restore(arguments, to, *planned))
-    return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
-  if (!arguments.is_confirmed) {
+  if (!arguments.is_dry_run && !arguments.is_confirmed && planned->plan.blockers.empty()) {
+    if (!confirm_restore(arguments, to, *planned))
+      return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
     // A live source may have replaced its manifests while the prompt was waiting.
     store.cluster = planned->plan.snapshot.image->cluster_id();
-    planned = make_plan();
+    planned = make_restore_plan(arguments, store, admin);
     if (!planned)
       return refuse(planned.error());
-    if (!planned->plan.blockers.empty())
-      return finish_restore(arguments, to, *planned, nullptr);
   }
+  if (arguments.is_dry_run || !planned->plan.blockers.empty())
+    return finish_restore(arguments, to, *planned, nullptr);
   auto outcome = [&] {
     progress shown{to.err, arguments.shows_progress};
     return run_restore(admin, planned->plan, arguments.stall_timeout_ms, shown);
@@ -169,17 +168,21 @@ void add_restore_command(CLI::App& app, invocation& chosen) {
                   "actors. Overwrites nothing; after an interruption, the same command continues.",
                   "  troupe restore --config cluster.toml --dry-run\n"
                   "  troupe restore --from s3://backups/troupe --server new-cluster:9092 --yes\n"
+                  "  troupe restore --config cluster.toml --topic orders\n"
                   "  troupe restore --config cluster.toml --cluster=ID --topic orders --as orders-old\n");
   command
       ->add_option("--topic", choices.topics, "Only this topic, with its groups' offsets and its ACLs; may be repeated")
       ->allow_extra_args(false);
   command->add_option("--as", choices.new_name, "Restore the one topic under this name")->type_name("NAME");
+  command->add_flag("--deleted", choices.is_deleted, "The deleted topic of that name, although there is a new one");
+  command
+      ->add_option_function<std::uint32_t>(
+          "--writer", [&choices](std::uint32_t token) { choices.writer.emplace(token); },
+          "Where the store has several histories, that of this writer")
+      ->type_name("TOKEN");
   command->add_flag("--skip-damaged", choices.skips_damaged,
-                    "Restore what is readable of a damaged partition, which may be nothing");
-  command->add_flag("--without-schemas", choices.is_without_schemas,
-                    "Restore records although their schema ids are missing or mean other schemas in this cluster");
-  command->add_flag("--dry-run", arguments->is_dry_run,
-                    "Show the plan, make every check and change nothing; works without a cluster");
+                    "Restore a partition whose head or manifest is missing or damaged as an empty one");
+  command->add_flag("--dry-run", arguments->is_dry_run, "Show the plan and change nothing; needs no cluster");
   command->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
   add_duration(*command, "--stall-timeout", arguments->stall_timeout_ms,
                "How long to wait for restored partitions that make no progress");
