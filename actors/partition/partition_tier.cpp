@@ -39,7 +39,7 @@ partition_tier::readiness partition_tier::prepare_to_lead() {
   is_waiting_ = must_wait();
   if (is_waiting_)
     return readiness::loading;
-  if (tier.kind != tier_kind::backup && has_diverged()) {
+  if (tier.kind != tier_kind::backup ? has_diverged() : !tier.has_records() && log.log_end() < tier.end) {
     resume_from_store();
     return readiness::truncating;
   }

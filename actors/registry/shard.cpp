@@ -16,6 +16,7 @@ struct change_group {
   registry_state state;                               ///< the committed one, and then with these changes
   std::vector<decision> decisions;                    ///< of the first calls; the rest must wait for the next write
   std::vector<coordinator::encoded_record> records{}; ///< precede those of the decisions
+  std::int32_t skipped_ids = 0;
 };
 
 /// INTERNAL: a call has yielded records.
@@ -93,12 +94,12 @@ private:
     state_ = {};
     editor_.emplace(state_);
     load_started_ms_ = now().ms;
-    ids_to_skip_ = metadata::skipped_epochs(no_leader_epoch, context().epoch);
+    last_epoch_ = no_leader_epoch;
   }
 
   void replay_batch(const record::batch_view& batch) override {
     if (!batch.is_control())
-      ids_to_skip_ = metadata::skipped_epochs(batch.partition_leader_epoch(), context().epoch);
+      last_epoch_ = batch.partition_leader_epoch();
   }
 
   result<void> replay(const coordinator::logged_record& record) override {
@@ -133,7 +134,7 @@ private:
 
   /// The skip does not wait for a registration, so that mirrors and backups get it too.
   void tick() override {
-    if (ids_to_skip_ == 0 || is_mirror_)
+    if (metadata::skipped_epochs(last_epoch_, context().epoch) == 0 || is_mirror_)
       return;
     if (!group_ && read_only_reason().empty())
       decide_group_of({});
@@ -202,10 +203,17 @@ private:
     changes_.erase(changes_.begin(), end);
   }
 
+  /// A leader that could not compare its log with the object store may have been started from an older copy.
+  std::int32_t ids_to_skip() const {
+    const auto* topic = context().image->find_topic(metadata::schemas_topic_name);
+    auto is_doubtful = topic && topic->partitions.front().tier->history.unchecked_epoch > last_epoch_;
+    return std::max(metadata::skipped_epochs(last_epoch_, context().epoch), is_doubtful ? metadata::loss_epoch_gap : 0);
+  }
+
   void decide_group_of(std::vector<pending_ptr> calls) {
     group_ = std::make_shared<change_group>(change_group{std::move(calls), state_, {}});
-    if (ids_to_skip_ > 0)
-      apply_records(group_->state, group_->records = {skip_ids(state_, ids_to_skip_)});
+    if (auto count = ids_to_skip(); count > 0)
+      apply_records(group_->state, group_->records = {skip_ids(state_, group_->skipped_ids = count)});
     run_blocking(self_->system(), [group = group_, rules = rules_, image = context().image, shard = self_->address()] {
       decide_group(*group, rules, *image);
       caf::anon_send(caf::actor_cast<caf::actor>(shard), group_decided{group});
@@ -232,11 +240,11 @@ private:
   void written(coordinator::write_id, errc code) override {
     auto group = std::exchange(group_, nullptr);
     if (code == errc::none) {
-      if (auto count = std::exchange(ids_to_skip_, 0))
-        spdlog::warn(
-            "{}: skipped {} schema ids after {}, because a recovery, restore, failover or unclean election may "
-            "have lost registrations",
-            name, count, state_.highest_id());
+      if (group->skipped_ids > 0)
+        spdlog::warn("{}: skipped {} schema ids after {}, because the last registrations may have been lost", name,
+                     group->skipped_ids, state_.highest_id());
+      if (!group->records.empty())
+        last_epoch_ = context().epoch;
       state_ = group->state;
       followed();
     }
@@ -274,7 +282,7 @@ private:
   metadata::image_ptr acls_;
   std::uint64_t acl_changes_ = 0;
   std::int64_t load_started_ms_ = 0;
-  std::int32_t ids_to_skip_ = 0; ///< the gap in the leader epochs since the log's last batch
+  leader_epoch last_epoch_ = no_leader_epoch; ///< of the log's last batch
   bool is_mirror_ = false;
   bool is_published_ = false;
 };

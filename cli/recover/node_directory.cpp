@@ -47,7 +47,10 @@ std::optional<active_quorum> find_active_quorum(const config::topology& file, co
   auto quorum = admin.describe_quorum();
   if (!quorum || quorum->leader < 0)
     return std::nullopt;
-  return active_quorum{quorum->leader, admin.describe_cluster().value_or(admin_client::cluster_info{}).id};
+  active_quorum active{quorum->leader, admin.describe_cluster().value_or(admin_client::cluster_info{}).id};
+  if (auto topics = admin.list_topics())
+    active.topics = std::move(*topics);
+  return active;
 }
 
 } // namespace troupe::command

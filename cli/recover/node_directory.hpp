@@ -4,6 +4,8 @@
 #include "cli/common/arguments.hpp"
 #include "config/topology.hpp"
 
+#include <troupe/admin.hpp>
+
 namespace troupe::command {
 
 struct directory_arguments {
@@ -23,6 +25,7 @@ result<void> check_directory_owner(const std::string& directory);
 struct active_quorum {
   std::int32_t controller = -1;
   std::string cluster_id; ///< empty: not known
+  std::optional<std::vector<admin_client::topic_info>> topics{};
 };
 
 /// What the file's brokers report; nothing if none names an active controller within two seconds.

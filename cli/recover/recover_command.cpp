@@ -3,6 +3,7 @@
 #include "cli/config/cluster_file.hpp"
 #include "cli/recover/node_directory.hpp"
 #include "cli/recover/recovery_report.hpp"
+#include "config/node/data_directories.hpp"
 #include "runtime/base/clock.hpp"
 
 #include <ostream>
@@ -17,10 +18,10 @@ struct recover_arguments : directory_arguments {
 
 /// Shows the risks, asks, carries the plan out and prints the next steps.
 template <class Plan>
-int carry_out(const recover_arguments& arguments, const streams& to, const Plan& plan,
+int carry_out(const recover_arguments& arguments, const streams& to, const Plan& plan, const replica_changes& changes,
               result<void> (*apply)(storage::file_system&, const Plan&)) {
-  if (!arguments.is_json && !plan.is_done)
-    to.out << risks_text(plan) << '\n';
+  if (!plan.is_done && !(arguments.is_json && arguments.is_confirmed))
+    (arguments.is_json ? to.err : to.out) << risks_text(plan) << changes_text(changes) << '\n';
   auto is_wanted = plan.is_done || arguments.confirm(to, "This cannot be undone.");
   if (is_wanted)
     if (auto applied = apply(storage::posix_file_system(), plan); !applied)
@@ -30,6 +31,7 @@ int carry_out(const recover_arguments& arguments, const streams& to, const Plan&
   if (arguments.is_json) {
     auto line = plan_as_json(plan);
     line.update({{"done", is_wanted}, {"changed", is_wanted && !plan.is_done}, {"next_steps", steps}});
+    line.update(changes_as_json(changes));
     to.out << to_line(std::move(line));
   } else if (is_wanted) {
     to.out << (plan.is_done ? "This has been done already." : "Done.") << " Next steps:\n";
@@ -52,6 +54,32 @@ std::string why_not_recover(const active_quorum& active, const std::string& clus
          + " as its active controller: start this node instead; to replace that quorum, stop every node first";
 }
 
+bool is_listed_replica(const std::vector<admin_client::topic_info>& topics, const topic_partition& name, node_id node) {
+  auto topic = std::ranges::find(topics, name.topic, &admin_client::topic_info::id);
+  auto index = static_cast<std::size_t>(name.partition.value());
+  return topic != topics.end() && index < topic->partitions.size()
+         && std::ranges::count(topic->partitions[index].replicas, node.value()) > 0;
+}
+
+/// `recovered` is null and `running` has no topics if they are not known. A replica stays only if both assign it here.
+replica_changes find_replica_changes(const config::node_options& node, const metadata::metadata_image& own,
+                                     const metadata::image_ptr& recovered, const active_quorum& running = {}) {
+  const node_id self{node.node_id};
+  replica_changes changes{config::data_directories_of(node)};
+  if (!recovered && !running.topics)
+    return changes;
+  auto stays = [&](const topic_partition& name) {
+    return (!recovered || recovery::is_assigned(*recovered, name, self))
+           && (!running.topics || is_listed_replica(*running.topics, name, self));
+  };
+  changes.deleted = recovery::held_replicas(storage::posix_file_system(), changes.directories, own, self);
+  std::erase_if(*changes.deleted, [&](const auto& one) { return stays(one.first); });
+  for (auto& one : recovery::partitions_at_risk(own, self))
+    if (!one.has_replica && stays({own.find_topic(one.topic)->id, one.partition}))
+      changes.moved_away.push_back(std::move(one));
+  return changes;
+}
+
 int run_recover(const recover_arguments& arguments, const streams& to) {
   auto file = load_selected_node(to, arguments.file, arguments.request);
   const auto* node = file ? file->find(file->selected) : nullptr;
@@ -62,19 +90,19 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
   auto& fs = storage::posix_file_system();
   if (arguments.rejoins) {
     auto plan = recovery::plan_rejoin(fs, node->data_directory, node_id{node->node_id});
-    return plan ? carry_out(arguments, to, *plan, recovery::rejoin) : report_unplanned(to, plan.error());
+    if (!plan)
+      return report_unplanned(to, plan.error());
+    auto running = plan->is_done ? std::nullopt : find_active_quorum(*file, arguments.file);
+    auto changes = find_replica_changes(*node, *plan->own, plan->recovered, running.value_or(active_quorum{}));
+    return carry_out(arguments, to, *plan, changes, recovery::rejoin);
   }
   auto plan = recovery::plan_recovery(fs, node->data_directory, node_id{node->node_id}, system_clock{}.wall());
   if (!plan)
     return report_unplanned(to, plan.error());
-  if (plan->is_done)
-    return carry_out(arguments, to, *plan, recovery::recover);
-  const auto& members = plan->members;
-  if (node->peer_listener.empty() && members.voters.size() == 1 && members.has(node_id{node->node_id}))
-    return report(to, "node " + node->name + " runs alone and has no quorum to recover: just start it");
-  if (auto active = find_active_quorum(*file, arguments.file))
+  auto is_alone = node->peer_listener.empty() && plan->members.voters.size() == 1;
+  if (auto active = plan->is_done || is_alone ? std::nullopt : find_active_quorum(*file, arguments.file))
     return report(to, why_not_recover(*active, plan->lineage.cluster_id));
-  return carry_out(arguments, to, *plan, recovery::recover);
+  return carry_out(arguments, to, *plan, find_replica_changes(*node, *plan->image, plan->image), recovery::recover);
 }
 
 } // namespace
@@ -84,7 +112,8 @@ void add_recover_command(CLI::App& app, invocation& chosen) {
   auto* recover =
       add_command(app, "recover",
                   "Rebuild the controller quorum from one stopped node, after a majority of the controllers is lost\n"
-                  "for good. Shows what may be lost, and changes nothing until you confirm. Run it on one node only:\n"
+                  "for good, or after the data directories were put back from a copy, also of a single node.\n"
+                  "Shows what may be lost, and changes nothing until you confirm. Run it on one node only:\n"
                   "all other nodes that have kept their data are then fenced, until you run it there with --rejoin.",
                   "  troupe recover /etc/troupe/troupe.toml --name n1\n"
                   "  troupe recover /etc/troupe/troupe.toml --name n4 --rejoin\n");

@@ -2,8 +2,11 @@
 
 #include "cli/common/node_list_text.hpp"
 #include "cli/common/text_table.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace troupe::command {
 
@@ -27,21 +30,85 @@ std::vector<std::int32_t> controllers_of(const recovery::recovery_plan& plan) {
   return all;
 }
 
-std::string risk_table(const std::vector<recovery::partition_at_risk>& at_risk) {
+std::string more_rows_text(std::size_t count) {
+  return count > risk_rows_max ? "    and " + std::to_string(count - risk_rows_max) + " more; --json lists all\n" : "";
+}
+
+std::string risk_table(const std::vector<recovery::partition_at_risk>& at_risk, const std::string& where) {
   text_table table;
-  table.row({"PARTITION", "REPLICA HERE", "COMPLETE ON"});
+  table.row({"PARTITION", where, "COMPLETE ON"});
   for (std::size_t i = 0; i < std::min(at_risk.size(), risk_rows_max); ++i) {
     const auto& one = at_risk[i];
     table.row({one.topic + '/' + std::to_string(one.partition.value()), one.has_replica ? "incomplete" : "none",
                one.complete_on.empty() ? "-" : node_list_text(node_numbers(one.complete_on))});
   }
-  auto text = table.str("    ");
-  if (at_risk.size() > risk_rows_max)
-    text += "    and " + std::to_string(at_risk.size() - risk_rows_max) + " more; --json lists all\n";
+  return table.str("    ") + more_rows_text(at_risk.size());
+}
+
+std::string lost_metadata_text(const metadata::metadata_image& image) {
+  std::string text =
+      "  - Topics that were created since, with their records and their groups' offsets. Deleted ones return.\n"
+      "  - Group offsets and transactions since. A group whose offsets are newer than the records skips new ones.\n";
+  if (image.find_topic(metadata::schemas_topic_name))
+    text += "  - Schemas that were registered since. The registry skips ids, so that theirs are not used again.\n";
+  for (const auto& [name, link] : image.links())
+    if (!link->is_promoted)
+      text += "  - A promotion or failover of link " + name
+              + " since: its topics are mirrors again. In that case, run\n"
+                "    `troupe link failover "
+              + name + "` as soon as the node is up.\n";
   return text;
 }
 
+json risk_as_json(const recovery::partition_at_risk& one) {
+  return {{"topic", one.topic},
+          {"partition", one.partition.value()},
+          {"has_replica", one.has_replica},
+          {"complete_on", node_numbers(one.complete_on)}};
+}
+
+std::string deletions_text(const replica_changes& changes) {
+  std::string directories;
+  for (const auto& one : changes.directories)
+    directories += (directories.empty() ? "" : ",") + printable(one);
+  auto advice = "To keep a copy, save " + directories
+                + " first. `troupe log dump DIR --topic-partition=ID --records`\n"
+                  "prints a partition's records from it, and the newest ones with --journal.\n";
+  if (!changes.deleted)
+    return "  - Replicas that the recovered cluster does not assign to this node, which may be the last copies. To "
+           "list\n"
+           "    them, run this command while a broker of that cluster responds.\n"
+           + advice;
+  if (changes.deleted->empty())
+    return "This node deletes none of its replicas.\n";
+  text_table table;
+  table.row({"PARTITION", "ID"});
+  for (const auto& [name, topic] : *changes.deleted | std::views::take(risk_rows_max))
+    table.row({(topic.empty() ? "(unknown)" : topic) + '/' + std::to_string(name.partition.value()), name.to_string()});
+  return "This node deletes these replicas, which may be the last copies, since the recovered cluster does not assign\n"
+         "them to it:\n"
+         + table.str("    ") + more_rows_text(changes.deleted->size()) + advice;
+}
+
 } // namespace
+
+std::string changes_text(const replica_changes& changes) {
+  if (changes.moved_away.empty())
+    return deletions_text(changes);
+  return deletions_text(changes)
+         + "The recovered cluster may elect this node for these partitions, which have moved away from it since. "
+           "Other\n"
+           "replicas would then truncate their records, so first rejoin the nodes that have them, if you can:\n"
+         + risk_table(changes.moved_away, "REPLICA HERE");
+}
+
+json changes_as_json(const replica_changes& changes) {
+  auto as_json = [](const auto& one) {
+    return json{{"topic", one.second}, {"partition", one.first.partition.value()}, {"id", one.first.to_string()}};
+  };
+  return {{"deleted_replicas", changes.deleted ? json_array(*changes.deleted, as_json) : json{}},
+          {"moved_away", json_array(changes.moved_away, risk_as_json)}};
+}
 
 std::string risks_text(const recovery::recovery_plan& plan) {
   auto survivor = plan.lineage.survivor;
@@ -54,27 +121,38 @@ std::string risks_text(const recovery::recovery_plan& plan) {
   table.row({"metadata log", "ends at term " + std::to_string(plan.last.term.value()) + ", index " + index});
   table.row({"topics", std::to_string(plan.image->topic_count()) + ", with "
                            + std::to_string(plan.image->partition_count()) + " partition(s)"});
-  auto text = table.str() + "\nWhat may be lost:\n  - Changes to topics, configs, users and ACLs after index " + index
-              + ".\n    If several nodes survive, recover the one with the highest term, then the highest index.\n"
-                "  - Records that were written after this node lost contact with the cluster.\n";
+  auto text =
+      table.str()
+      + "\nWhat may be lost:\n  - Changes to topics, configs, users, ACLs, quotas, actors and links after index "
+      + index
+      + ".\n    If several nodes survive, recover the one with the highest term, then the highest index.\n"
+        "  - Records that were written after this node lost contact with the cluster, or after its copy was made,\n"
+        "    unless the object store has them.\n"
+      + lost_metadata_text(*plan.image);
   auto at_risk = recovery::partitions_at_risk(*plan.image, survivor);
   if (at_risk.empty())
     return text + "Every partition had a complete replica on this node at that time.\n";
   return text + "  - Records of " + std::to_string(at_risk.size())
          + " partition(s) without a complete replica here, unless a broker that has one rejoins:\n"
-         + risk_table(at_risk);
+         + risk_table(at_risk, "REPLICA HERE");
 }
 
 std::string risks_text(const recovery::rejoin_plan& plan) {
   auto text = "The cluster was recovered from node " + std::to_string(plan.lineage.survivor.value())
               + ". Rejoining discards this node's metadata log and keeps its replicas.\n\nWhat may be lost:\n"
-                "  - Records that the recovered cluster's partition leaders do not have.\n";
+                "  - Records that the recovered cluster's partition leaders do not have. This node truncates them, so "
+                "save its\n"
+                "    data directories first if you may need them.\n";
   if (plan.lost_entries > 0)
     text += "  - " + std::to_string(plan.lost_entries) + " metadata log entries that the survivor did not have.\n";
-  if (!plan.lost_topics)
-    return text + "  - Replicas of topics that the recovered cluster does not know.\n";
-  for (const auto& topic : *plan.lost_topics)
-    text += "  - All records of topic " + topic + ", which the recovered cluster does not know.\n";
+  for (const auto& topic : plan.lost_topics.value_or(std::vector<std::string>{}))
+    text +=
+        "  - All records of topic " + topic + ", which the recovered cluster does not know, and its groups' offsets.\n";
+  auto missed = recovery::partitions_at_risk(*plan.own, plan.lineage.survivor);
+  std::erase_if(missed, [](const auto& one) { return !one.has_replica; });
+  if (plan.lost_entries > 0 && !missed.empty())
+    text += "  - The newest records of these partitions, which went on without the survivor, if it leads them now:\n"
+            + risk_table(missed, "ON SURVIVOR");
   return text;
 }
 
@@ -83,6 +161,9 @@ std::vector<std::string> next_steps(const recovery::recovery_plan& plan) {
   auto self = std::to_string(survivor.value());
   auto others = controllers_of(plan);
   auto was_controller = std::erase(others, survivor.value()) > 0;
+  const std::string restart_clients = "Restart the clients, which may hold offsets and schemas that were lost.";
+  if (others.empty() && plan.image->broker_count() <= 1)
+    return {"Start this node.", restart_clients};
   std::vector<std::string> steps{
       "Start this node first. It is the only voter now.",
       "Start each other node that has kept its data. It exits as fenced: run `troupe recover "
@@ -97,6 +178,7 @@ std::vector<std::string> next_steps(const recovery::recovery_plan& plan) {
   if (!recovery::partitions_at_risk(*plan.image, survivor).empty())
     steps.emplace_back("For partitions that still have no leader, accept the loss with `troupe cluster elect-leaders "
                        "TOPIC --unclean`.");
+  steps.push_back(restart_clients);
   return steps;
 }
 
@@ -105,12 +187,6 @@ std::vector<std::string> next_steps(const recovery::rejoin_plan&) {
 }
 
 json plan_as_json(const recovery::recovery_plan& plan) {
-  auto risk_as_json = [](const recovery::partition_at_risk& one) {
-    return json{{"topic", one.topic},
-                {"partition", one.partition.value()},
-                {"has_replica", one.has_replica},
-                {"complete_on", node_numbers(one.complete_on)}};
-  };
   return {{"cluster", plan.lineage.cluster_id},
           {"survivor", plan.lineage.survivor.value()},
           {"controllers", controllers_of(plan)},

@@ -42,18 +42,14 @@ instance_commits instance_commits_of(const backup& source, const saved_group& gr
 
 /// False if compaction has mixed later changes into the records below `end`.
 result<bool> shorten_changelog(stored_partition& changelog, offset end, const record_probe& has_records) {
-  auto& state = changelog.state;
+  const auto& state = changelog.state;
   if (end >= state.end || !state.has_records())
     return true;
   auto kept_end = std::clamp(std::max(end, changelog.manifest->compacted_end), state.start, state.end);
   auto is_mixed = kept_end > end ? has_records(changelog, end, kept_end) : false;
   if (!is_mixed || *is_mixed)
     return is_mixed.map(std::logical_not{});
-  state.end = kept_end;
-  state.last_epoch = no_leader_epoch;
-  for (const auto& [epoch, start] : changelog.manifest->epochs)
-    if (start < kept_end)
-      state.last_epoch = epoch;
+  shorten_partition(changelog, kept_end);
   return true;
 }
 
@@ -74,6 +70,14 @@ bool has_state_without_offsets(const backup& source, const saved_groups& groups,
 }
 
 } // namespace
+
+void shorten_partition(stored_partition& partition, offset end) {
+  partition.state.end = end;
+  partition.state.last_epoch = no_leader_epoch;
+  for (const auto& [epoch, start] : partition.manifest->epochs)
+    if (start < end)
+      partition.state.last_epoch = epoch;
+}
 
 result<std::set<std::string>> align_changelogs(backup& source, const saved_groups& groups,
                                                const record_probe& has_records) {

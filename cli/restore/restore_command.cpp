@@ -27,6 +27,14 @@ struct restore_arguments {
 struct planned_restore {
   restore_plan plan;
   std::optional<restore_target> target;
+  std::vector<std::string> foreseen{}; ///< see rehearse_restore()
+
+  /// For a restore that is not carried out.
+  restore_plan as_foreseen() const {
+    auto all = plan;
+    all.problems.insert(all.problems.end(), foreseen.begin(), foreseen.end());
+    return all;
+  }
 };
 
 result<void> check_restore_choices(const restore_choices& choices) {
@@ -58,7 +66,7 @@ result<void> choose_own_topics(admin_client& admin, restore_choices& choices) {
 }
 
 result<planned_restore> make_restore_plan(const restore_arguments& arguments, const opened_store& store,
-                                          admin_client& admin) {
+                                          admin_client& admin, std::set<std::string>& intact, progress&& shown) {
   std::optional<restore_target> target;
   auto reached = admin.describe_cluster();
   auto clusters = find_backups(store, reached ? &admin : nullptr);
@@ -76,8 +84,8 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
           cluster && target && *cluster == target->cluster_id ? choose_own_topics(admin, choices) : result<void>{};
       !own)
     return fail(std::move(own));
-  auto source =
-      cluster.and_then([&](const std::string& id) { return read_restore_source(*store.objects, id, choices); });
+  auto source = cluster.and_then(
+      [&](const std::string& id) { return read_restore_source(*store.objects, id, choices, &intact); });
   if (auto known = source ? check_writer(source->stored, choices) : result<void>{}; !known)
     return fail(std::move(known));
   if (!source)
@@ -88,59 +96,71 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
     });
     if (!found)
       return fail(std::move(found));
+    find_target_schemas(admin, *source, *target);
   }
-  auto plan = plan_restore(*source, target, choices);
+  auto plan = plan_restore(*source, target, choices, wall_time());
   std::ranges::move(choice_notes(source->stored), std::back_inserter(plan.notes));
+  auto foreseen = target ? rehearse_restore(admin, plan, shown) : std::vector<std::string>{};
   if (!target)
     plan.notes.push_back("this plan assumes an empty cluster, because none responds: " + sentence_of(reached.error()));
-  return planned_restore{std::move(plan), std::move(target)};
+  return planned_restore{std::move(plan), std::move(target), std::move(foreseen)};
 }
 
 int finish_restore(const restore_arguments& arguments, const streams& to, const planned_restore& planned,
                    const restore_outcome* outcome) {
-  auto problems = restore_problems(planned.plan, outcome);
+  auto plan = outcome ? planned.plan : planned.as_foreseen();
+  auto problems = restore_problems(plan, outcome);
   if (arguments.is_json) {
-    to.out << to_line(restore_json(planned.plan, planned.target, outcome));
+    to.out << to_line(restore_json(plan, planned.target, outcome));
     return problems.empty() ? exit_done : exit_failed;
   }
-  to.out << (outcome ? restore_outcome_text(planned.plan, *outcome) : "Nothing was changed.\n");
+  to.out << (outcome ? restore_outcome_text(plan, *outcome) : "Nothing was changed.\n");
   for (const auto& problem : problems)
     report(to, problem);
   if (outcome && !problems.empty())
-    report(to, planned.plan.problems.empty()
+    report(to, plan.problems.empty() && planned.foreseen.empty()
                    ? "the restore is incomplete; once the cause is removed, the same command continues it"
                    : "the restore is incomplete");
   return problems.empty() ? exit_done : exit_failed;
 }
 
+/// Names what will fail before anything changes, also with --yes.
 bool confirm_restore(const restore_arguments& arguments, const streams& to, const planned_restore& planned) {
+  if (arguments.is_json && arguments.is_confirmed)
+    return true;
   if (arguments.is_json)
     to.err << restore_plan_text(planned.plan, planned.target);
-  for (const auto& problem : planned.plan.problems)
+  for (const auto& problem : planned.as_foreseen().problems)
     report(to, problem);
-  return ask_for_yes(to, "Type yes to restore this: ");
+  return arguments.is_confirmed || ask_for_yes(to, "Type yes to restore this: ");
 }
 
 int restore_from_store(const restore_arguments& arguments, const streams& to, opened_store store, admin_client& admin) {
   auto refuse = [&](const error& why) {
     return why == errc::invalid_argument ? report_usage(to, why) : report(to, why);
   };
-  auto planned = make_restore_plan(arguments, store, admin);
+  std::set<std::string> intact;
+  auto make_plan = [&] {
+    return make_restore_plan(arguments, store, admin, intact, {to.err, arguments.shows_progress});
+  };
+  auto planned = make_plan();
   if (!planned)
     return refuse(planned.error());
   if (!arguments.is_json)
     to.out << restore_plan_text(planned->plan, planned->target) << std::flush;
-  if (!arguments.is_dry_run && !arguments.is_confirmed && planned->plan.blockers.empty()) {
-    if (!confirm_restore(arguments, to, *planned))
-      return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
-    // A live source may have replaced its manifests while the prompt was waiting.
-    store.cluster = planned->plan.snapshot.image->cluster_id();
-    planned = make_restore_plan(arguments, store, admin);
-    if (!planned)
-      return refuse(planned.error());
-  }
   if (arguments.is_dry_run || !planned->plan.blockers.empty())
     return finish_restore(arguments, to, *planned, nullptr);
+  if (!confirm_restore(arguments, to, *planned))
+    return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
+  if (!arguments.is_confirmed) {
+    // A live source may have replaced its manifests while the prompt was waiting.
+    store.cluster = planned->plan.snapshot.image->cluster_id();
+    planned = make_plan();
+    if (!planned)
+      return refuse(planned.error());
+    if (!planned->plan.blockers.empty())
+      return finish_restore(arguments, to, *planned, nullptr);
+  }
   auto outcome = [&] {
     progress shown{to.err, arguments.shows_progress};
     return run_restore(admin, planned->plan, arguments.stall_timeout_ms, shown);
@@ -181,8 +201,11 @@ void add_restore_command(CLI::App& app, invocation& chosen) {
           "Where the store has several histories, that of this writer")
       ->type_name("TOKEN");
   command->add_flag("--skip-damaged", choices.skips_damaged,
-                    "Restore a partition whose head or manifest is missing or damaged as an empty one");
-  command->add_flag("--dry-run", arguments->is_dry_run, "Show the plan and change nothing; needs no cluster");
+                    "Restore what is readable of a damaged partition, which may be nothing");
+  command->add_flag("--without-schemas", choices.is_without_schemas,
+                    "Restore records although their schema ids are missing or mean other schemas in this cluster");
+  command->add_flag("--dry-run", arguments->is_dry_run,
+                    "Show the plan, make every check and change nothing; works without a cluster");
   command->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
   add_duration(*command, "--stall-timeout", arguments->stall_timeout_ms,
                "How long to wait for restored partitions that make no progress");

@@ -2,6 +2,8 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "cli/restore/actor_state.hpp"
+#include "cli/restore/backup_check.hpp"
+#include "cli/restore/schema_inputs.hpp"
 #include "cli/restore/source_choice.hpp"
 #include "cli/restore/topic_planning.hpp"
 #include "cli/tier/cluster_store.hpp"
@@ -105,19 +107,37 @@ result<void> find_owners(admin_client& admin, const opened_store& store, const b
   return {};
 }
 
+void find_target_schemas(admin_client& admin, const restore_source& source, restore_target& target) {
+  const auto& image = *source.stored.snapshot.image;
+  const auto* topic = image.find_topic(metadata::schemas_topic_name);
+  if (!topic || target.cluster_id == image.cluster_id()
+      || (target.topics.contains(topic->name) && target.topics.at(topic->name) == origin_of(image, *topic)))
+    return;
+  if (auto schemas = read_target_schemas(admin); schemas || schemas.error() != errc::not_found)
+    target.schemas = std::move(schemas);
+}
+
 result<restore_source> read_restore_source(objects::object_store& store, const std::string& cluster,
-                                           const restore_choices& choices) {
+                                           const restore_choices& choices, std::set<std::string>* intact) {
   const backup_reader reader{store, choices.writer};
+  auto is_chosen = [&](std::string_view name) {
+    return choices.is_whole_cluster() || std::ranges::count(choices.topics, name) > 0;
+  };
   auto is_wanted = [&](const std::string& name) {
-    return choices.is_whole_cluster() || name == metadata::offsets_topic_name
-           || std::ranges::count(choices.topics, name) > 0;
+    return is_chosen(name) || name == metadata::offsets_topic_name || name == metadata::schemas_topic_name;
   };
   auto stored = choose_snapshot(store, cluster, choices).and_then([&](cluster_snapshot&& snapshot) {
     return reader.find_partitions(std::move(snapshot), is_wanted);
   });
   if (!stored)
     return fail(std::move(stored));
-  auto groups = reader.load_states(*stored).and_then([&] { return replay_offsets_topic(reader, *stored); });
+  std::set<std::string> none;
+  auto damaged =
+      reader.load_states(*stored).and_then([&] { return check_backups(reader, *stored, intact ? *intact : none); });
+  auto schemas = damaged.and_then([&](const auto&) { return read_source_schemas(reader, *stored); });
+  if (!is_chosen(metadata::schemas_topic_name))
+    stored->topics.erase(std::string{metadata::schemas_topic_name});
+  auto groups = schemas.and_then([&](const auto&) { return replay_offsets_topic(reader, *stored); });
   if (!groups)
     return fail(std::move(groups));
   auto has_records = [&](const stored_partition& partition, offset from, offset end) {
@@ -129,7 +149,8 @@ result<restore_source> read_restore_source(objects::object_store& store, const s
     return reader.for_each_committed(partition, from, end, note).map([&] { return is_found; });
   };
   return align_changelogs(*stored, *groups, has_records).map([&](std::set<std::string>&& unaligned) {
-    return restore_source{std::move(*stored), std::move(*groups), std::move(unaligned)};
+    return restore_source{std::move(*stored), std::move(*groups), std::move(unaligned), std::move(*damaged),
+                          std::move(*schemas)};
   });
 }
 

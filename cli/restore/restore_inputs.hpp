@@ -17,7 +17,11 @@ result<void> find_owners(admin_client& admin, const opened_store& store, const b
 /// The value of restored_from_key; empty if the topic has none.
 result<std::string> restored_from(admin_client& admin, const std::string& topic);
 
+/// After find_existing_topics(). Adds the target's schemas, unless they are the source's anyway.
+void find_target_schemas(admin_client& admin, const restore_source& source, restore_target& target);
+
+/// Reads every record of the compacted topics, unless an earlier call has put their manifest into `intact`.
 result<restore_source> read_restore_source(objects::object_store& store, const std::string& cluster,
-                                           const restore_choices& choices);
+                                           const restore_choices& choices, std::set<std::string>* intact = nullptr);
 
 } // namespace troupe::command

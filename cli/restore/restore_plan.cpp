@@ -1,15 +1,15 @@
 #include "cli/restore/restore_plan.hpp"
 
+#include "cli/restore/restore_losses.hpp"
+#include "cli/restore/schema_planning.hpp"
 #include "cli/restore/topic_planning.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 namespace troupe::command {
 
 namespace {
-
-/// The source has allocated more ids since its snapshot, and their batches may be in the store.
-constexpr std::int64_t producer_id_margin = 1'000'000'000;
 
 class group_planner {
 public:
@@ -22,10 +22,14 @@ public:
   void add(const std::string& name, const saved_group& saved) {
     const auto& image = *source_.stored.snapshot.image;
     group_plan group;
+    std::set<std::string> unknown;
+    lowered_.clear();
     auto lacks_state = !plan_.choices.new_name.empty() && image.actors().contains(name);
     for (const auto& [input, versions] : saved.offsets) {
       const auto& one = versions.chosen();
       const auto* topic = find(input.topic, input.partition);
+      if (plan_.choices.is_whole_cluster() && !image.find_topic(input.topic))
+        unknown.insert(input.topic);
       if (!topic || one.at < offset{0} || (!one.topic.is_zero() && one.topic != topic->source_id))
         continue;
       auto state = state_position_of(source_.stored, input, one.metadata);
@@ -40,12 +44,20 @@ public:
       if (const auto* known = image.find_topic(input.topic))
         if (const auto* topic = find(known->name, input.partition.value()))
           group.share_starts[{topic->name, input.partition}] = clamped(*topic, input.partition.value(), start);
+    if (!unknown.empty())
+      plan_.notes.push_back("group '" + name + "' loses its offsets of topics that the snapshot does not have: "
+                            + some_names({unknown.begin(), unknown.end()}));
     if (group.offsets.empty() && group.share_starts.empty())
       return;
     if (lacks_state) {
       left_out_.push_back(name);
       return;
     }
+    if (!lowered_.empty())
+      plan_.notes.push_back("group '" + name
+                            + "' had read beyond the restored records, and moves back: " + some_names(lowered_));
+    if (!group.share_starts.empty())
+      plan_.notes.push_back("share group '" + name + "' delivers the records above its start offsets again");
     plan_.groups[name] = std::move(group);
   }
 
@@ -54,9 +66,6 @@ public:
       plan_.notes.push_back("the offsets of these actors are left out, because they fit only together with the rest of "
                             "the actor: "
                             + some_names(left_out_));
-    if (lowered_ > 0)
-      plan_.notes.push_back("committed offsets that lie beyond the restored records move back to their end: "
-                            + std::to_string(lowered_));
   }
 
 private:
@@ -72,7 +81,9 @@ private:
     // The source's heads may have gone since the topic was created; then only the cluster knows the range.
     if (topic.action == topic_action::resume && !one.is_known && is_meant_to_be_stored(topic.configs))
       return at;
-    lowered_ += at > one.state.end;
+    if (at > one.state.end)
+      lowered_.push_back(partition_label(topic.name, static_cast<std::size_t>(partition)) + " from "
+                         + std::to_string(at.value()) + " to " + std::to_string(one.state.end.value()));
     return std::clamp(at, one.state.start, one.state.end);
   }
 
@@ -80,7 +91,7 @@ private:
   restore_plan& plan_;
   std::map<std::string, const topic_plan*> restored_; ///< by the source's name
   std::vector<std::string> left_out_;
-  std::size_t lowered_ = 0;
+  std::vector<std::string> lowered_; ///< of the current group
 };
 
 /// False if some offsets are unreadable.
@@ -111,9 +122,12 @@ void plan_actor_definitions(const restore_source& source, const std::optional<re
   if (!has_all_offsets && !plan.choices.skips_damaged)
     return;
   for (const auto& [name, configs] : source.stored.snapshot.image->actors()) {
-    if (target && target->actors.contains(name))
-      continue;
     auto actor = metadata::parse_actor(name, configs);
+    if (target && target->actors.contains(name)) {
+      if (actor != target->actors.at(name))
+        plan.notes.push_back("actor '" + name + "' already exists, and keeps its own definition");
+      continue;
+    }
     if (!actor) {
       plan.problems.push_back("actor '" + name + "' is not restored: " + actor.error().detail);
       continue;
@@ -165,39 +179,25 @@ void plan_restored_acls(const std::optional<restore_target>& target, restore_pla
   }
 }
 
-void plan_cluster_settings(const backup& source, restore_plan& plan) {
-  const auto& image = *plan.snapshot.image;
-  image.for_each_broker_config([&](node_id node, metadata::config_overrides configs) {
-    std::erase_if(configs, [](const auto& one) { return is_throttle_config(one.first); });
-    if (node == metadata::every_broker)
-      plan.broker_configs = std::move(configs);
-    else if (!configs.empty())
-      plan.notes.push_back("the configs that were set for broker " + std::to_string(node.value())
-                           + " alone are not restored");
-  });
-  if (image.security().users().size() == 0 && (image.security().had_users() || image.security().acl_count() > 0))
-    plan.notes.emplace_back("the snapshot has no users, which it has only with remote_backup_users = true: create them "
-                            "again with `troupe user`");
-  if (!source.unknown_folders.empty())
-    plan.notes.push_back("these folders are of topics that the snapshot does not know, and are not restored: "
-                         + some_names(source.unknown_folders));
-}
-
 } // namespace
 
 restore_plan plan_restore(const restore_source& source, const std::optional<restore_target>& target,
-                          const restore_choices& choices) {
+                          const restore_choices& choices, timestamp_ms now) {
   restore_plan plan{choices, source.stored.snapshot};
   for (const auto& problem : plan.snapshot.unreadable)
     plan.notes.push_back(problem + "; an older snapshot is used");
-  plan.next_producer_id = plan.snapshot.image->next_producer_id() + producer_id_margin;
-  plan_restored_topics(source.stored, target, plan);
+  plan.next_producer_id = std::max(plan.snapshot.image->next_producer_id() + metadata::producer_id_gap,
+                                   metadata::producer_id_floor(std::max(now, plan.snapshot.taken_at)));
+  plan_restored_topics(source, target, plan);
+  plan_restored_schemas(source, target, plan);
   auto has_all_offsets = plan_group_offsets(source, plan);
   plan_restored_acls(target, plan);
   if (choices.is_whole_cluster()) {
-    plan_cluster_settings(source.stored, plan);
+    plan.broker_configs = plan.snapshot.image->broker_configs(metadata::every_broker);
+    std::erase_if(plan.broker_configs, [](const auto& one) { return is_throttle_config(one.first); });
     plan_actor_definitions(source, target, has_all_offsets, plan);
   }
+  note_restore_losses(source.stored, plan);
   if (target)
     check_waiting_actors(*target, plan);
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)

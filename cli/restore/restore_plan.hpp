@@ -3,6 +3,7 @@
 
 #include "cli/restore/saved_offsets.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/registry/state.hpp"
 
 #include <set>
 #include <troupe/group_types.hpp>
@@ -15,6 +16,7 @@ struct restore_choices {
   std::vector<std::string> topics{}; ///< empty: the whole cluster
   std::string new_name{};            ///< of the only topic
   bool skips_damaged = false;
+  bool is_without_schemas = false; ///< records may come back although their schemas do not
 
   bool is_deleted = false;                        ///< the topics are deleted ones, whichever have their names now
   std::optional<std::set<topic_id>> live{};       ///< the source's topics, if it is running
@@ -23,10 +25,26 @@ struct restore_choices {
   bool is_whole_cluster() const { return topics.empty(); }
 };
 
+struct damaged_backup {
+  offset end; ///< that the head names
+  std::string why;
+};
+
+/// By topic and partition.
+using damaged_backups = std::map<std::pair<std::string, std::size_t>, damaged_backup>;
+
+struct source_schemas {
+  registry::registry_state registry{};
+  timestamp_ms uploaded_at = no_timestamp;
+  std::map<std::string, result<std::set<std::int32_t>>> named_ids{}; ///< by each topic's newest records
+};
+
 struct restore_source {
   backup stored;
   saved_groups groups{};
   std::set<std::string> unaligned{}; ///< see align_changelogs()
+  damaged_backups damaged{};         ///< their states in `stored` end before the damage
+  std::optional<source_schemas> schemas{};
 };
 
 struct restore_target {
@@ -36,6 +54,7 @@ struct restore_target {
   std::map<std::string, std::string> topics{}; ///< those that would be restored and exist, with their restored_from_key
   std::map<std::string, metadata::actor_definition> actors{};
   std::map<std::string, std::string> owners{}; ///< of the source's topic folders: the topic that deletes their objects
+  std::optional<result<registry::registry_state>> schemas{}; ///< if it has a _schemas that must be compared
 };
 
 enum class topic_action : std::uint8_t {
@@ -47,9 +66,10 @@ enum class topic_action : std::uint8_t {
 };
 
 struct partition_plan {
-  metadata::tier_state state{}; ///< unused: it starts empty at offset 0
-  leader_epoch epoch = no_leader_epoch;
-  bool is_known = true; ///< false: its head is unreadable or gone
+  metadata::tier_state state{};         ///< unused: it starts empty at offset 0
+  leader_epoch epoch = no_leader_epoch; ///< the source's last one, plus the gap
+  bool is_known = true;                 ///< false: its head is unreadable or gone
+  offset stored_end{0};                 ///< above that of `state` if the backup is damaged
 };
 
 struct topic_plan {
@@ -94,6 +114,6 @@ struct restore_plan {
 
 /// Without a target, plans for an empty cluster that is large enough.
 restore_plan plan_restore(const restore_source& source, const std::optional<restore_target>& target,
-                          const restore_choices& choices);
+                          const restore_choices& choices, timestamp_ms now = no_timestamp);
 
 } // namespace troupe::command

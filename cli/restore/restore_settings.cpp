@@ -61,7 +61,7 @@ result<void> restore_quotas(const security_admin& security, const metadata::secu
 
 /// `own` is the source that DescribeConfigs reports for what is set on the resource itself.
 result<void> restore_configs(admin_client& admin, const admin_client::resource& of, admin_client::config_source own,
-                             metadata::config_overrides configs, std::size_t& count) {
+                             metadata::config_overrides configs, bool validate_only, std::size_t& count) {
   auto existing = configs.empty() ? std::vector<admin_client::config_entry>{} : admin.describe_configs(of);
   if (!existing)
     return fail(std::move(existing));
@@ -70,14 +70,14 @@ result<void> restore_configs(admin_client& admin, const admin_client::resource& 
       configs.erase(one.name);
   if (configs.empty())
     return {};
-  return admin.alter_configs(of, {configs.begin(), configs.end()}).and_then(&admin_client::outcome::to_result).map([&] {
-    count += configs.size();
-  });
+  return admin.alter_configs(of, {configs.begin(), configs.end()}, validate_only)
+      .and_then(&admin_client::outcome::to_result)
+      .map([&] { count += configs.size(); });
 }
 
 } // namespace
 
-void restore_settings(admin_client& admin, const restore_plan& plan, restore_outcome& outcome) {
+void restore_settings(admin_client& admin, const restore_plan& plan, bool validate_only, restore_outcome& outcome) {
   using type = admin_client::resource_type;
   using source = admin_client::config_source;
   auto step = [&](const std::string& what, const std::function<result<void>()>& run) {
@@ -87,19 +87,25 @@ void restore_settings(admin_client& admin, const restore_plan& plan, restore_out
   const security_admin security{admin};
   const auto& image = *plan.snapshot.image;
   if (plan.choices.is_whole_cluster()) {
-    step("the broker configs",
-         [&] { return restore_configs(admin, {type::broker}, source::cluster, plan.broker_configs, outcome.configs); });
+    step("the broker configs", [&] {
+      return restore_configs(admin, {type::broker}, source::cluster, plan.broker_configs, validate_only,
+                             outcome.configs);
+    });
     image.group_configs().for_each([&](const std::string& group, const auto& configs) {
       step("the configs of group '" + group + "'", [&] {
-        return restore_configs(admin, {type::group, group}, source::group, configs, outcome.configs);
+        return restore_configs(admin, {type::group, group}, source::group, configs, validate_only, outcome.configs);
       });
     });
     const type subscription{static_cast<std::int8_t>(metadata::resource_kind::client_metrics)};
     image.client_metrics().for_each([&](const std::string& name, const auto& configs) {
       step("client metrics subscription '" + name + "'", [&] {
-        return restore_configs(admin, {subscription, name}, source::unknown, configs, outcome.configs);
+        return restore_configs(admin, {subscription, name}, source::unknown, configs, validate_only, outcome.configs);
       });
     });
+  }
+  if (validate_only) // Kafka's requests for the rest cannot; RestoreTopic needs the same permission as users and ACLs
+    return;
+  if (plan.choices.is_whole_cluster()) {
     step("the users", [&] { return restore_users(admin, image.security(), outcome.users); });
     step("the quotas", [&] { return restore_quotas(security, image.security(), outcome.quotas); });
   }

@@ -3,15 +3,22 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "cli/restore/restore_inputs.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 #include "runtime/tier/wire_state.hpp"
 
 namespace troupe::command {
 
 namespace {
 
-result<void> create_restored_topic(admin_client& admin, const restore_plan& plan, const topic_plan& topic) {
+result<void> create_restored_topic(admin_client& admin, const restore_plan& plan, const topic_plan& topic,
+                                   bool validate_only) {
   wire::restore_topic_request request{topic.name, static_cast<std::int32_t>(topic.partitions.size()), topic.replicas};
-  for (const auto& [key, value] : topic.configs)
+  request.validate_only = validate_only;
+  auto configs = topic.configs;
+  for (const std::string key : {"retention.ms", "retention.bytes"}) // the real run has set these defaults by now
+    if (auto shared = plan.broker_configs.find("log." + key); validate_only && shared != plan.broker_configs.end())
+      configs.emplace(key, shared->second);
+  for (const auto& [key, value] : configs)
     request.configs.push_back({key, value});
   for (std::size_t i = 0; i < topic.partitions.size(); ++i)
     if (const auto& one = topic.partitions[i]; one.state.kind != metadata::tier_kind::none)
@@ -21,25 +28,6 @@ result<void> create_restored_topic(admin_client& admin, const restore_plan& plan
   auto is_ours = !created && created.error() == errc::topic_already_exists
                  && restored_from(admin, topic.name) == topic.configs.at(std::string{restored_from_key});
   return is_ours ? result<void>{} : created;
-}
-
-/// Nothing if the cluster does not respond, since every further request would wait for its timeout.
-std::optional<std::set<std::string>> create_restored_topics(admin_client& admin, const restore_plan& plan,
-                                                            progress& shown, restore_outcome& outcome) {
-  std::set<std::string> names;
-  for (const auto& topic : plan.topics) {
-    shown.show([&] { return "created " + with_commas(names.size()) + " of " + counted(plan.topics.size(), "topic"); });
-    auto is_new = topic.action == topic_action::create;
-    if (auto created = is_new ? create_restored_topic(admin, plan, topic) : result<void>{}; !created) {
-      outcome.problems.push_back("topic '" + topic.name + "' is not restored: " + sentence_of(created.error()));
-      if (is_unavailable(created.error()))
-        return std::nullopt;
-    } else if (topic.is_restored()) {
-      names.insert(topic.name);
-      outcome.topics += is_new;
-    }
-  }
-  return names;
 }
 
 result<void> check_actor_may_start(const restore_plan& plan, const actor_plan& actor, const serving_topics& topics,
@@ -67,16 +55,41 @@ void restore_actors(admin_client& admin, const restore_plan& plan, const serving
 
 } // namespace
 
+std::optional<std::set<std::string>> create_restored_topics(admin_client& admin, const restore_plan& plan,
+                                                            bool validate_only, progress& shown,
+                                                            restore_outcome& outcome) {
+  std::set<std::string> names;
+  for (const auto& topic : plan.topics) {
+    shown.show([&] {
+      return (validate_only ? "checked " : "created ") + with_commas(names.size()) + " of "
+             + counted(plan.topics.size(), "topic");
+    });
+    auto is_new = topic.action == topic_action::create;
+    if (auto created = is_new ? create_restored_topic(admin, plan, topic, validate_only) : result<void>{}; !created) {
+      outcome.problems.push_back("topic '" + topic.name + "' is not restored: " + sentence_of(created.error()));
+      // Every further request would wait for its timeout, or bring records without their schemas.
+      if (is_unavailable(created.error())
+          || (metadata::traits_of(topic.name).is_backed_up_first && !plan.choices.is_without_schemas))
+        return std::nullopt;
+    } else if (topic.is_restored()) {
+      names.insert(topic.name);
+      outcome.topics += is_new;
+    }
+  }
+  return names;
+}
+
 restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms,
                             progress& shown) {
   restore_outcome outcome;
-  restore_settings(admin, plan, outcome);
+  restore_settings(admin, plan, false, outcome);
   if (!outcome.problems.empty()) // the topics would have the wrong retention, or lack their ACLs
     return outcome;
-  auto names = create_restored_topics(admin, plan, shown, outcome);
+  auto names = create_restored_topics(admin, plan, false, shown, outcome);
   if (!names)
     return outcome;
   auto topics = await_restored_topics(admin, *names, stall_timeout_ms, shown, outcome);
+  check_restored_records(admin, plan, topics, outcome);
   auto failed_groups = restore_offsets(admin, plan, topics, shown, outcome);
   restore_actors(admin, plan, topics, failed_groups, outcome);
   return outcome;

@@ -20,6 +20,10 @@ struct restore_outcome {
   std::vector<std::string> problems{};
 };
 
+/// Makes the checks of run_restore() without a change. Adds to the plan's blockers and notes, and returns the problems
+/// that the run will have besides the plan's.
+std::vector<std::string> rehearse_restore(admin_client& admin, restore_plan& plan, progress& shown);
+
 /// Waits for the topics as long as they make progress within `stall_timeout_ms`.
 restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms,
                             progress& shown);
@@ -27,12 +31,21 @@ restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::
 // The parts of it.
 
 /// ACLs, users, quotas and configs.
-void restore_settings(admin_client& admin, const restore_plan& plan, restore_outcome& outcome);
+void restore_settings(admin_client& admin, const restore_plan& plan, bool validate_only, restore_outcome& outcome);
+
+/// Those that exist afterwards. Nothing if the restore must not go on.
+std::optional<std::set<std::string>> create_restored_topics(admin_client& admin, const restore_plan& plan,
+                                                            bool validate_only, progress& shown,
+                                                            restore_outcome& outcome);
 
 /// The topics that serve clients, by name.
 using serving_topics = std::map<std::string, topic_info>;
 serving_topics await_restored_topics(admin_client& admin, const std::set<std::string>& names,
                                      std::int64_t stall_timeout_ms, progress& shown, restore_outcome& outcome);
+
+/// Compares the topics with what the store lists for them.
+void check_restored_records(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
+                            restore_outcome& outcome);
 
 /// Returns the groups that failed.
 std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& plan, const serving_topics& topics,

@@ -1,6 +1,7 @@
 #include "cli/restore/topic_planning.hpp"
 
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
 namespace troupe::command {
@@ -22,13 +23,14 @@ tier_kind stored_kind(const stored_topic& topic) {
 
 /// The heads may be newer than the snapshot, and the source may have had its cleanup.policy from a node's file.
 metadata::config_overrides restored_configs(const metadata::metadata_image& image, const metadata::topic& topic,
-                                            tier_kind kind) {
+                                            const std::string& name, tier_kind kind) {
   const std::string policy_key = "cleanup.policy";
   auto configs = topic.configs;
-  std::erase_if(configs, [](const auto& one) {
-    return is_throttle_config(one.first) || one.first == metadata::delete_restored_key;
+  std::erase_if(configs, [is_synced = metadata::traits_of(name).is_always_synced](const auto& one) {
+    return is_throttle_config(one.first) || one.first == metadata::delete_restored_key
+           || (is_synced && one.first == "write.caching");
   });
-  configs[std::string{restored_from_key}] = image.cluster_id() + '/' + topic.id.to_string();
+  configs[std::string{restored_from_key}] = origin_of(image, topic);
   const auto& shared = image.broker_configs(metadata::every_broker);
   auto policy = configs.contains(policy_key)            ? configs.at(policy_key)
                 : shared.contains("log.cleanup.policy") ? shared.at("log.cleanup.policy")
@@ -46,41 +48,49 @@ metadata::config_overrides restored_configs(const metadata::metadata_image& imag
   return configs;
 }
 
-topic_plan plan_one_topic(const backup& source, const stored_topic& stored, const restore_choices& choices) {
+topic_plan plan_one_topic(const restore_source& source, const stored_topic& stored, const restore_choices& choices) {
   const auto& topic = *stored.topic;
   topic_plan plan{choices.new_name.empty() ? topic.name : choices.new_name, topic.name, topic.id};
   plan.kind = stored_kind(stored);
-  plan.configs = restored_configs(*source.snapshot.image, topic, plan.kind);
+  plan.configs = restored_configs(*source.stored.snapshot.image, topic, plan.name, plan.kind);
+  // Only a partition with a state gets an epoch, and the registry needs the gap even if all its records are lost.
+  auto kind =
+      plan.kind == tier_kind::none && metadata::traits_of(plan.name).gives_out_ids ? tier_kind::backup : plan.kind;
   if (!topic.partitions.empty())
     plan.replicas = static_cast<std::int16_t>(topic.partitions.front().replication_factor());
   for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
     const auto& one = stored.partitions[i];
     auto& partition = plan.partitions.emplace_back();
     partition.is_known = one.damage.empty() && !one.folder.empty();
-    if (one.state.kind != plan.kind || plan.kind == tier_kind::none)
+    if (kind == tier_kind::none)
       continue;
-    partition.state = one.state;
-    if (!one.state.has_records())
+    partition.state = one.state.kind == kind ? one.state : metadata::tier_state{kind, 1};
+    if (!partition.state.has_records())
       partition.state.manifest.clear();
-    partition.epoch = i < topic.partitions.size() ? topic.partitions[i].leader_epoch : no_leader_epoch;
+    auto damaged = source.damaged.find({topic.name, i});
+    partition.stored_end = damaged == source.damaged.end() ? partition.state.end : damaged->second.end;
+    auto epoch = std::max(one.state.last_epoch,
+                          i < topic.partitions.size() ? topic.partitions[i].leader_epoch : leader_epoch{0});
     if (one.manifest && !one.manifest->epochs.empty())
-      partition.epoch = std::max(partition.epoch, one.manifest->epochs.back().epoch);
+      epoch = std::max(epoch, one.manifest->epochs.back().epoch);
+    partition.epoch = std::min(epoch, leader_epoch{INT32_MAX - metadata::epoch_gap}) + metadata::epoch_gap;
   }
   return plan;
 }
 
-void judge_topic(const backup& source, const stored_topic& stored, const std::optional<restore_target>& target,
+void judge_topic(const restore_source& source, const stored_topic& stored, const std::optional<restore_target>& target,
                  topic_plan& topic, restore_plan& plan) {
   if (target && target->topics.contains(topic.name)) {
     auto is_ours = target->topics.at(topic.name) == topic.configs.at(std::string{restored_from_key});
     topic.action = is_ours ? topic_action::resume : topic_action::conflict;
-    if (!is_ours)
+    if (!is_ours
+        && !(target->schemas && metadata::traits_of(topic.source_name).gives_out_ids)) // it is compared instead
       plan.problems.push_back("topic '" + topic.name
                               + "' already exists and is not restored: delete it, or use --topic " + topic.source_name
                               + (plan.choices.is_deleted ? " --deleted" : "") + " --as NAME");
     return;
   }
-  for (const auto& folder : folders_of(source, stored))
+  for (const auto& folder : folders_of(source.stored, stored))
     if (target && target->owners.contains(folder)) {
       topic.action = topic_action::owned;
       plan.problems.push_back("topic '" + topic.name + "' is not restored, because topic '" + target->owners.at(folder)
@@ -88,14 +98,19 @@ void judge_topic(const backup& source, const stored_topic& stored, const std::op
       return;
     }
   for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
-    const auto& damage = stored.partitions[i].damage;
+    auto damaged = source.damaged.find({topic.source_name, i});
+    const auto& damage = damaged == source.damaged.end() ? stored.partitions[i].damage : damaged->second.why;
+    if (damage.empty())
+      continue;
+    const auto& state = topic.partitions[i].state;
     auto label = partition_label(topic.source_name, i);
-    if (!damage.empty() && plan.choices.skips_damaged) {
-      plan.notes.push_back(label + " is damaged and comes back empty: " + damage);
-    } else if (!damage.empty()) {
+    auto extent = state.has_records() ? "only below offset " + std::to_string(state.end.value()) : "empty";
+    if (plan.choices.skips_damaged) {
+      plan.notes.push_back(label + " is damaged and comes back " + extent + ": " + damage);
+    } else {
       topic.action = topic_action::damaged;
       plan.problems.push_back(label + " is damaged, so its topic is not restored: " + damage
-                              + "; --skip-damaged restores the other partitions");
+                              + "; --skip-damaged restores the other partitions, and this one " + extent);
     }
   }
 }
@@ -146,9 +161,10 @@ std::string some_names(const std::vector<std::string>& names) {
                                         : text;
 }
 
-void plan_restored_topics(const backup& source, const std::optional<restore_target>& target, restore_plan& plan) {
+void plan_restored_topics(const restore_source& source, const std::optional<restore_target>& target,
+                          restore_plan& plan) {
   topic_remarks remarks;
-  for (const auto& [name, stored] : source.topics) {
+  for (const auto& [name, stored] : source.stored.topics) {
     if (!metadata::traits_of(name).is_restorable)
       continue;
     auto topic = plan_one_topic(source, stored, plan.choices);
@@ -159,9 +175,11 @@ void plan_restored_topics(const backup& source, const std::optional<restore_targ
         remarks.reduced.push_back(topic.name);
     }
     if (topic.action == topic_action::create)
-      remarks.add(topic, source.snapshot.image->broker_configs(metadata::every_broker));
+      remarks.add(topic, plan.snapshot.image->broker_configs(metadata::every_broker));
     plan.topics.push_back(std::move(topic));
   }
+  std::ranges::stable_partition(plan.topics,
+                                [](const auto& one) { return metadata::traits_of(one.name).is_backed_up_first; });
   remarks.add_notes(plan.notes);
 }
 

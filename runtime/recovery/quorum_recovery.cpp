@@ -111,13 +111,12 @@ result<void> rewrite_log(storage::file_system& fs, const recovery_plan& plan) {
 
 /// Whether the node is still the only voter after its own recovery, so that another one would only fence the nodes that
 /// have rejoined.
-bool is_freshly_recovered(const cluster_lineage& lineage, node_id node, const storage::durable_log::opened& stored,
-                          const raft::membership& members) {
-  return lineage.survivor == node && members.voters.size() == 1 && members.has(node)
-         && (!members.awaited.empty() || stored.entries.empty());
+bool is_freshly_recovered(const cluster_lineage& lineage, node_id node, const replayed_log& log) {
+  return lineage.survivor == node && log.members.voters.size() == 1 && log.members.has(node)
+         && (!log.members.awaited.empty() || log.last.index.value() == lineage.last_index + raft::recovery_index_gap);
 }
 
-void find_lost_metadata(storage::file_system& fs, rejoin_plan& plan) {
+void find_lost_metadata(storage::file_system& fs, rejoin_plan& plan, bool is_next_recovery) {
   auto stored = storage::durable_log::read(fs, log_directory(plan.directory));
   if (!stored)
     return;
@@ -126,9 +125,14 @@ void find_lost_metadata(storage::file_system& fs, rejoin_plan& plan) {
   auto common = replay_log(*stored, end_index);
   if (!own || !common)
     return;
+  plan.own = own->image;
+  if (!is_next_recovery)
+    return;
   plan.lost_entries = own->last.index.value() - std::min(own->last.index.value(), end_index);
   if (common->last.index.value() > end_index)
     return;
+  if (common->last.index.value() == end_index)
+    plan.recovered = common->image;
   plan.lost_topics.emplace();
   own->image->for_each_topic([&](const metadata::topic& topic) {
     if (!common->image->find_topic(topic.id))
@@ -157,7 +161,7 @@ result<recovery_plan> plan_recovery(storage::file_system& fs, const std::string&
   if (auto mismatch = metadata::feature_mismatch(node, metadata::supported_features(), log->image->features()))
     return fail(errc::wrong_format, directory + ": " + *mismatch);
   auto lineage = cluster_lineage::parse(log->image->lineage());
-  auto is_done = is_freshly_recovered(lineage, node, *stored, log->members);
+  auto is_done = is_freshly_recovered(lineage, node, *log);
   if (!is_done)
     lineage = {lineage.cluster_id, std::max(lineage.recoveries, locked->lineage.recoveries) + 1, node,
                log->last.index.value(), static_cast<std::uint64_t>(std::max<std::int64_t>(now.value(), 0) / 1000)};
@@ -193,8 +197,7 @@ result<rejoin_plan> plan_rejoin(storage::file_system& fs, const std::string& dir
     return fail(errc::wrong_format, directory
                                         + " is from a second, separate recovery, so its replicas may conflict "
                                           "with the cluster's: start this node with an empty data directory");
-  if (plan.lineage.recoveries == own.recoveries + 1)
-    find_lost_metadata(fs, plan);
+  find_lost_metadata(fs, plan, plan.lineage.recoveries == own.recoveries + 1);
   return plan;
 }
 

@@ -36,6 +36,8 @@ struct rejoin_plan {
   /// Created by the lost entries, so the node will delete their records. Nothing: the log does not tell.
   std::optional<std::vector<std::string>> lost_topics{};
   bool is_done = false;
+  metadata::image_ptr own = metadata::metadata_image::empty(); ///< after this node's whole log
+  metadata::image_ptr recovered{}; ///< where the survivor's log ended; null if this node's does not tell
 };
 
 /// For a directory with marker::fenced. Rejoining discards its metadata log and keeps its replicas.

@@ -95,7 +95,7 @@ ROOMS = {
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
                             "runtime/links", "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier",
-                            "runtime/schema", "runtime/schema_client"],
+                            "runtime/registry:state", "runtime/schema", "runtime/schema_client"],
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.

@@ -8,10 +8,12 @@ import dataclasses
 import fcntl
 import os
 import pathlib
+import pty
 import re
 import signal
 import socket
 import struct
+import subprocess
 import sys
 
 import process
@@ -29,9 +31,13 @@ class Command:
     output: str | None = None
 
 
-def commands(page):
+def commands(page, heading=None):
+    """With a heading, only those up to the next one."""
+    text = (ROOT / page).read_text()
+    if heading:
+        text = re.search(rf"^#+ {re.escape(heading)}$(.*?)(?=^#+ |\Z)", text, re.S | re.M)[1]
     found = []
-    for block in BLOCK.finditer((ROOT / page).read_text()):
+    for block in BLOCK.finditer(text):
         if block[1]:
             found += [Command(re.sub(r"\s+# .*", "", line.strip())) for line in block[1].splitlines()]
             found[-1].output = block[2]
@@ -78,15 +84,27 @@ class Terminal:
         print(f"$ {command.line} &", flush=True)
         return Server(command.line, self)
 
+    def confirm(self, command, at_prompt=lambda: None, code=0):
+        """Runs a command that asks, and types yes. Returns both output streams."""
+        print(f"$ {command.line}", flush=True)
+        keyboard, terminal = pty.openpty()
+        with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb") as typed:
+            asking = Server(command.line, self, typed)
+            asking.await_output("Type yes")
+            at_prompt()
+            keys.write(b"yes\n")
+            check_equal(asking.process.wait(120), code, f"exit code of `{command.line}`: {asking.log.read_text()[-4000:]}")
+        return asking.log.read_text()
+
 
 class Server:
     """A command that runs until Ctrl-C."""
 
-    def __init__(self, line, terminal):
+    def __init__(self, line, terminal, stdin=subprocess.DEVNULL):
         self.line = line
         self.log = pathlib.Path(process.workdir("server")) / "output"
         script = f"trap : INT\n{terminal.setup}{line}"  # the shell outlasts Ctrl-C and passes on the exit code
-        self.process = process.launch(["setsid", "bash", "-c", script], self.log, cwd=terminal.folder)
+        self.process = process.launch(["setsid", "bash", "-c", script], self.log, cwd=terminal.folder, stdin=stdin)
         atexit.register(self.signal, signal.SIGKILL)
 
     def signal(self, number):

@@ -42,6 +42,12 @@ def consumed(member, topic):
     return troupe("consume", topic, "--from", "beginning", "--until-end", "--server", member.address)[0]
 
 
+def move(made, topic, replicas):
+    check_equal(made.ask(lambda c: c.reassign(topic, 0, replicas)), 0, "error of the reassignment")
+    process.wait_until(lambda: all(sorted(made.ask(lambda c: c.in_sync(topic), of=[member])[0][1]) == sorted(replicas) for member in made.alive()),
+                       DEADLINE_S, "the move")
+
+
 def recover(made, member, *flags, code=0):
     return "".join(troupe("recover", made.file, "--name", member.name, *flags, code=code))
 
@@ -74,9 +80,7 @@ def one_controller_and_one_broker_survive(folder):
         n1, n2, n3, n4 = made.members
         for topic, replicas in {"all": [2, 3, 1], "fourth": [4]}.items():
             made.create_topic(topic, replicas=len(replicas))
-            check_equal(made.ask(lambda c, t=topic, r=replicas: c.reassign(t, 0, r)), 0, "error of the reassignment")
-            process.wait_until(lambda t=topic, r=replicas: sorted(made.ask(lambda c: c.in_sync(t))[0][1]) == sorted(r),
-                               DEADLINE_S, "the move")
+            move(made, topic, replicas)
             produce(n1, topic, "a\nb\n")
         cluster_id, producer = view(n1)["cluster"], made.ask(lambda c: c.new_producer())
         for lost in (n2, n3):
@@ -113,6 +117,8 @@ def an_old_majority_is_fenced_and_rejoins(folder):
         n1, *old = made.members
         made.create_topic("t")
         produce(n1, "t", "kept\n")
+        move(made, made.create_topic("moved", replicas=1), [2])
+        produce(n1, "moved", "only copy\n")
         n1.kill()
 
         def is_led():
@@ -121,6 +127,7 @@ def an_old_majority_is_fenced_and_rejoins(folder):
         check("the cluster has a quorum" in recover(made, n1, "--yes", code=1), "a working quorum is not protected")
         produce(old[0], "t", "lost\n")
         troupe("topic", "create", "late", "--server", old[0].address)
+        move(made, "moved", [3])
         for member in old:
             member.kill()
         recover(made, n1, "--yes")
@@ -133,6 +140,12 @@ def an_old_majority_is_fenced_and_rejoins(folder):
         n1.kill()
         await_fencing(old[0].launch())  # without meeting the recovered node again
         n1.launch()
+        left, took = (json.loads(troupe("recover", made.file, "--name", member.name, "--rejoin", "--json", code=1)[0]) for member in old)
+        check_equal([(one["topic"], one["complete_on"]) for one in left["moved_away"]], [("moved", [3])], "what node 2 no longer has")
+        doomed = {one["topic"]: one["id"] for one in took["deleted_replicas"]}
+        check("moved" in doomed and "t" not in doomed, f"node 3 deletes {doomed}")
+        dump = ("log", "dump", old[1].data, f"--topic-partition={doomed['moved']}", "--records")
+        check("only copy" in troupe(*dump)[0] + troupe(*dump, "--journal")[0], "the advice does not save the record")
         for member in old:
             check("All records of topic late" in recover(made, member, "--rejoin", "--yes"), "the lost topic is not named")
             member.launch()

@@ -6,6 +6,7 @@ import struct
 import time
 
 import cluster
+import manual
 import node
 import process
 from report import check, check_equal
@@ -13,6 +14,7 @@ from report import check, check_equal
 PROGRAM = pathlib.Path(node.BINARY).parent / "examples/count_orders"
 TIERED = {"remote.storage.enable": "true", "retention.ms": "-1"}
 COMPACTED = {"cleanup.policy": "compact"}
+DATA_BYTE = 70  # of a data object, within its first batch
 
 
 def troupe(*arguments, code=0, lines=None):
@@ -65,6 +67,11 @@ class StoreCluster(cluster.Cluster):
 
     def restore(self, *arguments, code=0):
         return self.json("restore", "--from", self.url, "--yes", *arguments, code=code)
+
+    def restore_with_late_damage(self, data_object):
+        """Flips DATA_BYTE after the restore has checked the backups, so that it fails while the brokers load them."""
+        command = manual.Command(f"{node.BINARY} restore --config {self.file} --stall-timeout 1s")
+        return manual.Terminal(self.folder).confirm(command, lambda: flip_byte(data_object, DATA_BYTE), code=1)
 
     def own(self, *arguments, code=0):
         return self.run("tier", "own", "--from", self.url, *arguments, code=code)

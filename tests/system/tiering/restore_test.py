@@ -8,7 +8,7 @@ import secure_node
 import share_wire
 import transaction_wire
 import wire
-from backups import COMPACTED, PROGRAM, TIERED, StoreCluster, check_in, copy_of, date_snapshots, flip_byte, new_store, troupe
+from backups import COMPACTED, DATA_BYTE, PROGRAM, TIERED, StoreCluster, check_in, copy_of, date_snapshots, flip_byte, new_store, troupe
 from report import check, check_equal
 
 OFFSET_FOR_LEADER_EPOCH, ADD_OFFSETS_TO_TXN, TXN_OFFSET_COMMIT = 23, 25, 28
@@ -199,14 +199,12 @@ def an_interrupted_restore_continues_with_a_node_down():
         source.run("group", "reset-offsets", "readers", "--topic", "prices", "--to", 2)
         source.await_backup("events", "prices", OFFSETS)
         expected, hidden = [source.records(name) for name in ("events", "prices")], next(source.folder_of("prices").glob("*.data"))
-    content = hidden.read_bytes()
-    hidden.unlink()
     with StoreCluster(store, 3, broker_session_timeout_ms=2000, broker_heartbeat_interval_ms=200) as target:
-        first = target.restore("--stall-timeout", "1s", code=1)
+        first = target.restore_with_late_damage(hidden)
         for part in (hidden.name, "put it back", "remote.log.copy.disable=true", "delete the topic"):
-            check_in(part, first["problems"][0])
+            check_in(part, first)
         target.members[2].kill()
-        hidden.write_bytes(content)
+        flip_byte(hidden, DATA_BYTE)
         process.wait_until(lambda: target.brokers() == 2, 30, "the fencing of the node", step_s=0.1)
         added = target.restore()["added"]
         check_equal((added["topics"], added["offsets"], committed(target, "readers", "prices")), (0, 3, 2), "what the second run adds")

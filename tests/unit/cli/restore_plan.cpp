@@ -3,6 +3,7 @@
 #include "cli/restore/restore_plan.hpp"
 #include "cli/restore/actor_state.hpp"
 #include "cli/restore/source_choice.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 
 #include "caf/test/unit_test.hpp"
@@ -82,6 +83,24 @@ struct stored_source {
     return made.groups.at(group).offsets.at({topic, partition_id{number}});
   }
 
+  /// Each is a subject, an id and a schema.
+  static registry::registry_state registry_with(const std::vector<std::tuple<std::string, int, std::string>>& all) {
+    registry::registry_state state;
+    {
+      registry::state_editor editor{state};
+      for (const auto& [subject, id, type] : all)
+        CAF_REQUIRE(editor
+                        .replay(registry::encode_key({registry::record_type::schema, subject, 1}),
+                                R"({"schema":")" + type + R"(","id":)" + std::to_string(id) + "}")
+                        .has_value());
+    }
+    return state;
+  }
+  void add_schemas() {
+    add_topic("_schemas", 1, {tier_kind::backup, 5, offset{0}, offset{2}, leader_epoch{3}, "manifest"});
+    source.schemas = {registry_with({{"orders-value", 1, "int"}, {"other", 2, "long"}}), timestamp_ms{1'000}};
+  }
+
   restore_source source{{{metadata::metadata_image::empty()}}};
   restore_target target{"new", 3};
   restore_choices choices;
@@ -103,7 +122,7 @@ CAF_TEST(topics keep their configs except for throttles and ownership) {
                                             {"remote.storage.enable", "true"},
                                             {"retention.ms", "7"}};
   CAF_CHECK(orders.configs == expected);
-  CAF_CHECK(orders.replicas == 2 && orders.partitions.at(1).epoch == leader_epoch{4});
+  CAF_CHECK(orders.replicas == 2 && orders.partitions.at(1).epoch == leader_epoch{1'000'004});
   CAF_CHECK_EQUAL(topic_in(made, "counter-changelog").configs.at("cleanup.policy"), "compact");
   CAF_CHECK(mentions(made.notes, "fewer replicas") && mentions(made.notes, "come back empty: plain"));
   CAF_CHECK(!mentions(made.notes, "retention.ms") && made.problems.empty());
@@ -253,6 +272,96 @@ CAF_TEST(an actor that waits for its inputs blocks the restore) {
   CAF_CHECK(mentions(plan().blockers, "troupe actor pause counter"));
   target.actors["counter"].paused = true;
   CAF_CHECK(plan().blockers.empty() && plan().actors.empty());
+}
+
+CAF_TEST(producer ids start above those that the source can have reached) {
+  const timestamp_ms now{1'800'000'000'000};
+  CAF_CHECK(plan_restore(source, target, choices, now).next_producer_id == metadata::producer_id_floor(now));
+}
+
+CAF_TEST(each group that moves back or loses offsets is named) {
+  replay(
+      {record_of("fine", {"orders", 0}, 50), record_of("high", {"orders", 1}, 130), record_of("new", {"late", 0}, 1)});
+  auto notes = plan().notes;
+  CAF_CHECK(mentions(notes, "'high' had read beyond the restored records, and moves back: orders/1 from 130 to 100"));
+  CAF_CHECK(mentions(notes, "'new' loses its offsets of topics that the snapshot does not have: late"));
+  CAF_CHECK(!mentions(notes, "'fine'"));
+}
+
+CAF_TEST(what is not restored is named with its command) {
+  add_actor();
+  add_topic("counter-repartition", 1, {});
+  add_topic("__transaction_state", 1, {});
+  change(metadata::broker_config_record{node_id{2}, "log.retention.ms", "5"});
+  change(metadata::acl_record{{.name = "orders", .principal = "User:bob"}});
+  change(metadata::link_record{{"up", {.source = "a:1", .topics = {"it's.*"}, .groups = {}, .keeps_deleted = true}}});
+  change(metadata::topic_mirror_record{id_of("orders"), metadata::topic_mirror{"up", "there"}});
+  auto notes = plan().notes;
+  for (const auto* part : {"`troupe link create up --source=a:1 --topics='it'\\''s.*' --no-groups --keep-deleted`",
+                           "clients can write to", "`troupe topic delete orders`", "ACLs name User:bob",
+                           "transactional ids", "`troupe cluster config alter --broker=2 --config=log.retention.ms=5`",
+                           "waiting in topic 'counter-repartition'"})
+    CAF_CHECK_EQUAL(mentions(notes, part) ? "" : part, std::string{});
+}
+
+CAF_TEST(a damaged backup comes back up to the damage if that is accepted) {
+  shorten_partition(stored("counter-changelog", 1), offset{25});
+  source.damaged[{"counter-changelog", 1}] = {offset{40}, "bad block"};
+  CAF_CHECK(topic_in(plan(), "counter-changelog").action == topic_action::damaged);
+  choices.skips_damaged = true;
+  auto made = plan();
+  const auto& partition = topic_in(made, "counter-changelog").partitions.at(1);
+  CAF_CHECK(partition.state.last_epoch == leader_epoch{1} && partition.stored_end == offset{40});
+  CAF_CHECK(made.problems.empty() && mentions(made.notes, "comes back only below offset 25: bad block"));
+}
+
+CAF_TEST(schemas come first and with an epoch gap even if the store has none) {
+  add_topic("A", 1, {});
+  add_schemas();
+  change(metadata::topic_config_record{id_of("_schemas"), "write.caching", "true"});
+  stored("_schemas") = {};
+  auto first = plan().topics.at(0);
+  CAF_CHECK(first.name == "_schemas" && !first.configs.contains("write.caching"));
+  CAF_CHECK(first.partitions.at(0).state.kind == tier_kind::backup
+            && first.partitions[0].epoch > leader_epoch{metadata::epoch_gap});
+}
+
+CAF_TEST(records that name missing schemas are reported) {
+  add_schemas();
+  source.schemas->named_ids["orders"] = std::set{2, 3};
+  auto made = plan();
+  CAF_CHECK(mentions(made.notes, "topic 'orders' name schema ids that the store lacks: 3;"));
+  CAF_CHECK(mentions(made.notes, "registered after 1970-01-01T00:00:01.000Z is lost") && made.blockers.empty());
+  stored("_schemas") = {.folder = "folder", .damage = "bad head"};
+  CAF_CHECK(mentions(plan().blockers, "'_schemas' cannot be restored"));
+}
+
+CAF_TEST(another registry blocks the records unless it agrees on their ids) {
+  add_schemas();
+  target.topics = {{"_schemas", ""}};
+  target.schemas = registry_with({{"people", 1, "string"}, {"other", 2, "long"}});
+  CAF_CHECK(mentions(plan().blockers, "to other schemas: 1;") && mentions(plan().blockers, "records of orders may"));
+  target.schemas = registry_with({{"copy", 1, "int"}});
+  CAF_CHECK(mentions(plan().blockers, "to other schemas: 2;"));
+  target.schemas = result<registry::registry_state>{fail(errc::permission_denied, "denied")};
+  CAF_CHECK(mentions(plan().blockers, "denied"));
+  choices.is_without_schemas = true;
+  CAF_CHECK(plan().blockers.empty() && plan().problems.empty() && mentions(plan().notes, "may decode wrongly"));
+  choices.is_without_schemas = false;
+  target.schemas = registry_with({{"copy", 1, "int"}, {"later", 9, "string"}});
+  CAF_CHECK(plan().blockers.empty() && plan().problems.empty() && mentions(plan().notes, "ids of the source: 2"));
+}
+
+CAF_TEST(one topic needs the schemas only if it uses them) {
+  add_schemas();
+  choices.topics = {"orders"};
+  std::erase_if(source.stored.topics, [](const auto& one) { return one.first != "orders"; });
+  CAF_CHECK(plan().blockers.empty() && mentions(plan().notes, "`--topic _schemas`"));
+  target.schemas = registry_with({{"people", 1, "string"}});
+  source.schemas->registry = registry_with({{"by.record.Name", 1, "int"}});
+  CAF_CHECK(plan().blockers.empty());
+  source.schemas->named_ids["orders"] = std::set{1};
+  CAF_CHECK(!plan().blockers.empty());
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

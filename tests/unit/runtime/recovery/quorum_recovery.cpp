@@ -3,11 +3,13 @@
 
 #include "runtime/raft/membership.hpp"
 #include "runtime/raft/recovery.hpp"
+#include "runtime/recovery/held_replicas.hpp"
 #include "runtime/recovery/markers.hpp"
 #include "runtime/recovery/quorum_recovery.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 #include "runtime/storage/data_directory.hpp"
 #include "runtime/storage/raft_store/durable_log.hpp"
+#include "runtime/storage/segment/segment_files.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
 
 using namespace troupe;
@@ -184,6 +186,28 @@ CAF_TEST(rejoining names the topics that the survivor missed and survives a powe
     CAF_CHECK(one.stored().entries.empty() && one.stored().hard_state == storage::durable_hard_state{1});
   }
   CAF_CHECK_GREATER(step, 20u);
+}
+
+CAF_TEST(a node holds what its log assigns to it and what has segments) {
+  survivor one;
+  one.fence(one.successor());
+  auto plan = plan_rejoin(one.disk, directory, self).value();
+  auto name_of = [&](const char* topic) { return topic_partition{plan.own->find_topic(topic)->id, partition_id{0}}; };
+  const topic_partition unknown{topic_id{{9}}, partition_id{3}};
+  for (const auto& name : {unknown, name_of("elsewhere")})
+    CAF_REQUIRE(one.disk.make_directories(storage::partition_directory("/extra", name)).has_value());
+  CAF_REQUIRE(
+      storage::write_file_atomically(one.disk, storage::segment_path("/extra", unknown, {offset{0}}), "x").has_value());
+  const replica_names expected{
+      {name_of("all"), "all"}, {name_of("lagging"), "lagging"}, {name_of("late"), "late"}, {unknown, ""}};
+  CAF_CHECK(held_replicas(one.disk, {directory, "/extra"}, *plan.own, self) == expected);
+  CAF_CHECK(is_assigned(*plan.recovered, name_of("all"), self) && !is_assigned(*plan.recovered, name_of("late"), self));
+}
+
+CAF_TEST(the log of an older copy does not tell what the recovered cluster assigns) {
+  survivor one;
+  one.fence({"id", 1, node_id{2}, one.last_index + 1, 5});
+  CAF_CHECK(plan_rejoin(one.disk, directory, self)->recovered == nullptr);
 }
 
 CAF_TEST(the loser of two separate recoveries cannot rejoin with its replicas) {

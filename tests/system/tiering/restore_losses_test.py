@@ -1,0 +1,150 @@
+"""What `troupe restore` says and refuses before it acts, and that its advice works."""
+import re
+import shutil
+
+import linked
+import manual
+import node
+import process
+import report
+import wire
+from backups import COMPACTED, DATA_BYTE, TIERED, StoreCluster, check_in, copy_of, flip_byte, new_store
+from report import check, check_equal
+from schema_registry import TOPIC, Registry, avro_record, framed
+
+cases = report.Cases("restore-losses")
+
+
+def with_registry(store):
+    registry = Registry(process.free_port())
+    brokers = StoreCluster(store, schema_registry_listener=f'"127.0.0.1:{registry.port}"')
+    brokers.registry = registry
+    return brokers
+
+
+def restart(brokers, settings):
+    brokers.stop()
+    brokers.settings = settings
+    brokers.write()
+    brokers.start()
+
+
+def follow(brokers, text):
+    """Runs the commands that a message quotes."""
+    terminal = manual.Terminal(brokers.folder, f'troupe() {{ {node.BINARY} "$@" --server {brokers.address}; }}')
+    for line in re.findall(r"`(troupe [^`]+)`", text):
+        terminal.run(manual.Command(line))
+
+
+def write_with_schema(brokers, field):
+    schema_id = brokers.registry.register(f"{field}-subject", avro_record(field))
+    with brokers.connect_leader("orders") as connection:
+        connection.await_leadership("orders", 0)
+        check_equal(connection.produce("orders", 0, wire.batch([framed(schema_id)]))[0], 0, "error of the produce")
+    brokers.await_backup("orders", TOPIC)
+
+
+@cases.case
+def records_never_decode_with_another_schema():
+    store = new_store()
+    with with_registry(store) as source:
+        source.add_topic("orders", TIERED)
+        write_with_schema(source, "first")
+        schemas = source.folder_of(TOPIC)
+        source.stop()
+        earlier = copy_of(schemas)
+        write_with_schema(source.start(), "amount")
+    shutil.rmtree(schemas)
+    shutil.copytree(earlier, schemas)
+    with with_registry(store) as target:
+        check_equal(target.registry.register("people-value", avro_record("age")), 1, "the id of a client that was not stopped")
+        for flags in ((), ("--dry-run",), ("--topic", "orders")):
+            refusal, = target.restore(*flags, code=1)["problems"]
+            for part in ("to other schemas: 1;", "without schema_registry_listener", "records of orders may decode wrongly"):
+                check_in(part, refusal)
+        check_equal(target.run("topic", "list").split(), [TOPIC], "the topics after a refusal")
+        target.restore("--topic", "orders", "--as", "bytes", "--without-schemas")
+        settings = target.settings
+        restart(target, {key: value for key, value in settings.items() if key != "schema_registry_listener"})
+        follow(target, refusal)
+        check_in("topic 'orders' name schema ids that the store lacks: 2;", str(target.restore()["notes"]))
+        restart(target, settings)
+        check_in('"first"', target.registry.ok("GET", "/schemas/ids/1")["schema"])
+        check_equal(target.registry.register("people-value", avro_record("age")), 1_000_002, "the next id")
+        target.registry.ok("PUT", "/mode/amount-subject", {"mode": "IMPORT"})
+        check_equal(target.registry.register("amount-subject", avro_record("amount"), id=2), 2, "the lost schema")
+        target.restore()
+
+
+@cases.case
+def a_link_is_named_and_can_be_created_again():
+    store = new_store()
+    with linked.single_node("primary") as primary:
+        primary.create_topic("orders")
+        linked.produce(primary, "orders", "a")
+        with StoreCluster(store) as source:
+            before = linked.Link(source, "up").create(primary, "orders|it's", "--no-groups", "--rate-limit", "1MiB").catch_up().status()
+            source.await_backup()
+        with StoreCluster(store) as target:
+            note, = (one for one in target.restore()["notes"] if "link 'up'" in one)
+            check_in("clients can write to", note)
+            follow(target, note)
+            check_equal(linked.Link(target, "up").catch_up().status()["settings"], before["settings"], "the link's settings")
+            check_equal(linked.values(target, "orders"), ["a"], "the mirror")
+
+
+@cases.case
+def a_dry_run_fails_as_the_restore_would():
+    store = new_store()
+    with StoreCluster(store) as source:
+        source.produce(source.add_topic("a.b", TIERED), range(5))
+        source.produce(source.add_topic("events", TIERED), range(5))
+        source.run("group", "reset-offsets", "readers", "--topic", "events", "--to", 2)
+        source.await_backup("a.b", "events", "__consumer_offsets")
+    with StoreCluster(store) as target:
+        target.produce(target.add_topic("a_b"), [1])
+        check_in("differs from the topic a_b", target.restore("--dry-run", code=1)["problems"][0])
+        member = process.launch([node.BINARY, "consume", "a_b", "-g", "readers", "--server", target.address], target.folder / "member.log")
+        process.wait_until(lambda: "Stable" in target.run("group", "list", "--json"), 30, "the member", step_s=0.1)
+        for flags in (("--dry-run",), ()):
+            check_in("group 'readers' are not restored while it has members", target.restore(*flags, code=1)["problems"][0])
+        check_equal(target.run("topic", "list").split(), ["a_b"], "the topics after a refusal")
+        member.terminate()
+        member.wait(30)
+        target.run("topic", "delete", "a_b")
+        check_equal(target.restore()["added"]["offsets"], 1, "the offsets")
+
+
+@cases.case
+def damaged_and_empty_backups():
+    store = new_store()
+    with StoreCluster(store) as source:
+        source.add_topic("prices", COMPACTED)
+        for first in (0, 10):
+            source.produce("prices", range(first, first + 10))
+            source.await_backup("prices")
+        source.produce(source.add_topic("expired", {"cleanup.policy": "compact,delete"}), range(300))
+        source.run("topic", "delete-records", "expired", "--before", 300)
+        source.await_backup("expired")
+        newest = max(source.folder_of("prices").glob("*.data"))
+    with StoreCluster(store, 2) as target:
+        check_in("cannot read the store", target.restore_with_late_damage(newest))
+        target.produce("expired", [1])
+        check_equal([one[1] for one in target.records("expired")], [300], "the offset after an empty backup")
+        target.run("topic", "alter", "prices", "-o", "remote.log.copy.disable=true")
+        target.produce("prices", range(30))
+        flip_byte(newest, DATA_BYTE)
+        for flags in (("--dry-run",), ()):
+            check_in("to 19 of prices/0", target.restore(*flags, code=1)["problems"][0])
+        check(target.restore("--skip-damaged")["complete"], "the loss cannot be accepted")
+
+        target.run("topic", "delete", "prices")
+        flip_byte(newest, DATA_BYTE)
+        check_in("prices/0 is damaged", target.restore("--dry-run", code=1)["problems"][0])
+        check_in("comes back only below offset 10", str(target.restore("--skip-damaged")["notes"]))
+        check_equal(len(target.records("prices")), 10, "the records before the damage")
+        check_in("offsets 10 to 19 of prices/0", target.restore(code=1)["problems"][0])
+
+
+if __name__ == "__main__":
+    report.main(cases)
