@@ -206,7 +206,8 @@ private:
   /// A leader that could not compare its log with the object store may have been started from an older copy.
   std::int32_t ids_to_skip() const {
     const auto* topic = context().image->find_topic(metadata::schemas_topic_name);
-    auto is_doubtful = topic && topic->partitions.front().tier->history.unchecked_epoch > last_epoch_;
+    const auto history = topic ? topic->partitions.front().tier->history : metadata::tier_history{};
+    auto is_doubtful = history.checked_sequence > 0 && history.unchecked_epoch > last_epoch_; // a new topic is not
     return std::max(metadata::skipped_epochs(last_epoch_, context().epoch), is_doubtful ? metadata::loss_epoch_gap : 0);
   }
 

@@ -205,9 +205,11 @@ private:
       settings_.history->note_failure(version.error().detail, std::nullopt);
       return quit(version.error().detail);
     }
-    if (!has_commit_ && !actor_.definition.inputs.empty() && processor_.stores().size_bytes() > 0) {
-      auto text =
-          "it has state but no committed offsets, so inputs that it has handled may count twice; " + reset_hint();
+    if (!actor_.definition.inputs.empty()
+        && (is_state_ahead_ || (!has_commit_ && processor_.stores().size_bytes() > 0))) {
+      auto text = std::string{has_commit_ ? "its state is newer than its committed offsets"
+                                          : "it has state but no committed offsets"}
+                  + ", so inputs that it has handled may count twice; " + reset_hint();
       spdlog::warn("actor {}: instance {}: {}", actor_.definition.name, settings_.number, text);
       settings_.history->status->update([&](instance_status& status) { status.last_error = text; });
     }
@@ -239,6 +241,10 @@ private:
       return;
     if (auto applied = restorer_.on_batch(batch.records); !applied)
       return quit(applied.error().detail);
+    is_state_ahead_ |= actor_.is_exactly_once() && changelog_end_ > offset{0}
+                       && batch.records.next_offset() > changelog_end_
+                       && std::any_of(batch.records.begin(), batch.records.end(),
+                                      [this](const auto& one) { return one.offset >= changelog_end_; });
     self_->send(batch.from, client::batch_done{batch.id});
   }
 
@@ -406,6 +412,7 @@ private:
   offset changelog_end_{0};
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
+  bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets
   bool awaits_changelog_ = false;
   bool must_persist_ = false;
   bool is_purge_scheduled_ = false;

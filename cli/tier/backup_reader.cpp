@@ -220,8 +220,8 @@ result<void> backup_reader::load_state(stored_partition& into) const {
       break;
     }
   }
-  if (best.missing_from != no_offset && !best.state.is_tiered()) // what is left of a backup shows when it is read
-    into.damage.clear();
+  if (best.missing_from != no_offset) // what is left of a backup shows when it is read
+    into.damage = best.state.is_tiered() ? into.damage + ", and the restored topic needs `troupe tier repair`" : "";
   into.state = best.state;
   into.manifest = best.listed;
   auto is_single = !is_readable || std::ranges::all_of(*keys, [&](const std::string& key) {

@@ -4,6 +4,7 @@
 #include "actors/scheduler/direct_address.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <spdlog/spdlog.h>
@@ -46,8 +47,15 @@ private:
     auto record = coordinator::decode_transaction(logged.key, logged.value);
     if (!record)
       return fail(std::move(record));
+    auto id = is_before_gap_ && record->state ? record->transactional_id : "";
     core_->replay(std::move(*record));
+    if (!id.empty())
+      core_->doubt(id);
     return {};
+  }
+
+  void replay_batch(const record::batch_view& batch) override {
+    is_before_gap_ = metadata::skipped_epochs(batch.partition_leader_epoch(), context().epoch) > 0;
   }
 
   void loaded() override { carry_out(core_->loaded(now())); }
@@ -128,6 +136,7 @@ private:
   transaction_coordinator_settings settings_;
   partition_client marker_replies_;
   std::optional<coordinator::transaction_shard> core_;
+  bool is_before_gap_ = false; ///< the batch that is being replayed precedes a recovery or an adoption
   std::map<coordinator::ticket, std::pair<request_tag, transaction_client>> waiting_;
   coordinator::ticket last_ticket_ = 0;
   std::shared_ptr<transaction_metrics::shard_gauges> gauges_;

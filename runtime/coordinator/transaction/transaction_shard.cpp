@@ -23,8 +23,11 @@ const transaction_state* transaction_shard::find(const std::string& id) const {
 }
 
 void transaction_shard::replay(transaction_record record) {
-  if (auto* before = find(record.transactional_id); before && is_open(before->status))
+  const auto* before = find(record.transactional_id);
+  if (before && is_open(before->status))
     open_since_.erase(open_since_.find(before->started_at));
+  if (before && (!record.state || record.state->producer.id != before->producer.id))
+    doubted_.erase(record.transactional_id);
   if (!record.state) {
     states_.erase(record.transactional_id);
     return;
@@ -155,6 +158,10 @@ void transaction_shard::run_commands(const std::string& id, activity& work, mome
   while (!work.queue.empty() && !(draft.state && is_prepared(draft.state->status))) {
     auto count = merge_additions(work);
     auto done = apply_command(draft.state, work.queue.front().command, now.wall);
+    if (const auto* init = std::get_if<init_producer>(&work.queue.front().command);
+        init && done.writes && !done.repeats && doubted_.contains(id)
+        && draft.state->producer.id == stored->producer.id)
+      draft.state->producer = {init->unused_id, producer_epoch{0}};
     writes |= done.writes;
     if (done.repeats)
       break;

@@ -63,6 +63,9 @@ public:
       : settings_(settings), coordinator_epoch_(coordinator_epoch), last_number_(seed / 2) {}
 
   void replay(transaction_record record);
+  /// Follows the replay of an id's record if later ones may be lost. The id then gets a new producer id at its next
+  /// InitProducerId, because partitions may know its next epochs, and would drop new batches as duplicates.
+  void doubt(const std::string& id) { doubted_.insert(id); }
   transaction_output loaded(moment now);
 
   /// Any command but create_transaction_topic. It gets exactly one answer.
@@ -121,6 +124,7 @@ private:
   std::int32_t coordinator_epoch_;
   std::uint64_t last_number_; ///< of writes and marker rounds
   std::map<std::string, transaction_state> states_;
+  std::set<std::string> doubted_;
   std::multiset<timestamp_ms> open_since_;
   std::map<std::string, activity> active_;
   std::map<std::uint64_t, std::string> owners_; ///< of the writes and rounds in flight

@@ -25,16 +25,28 @@ tier_state after_commit(const tier_state& current, const tier_commit& commit) {
   return next;
 }
 
-/// The history that is adopted may have used later leader epochs, and the new epoch has the leader prepare its log
-/// again.
-void append_commit(std::vector<record>& records, const tier_commit& commit, partition state, tier_state next) {
-  auto epoch = std::max(state.leader_epoch, next.last_epoch);
-  if (next.history.is_adopted && next.manifest != state.tier->manifest && epoch.value() < INT32_MAX - epoch_gap) {
-    state.leader_epoch = epoch + (epoch < restored_epoch_max ? epoch_gap : 1);
-    ++state.partition_epoch;
-    records.push_back(to_record(commit.topic, static_cast<std::size_t>(commit.partition.value()), std::move(state)));
-  }
-  records.push_back(tier_record{commit.topic, commit.partition, std::move(next)});
+/// An adoption shows that these metadata are an older copy. Unless a recovery has done so, all partitions then skip the
+/// leader epochs that the lost future may have used. The new epoch also has the adopting leader prepare its log again.
+/// `adopted` has the last epoch of each head.
+std::vector<record> epochs_after_adoption(const metadata_image& image,
+                                          const std::map<topic_partition, leader_epoch>& adopted) {
+  auto is_behind = std::ranges::any_of(adopted, [&](const auto& one) {
+    return image.find_partition(one.first)->leader_epoch - one.second < epoch_gap / 2;
+  });
+  std::vector<record> records;
+  image.for_each_topic([&](const topic& t) {
+    for (std::size_t i = 0; i < t.partitions.size(); ++i) {
+      auto head = adopted.find({t.id, partition_id{static_cast<std::int32_t>(i)}});
+      if (!is_behind && head == adopted.end())
+        continue;
+      auto after = t.partitions[i];
+      auto epoch = std::max(after.leader_epoch, head == adopted.end() ? no_leader_epoch : head->second);
+      after.leader_epoch = epoch + (is_behind && epoch < restored_epoch_max ? epoch_gap : 1);
+      ++after.partition_epoch;
+      records.push_back(to_record(t.id, i, std::move(after)));
+    }
+  });
+  return records;
 }
 
 /// Disabling deletes records, so it does not rest on a leader's copy of the configs.
@@ -98,6 +110,7 @@ decision controller_core::on(const commit_tiers& what) {
     return made;
   std::vector<record> records;
   std::set<topic_partition> changed;
+  std::map<topic_partition, leader_epoch> adopted;
   for (const auto& commit : what.commits) {
     const auto* known = tentative_->find_partition({commit.topic, commit.partition});
     if (!known || known->leader != what.node || known->leader_epoch != commit.leader_epoch)
@@ -105,9 +118,14 @@ decision controller_core::on(const commit_tiers& what) {
     auto next = after_commit(*known->tier, commit);
     if (known->tier->is_tiered() && !next.is_tiered() && !allows_disabling(*tentative_->find_topic(commit.topic)))
       continue;
-    if (next != *known->tier && changed.insert({commit.topic, commit.partition}).second)
-      append_commit(records, commit, *known, std::move(next));
+    if (next == *known->tier || !changed.insert({commit.topic, commit.partition}).second)
+      continue;
+    if (next.history.is_adopted && next.manifest != known->tier->manifest)
+      adopted[{commit.topic, commit.partition}] = std::min(next.last_epoch, leader_epoch{INT32_MAX - epoch_gap});
+    records.push_back(tier_record{commit.topic, commit.partition, std::move(next)});
   }
+  if (!adopted.empty())
+    std::ranges::move(epochs_after_adoption(*tentative_, adopted), std::back_inserter(records));
   for (const auto& id : what.purged)
     if (tentative_->retired_topics().find(id))
       records.push_back(retired_topic_record{id, std::nullopt});

@@ -5,6 +5,7 @@
 #include "tests/integration/worker/shop.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/group_commits.hpp"
 #include "runtime/topology/actor_status.hpp"
 
 using namespace troupe;
@@ -130,6 +131,25 @@ CAF_TEST(a deleted changelog stops the actor until it is reset) {
     CAF_CHECK_EQUAL(problems(cluster), "");
     CAF_CHECK(std::ranges::any_of(cluster.admin.describe_configs({.name = "a-changelog"}).value(),
                                   [](const auto& one) { return one.value == "777000"; }));
+  }
+}
+
+CAF_TEST(state that is newer than the offsets is reported) {
+  shop cluster;
+  cluster.actor.guarantee = metadata::actor_guarantee::exactly_once;
+  cluster.place();
+  cluster.write("in", {{"x", ""}});
+  CAF_REQUIRE(cluster.commits(1));
+  auto older = fetch_group_commits(cluster.admin, "a", true).value();
+  cluster.write("in", {{"x", ""}});
+  CAF_REQUIRE(cluster.commits(2));
+  for (auto has_lost_offsets : {false, true}) {
+    pause(cluster);
+    if (has_lost_offsets)
+      CAF_REQUIRE(store_group_commits(cluster.admin, "a", older));
+    cluster.place([](auto& actor) { actor.paused = false; });
+    CAF_REQUIRE(cluster.reaches(instance_state::running));
+    CAF_CHECK_EQUAL(cluster.instances("a").at(0).last_error.starts_with("its state is newer"), has_lost_offsets);
   }
 }
 

@@ -50,10 +50,12 @@ CAF_TEST_FIXTURE_SCOPE(old_metadata_tests, rolled_back)
 
 CAF_TEST(a newer head is adopted before the partition leads) {
   CAF_REQUIRE(!bucket.objects().contains(older.manifest));
+  create("untiered");
   start();
   await_leading();
   CAF_CHECK(has_adopted());
   CAF_CHECK_GREATER(partition().leader_epoch.value(), 1'000'000);
+  CAF_CHECK_GREATER_OR_EQUAL(image().find_topic("untiered")->partitions.front().leader_epoch.value(), 1'000'000);
   settle();
   CAF_CHECK(has_adopted());
   CAF_CHECK(current().report().problem.empty());

@@ -115,6 +115,18 @@ CAF_TEST(neither the response nor a marker precedes the stored decision) {
   CAF_CHECK_EQUAL(shard.open_count(), 0u);
 }
 
+CAF_TEST(an id whose later records may be lost gets a new producer id once) {
+  init();
+  add(first);
+  fail_over();
+  shard.doubt("id");
+  CAF_CHECK_EQUAL(init(), "none");
+  CAF_CHECK(markers.back().marker.producer == first.id && !markers.back().marker.commits);
+  CAF_CHECK(given() == identity(2, 0));
+  init();
+  CAF_CHECK(given() == identity(2, 1));
+}
+
 CAF_TEST(invalid commands write nothing) {
   CAF_CHECK_EQUAL(end(first, true, false), "invalid_producer_id_mapping");
   CAF_CHECK_EQUAL(ask(describe_transaction{}), "transactional_id_not_found");
