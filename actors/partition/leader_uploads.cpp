@@ -79,6 +79,7 @@ void leader_uploads::publish_report() {
   if (!std::exchange(has_problem_, !report.problem.empty()) && has_problem_)
     context_.log_event(partition_event::tier_failed, "cannot use the object store: " + report.problem);
   report.topic = context_.topic_name;
+  report.is_loading = !is_leading_;
   ports_.board.set(context_.name, std::move(report));
 }
 
