@@ -96,11 +96,11 @@ def an_explicit_offsets_factor_waits_for_its_brokers(broker):
 def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
     with node.Node(broker.folder / "leveled", settings={"admin_listener": "off"}) as single:
         check_equal(troupe(single, "cluster", "upgrade"),
-                    "group.version        already at 1\nmetadata.version     already at 9\n"
+                    "group.version        already at 1\nmetadata.version     already at 10\n"
                     "share.version        already at 1\ntransaction.version  already at 2\n", "the text")
         check_equal(json.loads(troupe(single, "cluster", "upgrade", "--dry-run", "--json")),
                     {"dry_run": True, "features": [{"name": "group.version", "from": 1, "to": 1},
-                                                   {"name": "metadata.version", "from": 9, "to": 9},
+                                                   {"name": "metadata.version", "from": 10, "to": 10},
                                                    {"name": "share.version", "from": 1, "to": 1},
                                                    {"name": "transaction.version", "from": 2, "to": 2}]}, "the JSON")
     meta = single.data / "meta"
