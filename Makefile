@@ -108,7 +108,7 @@ failover: build ## test a cluster under crashes, pauses, power failures and netw
 
 upgrade: build ## test a rolling upgrade from each release, back and forward again, under load; CASES=0.2.0 for one
 	@$(install) upgrade
-	@cmake --build --preset release -j $(JOBS) --target faults-writer faults-verifier example-count_orders
+	@cmake --build --preset release -j $(JOBS) --target faults-writer faults-verifier example-count_orders example-event_sourcing
 	@tests/system/upgrade/run.sh $(CASES)
 
 soak: ## run the long form of every job that CI samples, and the rolling upgrade; takes hours

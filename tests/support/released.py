@@ -1,4 +1,5 @@
 """The fixtures that the released versions made (tests/system/release/make_fixtures.py), and steps that tests across versions share."""
+import collections
 import contextlib
 import pathlib
 import tarfile
@@ -8,15 +9,20 @@ import node
 import process
 import wire
 from report import check, check_equal
+from schema_registry import Registry
 
 DATA = node.ROOT / "tests/system/release/data"
-FIRST, SECOND = RELEASES = ("0.1.0", "0.2.0")
+FIRST, SECOND, THIRD = RELEASES = ("0.1.0", "0.2.0", "0.3.0")
 DATA_FIXTURES = ("single-stopped", "single-killed", "cluster-stopped", "cluster-killed")
 # Nothing in a fixture may expire, however old it gets, and no leader may move during a check.
 SETTINGS = {"log_retention_ms": -1, "offsets_retention_minutes": 2**31 - 1, "producer_id_expiration_ms": 10**14,
             "offsets_topic_num_partitions": 3, "group_initial_rebalance_delay_ms": 0, "auto_leader_rebalance_enable": "false"}
 SECOND_SETTINGS = {"transaction_state_log_num_partitions": 3, "authorizer_enable": "true"}
 SUPER_USERS = "User:ANONYMOUS;User:native"
+# The example that a release's nodes run, and its actor. Given the value 1, that sends `output` to `topic`, with the key's total.
+Counter = collections.namedtuple("Counter", "program type options topic output")
+COUNTERS = {SECOND: Counter("count_orders", "count_orders", "", "order-counts", "{}"),
+            THIRD: Counter("event_sourcing", "item", 'store = "disk"\nstandbys = 1', "stock-events", "#{} received 1")}
 
 
 def unpack(name, release=FIRST):
@@ -30,7 +36,51 @@ def deployment(name, folder, release=FIRST):
     """The node or the cluster of a data fixture, not started."""
     is_cluster = name.startswith("cluster")
     settings = SETTINGS if release == FIRST else {**SETTINGS, **SECOND_SETTINGS, "super_users": f'"{SUPER_USERS}"' if is_cluster else SUPER_USERS}
-    return cluster.Cluster(folder, settings=settings) if is_cluster else node.Node(folder, settings={**settings, "admin_listener": "off"})
+    broker = cluster.Cluster(folder, settings=settings) if is_cluster else node.Node(folder, settings={**settings, "admin_listener": "off"})
+    if release == THIRD:
+        add_third_options(broker)
+        for one in nodes_of(broker):
+            one.binary = program(release)
+    return broker
+
+
+def program(release):
+    """The example under test that can continue the release's actor. TROUPE_BIN must name one of the examples."""
+    return str(pathlib.Path(node.BINARY).with_name(COUNTERS.get(release, COUNTERS[SECOND]).program))
+
+
+def add_third_options(broker):
+    """Gives each node the object store, a second data directory and a `registry`."""
+    is_cluster = isinstance(broker, cluster.Cluster)
+    for one in nodes_of(broker):
+        one.registry = Registry(broker.fresh_port() if is_cluster else process.free_port())
+        options = {"object_store": f"file://{broker.folder}/store", "remote_upload_interval_ms": "1s",
+                   "extra_data_directories": f"{one.data}-2", "schema_registry_listener": f"127.0.0.1:{one.registry.port}"}
+        if is_cluster:
+            one.lines += [f'{key} = "{value}"' for key, value in options.items()]
+        else:
+            one.settings |= options
+    if is_cluster:
+        broker.write()
+
+
+def link_source(broker):
+    """The node that the broker's link copies from, not started."""
+    return node.Node(broker.folder / "source", settings={**SETTINGS, "admin_listener": "off"})
+
+
+def store_url(broker):
+    """Of the running broker's own objects."""
+    return f"file://{broker.folder}/store/{nodes_of(broker)[0].command('cluster', 'status')[0]['cluster']}"
+
+
+def tier_status(one, topic):
+    """Of the topic's first partition."""
+    return one.command("tier", "status", topic)[0]["topics"][0]["partitions"][0]
+
+
+def data_directories(one):
+    return sorted(one.folder.glob("data*"))
 
 
 def nodes_of(broker):
@@ -60,9 +110,10 @@ def force_snapshot(broker, topic):
 
 
 def verify_files(one):
-    """Checks every checksum in the data directory of a stopped node."""
-    done = one.tool("log", "verify", one.data, deadline_s=120)
-    check(done.returncode == 0, f"troupe log verify: {(done.stdout + done.stderr).decode()[-800:]}")
+    """Checks every checksum in the data directories of a stopped node."""
+    for directory in data_directories(one):
+        done = one.tool("log", "verify", directory, deadline_s=120)
+        check(done.returncode == 0, f"troupe log verify: {(done.stdout + done.stderr).decode()[-800:]}")
 
 
 @contextlib.contextmanager
@@ -73,10 +124,16 @@ def restore(name, release=FIRST):
         yield broker
 
 
-def start_counter(one):
-    """Places the actor of the example count_orders, which the nodes must run, with exactly-once outputs."""
+def start_counter(one, counter):
+    """Places one of COUNTERS, whose example the nodes must run, with exactly-once outputs."""
     file = one.folder / "counter.toml"
-    file.write_text("""topic = [{name = "orders", partitions = 2}, {name = "order-counts", partitions = 2}]
-        actor = [{name = "counter", type = "count_orders", inputs = ["orders"], outputs = ["order-counts"], guarantee = "exactly-once"}]
+    file.write_text(f"""topic = [{{name = "orders", partitions = 2}}, {{name = "{counter.topic}", partitions = 2}}]
+        [[actor]]
+        name = "counter"
+        type = "{counter.type}"
+        inputs = ["orders"]
+        outputs = ["{counter.topic}"]
+        guarantee = "exactly-once"
+        {counter.options}
         """)
     one.command("apply", file)

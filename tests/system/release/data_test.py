@@ -5,6 +5,7 @@ import json
 import process
 import released
 import stored_features
+import stored_services
 import stored_state
 from report import Cases, check_equal, main
 
@@ -41,7 +42,9 @@ def opens_whole(name, release):
         check_state(first, expected["state"])
         check_producer_state(broker, expected["producer"], expected["state"]["topic idempotent"]["records"])
         if release != released.FIRST:
-            stored_features.check_restored(broker, expected["features"])
+            stored_features.check_restored(broker, released.COUNTERS[release], expected["features"])
+        if release == released.THIRD:
+            stored_services.check_restored(broker, expected["services"])
         check_writes(first)
         written = stored_state.observe(first)
         check_equal(first.stop(), 0, "exit code")

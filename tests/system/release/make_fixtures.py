@@ -1,9 +1,9 @@
 """Records the fixtures in data/RELEASE from that release. Run it when a fixture must cover more, never to make a test pass.
 
-  tests/system/upgrade/build_release.sh 0.2.0
-  make -C build/released/0.2.0 install PREFIX="$PWD/build/released/0.2.0/prefix"
-  TROUPE_BIN="$(realpath build/released/0.2.0/program)" PYTHONPATH=tests/support \\
-    python3 tests/system/release/make_fixtures.py 0.2.0 build/released/0.2.0 [part of a fixture's name ...]
+  tests/system/upgrade/build_release.sh 0.3.0
+  make -C build/released/0.3.0 install PREFIX="$PWD/build/released/0.3.0/prefix"
+  TROUPE_BIN="$(realpath build/released/0.3.0/program)" PYTHONPATH=tests/support \\
+    python3 tests/system/release/make_fixtures.py 0.3.0 build/released/0.3.0 [part of a fixture's name ...]
 """
 import functools
 import json
@@ -15,6 +15,7 @@ import sys
 import process
 import released
 import stored_features
+import stored_services
 import stored_state
 import surface
 from report import Cases, check, check_equal
@@ -40,25 +41,27 @@ def record(part, lines):
 def data_directories(name):
     with released.deployment(name, process.workdir(name), RELEASE) as broker:
         nodes, producer = released.nodes_of(broker), stored_state.populate(broker)
-        features = None if RELEASE == released.FIRST else stored_features.populate(broker)
+        features = None if RELEASE == released.FIRST else stored_features.populate(broker, released.COUNTERS[RELEASE])
+        services = stored_services.populate(broker) if RELEASE == released.THIRD else None
         with broker.connect_leader("idempotent") as c:
             for sequence in range(8):
                 check_equal(c.produce("idempotent", 0, stored_state.idempotent_batch(producer, sequence)), (0, sequence), "write")
         expected = broker.folder / "expected.json"
-        expected.write_text(json.dumps({"producer": producer, "features": features, "state": stored_state.observe(nodes[0])}, indent=1))
+        expected.write_text(json.dumps({"producer": producer, "features": features, "services": services,
+                                        "state": stored_state.observe(nodes[0])}, indent=1))
         if name.endswith("stopped"):
             check_equal(broker.stop(), 0, "exit code")
     for one in nodes:  # leaving the block has killed them
         check(not stored_state.in_segments(one, b"number 7"), "the last records must be in the journal alone")
-        for file in one.data.glob("journal/*.journal"):
-            subprocess.run(["fallocate", "--dig-holes", file], check=True)
-    pack(name, broker.folder, [expected, *(one.data for one in nodes)])
+    for file in broker.folder.rglob("*.journal"):
+        subprocess.run(["fallocate", "--dig-holes", file], check=True)
+    pack(name, broker.folder, [expected, *(directory for one in nodes for directory in released.data_directories(one)),
+                               *broker.folder.glob("store"), *broker.folder.glob("source/data")])
 
 
 for fixture in released.DATA_FIXTURES:
     fixtures.add(fixture, functools.partial(data_directories, fixture))
-fixtures.add("sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.cpp")), *sorted(SOURCE.glob("examples/*.toml")),
-                                                         SOURCE / "examples/check.py", SOURCE / "config/topologies"]))
+fixtures.add("sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.*")), SOURCE / "config/topologies"]))
 fixtures.add("package", lambda: record("package", surface.package(SOURCE / "prefix")))
 fixtures.add("command_line", lambda: record("command_line", surface.command_line(RELEASE)))
 # Only what every run shows: a key that depends on timing is no promise.

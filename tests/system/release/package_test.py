@@ -15,6 +15,8 @@ from report import Cases, check
 
 PREFIX, WORK = map(pathlib.Path, sys.argv[1:3])
 CMAKE, *CMAKE_ARGUMENTS = sys.argv[3:]
+LATER_EXAMPLES = {released.SECOND: ("count_orders", "event_sourcing", "message_queue", "microservices"),
+                  released.THIRD: ("client_actors", "shop", "typed_records")}
 cases = Cases("release-package")
 
 
@@ -33,13 +35,13 @@ def examples_build(release):
     shutil.rmtree(work, ignore_errors=True)
     shutil.copytree(released.unpack("sources", release), work)
     run(CMAKE, *CMAKE_ARGUMENTS, "-S", pathlib.Path(__file__).parent / "examples", "-B", work / "build", f"-DCMAKE_PREFIX_PATH={PREFIX}",
-        f"-DEXAMPLES={work / 'examples'}")
+        f"-DEXAMPLES={work / 'examples'}", f"-DRELEASE={release.removesuffix('.0')}")
     run(CMAKE, "--build", work / "build", "--parallel", 1)  # ctest runs other tests beside this one
 
 
 def examples_run(release):
     work = WORK / release
-    later = () if release == released.FIRST else ("count_orders", "event_sourcing", "message_queue", "microservices")
+    later = [example for since, examples in LATER_EXAMPLES.items() if since <= release for example in examples]
     checkers = dict.fromkeys(("hello", "embedded_node", "realtime_analytics", "test_your_actor", *later), work)
     checkers["log_aggregation"] = node.ROOT  # the first release's checker may rotate a file before the program has opened it
     for example, tree in checkers.items():

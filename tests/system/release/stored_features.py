@@ -1,6 +1,6 @@
 """What the data fixtures hold since 0.2.0: transactions, a queue, users, ACLs, quotas and an actor's state.
 
-The nodes must run the example count_orders. Transactions time out and their ids expire as a fixture ages, so the checks hold either way.
+The nodes must run the counter's example. Transactions time out and their ids expire as a fixture ages, so the checks hold either way.
 """
 import collections
 
@@ -9,7 +9,7 @@ import released
 import transaction_wire
 from report import check, check_equal
 
-TOPICS = ("ledger", "jobs", "orders", "order-counts", "counter-changelog")
+TOPICS = ("ledger", "jobs", "orders", "order-counts", "stock-events", "counter-changelog")
 GROUPS = ("workers", "counter")
 PASSWORD = b"correct-horse"
 ORDERS = ["alice", "bob", "alice", "carol", "alice"]
@@ -31,19 +31,19 @@ def take_jobs(one, count, *flags):
     return [row["value"] for row in one.command("consume", "jobs", "--queue", "--group", "workers", "--count", count, *flags)]
 
 
-def count_orders(one, earlier):
+def count_orders(one, counter, earlier):
     """Sends ORDERS again, and checks that the actor continues from its state and counts each order once."""
     one.command("produce", "orders", "-k", ":", input="".join(f"{name}:1\n" for name in ORDERS).encode())
-    expected = sorted((name, str(n + 1)) for name, total in collections.Counter(ORDERS * (earlier + 1)).items() for n in range(total))
-    process.wait_until(lambda: len(committed(one, "order-counts")) >= len(expected), 90, "the actor's outputs", step_s=0.3)
-    check_equal(sorted(committed(one, "order-counts")), expected, "the actor's outputs")
+    expected = sorted((name, counter.output.format(n + 1)) for name, total in collections.Counter(ORDERS * (earlier + 1)).items() for n in range(total))
+    process.wait_until(lambda: len(committed(one, counter.topic)) >= len(expected), 90, "the actor's outputs", step_s=0.3)
+    check_equal(sorted(committed(one, counter.topic)), expected, "the actor's outputs")
 
 
-def populate(broker):
+def populate(broker, counter):
     """Returns what check_restored() expects."""
     first = released.nodes_of(broker)[0]
-    released.start_counter(first)
-    count_orders(first, 0)
+    released.start_counter(first, counter)
+    count_orders(first, counter, 0)
     first.command("user", "create", "alice", "--password-file", "-", input=PASSWORD)
     first.command("acl", "add", "--user", "alice", "--consumer", "--topic", "jobs", "--group", "*")
     first.command("acl", "add", "--user", "alice", "--deny", "--operation", "all", "--topic", "led", "--prefixed")
@@ -59,11 +59,11 @@ def populate(broker):
     return {"security": security(first), "transactional producer": writer.identity}
 
 
-def check_restored(broker, expected):
+def check_restored(broker, counter, expected):
     first = released.nodes_of(broker)[0]
     check_equal(security(first), expected["security"], "users, ACLs and quotas")
     check_equal(take_jobs(first, 3), ["3", "4", "5"], "unfinished jobs")
-    count_orders(first, 1)
+    count_orders(first, counter, 1)
     writer = transaction_wire.Producer(broker, "ledger")
     check(list(writer.identity) > expected["transactional producer"], f"the release's producer is not fenced by {writer.identity}")
     check_equal((writer.add(), writer.produce(b"new"), writer.end(True)), (0, 0, 0), "a new transaction")

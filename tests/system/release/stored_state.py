@@ -21,7 +21,7 @@ def idempotent_batch(producer, sequence):
 
 
 def in_segments(one, text):
-    return any(text in file.read_bytes() for file in one.data.glob("topics/*/*/*.log"))
+    return any(text in file.read_bytes() for file in one.folder.glob("data*/topics/*/*/*.log"))
 
 
 def populate(broker):

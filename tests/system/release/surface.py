@@ -8,6 +8,7 @@ import node
 import process
 import released
 from report import check
+from schema_registry import avro_record
 
 ROUTES = ("/", "/index.html", "/health", "/health/live", "/health/ready", "/metrics", "/metrics?detail=partitions", "/v1/overview",
           "/v1/cluster", "/v1/topics", "/v1/topics?limit=1", "/v1/topics/orders", "/v1/topics/orders/records", "/v1/topics/missing",
@@ -43,6 +44,22 @@ LATER_ONLINE = (
 LATER_ROUTES = ("/v2/session", "/v2/cluster", "/v2/topology", "/v2/users", "/v2/quotas", "/v2/node?id=1", "/v2/topics",
                 "/v2/topic?name=orders", "/v2/topic?name=missing", "/v2/configs?type=topic&name=orders", "/v2/groups",
                 "/v2/group?name=live", "/v2/actor?name=mirror", "/v2/transactions")
+# Since 0.3.0. STORE is the object store's URL, and SOURCE a node with the topic "shipments".
+THIRD_ONLINE = (
+    "topic create archive -o remote.storage.enable=true -o write.caching=true", "produce archive", "tier status", "tier status archive",
+    "tier status missing", "topic describe archive", "tier verify --from STORE --topic archive --full",
+    "restore --from STORE --topic archive --as restored --dry-run", "restore --from STORE --topic archive --as restored --yes",
+    "restore --from STORE --topic missing --as other --yes", "schema register orders-value order.avsc", "schema check orders-value order.avsc",
+    "schema list", "schema list orders-value", "schema get orders-value", "schema get missing", "schema compatibility orders-value",
+    "schema register spare-value order.avsc", "schema delete spare-value", "link check --source SOURCE", "link create old --source SOURCE",
+    "link create old --source SOURCE", "link status old --wait", "link status missing", "link list", "link verify old", "link pause old",
+    "link resume old", "link alter old --rate-limit 10MiB", "link status old --wait", "link failover old --dry-run", "actor tell mirror a b",
+    "actor get mirror a", "cluster pin orders", "cluster moves", "cluster unpin orders", "cluster drain 3 --dry-run", "cluster undrain 3",
+    "cluster ok-to-stop 3 --wait 30s")
+THIRD_ROUTES = ("/health/caught-up", "/health/ok-to-stop", "/v2/links", "/v2/link?name=old", "/v2/subjects", "/v2/subject?name=orders-value",
+                "/v2/schema?id=1", "/v2/topic?name=archive")
+REGISTRY_ROUTES = ("/subjects", "/subjects/orders-value/versions", "/subjects/orders-value/versions/latest", "/subjects/missing/versions",
+                   "/schemas", "/schemas/ids/1", "/schemas/ids/1/versions", "/schemas/types", "/config", "/mode", "/contexts")
 APPLICATION = """topic = [{name = "copies", partitions = 3}]
 actor = [{name = "mirror", type = "copy", inputs = ["orders"], outputs = ["copies"]}]
 """
@@ -126,6 +143,22 @@ def has_caught_up(member):
     return actor["state"] == "running" and actor["lag"] == 0
 
 
+def services(brokers, commands):
+    """What 0.3.0 has added."""
+    first = brokers.members[0]
+    (brokers.folder / "order.avsc").write_text(avro_record("a"))
+    for line in THIRD_ONLINE:
+        yield from commands([line])
+        if line.startswith("produce"):
+            process.wait_until(lambda: any(brokers.folder.glob("store/*/cluster/*"))
+                               and released.tier_status(first, "archive")["tiered_end"] > 0, 60, "the upload", step_s=0.2)
+    yield from routes(first, THIRD_ROUTES)
+    for route in REGISTRY_ROUTES:
+        status, answer = first.registry.call("GET", route)
+        yield from (f"registry GET {route}: {status}", *json_keys(answer, f"registry GET {route}: $"))
+    yield from commands(("link promote old", "link delete old"))
+
+
 def running_cluster(release):
     """Exit codes, JSON keys, routes, metrics and Kafka APIs of three nodes: healthy, with one down, and stopped."""
     folder = process.workdir("surface")
@@ -134,10 +167,16 @@ def running_cluster(release):
         member.admin = f"127.0.0.1:{brokers.fresh_port()}"
     brokers.write()
     first, second, third = brokers.members
+    source = released.link_source(brokers)
+    if release == released.THIRD:
+        released.add_third_options(brokers)
 
     def commands(lines, state="", flag=" --json"):
         for line in lines:
-            yield from outcome(line + state, line.replace("ADMIN", first.admin) + flag, folder, {"TROUPE_SERVER": first.address})
+            words = line.replace("ADMIN", first.admin).replace("SOURCE", source.address)
+            if "STORE" in line:
+                words = words.replace("STORE", released.store_url(brokers))
+            yield from outcome(line + state, words + flag, folder, {"TROUPE_SERVER": first.address})
 
     for line in ("cert authority certs", *(f"cert node certs --node {m.node_id}" for m in brokers.members)):
         yield from outcome(line, line, folder)
@@ -158,6 +197,10 @@ def running_cluster(release):
                     process.wait_until(lambda: has_caught_up(first), 60, "the actor to catch up", step_s=0.2)
             released.await_settled(brokers)
             yield from routes(first, LATER_ROUTES)
+        if release == released.THIRD:
+            with source:
+                source.command("produce", source.create_topic("shipments"), input=b"one\n")
+                yield from services(brokers, commands)
         consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:

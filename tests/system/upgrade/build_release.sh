@@ -1,12 +1,13 @@
 #!/bin/bash
 # Builds a release from git history, once: build_release.sh RELEASE makes build/released/RELEASE/program. Since 0.2.0 that is
-# the example count_orders, which has all of troupe's commands and an actor with state.
+# an example, which has all of troupe's commands and an actor with state.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 case ${1:-} in
   0.1.0) commit=b089012c5bba4f9ef6b507ed033d190d28a34207 target=troupe program=troupe ;;
   0.2.0) commit=ae242ff4cb8e03a1cbd30cac79b7381fd7167b03 target=example-count_orders program=examples/count_orders ;;
-  *) echo "usage: $0 0.1.0|0.2.0" >&2; exit 2 ;;
+  0.3.0) commit=e3acb34745084e9d955087c1432b799ab02c3e9b target=example-event_sourcing program=examples/event_sourcing ;;
+  *) echo "usage: $0 0.1.0|0.2.0|0.3.0" >&2; exit 2 ;;
 esac
 source=build/released/$1
 if [ "$(cat "$source/commit" 2> /dev/null)" != "$commit" ]; then

@@ -22,7 +22,7 @@ class OrderWriter(Client):
         keys = [f"customer {(self.transactions + i) % 7}" for i in range(3)]
         self.producer.begin_transaction()
         for key in keys:
-            self.producer.produce("orders", b"order", key)
+            self.producer.produce("orders", b"1", key)
         self.producer.flush(120)
         if self.transactions % 3 == 0:
             self.end(self.producer.abort_transaction)
@@ -45,9 +45,11 @@ class OrderWriter(Client):
 
 
 class FeatureWorkload(Workload):
+    counter = released.COUNTERS[released.SECOND]
+
     def __init__(self, brokers):
         super().__init__(brokers)
-        released.start_counter(brokers.members[0])
+        released.start_counter(brokers.members[0], self.counter)
         brokers.create_topic("jobs")
         brokers.members[0].command("group", "config", "workers", "--config", "share.auto.offset.reset=earliest")
         self.orders, self.jobs, self.users = OrderWriter(brokers), 0, []
@@ -74,14 +76,14 @@ class FeatureWorkload(Workload):
                                f"all users on {member.name}", step_s=0.2)
 
     def counts(self):
-        rows = self.brokers.members[0].command("consume", "order-counts", "--from-beginning", "-e", "--isolation", "read_committed")
-        return sorted((row["key"], int(row["value"])) for row in rows)
+        rows = self.brokers.members[0].command("consume", self.counter.topic, "--from-beginning", "-e", "--isolation", "read_committed")
+        return sorted((row["key"], row["value"]) for row in rows)
 
     def finish(self):
         summary = super().finish()
         self.orders.stop()
         self.administer()
-        expected = sorted((key, n + 1) for key, total in self.orders.totals.items() for n in range(total))
+        expected = sorted((key, self.counter.output.format(n + 1)) for key, total in self.orders.totals.items() for n in range(total))
         check(expected, "no transaction was committed")
         process.wait_until(lambda: len(self.counts()) >= len(expected), 120, "the actor to catch up", step_s=0.5)
         check_equal(self.counts(), expected, "the actor's running totals")

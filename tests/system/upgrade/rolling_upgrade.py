@@ -6,29 +6,31 @@ import time
 
 import cluster
 import load
-import node
 import process
 import released
 import wire
 from confluent_kafka import KafkaError, KafkaException, Producer
 from feature_workload import FeatureWorkload
 from report import check, check_equal
+from service_workload import ServiceWorkload
 from workload import Workload, client_settings, read_all, send
 
-RELEASE, OLD, NEW = *sys.argv[1:], node.BINARY
+RELEASE, OLD = sys.argv[1:]
+NEW = released.program(RELEASE)
 IS_FIRST = RELEASE == released.FIRST
 VERSION = {OLD: "old", NEW: "new"}
-RELEASED_LEVEL = 7 if IS_FIRST else 8
+RELEASED_LEVEL, WORKLOAD = {released.FIRST: (7, Workload), released.SECOND: (8, FeatureWorkload), released.THIRD: (9, ServiceWorkload)}[RELEASE]
 LARGE_VALUE = random.Random(1).randbytes(10_000_000)  # 0.1.0 stores batches of up to 8 MiB
 
 
-def file_digests(folder):
-    return {(path, hashlib.sha256(path.read_bytes()).hexdigest()) for path in folder.rglob("*") if path.is_file() and path.name != "lock"}
+def file_digests(member):
+    return {(path, hashlib.sha256(path.read_bytes()).hexdigest())
+            for folder in released.data_directories(member) for path in folder.rglob("*") if path.is_file() and path.name != "lock"}
 
 
 class Upgrade:
     def __init__(self, brokers):
-        self.brokers, self.workload = brokers, Workload(brokers) if IS_FIRST else FeatureWorkload(brokers)
+        self.brokers, self.workload = brokers, WORKLOAD(brokers)
         self.topics = {}  # created along the way -> the values in partition 0
         self.mixed_controllers = set()
         self.began = time.monotonic()
@@ -157,11 +159,11 @@ class Upgrade:
         """On every node in turn, the first after kill -9. Meanwhile the other replicas serve all the data."""
         for index, member in enumerate(self.brokers.members):
             self.stop(member, crash=index == 0)
-            before, member.binary = file_digests(member.data), OLD
+            before, member.binary = file_digests(member), OLD
             done = process.run(member.argv(), 60)
             message = (done.stdout + done.stderr).decode()
             check(done.returncode > 0 and "metadata.version" in message, f"the old binary: exit {done.returncode}: {message[-800:]}")
-            check_equal(file_digests(member.data) ^ before, set(), "files that the old binary changed")
+            check_equal(file_digests(member) ^ before, set(), "files that the old binary changed")
             self.verify_topics()
             self.start(member, NEW)
         self.report("the old binary refuses to start and changes no file")
@@ -184,6 +186,8 @@ def main():
     brokers = cluster.Cluster(process.workdir("upgrade"), settings={"group_initial_rebalance_delay_ms": 0})
     for member in brokers.members:
         member.binary, member.start_deadline_s, member.stop_deadline_s = OLD, 60, 60
+    if RELEASE == released.THIRD:
+        released.add_third_options(brokers)
     try:
         with brokers:
             Upgrade(brokers).run()

@@ -1,13 +1,13 @@
 #!/bin/bash
 # `make upgrade`: rolls three nodes from each release to this version, back and forward again under load, then finalizes.
 #
-#   run.sh [RELEASE...]     0.1.0 and 0.2.0 by default
+#   run.sh [RELEASE...]     all by default
 #
 # With one release, TROUPE_RELEASED_BIN may name its program; without it, that is built from git history.
 set -euo pipefail
 [ -z "${TROUPE_RELEASED_BIN:-}" ] || TROUPE_RELEASED_BIN=$(realpath -e "$TROUPE_RELEASED_BIN")
 cd "$(dirname "$0")/../../.."
-[ $# -gt 0 ] || set -- 0.1.0 0.2.0
+[ $# -gt 0 ] || set -- 0.1.0 0.2.0 0.3.0
 [ -z "${TROUPE_RELEASED_BIN:-}" ] || [ $# = 1 ] || { echo "upgrade: name the release that TROUPE_RELEASED_BIN is" >&2; exit 2; }
 build=$(realpath -m "${TROUPE_BUILD:-build/release}")
 export TROUPE_BIN="${TROUPE_BIN:-$build/examples/count_orders}" TROUPE_FAULTS_PROGRAMS="$build/tests/system/faults"

@@ -1,7 +1,7 @@
-# A user's project: the release's examples, in the folder EXAMPLES, built against the installed package.
+# A user's project that asks for the version RELEASE: its examples, in the folder EXAMPLES, built against the installed package.
 cmake_minimum_required(VERSION 3.25)
 project(released_examples LANGUAGES CXX)
-find_package(troupe 0.1 REQUIRED)
+find_package(troupe ${RELEASE} REQUIRED)
 add_compile_options(-O0)
 file(GLOB sources ${EXAMPLES}/*.cpp)
 foreach(source ${sources})
@@ -16,3 +16,8 @@ foreach(source ${sources})
     set(first ${example})
   endif()
 endforeach()
+if(TARGET typed_records)
+  add_custom_command(OUTPUT invoice.pb.cc invoice.pb.h COMMAND protoc -I ${EXAMPLES} --cpp_out=. invoice.proto)
+  target_sources(typed_records PRIVATE invoice.pb.cc)
+  target_include_directories(typed_records PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+endif()
