@@ -120,6 +120,8 @@ public:
       return topic_mirror_record{id(), {text(), text(), id(), mirror_state::paused, timestamp_ms{number()}, {text()}}};
     case 34:
       return mirror_progress_record{id(), partition_id{number()}, progress()};
+    case 35:
+      return store_writer_record{writer_token{static_cast<std::uint32_t>(number())}};
     }
     CHECK(false, "a kind that there is not");
   }
