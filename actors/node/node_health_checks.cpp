@@ -37,19 +37,16 @@ caf::behavior disk_prober(disk_prober_actor* self, std::shared_ptr<storage::watc
   return {[](caf::unit_t) {}}; // an actor without a behavior would end
 }
 
-/// Whether the directory is online, after failing an extra one that was removed or unmounted. Writes to its open files
-/// would still succeed. The check may block, so it is for the prober only.
+/// Whether the directory is online, after failing an extra one that was removed or unmounted. If that is the first one,
+/// its next checkpoint ends the node. The check may block, so it is for the prober only.
 std::function<bool()> presence_check(const node_parts& parts, std::size_t index) {
-  return [board = parts.directories, files = parts.ports.files, index, disk = parts.ports.disks[index]] {
+  return [board = parts.directories, index, disk = parts.ports.disks[index]] {
     if (!board->lock()->is_online(index))
       return false;
-    if (index == 0)
-      return true;
-    if (const storage::watched_disk::operation timed{*disk, false, 0};
-        files->exists(disk->options().directory + "/meta").value_or(true))
-      return true;
-    fail_directory(*board, index, "its data is gone: it was removed or unmounted while the node was running");
-    return false;
+    auto present = disk->check_presence();
+    if (!present && index > 0)
+      fail_directory(*board, index, present.error().detail);
+    return present.has_value();
   };
 }
 

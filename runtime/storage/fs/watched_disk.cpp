@@ -74,6 +74,17 @@ bool watched_disk::probe() {
   return seems_slow() && write_probe();
 }
 
+result<void> watched_disk::check_presence() {
+  const operation timed{*this, false, 0};
+  const bool was_there = has_seen_meta_;
+  auto is_there = files_.exists(options_.directory + "/meta");
+  if (is_there.value_or(false))
+    has_seen_meta_ = true;
+  else if (is_there && was_there)
+    return fail(errc::io_error, options_.directory + " was removed or unmounted while the node was running");
+  return {};
+}
+
 result<void> watched_disk::refill() {
   return files_.open(reserve_path(), {.create = true, .write = true})
       .and_then([this](const std::unique_ptr<file>& reserve) { return reserve->allocate(options_.reserve_bytes); })

@@ -58,6 +58,10 @@ public:
   /// Whether the last probe found the disk close to full, so that what has a copy elsewhere should leave it.
   bool is_filling() const noexcept { return is_filling_; }
 
+  /// errc::io_error once the directory's file meta, which an earlier call has seen, is gone. Writes to open files would
+  /// still succeed then, and new files would land in the mount point. Blocks.
+  result<void> check_presence();
+
   void note_refusal() { was_refused_ = true; }
   /// Gives up that much of the reserve, or the rest. False if none is left.
   bool release(std::uint64_t size_bytes);
@@ -82,6 +86,7 @@ private:
   std::atomic<bool> is_low_{false};
   std::atomic<bool> is_filling_{false};
   std::atomic<bool> was_refused_{false};
+  std::atomic<bool> has_seen_meta_{false};
   std::mutex mutex_;             ///< guards all that follows
   std::vector<pending> pending_; ///< oldest first
   std::uint64_t last_id_ = 0;

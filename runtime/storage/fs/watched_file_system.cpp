@@ -39,6 +39,13 @@ struct watched_place {
         return done;
     }
   }
+
+  /// For work that adds a file or a directory. Deleting records needs that too, so it may use the reserve anywhere.
+  template <class Work>
+  std::invoke_result_t<Work> creating(Work work) const {
+    auto present = disk ? disk->check_presence() : result<void>{};
+    return present.and_then([&] { return watched_place{disk}.growing(work); });
+  }
 };
 
 class watched_file final : public file {
@@ -90,16 +97,17 @@ public:
 
   result<std::unique_ptr<file>> open(const std::string& path, open_options options) override {
     auto place = place_of(path);
-    auto opened = place.growing([&] { return plain_.open(path, options); });
+    auto work = [&] { return plain_.open(path, options); };
+    auto opened = options.create ? place.creating(work) : place.timed(work);
     if (!opened || !place.disk)
       return opened;
     return std::make_unique<watched_file>(shared_from_this(), std::move(*opened), place, options.data_sync);
   }
   result<void> make_directories(const std::string& path) override {
-    return place_of(path).timed([&] { return plain_.make_directories(path); });
+    return place_of(path).creating([&] { return plain_.make_directories(path); });
   }
   result<void> make_directory(const std::string& path) override {
-    return place_of(path).growing([&] { return plain_.make_directory(path); });
+    return place_of(path).creating([&] { return plain_.make_directory(path); });
   }
   result<std::vector<std::string>> list(const std::string& path) const override { return plain_.list(path); }
   result<bool> exists(const std::string& path) const override { return plain_.exists(path); }
@@ -108,7 +116,7 @@ public:
   }
   result<void> remove_all(const std::string& path) override { return plain_.remove_all(path); }
   result<void> rename(const std::string& from, const std::string& to) override {
-    return place_of(to).growing([&] { return plain_.rename(from, to); });
+    return place_of(to).creating([&] { return plain_.rename(from, to); });
   }
   result<void> sync_directory(const std::string& path) override {
     return place_of(path).timed([&] { return plain_.sync_directory(path); });

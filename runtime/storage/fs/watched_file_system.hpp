@@ -1,5 +1,6 @@
 // A file system that reports the operations below each data directory to that directory's watched_disk, and retries
-// with space from its reserve when a file other than a journal file or a segment finds none.
+// with space from its reserve when it finds none, unless it writes to a journal file or a segment. Nothing is created
+// in a directory that has vanished.
 #pragma once
 
 #include "runtime/storage/fs/watched_disk.hpp"

@@ -81,6 +81,9 @@ result<void> segment_store::queue_write(const flush_request& request, touched& o
   if (!writes_to_segment(request))
     return {};
   if (request.creates_segment) {
+    if (request.size_bytes > 0) // first, because a new file or directory may draw on the reserve
+      if (auto room = check_room(fs_, options_.directory, request.size_bytes, options_.disk_reserve_bytes); !room)
+        return room;
     if (auto made = make_directory(request.partition, out); !made)
       return made;
     out.directories.insert(partition_directory(options_.directory, request.partition));

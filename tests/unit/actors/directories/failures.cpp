@@ -66,6 +66,27 @@ CAF_TEST(a directory that is removed under a running node fails) {
   CAF_CHECK(three.has_all_records("t"));
 }
 
+CAF_TEST(nothing is written into the mount point of a directory that has vanished) {
+  directory_cluster one{1};
+  one.start();
+  one.create("t", {{1}});
+  one.create("u", {{1}});
+  one.write("u", 10);
+  auto& disk = one.node(1).disk;
+  auto is_mounted = true;
+  disk.on_operation = [&](std::string_view kind, const std::string& path) { // just before a flush creates its files
+    if (kind == "write" && path.starts_with("disk2/journal") && std::exchange(is_mounted, false))
+      CAF_REQUIRE(disk.rename("disk2", "unmounted") && disk.make_directories("disk2"));
+  };
+  producer writer{one.client(), {.delivery_timeout_ms = 3'000, .request_timeout_ms = 1'000}};
+  for (int i = 0; i < 3; ++i)
+    writer.send("u", "key", std::string(900'000, 'v'));
+  static_cast<void>(writer.flush());
+  CAF_CHECK(one.reaches(1, "data: t-0; disk2: failed; disk3:"));
+  CAF_CHECK_EQUAL(one.entries(1, "disk2"), 0u);
+  disk.on_operation = {};
+}
+
 CAF_TEST(the last leader does not lead again with a replaced disk) {
   directory_cluster three{3};
   three.start();

@@ -73,6 +73,25 @@ CAF_TEST(the reserve takes the metadata log and the checkpoint but no records) {
   CAF_CHECK_EQUAL(plain.content("data/reserve")->size(), reserve_bytes);
 }
 
+CAF_TEST(the reserve takes the empty segment that a deletion creates) {
+  plain.fail_always("open", "data/topics/empty", errc::no_space);
+  plain.on_operation = [this](std::string_view kind, const std::string&) {
+    if (kind == "truncate")
+      plain.clear_failures();
+  };
+  CAF_CHECK(files->open("data/topics/empty", {.create = true, .write = true}));
+  CAF_CHECK(disk->reserved_bytes() < reserve_bytes);
+}
+
+CAF_TEST(nothing is created in a directory that has lost its file meta) {
+  CAF_REQUIRE(write_file_atomically(*files, "data/meta", "meta") && write_synced("data/checkpoint"));
+  CAF_REQUIRE(plain.remove_all("data") && plain.make_directories("data"));
+  CAF_CHECK(write_synced("data/checkpoint").error() == errc::io_error);
+  CAF_CHECK(files->make_directory("data/topics").error() == errc::io_error);
+  CAF_CHECK(files->make_directories("data/future/1").error() == errc::io_error);
+  CAF_CHECK(plain.list("data").value().empty());
+}
+
 CAF_TEST(the reserve counts as free space) {
   CAF_CHECK(files->free_bytes("data/topics") == 4 * limits::mib);
   plain.set_capacity(limits::mib);
