@@ -67,6 +67,15 @@ error controller_core::check_registration(const register_broker& what) const {
     return {errc::wrong_cluster, "this is cluster " + tentative_->lineage() + ", and node "
                                      + std::to_string(what.node.value()) + " belongs to "
                                      + what.cluster_id.substr(0, host_max_bytes)};
+  // The broker would take the newer topics for deleted ones. A node without peers, which is not fenced, checks that
+  // itself.
+  if (what.fenced && what.last_epoch > tentative_->last_broker_epoch())
+    return {errc::invalid_request, "node " + std::to_string(what.node.value()) + " has had broker epoch "
+                                       + std::to_string(what.last_epoch.value())
+                                       + ", but the controllers' metadata end at "
+                                       + std::to_string(tentative_->last_broker_epoch().value())
+                                       + ", so they are an older copy: stop all nodes, and run `troupe recover` on the "
+                                         "one with the newest metadata"};
   auto* known = tentative_->find_broker(what.node);
   if (known && known->incarnation != what.incarnation && !known->fenced && !known->shutting_down
       && watch_.is_alive(what.node, known->epoch, now_ms_))

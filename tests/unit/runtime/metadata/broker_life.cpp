@@ -202,6 +202,12 @@ CAF_TEST(an older copy of a directory counts as lost) {
   CAF_CHECK(!restart(1, epoch_of(1)).is_older_copy);
 }
 
+CAF_TEST(metadata that are older than a broker refuse it every time) {
+  for (int attempt = 0; attempt < 2; ++attempt)
+    CAF_CHECK(restart(1, epoch_of(3) + 1).what.detail.find("troupe recover") != std::string::npos);
+  CAF_CHECK(restart(3, epoch_of(3)).what.code == errc::none);
+}
+
 CAF_TEST(who died before it could serve has lost nothing) {
   spread("a", {1});
   auto noted = epoch_of(1);
