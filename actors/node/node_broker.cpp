@@ -267,9 +267,8 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
   auto meta = std::make_shared<meta_file_writer>(parts, cluster.gate);
   plan.store_registration = [meta, parts](const broker_registered& registered) {
     auto joined = meta->join(registered.cluster_id, registered.epoch);
-    auto epoch = has_peers(parts->options) ? registered.epoch.value() : 0;
     return joined.and_then([&] { return storage::forget_damage(*parts->ports.files, parts->options.data_directory); })
-        .and_then([&] { return register_extra_directories(*parts, registered.cluster_id, epoch); });
+        .and_then([&] { return register_extra_directories(*parts, registered.cluster_id, registered.epoch.value()); });
   };
   plan.store_level = [meta](metadata::metadata_level level) { meta->store_level(level); };
   plan.partitions = partition_settings_of(*parts, shared, cluster);

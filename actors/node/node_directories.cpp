@@ -210,7 +210,8 @@ result<void> register_extra_directories(const node_parts& parts, const std::stri
     const auto& path = parts.extra_directories[i - 1].path;
     auto joined =
         storage::join_cluster(*parts.ports.files, path, plain_cluster_id(cluster_id), broker_epoch).and_then([&] {
-          parts.directories->lock()->set_broker_epoch(i, broker_epoch);
+          // Without peers, an older copy of this directory is the best that there is.
+          parts.directories->lock()->set_broker_epoch(i, has_peers(parts.options) ? broker_epoch : 0);
           return storage::forget_damage(*parts.ports.files, path);
         });
     if (!joined && joined.error() == errc::wrong_format)

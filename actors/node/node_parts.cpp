@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <future>
+#include <span>
 
 #include <spdlog/spdlog.h>
 
@@ -41,6 +42,45 @@ result<void> check_voters_reachable(const config::node_options& options, const r
     return {};
   return fail(errc::invalid_argument, options.data_directory + " belongs to a cluster with other controllers (nodes "
                                           + others + "), but this node has no peer listener: set peer_listener");
+}
+
+/// Of a log that cannot be decoded, the maximum: the node reports that when it replays the log.
+std::int64_t last_broker_epoch_in(const raft::restored& stored) {
+  auto image = stored.snap.state.empty() ? metadata::metadata_image::empty()
+                                         : metadata::decode_snapshot(stored.snap.state.view());
+  if (!image)
+    return INT64_MAX;
+  auto last = (*image)->last_broker_epoch();
+  for (const auto& entry : stored.entries) {
+    if (entry.kind == raft::entry_kind::members || entry.payload.empty())
+      continue;
+    auto records = metadata::decode(entry.payload.view());
+    if (!records)
+      return INT64_MAX;
+    for (const auto& one : *records)
+      if (const auto* registered = std::get_if<metadata::register_broker_record>(&one))
+        last = std::max(last, registered->epoch);
+  }
+  return last.value();
+}
+
+/// A node removes the replicas of topics that its metadata lack. Without peers, nothing else has those metadata.
+result<void> check_metadata_cover_data(const node_parts& parts, const storage::data_directory& first,
+                                       const raft::restored& stored) {
+  if (has_peers(parts.options))
+    return {};
+  if (!first.partitions.empty() && stored.entries.empty() && stored.snap.state.empty())
+    return fail(errc::invalid_argument, first.path
+                                            + " holds replicas, but its metadata log is missing: restore the whole "
+                                              "directory from a backup, or empty it");
+  for (const auto paths = config::data_directories_of(parts.options); const auto& path : std::span{paths}.subspan(1)) {
+    auto meta = storage::read_meta(*parts.ports.files, path);
+    if (meta && meta->broker_epoch > last_broker_epoch_in(stored))
+      return fail(errc::invalid_argument, path + " is newer than the metadata log in " + first.path
+                                              + ": restore all data directories from the same backup, or empty "
+                                              + path);
+  }
+  return {};
 }
 
 result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_lock> lock) {
@@ -84,6 +124,8 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
     return fail(std::move(raft));
   if (auto reachable = check_voters_reachable(options, raft->restored); !reachable)
     return fail(std::move(reachable));
+  if (auto covered = check_metadata_cover_data(parts, *directory, raft->restored); !covered)
+    return covered;
   parts.cluster_id = directory->meta.cluster_id;
   // A directory knows its cluster only since its broker was registered: whoever had lost everything, and died before
   // that, has still to say so.
