@@ -1,5 +1,7 @@
 #include "actors/coordinator/active_group.hpp"
 
+#include <spdlog/spdlog.h>
+
 namespace troupe {
 
 namespace {
@@ -35,6 +37,7 @@ private:
 
   void carry_out(coordinator::shard_output out) {
     const auto& id = settings_.id;
+    log_deletions(out);
     for (auto write : out.writes) {
       auto records = core().records_of(write);
       self_->send(settings_.parent,
@@ -70,6 +73,12 @@ active_group_actor::behavior_type active_group(active_group_actor::stateful_poin
 
 active_group_actor spawn_active_group(caf::actor_system& system, active_group_settings settings) {
   return system.spawn(active_group, std::move(settings));
+}
+
+void log_deletions(const coordinator::shard_output& out) {
+  for (const auto& one : out.deletions)
+    spdlog::info("group_coordinator: deleting the offsets of group {:?} in {} partition(s): {}",
+                 one.group.substr(0, limits::topic_name_max_bytes), one.partitions, one.cause);
 }
 
 } // namespace troupe

@@ -51,6 +51,8 @@ struct active_group_settings {
 
 active_group_actor spawn_active_group(caf::actor_system& system, active_group_settings settings);
 
+void log_deletions(const coordinator::shard_output& out);
+
 } // namespace troupe
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::group_write)

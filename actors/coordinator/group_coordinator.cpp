@@ -68,6 +68,7 @@ void group_coordinator_state::loaded() {
 }
 
 void group_coordinator_state::carry_out(coordinator::shard_output out) {
+  log_deletions(out);
   for (auto write : out.writes) {
     std::vector<coordinator::encoded_record> records;
     for (const auto& record : core_->records_of(write))

@@ -206,6 +206,7 @@ private:
   }
 
   void remove_state(const instance_name& name) {
+    spdlog::info("actor {}: instance {}: removing the unused local copy of its state", name.actor, name.instance);
     auto remove = [backends = settings_.backends, name] { backends->remove(name); };
     if (settings_.has_own_threads)
       run_blocking(self_->system(), remove);

@@ -14,6 +14,7 @@ namespace {
 
 /// The records of one batch of deletions, which so fits into what a topic takes.
 constexpr std::size_t deletions_max = 1'000;
+constexpr std::string_view topic_is_gone = "the topic was deleted";
 
 } // namespace
 
@@ -74,7 +75,25 @@ write_id group_shard::write(pending_write what) {
   return next_write_++;
 }
 
+void group_shard::note_deletions(const pending_write& what, shard_output& out) const {
+  deleted_offsets gone{what.group, 0, what.deletion_cause};
+  for (const auto& record : what.records) {
+    const auto* committed = std::get_if<offset_record>(&record);
+    const auto* share = std::get_if<share_record>(&record);
+    const auto* state = share && std::holds_alternative<std::monostate>(share->value)
+                            ? std::get_if<topic_partition>(&share->key)
+                            : nullptr;
+    if (state || (committed && !committed->value))
+      ++gone.partitions;
+    if (state && !cluster_->find(state->topic))
+      gone.cause = topic_is_gone;
+  }
+  if (gone.partitions > 0)
+    out.deletions.push_back(std::move(gone));
+}
+
 void group_shard::write_or_answer(pending_write what, shard_output& out) {
+  note_deletions(what, out);
   if (!what.records.empty())
     out.writes.push_back(write(std::move(what)));
   else if (what.then)
@@ -82,14 +101,14 @@ void group_shard::write_or_answer(pending_write what, shard_output& out) {
 }
 
 void group_shard::delete_in_batches(const std::string& id, const std::set<partition_name>& partitions,
-                                    shard_output& out) {
+                                    std::string_view cause, shard_output& out) {
   std::vector<group_record> records;
   for (auto& name : partitions) {
     records.emplace_back(offset_record{id, name, {}});
     if (records.size() == deletions_max)
-      write_or_answer({id, std::exchange(records, {})}, out);
+      write_or_answer({id, std::exchange(records, {}), {}, {}, cause}, out);
   }
-  write_or_answer({id, std::move(records)}, out);
+  write_or_answer({id, std::move(records), {}, {}, cause}, out);
 }
 
 std::vector<group_record> group_shard::group_tombstones(group_map::iterator of) {
@@ -113,7 +132,7 @@ std::set<partition_name> group_shard::offsets_in_flight(group_map::const_iterato
 shard_output group_shard::written(write_id write, errc code, moment now) {
   auto done = writes_.extract(write);
   CHECK(!done.empty(), "every write is answered once");
-  auto& [id, records, then, transaction] = done.mapped();
+  auto& [id, records, then, transaction, deletion_cause] = done.mapped();
   auto of = make(id);
   --of->second.writing;
   if (code == errc::none)
@@ -288,7 +307,7 @@ void group_shard::expire_offsets(group_map::iterator of, moment now, shard_outpu
       gone.insert(name);
   auto is_dead = gone.size() == known.offsets.committed().size() && !known.offsets.has_pending()
                  && known.members.is_deserted() && !is_writing(id);
-  delete_in_batches(id, gone, out);
+  delete_in_batches(id, gone, "they have expired", out);
   if (is_dead)
     write_or_answer({id, group_tombstones(of)}, out);
 }
@@ -311,7 +330,7 @@ shard_output group_shard::forget(const std::function<bool(const std::string&, co
     }
   shard_output out;
   for (auto& [id, names] : gone)
-    delete_in_batches(id, names, out);
+    delete_in_batches(id, names, topic_is_gone, out);
   return out;
 }
 

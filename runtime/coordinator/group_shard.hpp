@@ -27,10 +27,18 @@
 
 namespace troupe::coordinator {
 
+/// For the node's log.
+struct deleted_offsets {
+  std::string group;
+  std::size_t partitions = 0;
+  std::string_view cause;
+};
+
 struct shard_output {
   std::vector<write_id> writes; ///< in the order in which they are to be appended, BEFORE anything later
   std::vector<given_answer> answers;
   bool is_stuck = false; ///< a group's changes have outgrown a batch: discard it and start from its committed state
+  std::vector<deleted_offsets> deletions = {};
 };
 
 struct shard_counts {
@@ -105,6 +113,7 @@ private:
     std::vector<group_record> records;
     std::optional<given_answer> then = {};
     std::optional<offset_transaction> transaction = {};
+    std::string_view deletion_cause = "a client requested it";
   };
 
   group_map::iterator make(const std::string& id) { return groups_.try_emplace(id, *settings_).first; }
@@ -137,8 +146,10 @@ private:
   errc admit_from_link(group_map::const_iterator of, const commit_offsets& what) const;
   void replay_into(group_map::iterator of, const group_record& what, producer_id transaction);
   write_id write(pending_write what);
+  void note_deletions(const pending_write& what, shard_output& out) const;
   void write_or_answer(pending_write what, shard_output& out);
-  void delete_in_batches(const std::string& id, const std::set<partition_name>& partitions, shard_output& out);
+  void delete_in_batches(const std::string& id, const std::set<partition_name>& partitions, std::string_view cause,
+                         shard_output& out);
   std::vector<group_record> group_tombstones(group_map::iterator of);
   std::set<partition_name> offsets_in_flight(group_map::const_iterator of, bool only_transactional) const;
   void take(group_map::iterator of, group_output made, moment now, shard_output& out);

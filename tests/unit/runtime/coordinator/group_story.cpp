@@ -57,6 +57,8 @@ std::string group_story::code(ticket to) const {
 }
 
 void group_story::take(shard_output out) {
+  for (const auto& one : out.deletions)
+    deletions_ += one.group + ", " + std::to_string(one.partitions) + ": " + std::string{one.cause} + "\n";
   for (auto write : out.writes)
     if (holds_)
       held_.push_back(write);

@@ -76,6 +76,8 @@ public:
   }
   std::size_t waiting_writes() const { return held_.size(); }
   const std::vector<group_record>& log() const { return log_; }
+  /// A line for each deletion of offsets that the shard has announced.
+  const std::string& deletions() const { return deletions_; }
   group_shard& shard() { return *shard_; }
   moment now() const { return now_; }
 
@@ -89,6 +91,7 @@ private:
   std::unique_ptr<group_shard> shard_;
   std::vector<group_record> log_;
   std::vector<write_id> held_;
+  std::string deletions_;
   bool holds_ = false;
   ticket next_ = 1;
   std::map<ticket, given_answer> answers_;

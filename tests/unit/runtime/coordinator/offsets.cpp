@@ -145,6 +145,17 @@ CAF_TEST(offsets of a topic that a live group has dropped expire) {
   CAF_CHECK_EQUAL(s.committed("t"), 5);
 }
 
+CAF_TEST(each deletion of offsets is announced with its cause) {
+  group_story s{short_retention};
+  for (const auto* topic : {"a", "b", "c"})
+    s.commit("", -1, 1, topic);
+  s.forget([](const auto& topic, const auto&) { return topic == "a"; });
+  s.pass(6'000);
+  s.commit("", -1, 1, "d");
+  s.ask(delete_group{});
+  CAF_CHECK_EQUAL(s.deletions(), "g, 1: the topic was deleted\ng, 2: they have expired\ng, 1: a client requested it\n");
+}
+
 CAF_TEST(the offsets of a placed actor do not expire) {
   group_story s{short_retention};
   s.cluster().has_actor = true;
