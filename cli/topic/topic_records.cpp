@@ -90,16 +90,33 @@ std::vector<admin_client::deleted_records> expected_deletions(const std::string&
   return all;
 }
 
+/// Needs the end of the log only if the answer depends on it: on full disks, a new leader may never learn it.
+result<offset_map> deletion_offsets(admin_client& client, const topic_info& topic, const start_point& where) {
+  if (where.where == start_point::kind::at_time) {
+    auto found = client.list_offsets(topic, timestamp_ms{where.number});
+    if (!found || std::ranges::none_of(*found, [](const auto& one) { return one.second == no_offset; }))
+      return found;
+  }
+  return resolve_start(client, topic, where);
+}
+
 int delete_records_of(const topic_info& topic, const topic_arguments& arguments, const start_point& where,
                       const streams& to, admin_client& client) {
-  auto offsets = offsets_of(client, topic, where);
-  if (!offsets)
-    return report(to, offsets.error());
-  auto deleted = arguments.only_validates ? expected_deletions(topic.name, *offsets)
-                                          : client.delete_records(topic.name, offsets->at);
+  int code = exit_done;
+  auto before = deletion_offsets(client, topic, where);
+  if (!before && where.where == start_point::kind::end && !arguments.only_validates
+      && before.error().detail.find(wire::name(wire::error_code::offset_not_available)) != std::string::npos) {
+    code = report(to, before.error());
+    report(to, "deleting the records that are known to be committed; repeat the command for the rest");
+    before = resolve_start(client, topic, {start_point::kind::at_offset, no_offset.value()});
+  }
+  if (!before)
+    return report(to, before.error());
+  auto expect = [&](const topic_offsets& offsets) { return expected_deletions(topic.name, offsets); };
+  auto deleted = arguments.only_validates ? offsets_of(client, topic, where).map(expect)
+                                          : client.delete_records(topic.name, *before);
   if (!deleted)
     return report(to, deleted.error());
-  int code = exit_done;
   for (const auto& about : *deleted)
     code = std::max(code, report_deletion(arguments, to, about));
   return code;
