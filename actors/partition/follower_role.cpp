@@ -167,7 +167,7 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
       break;
     case kind::discard:
       context_.log_event(partition_event::copy_restarted,
-                         fmt::format("restarting the copy from broker {}: the local log ends inside a transaction",
+                         fmt::format("restarting the copy from broker {}, which may have compacted the log differently",
                                      context_.role.state.leader.value()));
       truncation_.begin(effect.at, false);
       break;

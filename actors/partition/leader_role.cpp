@@ -103,6 +103,8 @@ void leader_role::carry_out(replication::effects effects) {
     case kind::lost_records:
       if (context_.options.write_caching) // expected after an unclean stop, which the follower logs
         break;
+      if (std::ranges::count(context_.role.state.adding, node_id{static_cast<std::int32_t>(effect.who)}) > 0)
+        break; // it has restarted its copy
       context_.log_event(
           partition_event::follower_lost_records,
           fmt::format("broker {} lost records that it had acknowledged; its log ends at offset {} and it "
@@ -293,9 +295,9 @@ void leader_role::call_followers() {
 }
 
 void leader_role::share_replicated_end() {
-  if (!context_.expires_markers() || !context_.is_replicated() || !log().transactions().is_used())
+  if (!context_.expires_markers() || !context_.is_replicated())
     return;
-  // Only compacted markers can go, so this bound loses little and changes once for each compaction.
+  // Only compacted markers and tombstones can go, so this bound loses little and changes once for each compaction.
   auto end = std::min(core_.end_on_all_replicas(), log().compacted_end());
   replica_.set_replicated_end(end);
   if (std::exchange(shared_end_, end) == end || !context_.environment.gate)

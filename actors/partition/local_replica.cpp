@@ -91,13 +91,15 @@ void local_replica::assignment_changed() {
   log_->may_be_cut(context_.is_replicated());
   if (std::ranges::count(context_.role.state.isr, context_.environment.self) > 0)
     is_new_ = false;
+  if (!context_.is_replica()) // the leader no longer keeps anything for it
+    source_ = metadata::no_leader;
 }
 
 bool local_replica::may_miss_markers() const {
   const auto& state = context_.role.state;
   auto is_among = [this](const auto& nodes) { return std::ranges::count(nodes, context_.environment.self) > 0; };
   return context_.expires_markers() && (is_new_ || is_among(state.adding)) && !is_among(state.isr)
-         && !is_among(state.elr) && source_ != state.leader && !log_->transactions().open().empty();
+         && !is_among(state.elr) && source_ != state.leader && log_->log_start() < log_->log_end();
 }
 
 // --- the whole log ---
@@ -325,6 +327,8 @@ void local_replica::compact_if_due() {
   auto order = log_->next_compaction(now, high_watermark(), replicated_end_);
   if (!order)
     return;
+  if (context_.expires_markers() && context_.is_replicated())
+    order->tombstones_needed_from = replicated_end_;
   if (auto manager = caf::actor_cast<compaction_sink>(context_.manager))
     context_.self->send(manager, compaction_wanted{std::move(*order), context_.self});
   else

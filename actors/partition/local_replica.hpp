@@ -66,8 +66,8 @@ public:
   /// Every replica has the log below `end`. Holds for the current role.
   void set_replicated_end(offset end) { replicated_end_ = end; }
   void copied_from(node_id leader) { source_ = leader; }
-  /// Whether this is a new replica's partial copy that the current leader may be unable to continue: it ends inside a
-  /// transaction whose marker that leader may have removed before this replica was added.
+  /// Whether this is a new replica's partial copy that the current leader may be unable to continue: before this
+  /// replica was added, that leader may have removed the tombstones and transaction markers for the copied records.
   bool may_miss_markers() const;
 
   // --- the journal and the flusher ---

@@ -141,8 +141,8 @@ struct late_appended {
   friend bool operator==(const late_appended&, const late_appended&) = default;
 };
 
-/// Leader to follower, without a response: every replica has the log below `end`, so compaction may remove the markers
-/// of expired producers there. Since peer protocol 6.
+/// Leader to follower, without a response: every replica has the log below `end`, so compaction may remove tombstones
+/// and the markers of expired producers there. Since peer protocol 6.
 struct replicated_end {
   topic_partition partition;
   leader_epoch epoch;

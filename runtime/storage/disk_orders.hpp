@@ -8,6 +8,7 @@
 #include "runtime/storage/log/log_types.hpp"
 
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <vector>
@@ -186,6 +187,8 @@ struct compaction_order {
   bool is_replicated = false;
   offset replicated_end = {};                     ///< every replica has the log below it
   std::vector<producer_id> active_producers = {}; ///< those that have not expired; ascending
+  /// Tombstones from here on stay: a replica may have the records that they delete, and not them.
+  offset tombstones_needed_from = offset{std::numeric_limits<std::int64_t>::max()};
 };
 
 /// A file that takes the place of some segments. It is synced, and waits for its name: see new_segment_path().

@@ -52,7 +52,7 @@ void compaction::rewrite(const record::batch_view& batch, const bytes& data, std
 bool compaction::keeps(const record::record_view& record, offset at) const {
   if (at >= end_)
     return true;
-  if (!record.key || (!record.value && at < order_.tombstones_end))
+  if (!record.key || (!record.value && at < order_.tombstones_end && at < order_.tombstones_needed_from))
     return false;
   return latest_.find(*record.key) <= at;
 }
