@@ -16,7 +16,7 @@ struct event_kind {
 };
 
 /// In the order of partition_event.
-constexpr std::array<event_kind, 9> event_kinds{{
+constexpr std::array<event_kind, 11> event_kinds{{
     {spdlog::level::info, "truncations to match the leader"},
     {spdlog::level::warn, "full truncations to match the leader"},
     {spdlog::level::info, "copies restarted from a new leader"},
@@ -26,6 +26,8 @@ constexpr std::array<event_kind, 9> event_kinds{{
     {spdlog::level::warn, "partitions that may have lost cached records"},
     {spdlog::level::err, "partitions that cannot use the object store"},
     {spdlog::level::info, "partitions that resumed from the object store"},
+    {spdlog::level::info, "deletions of old records"},
+    {spdlog::level::info, "compactions"},
 }};
 
 const event_kind& kind_of_event(partition_event event) { return event_kinds.at(static_cast<std::size_t>(event)); }

@@ -20,6 +20,8 @@ enum class partition_event : std::uint8_t {
   led_unsynced,
   tier_failed,
   resumed_from_store,
+  records_deleted,
+  compacted,
 };
 
 /// Shared by the partitions of a node. Safe from any thread.

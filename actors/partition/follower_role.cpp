@@ -65,8 +65,13 @@ void follower_role::options_changed() {
 void follower_role::on_answer(const replica_answered& message) {
   auto& answer = message.answer;
   auto is_notice = answer.code == replication::replica_code::ask_again;
+  replication::epoch_end own;
+  if (answer.code == replication::replica_code::diverged) {
+    auto found = log().end_in_history(answer.diverging.epoch);
+    own = {found.epoch, found.end};
+  }
   if (!is_notice && !core_.expects(answer)) {
-    carry_out(core_.answered(answer, {}, {}, context_.now_ms()));
+    carry_out(core_.answered(answer, {}, own, context_.now_ms()));
     return;
   }
   if (answer.code == replication::replica_code::none || answer.code == replication::replica_code::marks) {
@@ -76,9 +81,12 @@ void follower_role::on_answer(const replica_answered& message) {
   auto in_sync = std::ranges::count(context_.role.state.isr, context_.environment.self) > 0;
   if (answer.batches > 0 && !context_.environment.cache->unflushed().admits_follower(in_sync)) {
     // Every partition has a fetch in flight, so only dropping responses bounds the memory. The core backs off.
+    // It still takes the log start offset, which may be what frees the disk.
     auto dropped = answer;
-    dropped.code = replication::replica_code::failed;
-    carry_out(core_.answered(dropped, {}, {}, context_.now_ms()));
+    for (auto code : {replication::replica_code::marks, replication::replica_code::failed}) {
+      dropped.code = code;
+      carry_out(core_.answered(dropped, {}, {}, context_.now_ms()));
+    }
     return;
   }
   if (answer.code == replication::replica_code::offset_out_of_range && !message.body.empty()) {
@@ -92,11 +100,6 @@ void follower_role::on_answer(const replica_answered& message) {
   }
   take_rest_of_empty(*batches, log().log_end());
   auto extents = extents_of(*batches);
-  replication::epoch_end own;
-  if (answer.code == replication::replica_code::diverged) {
-    auto found = log().end_in_history(answer.diverging.epoch);
-    own = {found.epoch, found.end};
-  }
   if (!extents.empty() && is_moved_here())
     pay_for_move(extents.back().last + 1, answer.high_watermark, message.body.size());
   if (!extents.empty() && !is_up_to_date(extents.back().last + 1, answer.high_watermark)

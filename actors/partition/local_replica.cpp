@@ -190,6 +190,12 @@ void local_replica::mark_durable(offset end) {
     write_cache_.reset();
 }
 
+void local_replica::abandon_writes() {
+  log_->forget_deletions();
+  log_->abandon_writes();
+  mark_durable(log_->log_end());
+}
+
 void local_replica::write_out() {
   while (auto order = log_->next_for_journal())
     context_.self->send(
@@ -236,7 +242,7 @@ void local_replica::continue_flushing(bool last_succeeded, bool leads) {
     delete_if_due();
   // After a failure the order is given again by housekeeping or when the journal asks, not at once: the disk is full.
   if (!last_succeeded)
-    return;
+    return send_order(log_->store_settled());
   replace_compacted();
   flush_if_due();
 }
@@ -282,6 +288,16 @@ result<void> local_replica::delete_before(offset before) {
   if (allowed && before > log_->durable_end())
     sync();
   return allowed;
+}
+
+std::string_view local_replica::deletion_cause() const {
+  if (context_.is_tiered())
+    return log_start() > log_->log_start() ? "retention or DeleteRecords" : "they remain in the object store";
+  if (retention_ == retention_check::removing)
+    return "retention";
+  if (context_.role.state.leader != context_.environment.self)
+    return "the leader has deleted them";
+  return context_.options.mirror_link.empty() ? "DeleteRecords" : "the link's source has deleted them";
 }
 
 void local_replica::schedule_housekeeping(const housekeep& message) {
@@ -338,6 +354,8 @@ void local_replica::compact_if_due() {
 void local_replica::on_compacted(segment_compacted& message) {
   auto now = context_.wall();
   if (message.segment) {
+    if (auto end = message.segment->compacted_end; end != no_offset)
+      context_.log_event(partition_event::compacted, fmt::format("compacted the log below offset {}", end.value()));
     log_->add_compacted(std::move(*message.segment), now);
     return;
   }

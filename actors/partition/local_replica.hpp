@@ -112,12 +112,16 @@ public:
   /// Takes effect with delete_if_due(). errc::offset_out_of_range above the high watermark.
   result<void> delete_before(offset before);
   void delete_if_due() { send_order(log_->next_deletion(high_watermark_)); }
+  /// Why the outstanding order moves the log start offset, for the node's log.
+  std::string_view deletion_cause() const;
   void forget_deletions() { log_->forget_deletions(); }
   void on_compacted(segment_compacted& message);
   void replace_compacted() { send_order(log_->next_replacement()); }
 
   // --- the steps of a log_truncation ---
 
+  /// Stops waiting for the journal. Only before a truncation of the whole log.
+  void abandon_writes();
   std::optional<storage::segment_cut> truncate(offset end) { return log_->truncate(end); }
   void on_truncated(const cut_done& message) { log_->on_cut(message.outcome); }
   void begin_at(offset start, storage::log_origin origin) { send_order(log_->begin_with(start, std::move(origin))); }

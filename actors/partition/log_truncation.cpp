@@ -38,17 +38,19 @@ bool log_truncation::apply_cuts() {
 }
 
 // The metadata that say so are of this life, and removing it began a new leader epoch, in which nothing counts of what
-// it had said it has: whenever it is made a replica again, it may begin with nothing.
+// it had said it has: whenever it is made a replica again, it may begin with nothing. Without a leader, this log
+// may be the last copy. Batches that wait for a full journal are abandoned: only this removal may make room for them.
 void log_truncation::empty_former_replica() {
   auto is_empty = log().log_start() == log().log_end();
-  auto is_settled = !cutting_ && !log().flush_outstanding() && log().durable_end() == log().log_end();
-  if (context_.is_replica() || !is_settled || (is_empty && is_clean()))
+  if (context_.is_replica() || !context_.role.has_leader || cutting_ || log().flush_outstanding()
+      || (is_empty && is_clean()))
     return;
   if (!is_empty)
     context_.log_event(partition_event::replica_removed,
                        fmt::format("this broker is no longer a replica; deleting the local log up to offset {}",
                                    log().log_end().value()));
   replica_.set_high_watermark(log().log_start());
+  replica_.abandon_writes();
   begin(log().log_start(), false);
 }
 
@@ -71,6 +73,7 @@ log_truncation::progress log_truncation::advance() {
       end = cut.order ? cut.at : log().log_end();
     }
     cut.where = cutting::step::in_journal;
+    cut.journal_end = end;
     context_.self->send(context_.environment.disk, journal_append{context_.name, end, end, {}, context_.self});
   } else if (cut.where == cutting::step::in_journal && cut.anew) {
     cut.where = cutting::step::in_segments;

@@ -27,10 +27,15 @@ public:
   void begin_with(offset at, storage::log_origin origin);
   /// Begins to remove the records that a failback, a repair or a promotion has discarded. False if there are none.
   bool apply_cuts();
-  /// Begins to remove all records if this node is no longer a replica and no write is in flight.
+  /// Begins to remove all records if this node is no longer a replica, the partition has a leader, and no flush is in
+  /// flight.
   void empty_former_replica();
 
   // Only while active():
+  /// Whether that response is for a batch that was written before the truncation could withdraw it.
+  bool is_outdated(const journal_durable& message) const {
+    return !awaits_log() && message.end != cutting_->journal_end;
+  }
   [[nodiscard]] progress on_durable() { return advance(); }
   [[nodiscard]] progress on_flushed(const flush_done& message);
   [[nodiscard]] progress on_cut(const cut_done& message);
@@ -45,6 +50,7 @@ private:
     storage::log_origin origin = {}; ///< then: what is known of the records before
     enum class step { waits, in_journal, in_segments } where = step::waits;
     std::optional<storage::segment_cut> order = {}; ///< for the flusher, once the journal has it
+    offset journal_end = {};
   };
 
   void start(cutting cut);

@@ -312,7 +312,8 @@ void partition_state::durable(const journal_durable& message) {
   if (!truncation_.active() || truncation_.awaits_log())
     replica_.mark_durable(message.end);
   if (truncation_.active()) {
-    on_truncation(truncation_.on_durable());
+    if (!truncation_.is_outdated(message))
+      on_truncation(truncation_.on_durable());
     return;
   }
   if (leader_) {
@@ -331,10 +332,13 @@ void partition_state::durable(const journal_durable& message) {
 
 void partition_state::flushed(flush_done& message) {
   auto log_start = log().log_start();
+  auto cause = replica_.deletion_cause();
   replica_.on_flushed(message);
   write_out();
   account_for_memory();
   if (log().log_start() > log_start) {
+    context_.log_event(partition_event::records_deleted, fmt::format("deleted offsets {} to {}: {}", log_start.value(),
+                                                                     log().log_start().value() - 1, cause));
     if (leader_)
       leader_->log_start_moved();
     if (follower_)

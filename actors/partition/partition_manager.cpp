@@ -251,10 +251,15 @@ void partition_manager_state::remove_leftovers() {
   auto names = directories_.leftovers();
   if (names.empty())
     return;
-  spdlog::info("partition_manager: removing {} partitions of deleted topics", names.size());
   replica_directories::removals gone;
-  for (const auto& name : names)
+  std::map<topic_id, std::size_t> counts;
+  for (const auto& name : names) {
     directories_.forget(name, gone);
+    ++counts[name.topic];
+  }
+  for (const auto& [topic, count] : counts)
+    spdlog::info("partition_manager: removing {} local partition(s) of the deleted topic with the id {}", count,
+                 topic.to_string());
   directories_.remove(std::move(gone));
 }
 

@@ -59,6 +59,7 @@ partition_manager_actor spawn_partition_manager(caf::actor_system& system, parti
 partition_role partition_manager_state::role_of(const metadata::partition& state) const {
   partition_role role{state, {}, replication::no_broker_epoch};
   auto self = settings_.environment.self;
+  role.has_leader = state.leader != metadata::no_leader;
   if (!holds_any(state, {self}))
     role.state.leader = metadata::no_leader;
   for (auto node : state.replicas) {

@@ -114,7 +114,8 @@ void replica_directories::review_former(const topic_partition& name, const locat
     board().lock()->erase(name);
     recovered_->erase(name);
   }
-  remove_stale(name);
+  if (image_->find_partition(name)->leader != metadata::no_leader)
+    remove_stale(name);
 }
 
 void replica_directories::review_online(const topic_partition& name, const metadata::partition& state) {
@@ -209,8 +210,10 @@ void replica_directories::conclude() {
     removals logs;
     for (const auto& name : std::exchange(superseded_, {}))
       if (!moves_.contains(name))
-        for (auto holders = board().lock()->take_stale(name); auto index : holders)
+        for (auto holders = board().lock()->take_stale(name); auto index : holders) {
+          spdlog::info("partition_manager: removing the superseded log of {} from {}", label(name), path_of(index));
           logs[index].partitions.push_back(name);
+        }
     remove(std::move(logs));
     std::erase_if(due_, [this](const topic_partition& name) { return !image_->find_partition(name); });
   } else { // a recreated replica is online only once the catalog has it

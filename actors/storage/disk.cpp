@@ -72,8 +72,8 @@ void disk_state::append(journal_append& message) {
   auto& member = members_[message.partition];
   if (member.actor != message.reply_to)
     member = {message.reply_to};
-  if (goes_ahead(message))
-    cuts_.push_back(std::move(message));
+  if (message.is_cut())
+    add_cut(message);
   else if (full_ || !waiting_.empty() || !journal_->fits(body_size_bytes(message)))
     waiting_.push_back(std::move(message));
   else
@@ -87,8 +87,12 @@ void disk_state::append(journal_append& message) {
 }
 
 // What a partition gives up may be just what holds the journal's files: a full journal takes it all the same.
-bool disk_state::goes_ahead(const journal_append& message) const {
-  return message.is_cut() && !has_some_of(message.partition);
+void disk_state::add_cut(journal_append& message) {
+  std::erase_if(waiting_, [&](const journal_append& one) { return one.partition == message.partition; });
+  if (journal_->has_pending(message.partition))
+    journal_->withdraw(message.partition, offset{0}, offset{0});
+  std::erase_if(group_, [&](const durable_end& one) { return one.partition == message.reply_to; });
+  cuts_.push_back(std::move(message));
 }
 
 /// That is not written yet.
@@ -129,8 +133,6 @@ void disk_state::arm() {
 void disk_state::add_to_group(journal_append& message) {
   if (message.flushed)
     journal_->flushed(message.partition, message.base_offset, message.next_offset, *message.flushed);
-  else if (message.is_cut())
-    journal_->truncate(message.partition, message.base_offset);
   else
     journal_->append(message.partition, message.base_offset, message.next_offset, message.batch.view());
   delay_.entry_added();

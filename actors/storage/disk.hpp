@@ -63,7 +63,7 @@ private:
   bool delays_commit();
   void wake_when_idle();
   void say_full(member& to);
-  bool goes_ahead(const journal_append& message) const;
+  void add_cut(journal_append& message);
   bool has_some_of(const topic_partition& partition) const;
   template <class Work>
   auto wait_for_disk(Work work);
@@ -91,8 +91,8 @@ private:
   std::unordered_map<topic_partition, member> members_; ///< who has entries in the journal
   std::vector<durable_end> group_;                      ///< who is told once the pending group is durable
   std::deque<journal_append> waiting_;                  ///< what did not fit into the pending group
-  std::vector<journal_append> cuts_;       ///< of partitions that have nothing else here: they need not wait for room
-  storage::journal_file_number asked_for_; ///< the file for which flushes were asked last
+  std::vector<journal_append> cuts_;                    ///< they need not wait for room
+  storage::journal_file_number asked_for_;              ///< the file for which flushes were asked last
   storage::commit_delay delay_;
   int groups_until_fill_ = 0; ///< small ones in a row, before blocks are filled ahead again
   bool commit_armed_ = false;

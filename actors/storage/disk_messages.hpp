@@ -72,6 +72,7 @@ struct partition_role {
   metadata::partition state;
   std::vector<replication::known_broker> brokers; ///< those with replicas, as far as they are known
   replication::broker_epoch self_epoch = replication::no_broker_epoch;
+  bool has_leader = true; ///< for a former replica, whose `state` names none
 };
 
 /// A follower asks; answered through the peer gate, some time.
@@ -231,7 +232,8 @@ struct recall_partition {
 // --- to the disk (journal) ---
 
 /// Makes a batch durable, or, with an empty one, that `flushed` is where segments end, or else that the partition is
-/// cut to `base_offset`. Appends of one partition become durable in the order in which they were sent.
+/// cut to `base_offset`. Appends of one partition become durable in the order in which they were sent, except that a
+/// cut withdraws those that are not written yet.
 struct journal_append {
   topic_partition partition;
   offset base_offset;

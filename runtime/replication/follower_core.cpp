@@ -32,6 +32,7 @@ void follower_core::go_on(std::int64_t now_ms) {
     return;
   }
   state_ = follower_state::fetching;
+  is_reporting_ = false;
   ++round_;
   emit(kind::fetch);
   if (know_.repeat_ms > 0) {
@@ -82,14 +83,30 @@ follower_effects follower_core::log_start_durable(offset at, std::int64_t now_ms
   if (at <= know_.log_start || at > know_.log_end) // what it is of goes: the log begins anew elsewhere
     return effects_;
   know_.log_start = at;
-  auto is_owed = std::exchange(owes_log_start_, false);
-  if (state_ == follower_state::fetching) {
+  if (state_ == follower_state::fetching)
     go_on(now_ms);
-  } else if (is_owed && awaits_disk() && know_.connected) { // only to report it: the answer is ignored
-    ++round_;
-    emit(kind::fetch);
-  }
+  else if (is_reporting_)
+    report();
   return effects_;
+}
+
+void follower_core::report() {
+  if (!awaits_disk() || !know_.connected || know_.discards_log)
+    return;
+  is_reporting_ = true;
+  ++round_;
+  emit(kind::fetch);
+}
+
+/// A diverged log cannot be truncated yet. What it has in common with the leader's can be deleted all the same.
+void follower_core::take_report_answer(replica_records answer, epoch_end own) {
+  using enum replica_code;
+  if (answer.code == diverged) {
+    auto common_end = own.epoch == answer.diverging.epoch ? std::min(own.end, answer.diverging.end) : offset{0};
+    answer.high_watermark = std::min(answer.high_watermark, common_end);
+  }
+  if (answer.code == none || answer.code == marks || answer.code == diverged || answer.code == offset_out_of_range)
+    take_marks(answer);
 }
 
 follower_effects follower_core::tick(std::int64_t now_ms) {
@@ -135,14 +152,14 @@ follower_effects follower_core::answered(const replica_records& answer, std::spa
   effects_.clear();
   if (answer.code == replica_code::ask_again) {
     auto waits = state_ == follower_state::fetching || state_ == follower_state::resting;
-    if (waits && answer.epoch == know_.epoch) {
+    if (waits && answer.epoch == know_.epoch)
       go_on(now_ms);
-    } else if (awaits_disk() && answer.epoch == know_.epoch && answer.log_start > know_.log_start) {
-      owes_log_start_ = true; // the disk may be full until these records are deleted
-      take_log_start(answer);
-    }
+    else if (answer.epoch == know_.epoch && answer.log_start > offset{0})
+      report();
     return effects_;
   }
+  if (is_reporting_ && awaits_disk() && answer.epoch == know_.epoch && answer.round == round_)
+    take_report_answer(answer, own);
   if (!expects(answer))
     return effects_;
   switch (answer.code) {
@@ -209,10 +226,6 @@ void follower_core::take_marks(const replica_records& answer) {
     know_.high_watermark = high_watermark;
     emit(kind::high_watermark, high_watermark);
   }
-  take_log_start(answer);
-}
-
-void follower_core::take_log_start(const replica_records& answer) {
   log_start_wanted_ = std::max(log_start_wanted_, answer.log_start);
   want_log_start();
 }

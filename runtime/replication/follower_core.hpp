@@ -13,6 +13,9 @@
 //   any        -> waiting      the connection is lost (what is being stored or cut is finished first)
 //   any        -> stopped
 //
+// A follower whose log awaits a full disk takes no records. When a leader that has deleted records calls it, it sends a
+// fetch as a report, and takes the high watermark and the log start from the answer.
+//
 // A log is cut by comparison of epochs only (KIP-101, KIP-279, KIP-595), never to the high watermark. Every fetch has a
 // round of its own, and only its own answer counts: what an earlier connection or leadership still brings is ignored.
 #pragma once
@@ -127,7 +130,8 @@ private:
   void refuse(const char* complaint, std::int64_t now_ms);
   void take_records(const replica_records& answer, std::span<const batch_extent> batches, std::int64_t now_ms);
   void take_marks(const replica_records& answer);
-  void take_log_start(const replica_records& answer);
+  void report();
+  void take_report_answer(replica_records answer, epoch_end own);
   void want_log_start();
   void cut(const replica_records& answer, epoch_end own, std::int64_t now_ms);
   void begin_anew(const replica_records& answer, std::int64_t now_ms);
@@ -136,9 +140,9 @@ private:
   const char* find_fault(std::span<const batch_extent> batches) const;
   void emit(follower_effect::kind what, offset at = {}) { effects_.push_back({what, at}); }
 
-  follower_start know_;         ///< kept up to date
-  offset log_start_wanted_;     ///< the leader's
-  bool owes_log_start_ = false; ///< the leader announced it while the log awaited the disk
+  follower_start know_;       ///< kept up to date
+  offset log_start_wanted_;   ///< the leader's
+  bool is_reporting_ = false; ///< the last fetch was only a report
   random_source random_;
   follower_state state_ = follower_state::waiting;
   std::uint64_t round_;

@@ -24,6 +24,8 @@ effects leader_core::fetched(const replica_fetch& fetch, epoch_end own, std::int
     note(*follower, fetch, now_ms);
   else if (code == replica_code::diverged)
     lower(*follower, std::min(fetch.durable_end, own.end), fetch.broker_epoch);
+  if (code == replica_code::diverged) // on a full disk it cannot truncate before it has deleted records
+    follower->known_log_start = fetch.log_start;
   // Before the high watermark moves: it counts whoever is to join.
   auto proposes = code == replica_code::none && has_wishes(now_ms) && propose(now_ms);
   if (code == replica_code::none && follower->counts())

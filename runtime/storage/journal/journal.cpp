@@ -298,7 +298,7 @@ result<void> journal::cut(const std::vector<std::pair<topic_partition, offset>>&
     encode(journal_entry_header{journal_entry_kind::truncation, 0, partition, end, end}, to);
     crc = crc32c({to, journal_entry_header_size_bytes}, crc);
   }
-  if (auto room = ensure_room(whole_blocks(group.size()), 0); !room)
+  if (auto room = ensure_room_to_free(whole_blocks(group.size())); !room)
     return broken(std::move(room).error());
   if (auto written = write_group(group, journal_group_kind::entries, static_cast<std::uint32_t>(ends.size()), crc);
       !written)

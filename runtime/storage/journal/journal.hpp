@@ -194,7 +194,9 @@ private:
   static result<void> settle(journal_file& adopted);
   void begin_group();
   result<void> ensure_room(std::size_t size, std::size_t kept);
+  result<void> ensure_room_to_free(std::size_t size);
   result<void> grow_for(std::size_t size);
+  result<void> extend(std::size_t size, std::uint64_t disk_reserve_bytes);
   std::size_t kept_for_cuts() const noexcept;
   result<void> make_next_file();
   result<void> enter_next_file();

@@ -103,16 +103,26 @@ result<void> journal::ensure_room(std::size_t size, std::size_t kept) {
   return position_ + size <= current_.size_bytes ? result<void>{} : enter_next_file();
 }
 
-/// Makes room for a large batch by extending a file that has no entries yet, so that no file grows twice. The file
-/// header is not rewritten: recovery uses the file's real size.
+/// For a group that frees space. Once the kept bytes are used up, it takes the space that records leave free.
+result<void> journal::ensure_room_to_free(std::size_t size) {
+  auto room = ensure_room(size, 0);
+  return !room && room.error() == errc::no_space ? extend(size, 0) : room;
+}
+
+/// Makes room for a large batch by extending a file that has no entries yet, so that no file grows twice.
 result<void> journal::grow_for(std::size_t size) {
   if (has_entries_ || position_ >= options_.file_size_bytes)
     if (auto entered = enter_next_file(); !entered)
       return entered;
+  return extend(size, options_.disk_reserve_bytes);
+}
+
+/// The file header is not rewritten: recovery uses the file's real size.
+result<void> journal::extend(std::size_t size, std::uint64_t disk_reserve_bytes) {
   auto end = position_ + size;
   if (end <= current_.size_bytes)
     return {};
-  auto grown = check_room(fs_, options_.directory, end - current_.size_bytes, options_.disk_reserve_bytes)
+  auto grown = check_room(fs_, options_.directory, end - current_.size_bytes, disk_reserve_bytes)
                    .and_then([&] { return current_.handle->allocate(end); })
                    .and_then([&] { return current_.handle->sync(); });
   if (grown)
@@ -176,7 +186,7 @@ result<std::size_t> journal::release() {
     ledger_.release_oldest();
   // The journal must say that they are needed no more before they are gone.
   if (!numbers.empty()) {
-    auto room = ensure_room(block_size_bytes, 0);
+    auto room = ensure_room_to_free(block_size_bytes);
     if (room)
       room = write_seal(journal_group_kind::seal);
     if (!room && room.error() != errc::no_space)

@@ -24,9 +24,10 @@ std::uint64_t total_size(const std::vector<segment_info>& segments) {
 
 partition_log::partition_log(topic_partition name, const log_options& options, recovered_partition recovered)
     : name_(name), options_(options), log_start_(recovered.checkpoint.log_start), log_start_wanted_(log_start_),
-      flushed_end_(recovered.checkpoint.flushed_end), durable_end_(flushed_end_), log_end_(flushed_end_),
-      handed_end_(flushed_end_), segments_(std::move(recovered.checkpoint.segments)),
-      segments_size_bytes_(total_size(segments_)), tail_(flushed_end_), epochs_(std::move(recovered.checkpoint.epochs)),
+      flushed_end_(recovered.checkpoint.flushed_end), durable_end_(flushed_end_),
+      stored_settled_(recovered.checkpoint.settled), log_end_(flushed_end_), handed_end_(flushed_end_),
+      segments_(std::move(recovered.checkpoint.segments)), segments_size_bytes_(total_size(segments_)),
+      tail_(flushed_end_), epochs_(std::move(recovered.checkpoint.epochs)),
       producers_(std::move(recovered.checkpoint.producers)),
       transactions_(std::move(recovered.checkpoint.transactions)),
       compacted_(std::move(recovered.checkpoint.compacted)) {

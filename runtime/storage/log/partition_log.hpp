@@ -122,6 +122,8 @@ public:
   bool goes_straight() const noexcept;
   /// The journal has everything below `end`, or knows that it is in segments.
   void mark_durable(offset end);
+  /// Nothing more is handed to the journal. Only before a truncation of the whole log.
+  void abandon_writes() noexcept { hand_over_all(); }
   /// This partition gets a new leader: its epoch begins at log_end.
   void start_epoch(leader_epoch epoch) { epochs_.add(epoch, log_end_); }
   /// Somebody else leads: an epoch that began here and got no record is forgotten.
@@ -188,6 +190,9 @@ public:
   bool has_expired_unflushed(timestamp_ms now) const noexcept;
   /// With nothing that can be flushed: has the flusher say once more what is, for a journal that heard of it too early.
   std::optional<flush_request> repeat_flushed();
+  /// After a failed flush: records only the high watermark, if more of the segments lie below it now. A replica that
+  /// restarts on a full disk may not learn it again, and removes no segment above it.
+  std::optional<flush_request> store_settled();
   /// What to remove by retention.ms, retention.bytes or `delete_records_before`, never at or above
   /// `high_watermark`. log_start moves with the answer, when it is durable: so it
   /// never goes back, whatever happens.
@@ -277,6 +282,7 @@ private:
   void begin_segment(flush_request& order, offset base) const;
   void take_batch(flush_request& order, const tail_batch& batch, std::uint64_t& index_gap_bytes) const;
   flush_request place_order(flush_request order, offset log_start, std::uint64_t index_gap_bytes, timestamp_ms now);
+  flush_request order_checkpoint();
   void complete_checkpoint(partition_checkpoint& out) const;
   std::optional<flush_request> order_removal(std::size_t segments);
   std::size_t removable(retention_limits limits, timestamp_ms now, offset limit) const noexcept;
@@ -295,6 +301,7 @@ private:
   offset flushed_end_;
   offset durable_end_;
   offset settled_end_{std::numeric_limits<std::int64_t>::max()};
+  offset stored_settled_; // at the last store_settled(), or in the recovered checkpoint
   offset log_end_;
   offset handed_end_;                // up to here the journal was given everything, or told that it is flushed
   std::uint64_t handed_bytes_ = 0;   // that it was given since it had everything the last time

@@ -187,6 +187,18 @@ bool partition_log::on_flushed(const result<flush_result>& done) {
 std::optional<flush_request> partition_log::repeat_flushed() {
   if (flush_outstanding() || segments_.empty() || (may_be_cut_ && durable_end_ > flushed_end_))
     return std::nullopt;
+  return order_checkpoint();
+}
+
+std::optional<flush_request> partition_log::store_settled() {
+  auto settled = std::min(settled_end_, flushed_end_);
+  if (flush_outstanding() || segments_.empty() || !may_be_cut_ || settled <= stored_settled_)
+    return std::nullopt;
+  stored_settled_ = settled;
+  return order_checkpoint();
+}
+
+flush_request partition_log::order_checkpoint() {
   flush_request order;
   order.checkpoint.segments = segments_;
   order.segment = segments_.back().name();

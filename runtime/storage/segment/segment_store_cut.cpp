@@ -115,7 +115,8 @@ result<void> segment_store::cut_index(const std::string& path, std::uint64_t seg
   std::string kept;
   for (auto& entry : decode_index(*index, segment_size).entries)
     encode_index_entry(entry, kept);
-  return kept.size() == index->size() ? result<void>{} : replace(kept);
+  auto cut = kept.size() == index->size() ? result<void>{} : replace(kept);
+  return !cut && cut.error() == errc::no_space ? replace({}) : cut;
 }
 
 } // namespace troupe::storage

@@ -126,6 +126,30 @@ CAF_TEST(a disk that is full while nobody writes is no reason to end) {
   CAF_CHECK(!has_ended());
 }
 
+CAF_TEST(a full journal takes any number of cuts and drops what waits of their partitions) {
+  auto acknowledged = [&](const topic_partition& name) {
+    caf::anon_send(one, journal_append{name, offset{0}, offset{0}, {}, caf::actor_cast<partition_internal>(self)});
+    sched.run();
+    sched.advance_time(std::chrono::milliseconds{100});
+    sched.run();
+    auto is_durable = false;
+    self->receive([&](const journal_durable&) { is_durable = true; }, caf::after(std::chrono::seconds{0}) >> [] {});
+    return is_durable;
+  };
+  while (metrics->wait->full_since_ns == 0) {
+    sched.advance_time(std::chrono::milliseconds{1});
+    hand_over(60'000);
+    sched.run();
+  }
+  for (int i = 1; i <= 100; ++i)
+    CAF_REQUIRE(acknowledged({{}, partition_id{i}}));
+  CAF_CHECK_NOT_EQUAL(metrics->wait->full_since_ns.load(), 0);
+  hand_over(100);
+  CAF_CHECK(acknowledged(some));
+  CAF_CHECK_EQUAL(metrics->wait->full_since_ns.load(), 0);
+  CAF_CHECK(recall() == std::pair(std::int64_t{0}, false));
+}
+
 CAF_TEST(others see since when there has been no room) {
   auto& full_since_ns = metrics->wait->full_since_ns;
   sched.advance_time(std::chrono::seconds{1});

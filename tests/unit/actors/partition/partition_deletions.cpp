@@ -132,6 +132,46 @@ CAF_TEST(a follower deletes what has expired by itself only if its disk is full)
   CAF_CHECK_EQUAL(box.flushes[0].request.checkpoint.log_start.value(), 3);
 }
 
+CAF_TEST(a former replica waits for its cut and not for its batches) {
+  start();
+  append(batch({}));
+  auto removed = role(4);
+  removed.state.replicas = removed.state.isr = {node_id{2}};
+  removed.state.leader = metadata::no_leader;
+  caf::anon_send(one, removed);
+  run();
+  CAF_REQUIRE(box.appends.back().is_cut());
+  caf::anon_send(one, journal_durable{offset{1}});
+  caf::anon_send(one, role(5));
+  run();
+  CAF_CHECK_EQUAL(code_of(find(list_offset::latest)), "not_leader");
+  sync();
+  CAF_CHECK_EQUAL(find(list_offset::latest).found.value(), 0);
+}
+
+CAF_TEST(a flush that finds no space still records the high watermark) {
+  recovered.checkpoint.flushed_end = offset{5};
+  recovered.checkpoint.settled = offset{3};
+  recovered.checkpoint.segments = {{offset{0}, 100, timestamp_ms{1}, {}}};
+  start();
+  write({});
+  auto replicated = role(3);
+  replicated.state.replicas.emplace_back(2);
+  caf::anon_send(one, replicated);
+  for (auto orders : {1u, 0u}) {
+    caf::anon_send(one, flush_now{});
+    run();
+    box.flushes.clear();
+    caf::anon_send(one, flush_done{fail(errc::no_space)});
+    run();
+    CAF_REQUIRE_EQUAL(box.flushes.size(), orders);
+    if (orders == 0)
+      break;
+    CAF_CHECK(box.flushes[0].request.batches.empty() && box.flushes[0].request.checkpoint.settled == offset{5});
+    flushed();
+  }
+}
+
 CAF_TEST(whoever waits for a deletion hears of the end) {
   start();
   write({});

@@ -158,11 +158,25 @@ CAF_TEST(a follower that waits for its disk still deletes records and reports th
   story s{following(10)};
   s.begin();
   CAF_CHECK_EQUAL(s.answer(records(2, 10), {batch(10, 12, 5)}), "append, hw 10");
-  CAF_CHECK_EQUAL(s.answer(refusal(0, replica_code::ask_again, {}, 8)), "start 8");
-  CAF_CHECK_EQUAL(s.print(s.core.log_start_durable(offset{8}, s.now_ms)), "fetch 3 from 13 of 5");
+  CAF_CHECK_EQUAL(s.answer(refusal(0, replica_code::ask_again, {}, 8)), "fetch 3 from 13 of 5");
+  CAF_CHECK_EQUAL(s.answer(records(3, 10, 8), {batch(13, 13, 5)}), "start 8");
+  CAF_CHECK_EQUAL(s.print(s.core.log_start_durable(offset{8}, s.now_ms)), "fetch 4 from 13 of 5");
   CAF_CHECK(s.core.fetch().log_start == offset{8} && s.core.fetch().durable_end == offset{10});
-  CAF_CHECK_EQUAL(s.answer(records(3, 10, 8), {batch(13, 13, 5)}), "");
-  CAF_CHECK_EQUAL(s.print(s.core.durable(offset{13}, s.now_ms)), "fetch 4 from 13 of 5");
+  CAF_CHECK_EQUAL(s.answer(refusal(4, replica_code::marks, {}, 9)), "start 9"); // the report is parked
+  CAF_CHECK_EQUAL(s.print(s.core.durable(offset{13}, s.now_ms)), "start 9, fetch 5 from 13 of 5");
+}
+
+CAF_TEST(a follower that waits for its disk learns the high watermark of what it shares with a new leader) {
+  auto start = following(13);
+  start.durable_end = offset{10};
+  story s{start};
+  CAF_CHECK_EQUAL(s.begin(), "");
+  CAF_CHECK_EQUAL(s.answer(refusal(0, replica_code::ask_again)), ""); // nothing was deleted
+  CAF_CHECK_EQUAL(s.answer(refusal(0, replica_code::ask_again, {}, 8)), "fetch 2 from 13 of 5");
+  auto diverged = refusal(2, replica_code::diverged, up_to(4, 11), 8);
+  diverged.high_watermark = offset{12};
+  CAF_CHECK_EQUAL(s.answer(diverged, {}, up_to(3, 6)), "start 8");
+  CAF_CHECK_EQUAL(s.answer(diverged, {}, up_to(4, 9)), "hw 9, start 8");
 }
 
 CAF_TEST(only what is durable may go) {
