@@ -29,12 +29,12 @@ result<void> check_store_urls(admin_client& admin, const std::string& url) {
 }
 
 /// The same URL is another store on another endpoint or machine. A broker writes its marker as it starts.
-result<void> check_store_markers(const opened_store& store, const std::string& cluster, std::int64_t timeout_ms) {
-  for (auto deadline_ms = monotonic_ms() + timeout_ms;; sleep_ms(marker_poll_ms)) {
+result<void> check_store_markers(const admin_client& admin, const opened_store& store, const std::string& cluster) {
+  for (auto deadline_ms = monotonic_ms(admin) + admin.options().timeout_ms;; sleep_ms(admin, marker_poll_ms)) {
     auto markers = objects::blocking_store{*store.objects}.list(tier::brokers_folder(cluster));
     if (!markers || !markers->empty())
       return markers.map([](const auto&) {});
-    if (monotonic_ms() >= deadline_ms)
+    if (monotonic_ms(admin) >= deadline_ms)
       return fail(errc::invalid_config, "the brokers have written nothing to " + store.url
                                             + " as this command sees it: check that both use the same endpoint or "
                                               "file system, and `troupe tier status`");
@@ -68,9 +68,7 @@ result<std::vector<stored_cluster>> find_backups(const opened_store& store, admi
 }
 
 result<void> check_cluster_store(admin_client& admin, const std::string& cluster, const opened_store& store) {
-  return check_store_urls(admin, store.url).and_then([&] {
-    return check_store_markers(store, cluster, admin.options().timeout_ms);
-  });
+  return check_store_urls(admin, store.url).and_then([&] { return check_store_markers(admin, store, cluster); });
 }
 
 } // namespace troupe::command

@@ -12,6 +12,9 @@
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/object_store/blocking_store.hpp"
+#include "runtime/tier/failed_read.hpp"
+
+#include <troupe/cluster_access.hpp>
 
 namespace troupe::command {
 namespace {
@@ -19,21 +22,6 @@ namespace {
 /// A leader may commit between the plan and the repair.
 constexpr int repair_attempts = 5;
 constexpr std::int64_t repair_poll_ms = 100;
-
-struct upkeep_arguments {
-  connection_arguments connection;
-  store_arguments store;
-  std::vector<std::string> topics;
-  bool is_dry_run = false;
-  bool is_confirmed = false;
-};
-
-struct upkeep {
-  const upkeep_arguments& arguments;
-  const streams& to;
-  const opened_store& store;
-  admin_client& admin;
-};
 
 /// Problems of brokers include another writer that is running.
 result<live_store> describe_store(const upkeep& run, bool tolerates_problems) {
@@ -43,8 +31,9 @@ result<live_store> describe_store(const upkeep& run, bool tolerates_problems) {
   auto overview = topics.and_then([&](const auto&) { return describe_tiers(run.admin, std::nullopt); });
   if (!overview)
     return fail(std::move(overview));
-  if (!tolerates_problems && !overview->problems.empty())
-    return fail(errc::busy, overview->problems.front());
+  for (const auto& problem : overview->problems)
+    if (!tolerates_problems && problem.find(tier::failed_read_text) == std::string::npos)
+      return fail(errc::busy, problem);
   if (overview->writer == tier::no_writer)
     return fail(errc::unsupported_version,
                 "this command needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
@@ -90,6 +79,8 @@ result<std::vector<partition_repair>> plan_repairs(const upkeep& run, const std:
   auto cluster = describe_store(run, true);
   if (!cluster)
     return fail(std::move(cluster));
+  const auto& access = run.admin.access();
+  const auto now = access.clock ? access.clock->wall() : wall_time();
   std::vector<partition_repair> repairs;
   for (const auto& topic : cluster->topics) {
     if (!run.arguments.topics.empty() && std::ranges::count(run.arguments.topics, topic.name) == 0)
@@ -98,7 +89,7 @@ result<std::vector<partition_repair>> plan_repairs(const upkeep& run, const std:
       auto plan = only && name != only
                       ? std::nullopt
                       : plan_repair(*run.store.objects, tier::partition_folder(cluster->cluster_id, name), one,
-                                    cluster->writer, system_seed(), wall_time());
+                                    cluster->writer, access.seed.value_or(system_seed()), now);
       if (!plan)
         return fail(std::move(plan));
       if (*plan)
@@ -139,7 +130,8 @@ result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
       {repair.name.partition.value(), static_cast<std::int64_t>(state.sequence - 1), tier::encode_head(state)}};
   if (auto sent = restore_topic(run.admin, std::move(request)); !sent)
     return fail(std::move(sent));
-  for (auto deadline_ms = monotonic_ms() + run.admin.options().timeout_ms;; sleep_ms(repair_poll_ms)) {
+  for (auto deadline_ms = monotonic_ms(run.admin) + run.admin.options().timeout_ms;;
+       sleep_ms(run.admin, repair_poll_ms)) {
     auto now = describe_tiers(run.admin, std::vector{repair.topic}).and_then([&](tier_overview&& overview) {
       auto& partitions = overview.topics[repair.topic].partitions;
       partitions.resize(std::max<std::size_t>(partitions.size(), repair.name.partition.value() + 1));
@@ -149,7 +141,7 @@ result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
       return fail(std::move(now));
     if (now->manifest == state.manifest && now->history.is_checked())
       return true;
-    if ((now->sequence >= state.sequence && now->manifest != state.manifest) || monotonic_ms() >= deadline_ms)
+    if ((now->sequence >= state.sequence && now->manifest != state.manifest) || monotonic_ms(run.admin) >= deadline_ms)
       return false;
   }
 }
@@ -175,6 +167,47 @@ result<void> carry_out_repair(const upkeep& run, const partition_repair& confirm
   return fail(errc::busy, "it has changed meanwhile; run the command again");
 }
 
+// --- clean ---
+
+std::string cleanup_text(const cleanup_plan& plan) {
+  text_table table;
+  table.row({"OF", "OBJECTS", "SIZE", "WHAT"});
+  for (const auto& [label, what, objects] : plan.items) {
+    std::uint64_t size_bytes = 0;
+    for (const auto& one : objects)
+      size_bytes += one.size_bytes;
+    table.row({label, with_commas(objects.size()), bytes_for_people(static_cast<double>(size_bytes)), what});
+  }
+  return table.str()
+         + "\nThese objects will be deleted, and may be the only copy of their records. `troupe restore --topic` can "
+           "still\n"
+           "read a topic, and with --writer another history. No other copy of this cluster may need them.\n";
+}
+
+void add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, const std::string& about,
+                        int (*run)(const upkeep&)) {
+  auto arguments = std::make_shared<upkeep_arguments>();
+  auto* app = add_command(tier, name, about,
+                          "  troupe tier " + name + " --config cluster.toml --dry-run\n  troupe tier " + name
+                              + " --config cluster.toml --topic orders --yes\n");
+  app->add_option("--topic", arguments->topics, "Only this topic; may be repeated")->allow_extra_args(false);
+  app->add_flag("--dry-run", arguments->is_dry_run, "Show what would be done and change nothing");
+  app->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
+  arguments->store.add_to(*app);
+  app->remove_option(app->get_option("--cluster")); // it is the running one
+  arguments->connection.add_to(*app);
+  app->callback([arguments, run, &chosen] {
+    chosen = [arguments, run](const streams& to) {
+      return with_store_and_client(to, arguments->store, arguments->connection,
+                                   [&](const opened_store& store, admin_client& admin) {
+                                     return run({*arguments, to, store, admin});
+                                   });
+    };
+  });
+}
+
+} // namespace
+
 int repair_store(const upkeep& run) {
   auto repairs = plan_repairs(run);
   if (!repairs)
@@ -195,23 +228,6 @@ int repair_store(const upkeep& run) {
       report(run.to, one.label() + " is not repaired: " + sentence_of(done.error()));
   run.to.out << "Repaired " << counted(count, "partition") << ".\n";
   return count == repairs->size() ? exit_done : exit_failed;
-}
-
-// --- clean ---
-
-std::string cleanup_text(const cleanup_plan& plan) {
-  text_table table;
-  table.row({"OF", "OBJECTS", "SIZE", "WHAT"});
-  for (const auto& [label, what, objects] : plan.items) {
-    std::uint64_t size_bytes = 0;
-    for (const auto& one : objects)
-      size_bytes += one.size_bytes;
-    table.row({label, with_commas(objects.size()), bytes_for_people(static_cast<double>(size_bytes)), what});
-  }
-  return table.str()
-         + "\nThese objects will be deleted, and may be the only copy of their records. `troupe restore --topic` can "
-           "still\n"
-           "read a topic, and with --writer another history. No other copy of this cluster may need them.\n";
 }
 
 int clean_store(const upkeep& run) {
@@ -248,30 +264,6 @@ int clean_store(const upkeep& run) {
   run.to.out << "Removed " << counted(count, "object") << ".\n";
   return code;
 }
-
-void add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, const std::string& about,
-                        int (*run)(const upkeep&)) {
-  auto arguments = std::make_shared<upkeep_arguments>();
-  auto* app = add_command(tier, name, about,
-                          "  troupe tier " + name + " --config cluster.toml --dry-run\n  troupe tier " + name
-                              + " --config cluster.toml --topic orders --yes\n");
-  app->add_option("--topic", arguments->topics, "Only this topic; may be repeated")->allow_extra_args(false);
-  app->add_flag("--dry-run", arguments->is_dry_run, "Show what would be done and change nothing");
-  app->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
-  arguments->store.add_to(*app);
-  app->remove_option(app->get_option("--cluster")); // it is the running one
-  arguments->connection.add_to(*app);
-  app->callback([arguments, run, &chosen] {
-    chosen = [arguments, run](const streams& to) {
-      return with_store_and_client(to, arguments->store, arguments->connection,
-                                   [&](const opened_store& store, admin_client& admin) {
-                                     return run({*arguments, to, store, admin});
-                                   });
-    };
-  });
-}
-
-} // namespace
 
 void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
   add_upkeep_command(tier, chosen, "repair",

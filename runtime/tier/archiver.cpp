@@ -1,5 +1,7 @@
 #include "runtime/tier/archiver.hpp"
 
+#include "runtime/tier/history.hpp"
+
 namespace troupe::tier {
 
 namespace {
@@ -13,13 +15,6 @@ constexpr std::int64_t blocked_pause_ms = 500;
 constexpr std::int64_t eager_pause_ms = 100;
 constexpr std::int64_t watch_pause_max_ms = 60'000;
 constexpr std::size_t upload_read_bytes = 1 * limits::mib;
-
-/// Whether a restore gets the same from both.
-bool has_same_content(tier_state one, const tier_state& other) {
-  one.sequence = other.sequence;
-  one.history = other.history;
-  return one == other;
-}
 
 } // namespace
 
@@ -107,6 +102,9 @@ void archiver::propose(tier_state state, manifest_ptr content, std::vector<std::
 }
 
 void archiver::settle_proposal() {
+  // The controller refuses to disable tiering once the topic has enabled it again.
+  if (proposal_ && proposal_->state.kind != state_->kind && proposal_->state.kind != goal_.kind)
+    proposal_.reset();
   if (!proposal_ || state_->sequence == proposal_->previous)
     return;
   auto ended = std::move(*proposal_);

@@ -35,11 +35,12 @@ std::string cluster_keeper::marker_of(const metadata::broker& broker) const {
 }
 
 std::string cluster_keeper::problem() const {
-  for (const auto& one : {pacer_.problem(), writers_.problem(), snapshots_.problem()})
+  auto if_in_charge = [this](const std::string& problem) { return !problem.empty() && is_in_charge() ? problem : ""; };
+  for (const auto& one : {pacer_.problem(), writers_.problem(), if_in_charge(snapshots_.problem())})
     if (!one.empty())
       return one;
   if (strangers_.empty() || ports_.now_ms() < strangers_since_ms_ + stranger_patience_ms)
-    return purge_.problem();
+    return may_remove() ? if_in_charge(purge_.problem()) : "";
   return "broker " + std::to_string(strangers_.front().value())
          + " has written nothing to this object store, so local segments are kept"
          + (may_upload_ ? "" : " and nothing is uploaded")
@@ -102,8 +103,12 @@ void cluster_keeper::check_markers(const listing& markers) {
   may_upload_ = sharing > strangers_.size();
   markers_at_ms_ = ports_.now_ms() + (strangers_.empty() ? ports_.options.sweep_interval_ms() : marker_recheck_ms);
   pacer_.clear();
-  if (!outdated.empty())
-    ports_.store.remove(std::move(outdated), pacer_.then<void>([] {}));
+  if (outdated.empty())
+    return;
+  auto next_ms = std::exchange(markers_at_ms_, ports_.now_ms()); // a failure is retried at once
+  ports_.store.remove(std::move(outdated), pacer_.then<void>([this, next_ms, listed_ms = markers_at_ms_] {
+    markers_at_ms_ = markers_at_ms_ == listed_ms ? next_ms : markers_at_ms_;
+  }));
 }
 
 } // namespace troupe::tier

@@ -24,6 +24,12 @@ bool is_own(const metadata::tier_state& state, const object_id& object) {
   return object.sequence <= state.sequence && (writer == no_writer || writer == writer_of(object));
 }
 
+bool has_same_content(metadata::tier_state one, const metadata::tier_state& other) {
+  one.sequence = other.sequence;
+  one.history = other.history;
+  return one == other;
+}
+
 bool descends_from(const metadata::tier_state& head, const metadata::tier_state& state) {
   auto base = state.history.is_checked() ? state.sequence : state.history.checked_sequence;
   auto ours = writer_at(state.history, base);

@@ -22,4 +22,7 @@ bool descends_from(const metadata::tier_state& head, const metadata::tier_state&
 /// Makes `token` the writer of the commits from `first_sequence` on. Token 0 leaves no history.
 void begin_writer(metadata::tier_history& history, metadata::writer_token token, std::uint64_t first_sequence);
 
+/// Whether a restore gets the same from both.
+bool has_same_content(metadata::tier_state one, const metadata::tier_state& other);
+
 } // namespace troupe::tier

@@ -58,6 +58,8 @@ std::uint64_t other_heads::highest_sequence() const {
 
 std::string other_heads::problem() const {
   for (const auto& [key, head] : std::views::reverse(heads_)) {
+    if (auto writer = state_->history.writer(); writer != no_writer && head_name_of(folder_, key)->writer == writer)
+      continue; // a later leader has written it, of which this one has not heard yet
     auto base = offset{INT64_MAX};
     for (const auto& one : head.parts)
       if (!one.is_page && head.listed->key_of(one).starts_with(folder_) && writer_at(state_->history, one.id.sequence)

@@ -177,13 +177,13 @@ private:
 
 namespace {
 
-/// False once the size limit is reached.
-bool take_batches(const bytes& data, const remote_read& what, remote_batches& out) {
+/// False once the size limit is reached. The log may end where the store does, at `end`.
+bool take_batches(const bytes& data, const remote_read& what, offset end, remote_batches& out) {
   record::batch_cursor batches{data.view()};
   for (auto at = batches.position(); auto batch = batches.next(); at = batches.position()) {
     if (batch->next_offset() <= what.from)
       continue;
-    if (!what.for_consumer || !storage::is_hidden_from_consumer(*batch, what.from, no_offset, false)) {
+    if (!what.for_consumer || !storage::is_hidden_from_consumer(*batch, what.from, end, out.slices.empty())) {
       if (out.size_bytes + batch->size() > what.max_bytes && !(what.at_least_one && out.slices.empty()))
         return false;
       auto slice = data.slice(at, batch->size());
@@ -221,7 +221,7 @@ attempt<remote_batches> remote_reader::read(const remote_log& log, const remote_
     return through.outcome(std::move(out));
   for (const auto& which : blocks_from(*index, what.from)) {
     auto data = through.data_of(*object, which);
-    if (!data || !take_batches(*data, what, out))
+    if (!data || !take_batches(*data, what, log.state->end, out))
       break;
     through.pass(*object, which);
     if (out.size_bytes >= what.max_bytes && !out.slices.empty())

@@ -55,6 +55,8 @@ void topic_purge::update(metadata::image_ptr image, const metadata::metadata_del
   };
   restores_ += delta.everything || std::ranges::any_of(delta.topics, is_restored) ? 1 : 0;
   std::erase_if(topics_, [this](const auto& one) { return !image_->retired_topics().find(one.first); });
+  if (topics_.empty())
+    pacer_.clear();
   auto soon_ms = ports_.now_ms() + ports_.options.grace_ms();
   auto known = topics_.size();
   image_->retired_topics().for_each([&](const topic_id& id, bool) { topics_.try_emplace(id, deleted_topic{soon_ms}); });

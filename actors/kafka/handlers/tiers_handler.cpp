@@ -3,6 +3,7 @@
 #include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/topic_traits.hpp"
+#include "runtime/tier/failed_read.hpp"
 #include "runtime/tier/manifest.hpp"
 #include "runtime/tier/tier_board.hpp"
 #include "runtime/tier/wire_state.hpp"
@@ -199,7 +200,7 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
     if (!cluster.empty())
       response.problems.push_back(std::move(cluster));
     if (!reading.empty())
-      response.problems.push_back("the last read from the object store failed: " + reading);
+      response.problems.push_back(std::string{tier::failed_read_text} + reading);
   }
   if (request->topics) {
     for (const auto& name : std::set<std::string>{request->topics->begin(), request->topics->end()})

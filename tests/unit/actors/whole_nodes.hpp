@@ -68,11 +68,11 @@ public:
     return done();
   }
 
-  /// Kills the node first if it runs. Returns why it refuses to start.
-  std::string launch(int id) {
+  /// Kills the node first if it runs. Returns why it refuses to start. `other_disk` must outlive this object.
+  std::string launch(int id, simulated_file_system* other_disk = nullptr) {
     node(id).process.crash();
     auto started = node(id).process.start(
-        node(id).options, node(id).disk,
+        node(id).options, other_disk ? *other_disk : node(id).disk,
         {.clock = &runtime.clock, .seed = runtime.random.next(), .object_store = node(id).store});
     return started ? "" : started.error().message();
   }

@@ -123,7 +123,8 @@ std::vector<refusals> with_recovery_refusals(std::vector<refusals> all, const st
 }
 
 std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
-  for (auto command : {words{"restore"}, words{"tier", "verify"}, words{"tier", "own"}}) {
+  for (auto command : {words{"restore"}, words{"tier", "verify"}, words{"tier", "own"}, words{"tier", "repair"},
+                       words{"tier", "clean"}}) {
     all.push_back({command, "--from", {"", "bucket", "ftp://host/x", "s3://"}});
     command.emplace_back("--from=file:///nonexistent");
     all.push_back({command, "--config", {"/nonexistent.toml"}});
@@ -132,6 +133,7 @@ std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
     all.push_back({command, "--endpoint", {"ftp://127.0.0.1:1"}});
   }
   all.push_back({{"restore"}, "--stall-timeout", no_duration});
+  all.push_back({{"restore"}, "--writer", {"x", "-1", "99999999999"}});
   return all;
 }
 

@@ -132,6 +132,7 @@ CAF_TEST(a transaction whose marker was not uploaded keeps its outcome) {
 }
 
 CAF_TEST(a replica that has missed a tombstone is replaced by the backup) {
+  std::unique_ptr<test::simulated_file_system> older;
   tiered_cluster cluster{3};
   cluster.start();
   cluster.create("t", {{1, 2}},
@@ -147,7 +148,7 @@ CAF_TEST(a replica that has missed a tombstone is replaced by the backup) {
     cluster.runtime.advance(2s);
   };
   put("erased", "secret");
-  cluster.node(2).process.crash();
+  older = cluster.node(2).disk.durable_copy();
   put("erased", std::nullopt);
   for (int i = 0; i < 30 && std::ranges::count(cluster.keys("t"), "erased") > 0; ++i)
     put("other", "v");
@@ -155,7 +156,8 @@ CAF_TEST(a replica that has missed a tombstone is replaced by the backup) {
   const auto expected = cluster.keys("t");
   CAF_REQUIRE_EQUAL(std::ranges::count(expected, "erased"), 0);
   cluster.node(1).process.crash();
-  cluster.restart(2);
+  CAF_REQUIRE_EQUAL(cluster.launch(2, older.get()), "");
+  CAF_REQUIRE(cluster.eventually([&] { return cluster.node(2).process.access() != nullptr; }));
   CAF_REQUIRE(cluster.elects("t", 2));
   CAF_CHECK_EQUAL(cluster.keys("t"), expected);
 }

@@ -93,6 +93,20 @@ CAF_TEST(a change of the metadata is in the store within the interval) {
   CAF_CHECK(newest_snapshot()->find_topic("last") != nullptr);
 }
 
+CAF_TEST(a broker that is no longer in charge does not report its last failure) {
+  bucket.faults.is_down = true;
+  pass(5'000);
+  CAF_CHECK(!brokers.front().keeper.problem().empty());
+  bucket.faults.is_down = false;
+  pass(20'000);
+  bucket.faults.is_down = true;
+  pass(5'000);
+  fence(1);
+  bucket.faults.is_down = false;
+  pass(20'000);
+  CAF_CHECK_EQUAL(brokers.front().keeper.problem(), "");
+}
+
 CAF_TEST(verifiers are stored only on request) {
   commit({metadata::credential_record{"alice", metadata::scram_hash::sha_256, {{"salt", "stored", "server", 4'096}}}});
   pass(2'000);

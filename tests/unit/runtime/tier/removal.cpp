@@ -95,6 +95,29 @@ CAF_TEST(a deletion may overtake an upload) {
   CAF_CHECK(keys() == reachable());
 }
 
+CAF_TEST(uploads go on if tiering is turned on again before the controller hears that it was off) {
+  write(100);
+  settle();
+  goal.kind = metadata::tier_kind::none;
+  pass(5'000);
+  goal.kind = metadata::tier_kind::tiered;
+  write(100);
+  settle();
+  CAF_CHECK(state().start == offset{0} && state().end == log.log_end());
+}
+
+CAF_TEST(a deposed leader does not take the heads of its successor for another history) {
+  commit({metadata::store_writer_record{metadata::writer_token{7}}});
+  write(100);
+  settle();
+  write(100);
+  pass(options.upload_interval_ms);
+  elect_other();
+  write(100);
+  settle();
+  CAF_CHECK_EQUAL(leaders.front().core.report().problem, "");
+}
+
 CAF_TEST(tiering begins at the local start and again after it was turned off) {
   commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
           metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
