@@ -56,9 +56,9 @@ node_ports with_watched_disks(node_ports ports, const config::node_options& opti
   if (ports.watched_files)
     return ports;
   auto file_bytes = static_cast<std::uint64_t>(options.journal_file_bytes);
+  auto reserve_bytes = ports.sizes.disk_reserve_bytes.value_or(std::min(file_bytes / 16, disk_reserve_max_bytes));
   for (const auto& path : config::data_directories_of(options)) {
-    storage::watched_disk_options disk{path, options.slow_disk_ms, std::min(file_bytes / 16, disk_reserve_max_bytes),
-                                       file_bytes / 2};
+    storage::watched_disk_options disk{path, options.slow_disk_ms, reserve_bytes, file_bytes / 2};
     ports.disks.push_back(std::make_shared<storage::watched_disk>(*ports.files, *ports.clock, disk));
   }
   ports.watched_files = storage::make_watched_file_system(*ports.files, ports.disks);

@@ -44,6 +44,7 @@ struct node_sizes {
   storage::segment_store_options segments; ///< all but the directory
   storage::compaction_options compaction;  ///< step_bytes
   std::size_t tier_page_objects = tier::tier_options{}.page_objects;
+  std::optional<std::uint64_t> disk_reserve_bytes{}; ///< empty: it depends on the size of a journal file
 };
 
 /// The machine, or a simulated one. All of it outlives the node.

@@ -60,7 +60,8 @@ std::function<void(const node_access&)> start_registry(node_supervisor_actor::po
       cluster.cache,
       cluster.controller,
       std::make_shared<shard_directory>(),
-      {parts.ports.security, requires_login, std::make_shared<registry::job_queue>(system, schema_threads)}};
+      {parts.ports.security, requires_login,
+       std::make_shared<registry::job_queue>(system, parts.ports.own_threads ? schema_threads : 0)}};
   auto start_router = [&system, gateway, routing] {
     auto router = registry::spawn_registry_router(system, routing);
     gateway->connect([to = router.address()](registry::pending_ptr pending) {

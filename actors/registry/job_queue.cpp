@@ -2,6 +2,8 @@
 
 #include "actors/scheduler/blocking_pool.hpp"
 
+#include <algorithm>
+
 namespace troupe::registry {
 
 namespace {
@@ -15,12 +17,19 @@ bool job_queue::add(std::function<void()> job) {
   if (jobs_.size() >= waiting_jobs_max)
     return false;
   jobs_.push_back(std::move(job));
-  if (threads_ == threads_max_)
+  if (threads_ == std::max<std::size_t>(threads_max_, 1))
     return true;
   ++threads_;
   lock.unlock();
-  run_blocking(system_, [self = shared_from_this()] { self->work(); });
+  start([self = shared_from_this()] { self->work(); });
   return true;
+}
+
+void job_queue::start(std::function<void()> job) {
+  if (threads_max_ == 0)
+    job();
+  else
+    run_blocking(system_, std::move(job));
 }
 
 void job_queue::work() {

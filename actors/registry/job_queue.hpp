@@ -17,6 +17,8 @@ public:
 
   /// False if too many jobs are waiting.
   bool add(std::function<void()> job);
+  /// Runs a job without waiting for its turn. With `threads_max` 0, this and add() run it on the caller's thread.
+  void start(std::function<void()> job);
 
 private:
   void work();

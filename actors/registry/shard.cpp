@@ -1,6 +1,5 @@
 #include "actors/registry/shard.hpp"
 
-#include "actors/scheduler/blocking_pool.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/id_gaps.hpp"
@@ -215,7 +214,7 @@ private:
     group_ = std::make_shared<change_group>(change_group{std::move(calls), state_, {}});
     if (auto count = ids_to_skip(); count > 0)
       apply_records(group_->state, group_->records = {skip_ids(state_, group_->skipped_ids = count)});
-    run_blocking(self_->system(), [group = group_, rules = rules_, image = context().image, shard = self_->address()] {
+    rules_.jobs->start([group = group_, rules = rules_, image = context().image, shard = self_->address()] {
       decide_group(*group, rules, *image);
       caf::anon_send(caf::actor_cast<caf::actor>(shard), group_decided{group});
     });

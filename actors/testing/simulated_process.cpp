@@ -42,6 +42,7 @@ result<void> simulated_process::start(const config::node_options& options, test:
     *noted = {std::nullopt, why};
     then(why);
   };
+  told_->schemas = opened->watch.schemas;
   auto parts = std::make_shared<node_parts>(std::move(*opened));
   jobs_.as(number_, [&] { root_ = jobs_.scheduler().system().spawn(node_supervisor, std::move(parts), noting); });
   return {};

@@ -29,6 +29,8 @@ public:
   const node_supervisor_actor& root() const { return root_; }
   /// Null unless it is ready.
   const node_access* access() const { return told_->access ? &*told_->access : nullptr; }
+  /// Null unless it runs with the schema registry.
+  const std::shared_ptr<registry::gateway>& schemas() const { return told_->schemas; }
   /// Set once it has ended; empty after an orderly stop.
   const std::optional<std::string>& end_reason() const { return told_->end_reason; }
 
@@ -36,6 +38,7 @@ private:
   struct told {
     std::optional<node_access> access;
     std::optional<std::string> end_reason;
+    std::shared_ptr<registry::gateway> schemas{};
   };
 
   simulated::job_pool& jobs_;

@@ -2,6 +2,9 @@
 
 #include "runtime/base/clock.hpp"
 
+#include <troupe/admin.hpp>
+#include <troupe/blocking.hpp>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
@@ -46,6 +49,12 @@ int remaining_ms(std::int64_t deadline_ms, std::int64_t at_most) noexcept {
 void sleep_ms(std::int64_t duration_ms) noexcept {
   if (duration_ms > 0)
     std::this_thread::sleep_for(std::chrono::milliseconds{duration_ms});
+}
+
+std::int64_t monotonic_ms(const admin_client& admin) { return client::monotonic_ms(admin.access().system()); }
+
+void sleep_ms(const admin_client& admin, std::int64_t duration_ms) {
+  client::sleep_for(admin.access(), std::chrono::milliseconds{duration_ms});
 }
 
 } // namespace troupe::command

@@ -6,6 +6,10 @@
 #include <cstdint>
 #include <string>
 
+namespace troupe {
+class admin_client;
+}
+
 namespace troupe::command {
 
 /// Never goes back. Deadlines are such a number.
@@ -19,5 +23,9 @@ std::string utc_text(timestamp_ms time);
 int remaining_ms(std::int64_t deadline_ms, std::int64_t at_most = 1000) noexcept;
 
 void sleep_ms(std::int64_t duration_ms) noexcept;
+
+/// For waiting on a cluster: the same on the clock of the client's actors, which a simulation replaces.
+std::int64_t monotonic_ms(const admin_client& admin);
+void sleep_ms(const admin_client& admin, std::int64_t duration_ms);
 
 } // namespace troupe::command

@@ -10,11 +10,11 @@ namespace troupe::command {
 
 link_watch::link_watch(admin_client& admin, const link_arguments& arguments, std::ostream& err)
     : admin_(admin), arguments_(arguments), shown_(err, arguments.shows_progress),
-      deadline_ms_(monotonic_ms() + std::min(arguments.give_up_ms, 365 * day_ms)) {}
+      deadline_ms_(monotonic_ms(admin_) + std::min(arguments.give_up_ms, 365 * day_ms)) {}
 
 result<void> link_watch::await(const std::function<bool(const links::link_status&)>& is_done) {
   for (;;) {
-    auto asked_at_ms = monotonic_ms();
+    auto asked_at_ms = monotonic_ms(admin_);
     auto read = describe_link(admin_, arguments_.name, arguments_.topics);
     if (read) {
       status_ = std::move(*read);
@@ -31,13 +31,13 @@ result<void> link_watch::await(const std::function<bool(const links::link_status
                                                     + config::format_duration(status_.link.settings.sync_interval_ms)
                                               : ""));
     shown_.show([&] { return printable(awaited_); });
-    sleep_ms(
-        remaining_ms(deadline_ms_, std::clamp<std::int64_t>(status_.link.settings.sync_interval_ms / 4, 50, 1000)));
+    auto pause_ms = std::clamp<std::int64_t>(status_.link.settings.sync_interval_ms / 4, 50, 1000);
+    sleep_ms(admin_, std::min(pause_ms, deadline_ms_ - monotonic_ms(admin_)));
   }
 }
 
 result<void> link_watch::await_round() {
-  return await([this, called_at_ms = monotonic_ms()](const links::link_status& now) {
+  return await([this, called_at_ms = monotonic_ms(admin_)](const links::link_status& now) {
     return now.link.sync && read_at_ms_ - now.link.sync->age_ms > called_at_ms;
   });
 }

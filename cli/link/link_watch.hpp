@@ -13,7 +13,7 @@ public:
 
   /// Of the chosen topics, as last read.
   const links::link_status& status() const { return status_; }
-  bool has_timed_out() const { return monotonic_ms() >= deadline_ms_; }
+  bool has_timed_out() const { return monotonic_ms(admin_) >= deadline_ms_; }
 
   /// Reads until `is_done`. Error timed_out: it is time to give up. Brokers may be unavailable in between.
   result<void> await(const std::function<bool(const links::link_status&)>& is_done);

@@ -1,4 +1,5 @@
-// troupe restore
+#include "cli/restore/restore_command.hpp"
+
 #include "actors/admin_client/tier_admin.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/confirmation.hpp"
@@ -12,17 +13,6 @@
 namespace troupe::command {
 
 namespace {
-
-struct restore_arguments {
-  connection_arguments connection;
-  store_arguments store;
-  restore_choices choices;
-  std::int64_t stall_timeout_ms = 60'000;
-  bool is_dry_run = false;
-  bool is_confirmed = false;
-  bool is_json = false;
-  bool shows_progress = false;
-};
 
 struct planned_restore {
   restore_plan plan;
@@ -135,6 +125,8 @@ bool confirm_restore(const restore_arguments& arguments, const streams& to, cons
   return arguments.is_confirmed || ask_for_yes(to, "Type yes to restore this: ");
 }
 
+} // namespace
+
 int restore_from_store(const restore_arguments& arguments, const streams& to, opened_store store, admin_client& admin) {
   auto refuse = [&](const error& why) {
     return why == errc::invalid_argument ? report_usage(to, why) : report(to, why);
@@ -168,15 +160,13 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
   return finish_restore(arguments, to, *planned, &outcome);
 }
 
-int run_restore_command(const restore_arguments& arguments, const streams& to) {
+static int run_restore_command(const restore_arguments& arguments, const streams& to) {
   if (auto valid = check_restore_choices(arguments.choices); !valid)
     return report_usage(to, valid.error());
   return with_store_and_client(
       to, arguments.store, arguments.connection,
       [&](const opened_store& store, admin_client& admin) { return restore_from_store(arguments, to, store, admin); });
 }
-
-} // namespace
 
 void add_restore_command(CLI::App& app, invocation& chosen) {
   auto arguments = std::make_shared<restore_arguments>();

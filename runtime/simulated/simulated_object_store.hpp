@@ -51,6 +51,10 @@ public:
   const std::map<std::string, bytes>& objects() const { return objects_; }
   const store_counters& counters() const { return counters_; }
 
+  /// At once and without faults.
+  void store(const std::string& key, const bytes& content);
+  void erase(const std::string& key);
+
   /// Damage, which the observers do not see. The object, and the position in it, must exist.
   void flip_byte(const std::string& key, std::uint64_t position);
   void drop(const std::string& key);
@@ -60,8 +64,6 @@ private:
 
   std::int64_t draw_ms(std::int64_t min_ms, std::int64_t max_ms);
   bool draw_fault(std::uint64_t one_in);
-  void store(const std::string& key, const bytes& content);
-  void erase(const std::string& key);
   result<bytes> read(const std::string& key, std::optional<byte_range> range);
   std::vector<listed_object> below(const std::string& folder) const;
 
