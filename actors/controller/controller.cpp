@@ -3,6 +3,7 @@
 #include "actors/controller/quorum_change.hpp"
 #include "actors/controller/quorum_report.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -60,7 +61,10 @@ void controller_state::decide(controller_request& request) {
     return;
   }
   // "It exists already" is true once that which makes it exist is committed.
-  parked_.push_back({!decision.records.empty(), std::move(request.reply_to), std::move(reply)});
+  for (auto& line : decision.deletions)
+    line += ", requested by " + (request.requester.empty() ? "this node" : printable(request.requester));
+  parked_.push_back(
+      {!decision.records.empty(), std::move(request.reply_to), std::move(reply), std::move(decision.deletions)});
   if (decision.records.empty())
     return;
   self_->send(settings_.raft, raft_proposal{metadata::encode(decision.records), turn_});
@@ -115,10 +119,6 @@ void controller_state::replay(const raft::entry& entry) {
   }
   if (delta->cluster && before->features() != core_->image()->features() && !accept_levels())
     return;
-  if (leading_)
-    for (const auto& topic : delta->removed_topics)
-      spdlog::info("controller: deleted topic {} (id {}, {} partition(s))", topic->name, topic->id.to_string(),
-                   topic->partitions.size());
   self_->send(settings_.cache,
               metadata_update{core_->image(), std::make_shared<metadata::metadata_delta>(std::move(*delta))});
   release_replies();
@@ -145,6 +145,8 @@ void controller_state::release_replies() {
     return;
   do {
     auto& front = parked_.front();
+    for (const auto& line : front.deletions)
+      spdlog::info("controller: deleted {}", line);
     front.reply.version = core_->image()->version();
     if (front.reply_to)
       self_->send(front.reply_to, std::move(front.reply));
@@ -178,6 +180,8 @@ void controller_state::lead(const raft_leadership& message) {
 
 void controller_state::refuse_parked(errc why) {
   for (auto& parked : std::exchange(parked_, {})) {
+    for (const auto& line : parked.deletions)
+      spdlog::warn("controller: the next leader of the quorum may still delete {}", line);
     parked.reply.code = why;
     if (parked.reply_to)
       self_->send(parked.reply_to, std::move(parked.reply));

@@ -46,6 +46,7 @@ private:
     bool has_entry = true; ///< false: it changes nothing itself, but may tell of changes that are not committed yet
     controller_client reply_to; ///< null: nobody asked
     controller_reply reply;
+    std::vector<std::string> deletions{}; ///< logged once they are committed
   };
 
   void replay(const raft::entry& entry);

@@ -88,11 +88,13 @@ void controller_access_state::dispatch(std::uint64_t id, question& of) {
     return;
   }
   of.asked = leader_;
-  auto message = metadata::encode(metadata::command_message{*call, of.request.what});
+  auto takes_requester = calls_->peers().speaks(leader_, peer_protocol::release_0_4);
+  auto message =
+      metadata::encode(metadata::command_message{*call, of.request.what, takes_requester ? of.request.requester : ""});
   if (!message) // what it leads to would not fit through the quorum either
     calls_->complete(leader_, *call, {{}, errc::too_large, {}, {}});
   else if (leader_ == settings_.self)
-    self_->send(settings_.local, controller_request{{*call, 0}, of.request.what, self_});
+    self_->send(settings_.local, controller_request{{*call, 0}, of.request.what, self_, of.request.requester});
   else
     self_->send(settings_.gate, peer_send{leader_, peer_service::controller, std::move(*message), {}});
 }
@@ -212,7 +214,7 @@ void controller_access_state::on_peer(const peer_received& message) {
     spdlog::error("controller_access: cannot decode a message from node {}: {}", message.from.value(),
                   read.error().message());
   else if (auto* command = std::get_if<metadata::command_message>(&*read))
-    on_question(message, command->correlation, std::move(command->what));
+    on_question(message, command->correlation, {{}, std::move(command->what), self_, std::move(command->requester)});
   else if (auto* reply = std::get_if<metadata::reply_message>(&*read)) {
     calls_->complete(message.from, reply->correlation, {{}, reply->code, std::move(reply->what), reply->version});
     if (is_searching_ && reply->code == errc::not_leader && message.from == leader_ && reply->leader != raft::no_node)
@@ -221,7 +223,7 @@ void controller_access_state::on_peer(const peer_received& message) {
 }
 
 void controller_access_state::on_question(const peer_received& message, std::uint64_t correlation,
-                                          metadata::command what) {
+                                          controller_request request) {
   foreign_question from{message.from, correlation};
   if (raft_leader_ != settings_.self || foreign_.size() >= questions_max) {
     answer_peer(from, {{}, raft_leader_ == settings_.self ? errc::busy : errc::not_leader, {}, {}});
@@ -229,7 +231,10 @@ void controller_access_state::on_question(const peer_received& message, std::uin
   }
   auto id = next_id_++;
   foreign_[id] = from;
-  self_->send(settings_.local, controller_request{{id, foreign_part}, std::move(what), self_});
+  request.tag = {id, foreign_part};
+  if (request.requester.empty())
+    request.requester = "a client of node " + std::to_string(message.from.value());
+  self_->send(settings_.local, std::move(request));
 }
 
 void controller_access_state::answer_peer(const foreign_question& to, const controller_reply& reply) {

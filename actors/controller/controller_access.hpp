@@ -73,7 +73,7 @@ private:
   void dispatch(std::uint64_t id, question& of);
   void answer(std::uint64_t id, controller_reply reply);
   void answer_peer(const foreign_question& to, const controller_reply& reply);
-  void on_question(const peer_received& message, std::uint64_t correlation, metadata::command what);
+  void on_question(const peer_received& message, std::uint64_t correlation, controller_request request);
   void on_answer(node_id from, std::uint64_t id, result<controller_reply> reply);
   void turn_to(node_id leader);
   void arm();

@@ -30,7 +30,7 @@ struct group_written {
   errc code = errc::none;
 };
 
-/// From the shard: it has committed tombstones for the offsets of deleted topics.
+/// From the shard: it has deleted the offsets of deleted topics, or moved those of truncated mirrors.
 struct group_pruned {
   std::vector<coordinator::group_record> records;
 };

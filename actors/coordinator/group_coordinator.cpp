@@ -111,7 +111,8 @@ void group_coordinator_state::metadata_changed(const metadata_update& update) {
     deleted_topics_.clear();
   for (const auto& topic : delta.removed_topics)
     deleted_topics_.insert(topic->id);
-  if (delta.everything || !delta.removed_topics.empty())
+  auto is_mirror_change = [&](const auto& change) { return change.configs && update.image->mirror_of(change.id); };
+  if (delta.everything || !delta.removed_topics.empty() || std::ranges::any_of(delta.topics, is_mirror_change))
     prune(delta.everything);
 }
 

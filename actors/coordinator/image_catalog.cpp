@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/metadata/link_queries.hpp"
 
 #include <algorithm>
 
@@ -38,6 +39,15 @@ public:
   std::optional<timestamp_ms> mirrored_since(std::string_view name) const override {
     const auto* found = image_->find_topic(name);
     return found && found->is_mirror() ? std::optional{found->mirror->since} : std::nullopt;
+  }
+
+  std::optional<offset_limit> limit_of(std::string_view name, std::int32_t partition, const topic_id& of,
+                                       timestamp_ms committed_at) const override {
+    const auto* found = image_->find_topic(name);
+    const auto* state = found && found->mirror ? found->find_partition(partition_id{partition}) : nullptr;
+    if (!state || (of != found->id && !of.is_zero() && !inherits_offsets(*found)))
+      return std::nullopt;
+    return offset_limit{found->id, highest_kept_offset(*state, committed_at)};
   }
 
 private:

@@ -25,6 +25,7 @@ struct controller_request {
   request_tag tag;
   metadata::command what;
   controller_client reply_to;
+  std::string requester{}; ///< the client's principal and address, for the log; empty if there is none
 };
 
 using controller_actor = caf::typed_actor<caf::reacts_to<controller_request>>;

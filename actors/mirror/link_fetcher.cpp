@@ -29,6 +29,7 @@ public:
     send(environment_.views, view_subscription{caf::actor_cast<view_subscriber>(this)});
     return {
         [this](mirror_reply& m) { carry_out(core_.on_log(m.partition, m.round, m.code, std::move(m.log), now())); },
+        [this](const fetch_reply& m) { carry_out(core_.on_read(m.tag.request, m.code, m.batches, now())); },
         [](link_completion& m) { m.run(); },
         [this](const view_update& m) { on_view(m.view); },
         [this](const controller_reply&) {
@@ -70,6 +71,15 @@ private:
       if (const auto* partition = view_->find(name.topic, name.partition.value()))
         send(caf::actor_cast<mirror_target>(*partition),
              mirror_request{round, epoch, std::move(write), caf::actor_cast<mirror_client>(this)});
+    for (const auto& [name, round, epoch, from] : effects.reads)
+      if (const auto* partition = view_->find(name.topic, name.partition.value()))
+        send(*partition, fetch_request{.tag = {round},
+                                       .from = from,
+                                       .current_epoch = epoch,
+                                       .max_bytes = limits::mib,
+                                       .at_least_one = true,
+                                       .reply_to = caf::actor_cast<partition_client>(this),
+                                       .is_counted = false});
     for (auto& [node, request] : effects.fetches)
       source_->ask<wire::fetch_response>(
           client::destination::broker(node), std::move(request), source_fetch_options,

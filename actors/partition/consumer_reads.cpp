@@ -25,6 +25,8 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
   reply.high_watermark = replica_.high_watermark();
   reply.log_start = replica_.log_start();
   reply.last_stable = replica_.last_stable();
+  if (reply.code == errc::none && request.from >= reply.log_start && !replica_.knows_end_of(request.last_epoch))
+    reply.code = leader ? errc::offset_not_available : errc::not_leader; // only leaders load the manifest
   if (reply.code != errc::none) {
     context_.self->send(request.reply_to, std::move(reply));
     return;
@@ -90,8 +92,7 @@ void consumer_reads::fetch_below_local(const fetch_request& request, fetch_reply
 /// Whether the reader has read what is not in this log, or is not any more; the reply says where that begins. What a
 /// follower lacks of the latest epoch may yet come.
 bool consumer_reads::diverges(const fetch_request& request, fetch_reply& reply) const {
-  if (request.last_epoch == no_leader_epoch || request.from < replica_.log_start()
-      || (request.from < log().log_start() && !replica_.knows_remote_epochs()))
+  if (request.last_epoch == no_leader_epoch || request.from < replica_.log_start())
     return false;
   auto here = replica_.end_offset_for(request.last_epoch);
   if (here.end == no_offset || (here.epoch == request.last_epoch && here.end >= request.from))

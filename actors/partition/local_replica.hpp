@@ -41,6 +41,12 @@ public:
   /// While the store lacks what it should have, the local records stay.
   void doubt_store(bool doubts) { doubts_store_ = doubts; }
   bool knows_remote_epochs() const { return manifest_ && !manifest_->epochs.empty() && context_.tier().is_tiered(); }
+  /// False if the epoch ended below the local log, and the manifest that says where is not loaded.
+  bool knows_end_of(leader_epoch epoch) const {
+    auto last_remote = log_->log_start() - 1;
+    return !is_remote(last_remote) || knows_remote_epochs() || epoch < leader_epoch{0}
+           || epoch >= log_->epoch_at(last_remote);
+  }
   storage::epoch_end end_offset_for(leader_epoch epoch) const;
   leader_epoch epoch_at(offset at) const;
   /// Removes what the metadata say is deleted, and uploaded segments while the disk is filling.

@@ -18,12 +18,14 @@ void log_truncation::start(cutting cut) {
   advance(); // the first step always waits for a response
 }
 
-// A log with a record of the cut's epoch was truncated before it got that record.
+// A log with a record of the cut's epoch was truncated before it got that record. No cut is made below what has been
+// uploaded, so one that would discard records of the object store was made from outdated metadata.
 bool log_truncation::apply_cuts() {
   auto at = log().log_end();
   auto last_epoch = log().last_record_epoch();
+  const auto& tier = context_.tier();
   for (const auto& cut : context_.role.state.mirror->cuts)
-    if (last_epoch != no_leader_epoch && last_epoch < cut.epoch)
+    if (last_epoch != no_leader_epoch && last_epoch < cut.epoch && (tier.end <= cut.at || tier.last_epoch >= cut.epoch))
       at = std::min(at, cut.at);
   if (at == log().log_end())
     return false;

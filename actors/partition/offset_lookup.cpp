@@ -225,9 +225,7 @@ void offset_lookup::epoch_end(const epoch_end_request& request) {
   epoch_end_reply reply;
   reply.tag = request.tag;
   reply.code = check_epoch(request.current_epoch);
-  // The epoch ended below the local log, and the manifest that says where is not loaded yet.
-  if (reply.code == errc::none && replica_.is_remote(log().log_start() - 1) && !replica_.knows_remote_epochs()
-      && request.epoch >= leader_epoch{0} && request.epoch < log().epoch_at(log().log_start() - 1))
+  if (reply.code == errc::none && !replica_.knows_end_of(request.epoch))
     reply.code = errc::offset_not_available;
   if (reply.code == errc::none) {
     auto end = replica_.end_offset_for(request.epoch);

@@ -54,12 +54,19 @@ int report_promotion(const link_arguments& arguments, const streams& to, const l
 
 } // namespace
 
-result<void> close_mirrors(admin_client& admin, const link_arguments& arguments, metadata::link_action action,
-                           const std::vector<std::string>& topics, link_watch& watch) {
+result<void> request_closing(admin_client& admin, const link_arguments& arguments, metadata::link_action action,
+                             const std::vector<std::string>& topics, bool validate_only) {
   if (topics.empty() && !arguments.topics.empty()) // an empty list would mean the whole link
     return {};
-  auto sent = alter_link(admin, action,
-                         {.name = arguments.name, .topics = arguments.topics.empty() ? arguments.topics : topics});
+  return alter_link(admin, action,
+                    {.name = arguments.name,
+                     .topics = arguments.topics.empty() ? arguments.topics : topics,
+                     .validate_only = validate_only});
+}
+
+result<void> close_mirrors(admin_client& admin, const link_arguments& arguments, metadata::link_action action,
+                           const std::vector<std::string>& topics, link_watch& watch) {
+  auto sent = request_closing(admin, arguments, action, topics, false);
   if (!sent)
     return sent;
   const std::set<std::string> awaited{topics.begin(), topics.end()};
@@ -83,7 +90,7 @@ int promote_link(const link_arguments& arguments, const streams& to, admin_clien
     return report(to, read.error());
   // Waiting is no use to a user who may not promote. Other obstacles are reported below, in more detail.
   if (auto allowed = alter_link(admin, metadata::link_action::promote, {.name = arguments.name, .validate_only = true});
-      !allowed && allowed.error() == errc::permission_denied && !arguments.only_shows)
+      !allowed && allowed.error() == errc::permission_denied)
     return report(to, allowed.error());
   auto is_closed = [](const links::topic_status& topic) {
     return topic.state >= links::topic_state::promoting && topic.state <= links::topic_state::promoted;
@@ -94,6 +101,9 @@ int promote_link(const link_arguments& arguments, const streams& to, admin_clien
   watch.emplace(admin, arguments, to.err);
   if (!obstacles)
     return report(to, obstacles.error());
+  if (obstacles->empty() && arguments.only_shows)
+    if (auto valid = request_closing(admin, arguments, metadata::link_action::promote, topics, true); !valid)
+      return report(to, valid.error());
   if (!obstacles->empty() || arguments.only_shows) {
     print_link_result(arguments, to, "promote", false,
                       obstacles->empty() ? "would promote " + link_subject(arguments, topics.size()) : "",

@@ -5,6 +5,10 @@
 
 namespace troupe::command {
 
+/// Asks the controller to promote or fail over `topics`, or the whole link if the command has no --topics.
+result<void> request_closing(admin_client& admin, const link_arguments& arguments, metadata::link_action action,
+                             const std::vector<std::string>& topics, bool validate_only);
+
 /// Sends the action for `topics`, or for the whole link without --topics, and waits until they are writable.
 result<void> close_mirrors(admin_client& admin, const link_arguments& arguments, metadata::link_action action,
                            const std::vector<std::string>& topics, link_watch& watch);

@@ -2,6 +2,7 @@
 #include "cli/common/confirmation.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/link/link_export.hpp"
+#include "cli/link/link_groups.hpp"
 #include "cli/link/link_promote.hpp"
 #include "cli/link/link_report.hpp"
 #include "runtime/base/text.hpp"
@@ -49,18 +50,25 @@ std::string loss_plan_text(const links::loss_plan& plan) {
   if (text.empty())
     text = "No record is known to be lost.\n";
   for (const auto& topic : plan.copied_again)
-    text += printable(topic) + " is deleted and copied again. Records that the source no longer has do not return.\n";
+    text += printable(topic)
+            + " is deleted and copied again. Records that the source no longer has do not return. Keep its consumers "
+              "stopped until it has caught up.\n";
+  if (!plan.not_copied.empty())
+    text += "Not copied from the source: " + CLI::detail::join(plan.not_copied, ", ") + ".\n";
   return text;
 }
 
 /// The steps that the four subcommands share.
 class lossy_link_change {
 public:
-  lossy_link_change(const link_arguments& arguments, const streams& to, std::string action, links::loss_plan plan)
-      : arguments_(arguments), to_(to), action_(std::move(action)), plan_(std::move(plan)) {}
+  lossy_link_change(const link_arguments& arguments, const streams& to, std::string action, links::loss_plan plan,
+                    group_changes groups = {})
+      : arguments_(arguments), to_(to), action_(std::move(action)), plan_(std::move(plan)), groups_(std::move(groups)) {
+  }
 
   void show(const std::string& remark = {}) const {
-    (arguments_.is_json ? to_.err : to_.out) << loss_plan_text(plan_) << remark << std::flush;
+    (arguments_.is_json ? to_.err : to_.out)
+        << loss_plan_text(plan_) << group_changes_text(groups_) << remark << std::flush;
   }
 
   result<void> confirm(const std::string& effect) const {
@@ -96,12 +104,23 @@ public:
       return json{
           {"topic", file.topic}, {"path", file.path}, {"records", file.records}, {"is_undecided", file.is_undecided}};
     });
+    auto offsets = json_array(groups_.offsets, [](const changed_offset& one) {
+      return json{{"group", one.group},
+                  {"topic", one.topic},
+                  {"partition", one.partition.value()},
+                  {"offset", one.before.value()},
+                  {"becomes", one.after == no_offset ? json() : json(one.after.value())}};
+    });
+    auto warnings = plan_.warnings;
+    std::ranges::copy(groups_.warnings, std::back_inserter(warnings));
     std::string shown = arguments_.only_shows ? "Nothing was changed." : text;
     print_link_result(arguments_, to_, action_, outcome && !arguments_.only_shows, outcome ? shown : "",
                       {{"topics", plan_.topics},
                        {"copied_again", plan_.copied_again},
                        {"losses", losses},
-                       {"warnings", plan_.warnings},
+                       {"group_offsets", offsets},
+                       {"not_copied", plan_.not_copied},
+                       {"warnings", warnings},
                        {"exported", files}});
     return outcome ? exit_done : report(to_, outcome.error());
   }
@@ -111,6 +130,7 @@ private:
   const streams& to_;
   std::string action_;
   links::loss_plan plan_;
+  group_changes groups_;
   std::vector<exported_file> files_;
 };
 
@@ -127,37 +147,57 @@ result<links::loss_plan> plan_from_new_round(const link_arguments& arguments, co
   });
 }
 
+result<void> send_restarts(const link_arguments& arguments, admin_client& admin, const links::link_status& status,
+                           const links::loss_plan& plan, bool validate_only) {
+  wire::alter_link_request repair{.name = arguments.name, .validate_only = validate_only};
+  for (const auto& topic : status.topics) {
+    if (topic.restart || !std::ranges::binary_search(plan.topics, topic.name))
+      continue;
+    repair.topics.push_back(topic.name);
+    auto& seen = repair.restarts.emplace_back().cuts;
+    for (const auto& one : topic.partitions)
+      seen.push_back(one.fault() == metadata::mirror_fault::none ? INT64_MAX : one.described.fault_from);
+  }
+  auto done = repair.topics.empty() ? result<void>{} : alter_link(admin, metadata::link_action::repair, repair);
+  if (!done || plan.restarts.empty())
+    return done;
+  return alter_link(admin, metadata::link_action::restart,
+                    {.name = arguments.name, .restarts = plan.restarts, .validate_only = validate_only});
+}
+
 /// Carries out a repair or a failback, unless it would by now lose other records than those that were shown.
 result<void> restart_mirrors(const link_arguments& arguments, admin_client& admin, link_planner planner,
                              const links::loss_plan& shown) {
   auto status = read_link(admin, arguments);
-  auto now = status.and_then([&](const links::link_status& read) { return measure_losses(admin, planner(read)); });
+  auto groups =
+      status.and_then([&](const auto& read) { return plan_group_changes(admin, shown, read.link.rewinds_groups); });
+  auto now = groups.and_then([&](const auto&) { return measure_losses(admin, planner(*status)); });
   if (!now)
     return fail(std::move(now));
   if (*now != shown)
     return fail(errc::busy, "nothing was changed, because the records to discard have changed; stop this cluster's "
                             "producers and run the command again");
-  wire::alter_link_request repair{.name = arguments.name};
-  for (const auto& topic : status->topics)
-    if (!topic.restart && std::ranges::binary_search(shown.topics, topic.name))
-      repair.topics.push_back(topic.name);
-  auto done = repair.topics.empty() ? result<void>{} : alter_link(admin, metadata::link_action::repair, repair);
-  if (!done || shown.restarts.empty())
-    return done;
-  return alter_link(admin, metadata::link_action::restart, {.name = arguments.name, .restarts = shown.restarts});
+  return send_restarts(arguments, admin, *status, shown, false).and_then([&] {
+    return reset_share_groups(admin, *groups);
+  });
 }
 
 int accept_link_losses(const link_arguments& arguments, const streams& to, admin_client& admin, link_planner planner,
                        const links::loss_plan& plan) {
   auto is_repair = planner == links::plan_repair;
-  lossy_link_change change{arguments, to, is_repair ? "repair" : "failback", plan};
+  auto status = read_link(admin, arguments);
+  auto groups =
+      status.and_then([&](const auto& read) { return plan_group_changes(admin, plan, read.link.rewinds_groups); });
+  lossy_link_change change{arguments, to, is_repair ? "repair" : "failback", plan, groups.value_or(group_changes{})};
   auto offers_export =
       arguments.export_directory.empty() && std::ranges::any_of(plan.losses, &links::loss::is_discarded);
   change.show(offers_export ? "To save the discarded records first, add --export DIR.\n" : "");
   auto topics = counted(plan.topics.size(), "topic");
-  auto done = change
-                  .confirm(is_repair ? "accepts the loss in " + topics
-                                     : "makes " + topics + " read-only and discards those records")
+  auto done = groups.and_then([&](const auto&) { return send_restarts(arguments, admin, *status, plan, true); })
+                  .and_then([&] {
+                    return change.confirm(is_repair ? "accepts the loss in " + topics
+                                                    : "makes " + topics + " read-only and discards those records");
+                  })
                   .and_then([&] { return change.save(admin); });
   if (done && !arguments.only_shows)
     done = restart_mirrors(arguments, admin, planner, plan);
@@ -178,8 +218,10 @@ int fail_over_link(const link_arguments& arguments, const streams& to, admin_cli
   change.show(status->has_complete_round()
                   ? "The source is reachable, so try `troupe link promote`, which loses nothing.\n"
                   : "The source may have accepted more records and group offsets since it was last reached.\n");
-  auto done = change.confirm("stops copying " + counted(plan.topics.size(), "topic")
-                             + " for good and aborts open transactions");
+  auto done = request_closing(admin, arguments, metadata::link_action::failover, plan.topics, true).and_then([&] {
+    return change.confirm("stops copying " + counted(plan.topics.size(), "topic")
+                          + " for good and aborts open transactions");
+  });
   if (done && !arguments.only_shows) {
     link_watch watch{admin, arguments, to.err};
     done = close_mirrors(admin, arguments, metadata::link_action::failover, plan.topics, watch);
@@ -217,16 +259,20 @@ int delete_link(const link_arguments& arguments, const streams& to, admin_client
     return report(to, "link " + arguments.name + " still has " + mirrors
                           + ": keep the records with `troupe link promote` or `failover`, or add --delete-mirrors");
   plan = measure_losses(admin, plan).value_or(plan); // a mirror without a leader can be deleted too
-  lossy_link_change change{arguments, to, "delete", plan};
+  lossy_link_change change{arguments, to, "delete", plan,
+                           plan_group_changes(admin, plan, true).value_or(group_changes{})};
+  auto send = [&](bool validate_only) {
+    return alter_link(
+        admin, metadata::link_action::remove,
+        {.name = arguments.name, .deletes_mirrors = !plan.topics.empty(), .validate_only = validate_only});
+  };
   result<void> done;
   if (!plan.topics.empty()) {
     change.show();
-    done = change.confirm("deletes " + mirrors);
+    done = send(true).and_then([&] { return change.confirm("deletes " + mirrors); });
   }
   if (done)
-    done = alter_link(
-        admin, metadata::link_action::remove,
-        {.name = arguments.name, .deletes_mirrors = !plan.topics.empty(), .validate_only = arguments.only_shows});
+    done = send(arguments.only_shows);
   return change.finish(done, "deleted " + link_subject(arguments, 0) + (plan.topics.empty() ? "" : " and " + mirrors));
 }
 

@@ -285,11 +285,12 @@ private:
   }
 
   result<void> compare_level(bool read_committed) {
-    // Compaction also removes aborted records, so only the committed ones can be accounted for.
-    auto explains = rules_.is_compacted && read_committed && !rules_.is_sampled;
     std::int64_t records = 0;
     std::int64_t compacted = 0;
     for (auto [from, until] : ranges(read_committed)) {
+      // Compaction also removes aborted records, so only the committed ones can be accounted for. That takes all later
+      // records, which a sample has only in its last range.
+      auto explains = rules_.is_compacted && read_committed && until == shared_end(true);
       for (std::vector<key_slice> slices{{}}; !slices.empty();) {
         auto slice = slices.back();
         slices.pop_back();

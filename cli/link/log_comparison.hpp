@@ -10,7 +10,7 @@ namespace troupe::command {
 
 struct comparison_rules {
   bool is_compacted = false; ///< on either side
-  /// Reads only short ranges spread over the log, which cannot show whether compaction explains a missing record.
+  /// Reads only short ranges spread over the log, and only the last shows whether compaction explains a missing record.
   bool is_sampled = false;
   offset expired_below{0};        ///< the mirror's retention may have deleted the offsets below this one
   offset promoted_at = no_offset; ///< the mirror's records from here on are its own

@@ -87,6 +87,14 @@ result<std::unique_ptr<session>> connect_to_source_of(const wire::described_link
   return source;
 }
 
+/// A failed mirror can look like one that lags.
+void add_link_failures(const links::link_status& status, structure_comparison& into) {
+  for (const auto& one : status.problems)
+    if (one.has_failed && !one.topic.empty())
+      into.differences.push_back({"failure", one.topic, one.message + (one.advice.empty() ? "" : "; " + one.advice),
+                                  one.partitions.empty() ? -1 : one.partitions.front()});
+}
+
 int verify_link(const link_verify_arguments& arguments, const streams& to, admin_client& admin) {
   auto status = read_link(admin, arguments);
   if (!status)
@@ -109,6 +117,7 @@ int verify_link(const link_verify_arguments& arguments, const streams& to, admin
     progress shown{to.err, arguments.shows_progress};
     compare_records(link, arguments.is_sampled, shown, *found);
   }
+  add_link_failures(read_link(admin, arguments).value_or(*status), *found);
   if (arguments.is_json)
     to.out << to_line(comparison_json(*found, arguments.is_sampled));
   else

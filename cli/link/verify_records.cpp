@@ -59,6 +59,10 @@ void compare_records(const verified_link& link, bool is_sampled, progress& shown
       for (std::size_t i = 0; i < pair.shared_partitions(); ++i)
         partitions.emplace_back(&pair, i);
 
+  auto is_compacted = [](const topic_pair& pair) { return has_cleanup_policy(pair.mirror_configs, "compact"); };
+  if (is_sampled && std::ranges::any_of(found.topics, is_compacted))
+    found.notes.emplace_back("In a large compacted topic, only a run without --sample finds every missed deletion.");
+
   std::mutex mutex;
   std::uint64_t done = 0;
   std::int64_t read = 0;

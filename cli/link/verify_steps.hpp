@@ -10,7 +10,7 @@
 namespace troupe::command {
 
 struct link_difference {
-  std::string kind; ///< "topic", "partitions", "config", "record" or "group"
+  std::string kind; ///< "topic", "partitions", "config", "record", "group" or "failure"
   std::string topic;
   std::string message;
   std::int32_t partition = -1;

@@ -1,5 +1,6 @@
 // Compares the topics, partitions, configs and group offsets of a link.
 #include "actors/admin_client/link_admin.hpp"
+#include "cli/link/link_groups.hpp"
 #include "cli/link/verify_steps.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/link_settings.hpp"
@@ -12,18 +13,6 @@ namespace {
 
 constexpr std::int64_t sync_patience_max_ms = 30'000;
 constexpr std::int64_t sync_poll_ms = 250;
-
-result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const admin_client::group_listing& group) {
-  if (!group.is_share())
-    return admin.committed_offsets(group.name);
-  return admin.share_offsets(group.name).map([](const admin_client::share_positions& positions) {
-    admin_client::topic_offsets starts;
-    for (const auto& [topic, partitions] : positions)
-      for (const auto& [partition, position] : partitions)
-        starts[topic][partition] = position.start;
-    return starts;
-  });
-}
 
 offset offset_in(const admin_client::topic_offsets& offsets, const std::string& topic, partition_id partition) {
   auto found = offsets.find(topic);

@@ -17,6 +17,11 @@ public:
     topic_id id;
     std::int32_t partitions = 0;
   };
+  /// What has become of a committed offset's partition.
+  struct offset_limit {
+    topic_id topic; ///< another one if a cluster link has copied the topic again
+    offset highest; ///< the records from here on have been discarded since the commit
+  };
   /// A group's overrides of group_settings.
   struct group_configs {
     std::optional<std::int64_t> session_timeout_ms;
@@ -38,6 +43,11 @@ public:
   virtual bool is_actor(const std::string& /*group*/) const { return false; }
   /// Nothing unless the topic is a read-only mirror. Then the time from which on a group's own commit stops the link.
   virtual std::optional<timestamp_ms> mirrored_since(std::string_view /*topic*/) const { return std::nullopt; }
+  /// Nothing unless the topic is or was a mirror, and has the id `of` or has taken over that topic's offsets.
+  virtual std::optional<offset_limit> limit_of(std::string_view /*topic*/, std::int32_t /*partition*/,
+                                               const topic_id& /*of*/, timestamp_ms /*committed_at*/) const {
+    return std::nullopt;
+  }
 };
 
 using catalog_ptr = std::shared_ptr<const cluster_catalog>;

@@ -315,20 +315,37 @@ void group_shard::expire_offsets(group_map::iterator of, moment now, shard_outpu
 /// What is still on its way to the log comes there before this; the last word on an offset counts.
 shard_output group_shard::forget(const std::function<bool(const std::string&, const topic_id&)>& is_gone) {
   std::map<std::string, std::set<partition_name>> gone;
+  std::map<std::string, std::map<partition_name, stored_offset>> adjusted;
+  auto judge = [&](const std::string& id, const partition_name& name, const stored_offset& value, bool is_decided) {
+    auto limit = cluster_->limit_of(name.topic, name.partition, value.topic, value.committed_at);
+    if (!limit && is_gone(name.topic, value.topic))
+      gone[id].insert(name);
+    if (!limit || (value.at <= limit->highest && (value.topic == limit->topic || value.topic.is_zero())))
+      return;
+    // This supersedes the offset of an open transaction, which must not take effect early.
+    const auto& committed = groups_.at(id).offsets.committed();
+    auto& kept = adjusted[id][name] = value;
+    if (!is_decided)
+      kept.at = committed.contains(name) ? committed.at(name).at : offset{0};
+    kept.at = std::min(kept.at, limit->highest);
+    kept.epoch = no_leader_epoch;
+    kept.topic = limit->topic;
+  };
   for (auto& entry : groups_)
-    entry.second.offsets.for_each_latest([&](auto& name, auto& value) {
-      if (is_gone(name.topic, value.topic))
-        gone[entry.first].insert(name);
-    });
+    entry.second.offsets.for_each_latest(
+        [&](auto& name, auto& value) { judge(entry.first, name, value, !entry.second.offsets.is_pending(name)); });
   for (auto& [number, pending] : writes_)
-    for (auto& record : pending.records) {
-      auto* one = std::get_if<offset_record>(&record);
-      if (one && one->value && is_gone(one->of.topic, one->value->topic))
-        gone[pending.group].insert(one->of);
-      else if (one)
+    for (auto& record : pending.records)
+      if (auto* one = std::get_if<offset_record>(&record)) {
         gone[pending.group].erase(one->of);
-    }
+        adjusted[pending.group].erase(one->of);
+        if (one->value)
+          judge(pending.group, one->of, *one->value, !pending.transaction);
+      }
   shard_output out;
+  for (auto& [id, offsets] : adjusted)
+    for (auto& [name, value] : offsets)
+      write_or_answer({id, {offset_record{id, name, std::move(value)}}}, out);
   for (auto& [id, names] : gone)
     delete_in_batches(id, names, topic_is_gone, out);
   return out;

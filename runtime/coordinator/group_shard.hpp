@@ -74,7 +74,8 @@ public:
   shard_output written(write_id write, errc code, moment now);
   shard_output tick(moment now);
   std::int64_t due_ms() const noexcept { return agenda_.empty() ? next_expiry_ms_ : first_due_ms(); }
-  /// Deletes the offsets of topics that are no more. The id is zero where it is not known.
+  /// Deletes the offsets of topics that are no more. The id is zero where it is not known. Offsets that have a
+  /// cluster_catalog::limit_of() are adjusted to it instead.
   shard_output forget(const std::function<bool(const std::string& topic, const topic_id& id)>& is_gone);
 
   shard_counts count() const noexcept { return {groups_.size(), offset_count_}; }

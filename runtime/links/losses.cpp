@@ -1,6 +1,8 @@
 #include "runtime/links/losses.hpp"
 
 #include "runtime/links/problems.hpp"
+#include "runtime/metadata/topic_name.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 #include <algorithm>
 
@@ -16,25 +18,39 @@ void discard_tails(const topic_status& topic, const std::vector<std::int64_t>& s
                            topic.partitions[i].local_end, reason});
 }
 
-void plan_partition_repairs(const topic_status& topic, loss_plan& into) {
+std::string saving_advice(const topic_status& topic) {
+  return "save them first with `troupe consume " + topic.name
+         + " --from-beginning --until-end --isolation read_committed --json`";
+}
+
+void plan_partition_repairs(const topic_status& topic, const link_status& status, loss_plan& into) {
   using enum metadata::mirror_fault;
+  auto keeps_deleted = status.link.settings.keeps_deleted;
   auto is_copied_again = false;
+  offset_change change{topic.name, std::vector<std::int64_t>(topic.partitions.size(), INT64_MAX)};
   std::int32_t number = 0;
   for (const auto& partition : topic.partitions) {
     auto from = partition.described.fault_from;
     auto fault = partition.fault();
     if (fault == records_lost) {
       into.losses.push_back({topic.name, number, false, from, partition.described.fault_until, fault_text(partition)});
+      if (!keeps_deleted)
+        into.losses.push_back({topic.name, number, true, 0, from, "the source has deleted them"});
     } else if (fault == diverged || fault == source_behind) {
-      into.losses.push_back(
-          {topic.name, number, true, std::max<std::int64_t>(from, 0), partition.local_end, fault_text(partition)});
       is_copied_again |= !topic.can_truncate || from < 0;
+      from = change.limits[static_cast<std::size_t>(number)] = std::max<std::int64_t>(from, 0);
+      into.losses.push_back({topic.name, number, true, from, partition.local_end, fault_text(partition)});
     }
     is_copied_again |= fault == stale;
     ++number;
   }
   if (is_copied_again)
     into.copied_again.push_back(topic.name);
+  if (is_copied_again && keeps_deleted)
+    into.warnings.push_back(topic.name + " loses the records that --keep-deleted has kept. They are not exported; "
+                            + saving_advice(topic));
+  if (is_copied_again || std::ranges::min(change.limits) < INT64_MAX)
+    into.offset_changes.push_back(std::move(change));
 }
 
 /// The two logs start at different offsets if one side has deleted records that the other has kept.
@@ -42,15 +58,32 @@ void warn_of_older_records(const topic_status& topic, const link_status& status,
   const auto& offer = *topic.restart;
   auto is_truncated = !offer.cuts.empty();
   if (offer.older_here > 0 && !(is_truncated && status.link.settings.keeps_deleted))
-    into.warnings.push_back(topic.name + " loses its oldest " + std::to_string(offer.older_here)
-                            + " offset(s), which the source no longer has. They are not exported; "
-                            + (is_truncated
-                                   ? "to keep them, first run " + command_text("alter", status) + " with --keep-deleted"
-                                   : "save them first with `troupe consume --json`"));
-  if (offer.older_at_source > 0 && is_truncated)
     into.warnings.push_back(
-        topic.name + " does not get back " + std::to_string(offer.older_at_source)
-        + " older offset(s) that only the source has. To copy them too, delete the mirror after the failback");
+        topic.name + " loses its oldest " + std::to_string(offer.older_here)
+        + " offset(s), which the source no longer has. They are not exported; "
+        + (is_truncated ? "to keep them, first run `troupe link alter " + status.link.name + " --keep-deleted`"
+                        : saving_advice(topic)));
+  if (offer.older_at_source > 0 && is_truncated)
+    into.warnings.push_back(topic.name + " does not get back " + std::to_string(offer.older_at_source)
+                            + " older offset(s) that only the source has. To copy them too, run `troupe topic delete "
+                            + topic.name + "` after the failback, which also deletes its groups' offsets here");
+}
+
+std::vector<std::string> not_copied_by(const link_status& status) {
+  const auto& settings = status.link.settings;
+  auto selects_all = [](const std::vector<std::string>& included, const std::vector<std::string>& excluded) {
+    return std::ranges::count(included, ".*") > 0 && excluded.empty();
+  };
+  std::vector<std::string> kinds{"users and passwords", "quotas", "cluster links", "placed actors"};
+  kinds.emplace_back(settings.acl_principals.empty() ? "ACLs" : "ACLs that --acls does not select");
+  if (!selects_all(settings.topics, settings.excluded_topics))
+    kinds.emplace_back("topics that the link does not select");
+  if (!selects_all(settings.groups, settings.excluded_groups))
+    kinds.emplace_back("offsets of groups that the link does not select");
+  auto schemas = std::ranges::find(status.topics, metadata::schemas_topic_name, &topic_status::name);
+  if (schemas == status.topics.end() || !(schemas->is_mirror || schemas->can_fail_back()))
+    kinds.emplace_back("schemas");
+  return kinds;
 }
 
 } // namespace
@@ -86,8 +119,9 @@ loss_plan plan_repair(const link_status& status) {
       plan.restarts.push_back(*topic.restart);
       plan.copied_again.push_back(topic.name);
       discard_tails(topic, {}, "the source's topic was created again", plan);
+      plan.offset_changes.push_back({topic.name});
     } else {
-      plan_partition_repairs(topic, plan);
+      plan_partition_repairs(topic, status, plan);
     }
   }
   return plan;
@@ -105,7 +139,12 @@ loss_plan plan_failback(const link_status& status) {
       plan.copied_again.push_back(topic.name);
     discard_tails(topic, offer.cuts.empty() ? offer.promoted_offsets : offer.cuts, "only this cluster has them", plan);
     warn_of_older_records(topic, status, plan);
+    plan.offset_changes.push_back({topic.name, offer.promoted_offsets});
+    if (metadata::traits_of(topic.name).gives_out_ids && offer.cuts.empty())
+      plan.warnings.emplace_back("Schemas that only this cluster has are lost, and their ids may name other schemas at "
+                                 "the source. Exported records that use those ids must be encoded again");
   }
+  plan.not_copied = not_copied_by(status);
   return plan;
 }
 
@@ -115,6 +154,7 @@ loss_plan plan_deletion(const link_status& status) {
     if (topic.is_mirror) {
       plan.topics.push_back(topic.name);
       discard_tails(topic, {}, "the mirror is deleted", plan);
+      plan.offset_changes.push_back({topic.name});
     }
   return plan;
 }

@@ -17,12 +17,22 @@ struct loss {
   bool operator==(const loss&) const = default;
 };
 
+/// What a repair or a failback does to the offsets of a topic's groups.
+struct offset_change {
+  std::string topic{};
+  std::vector<std::int64_t> limits{}; ///< by partition, the highest offset that stays; empty: all are deleted
+
+  bool operator==(const offset_change&) const = default;
+};
+
 struct loss_plan {
   std::vector<std::string> topics{};           ///< that the action changes
   std::vector<std::string> copied_again{};     ///< those of them that are deleted and created again
   std::vector<wire::restart_offer> restarts{}; ///< for the action `restart`
   std::vector<loss> losses{};
-  std::vector<std::string> warnings{}; ///< about older records, which an export does not include
+  std::vector<std::string> warnings{}; ///< about records that an export does not include, and about schemas
+  std::vector<offset_change> offset_changes{};
+  std::vector<std::string> not_copied{}; ///< what the source has besides records, and this cluster does not get
 
   bool operator==(const loss_plan&) const = default;
 };

@@ -14,27 +14,28 @@ using metadata::mirror_fault;
 constexpr std::int64_t round_grace_ms = 60'000;
 
 /// Without --topics, a failover would end the whole link.
-std::string topic_failover_text(const topic_status& topic, const link_status& status) {
+std::string topic_command_text(const std::string& action, const topic_status& topic, const link_status& status) {
   std::string pattern;
   for (auto one : topic.name)
     pattern += one == '.' ? std::string{"\\."} : std::string{one};
-  return "`troupe link failover " + status.link.name + " --topics '" + pattern + "'`";
+  return "`troupe link " + action + ' ' + status.link.name + " --topics '" + pattern + "'`";
 }
 
 std::string fault_advice(mirror_fault fault, const topic_status& topic, const link_status& status) {
   auto repair = command_text("repair", status);
-  auto failover = topic_failover_text(topic, status);
+  auto failover = topic_command_text("failover", topic, status);
   switch (fault) {
   case mirror_fault::diverged:
   case mirror_fault::source_behind:
-    return repair + " discards the mirror's extra records, and " + failover + " keeps them";
+    return repair + " discards the mirror's extra records" + (topic.can_truncate ? "" : " by copying it again")
+           + ", and " + failover + " keeps them";
   case mirror_fault::records_lost:
     return repair + " skips them; raise the source's retention or the link's rate limit";
   case mirror_fault::old_format:
   case mirror_fault::too_large:
     return "delete those records at the source and run " + repair + ", or exclude the topic";
   default:
-    return repair + " copies the topic again";
+    return repair + " deletes the mirror and copies it again, and " + failover + " keeps it as it is";
   }
 }
 
@@ -56,6 +57,8 @@ std::vector<problem> partition_problems(const topic_status& topic, const link_st
       add(true, fault_text(partition), fault_advice(partition.fault(), topic, status));
     else if (partition.described.leader_id < 0)
       add(false, "the mirror has no leader", "start its brokers; see `troupe status`");
+    else if (report && report->differs)
+      add(true, report->problem, "if that lasts for 30 s the mirror fails, and the status then names the remedy");
     else if (report && !report->problem.empty() && (!status.link.sync || status.link.sync->is_source_reachable))
       add(false, report->problem, "the link keeps trying");
     ++number;
@@ -63,16 +66,25 @@ std::vector<problem> partition_problems(const topic_status& topic, const link_st
   return found;
 }
 
+bool is_paused_beyond_source(const topic_status& topic, const wire::topic_sync_report& round) {
+  return topic.state == topic_state::paused && std::ranges::any_of(round.partitions, wire::is_mirror_longer);
+}
+
 std::string topic_advice(const topic_status& topic, const wire::topic_sync_report& round, const link_status& status) {
   if (topic.can_fail_back())
     return command_text("failback", status) + " shows what this cluster must discard to mirror it";
   if (topic.restart)
     return command_text("repair", status) + " replaces the mirror with the new topic, and "
-           + topic_failover_text(topic, status) + " keeps it";
+           + topic_command_text("failover", topic, status) + " keeps it";
+  if (is_paused_beyond_source(topic, round))
+    return (status.link.is_paused ? command_text("resume", status) : topic_command_text("resume", topic, status))
+           + " finds where they differ, and discards nothing";
   if (!round.has_failed)
     return "the link keeps trying";
+  if (topic.is_mirror && !round.partitions.empty()) // a config, whose remedy is in the message
+    return {};
   if (topic.is_mirror)
-    return "keep the records with " + topic_failover_text(topic, status) + ", or delete the mirror";
+    return "keep the records with " + topic_command_text("failover", topic, status) + ", or delete the mirror";
   if (topic.name == metadata::schemas_topic_name)
     return {}; // excluding it would hide the problem
   return "see --exclude-topics of " + command_text("alter", status);
@@ -152,7 +164,11 @@ void add_topic_problems(const topic_status& topic, const wire::topic_sync_report
   if (topic.state == topic_state::promoted)
     return;
   if (!round.problem.empty() || round.has_failed)
-    into.problems.push_back({topic.name, {}, round.has_failed, round.problem, topic_advice(topic, round, into)});
+    into.problems.push_back({topic.name,
+                             {},
+                             round.has_failed || is_paused_beyond_source(topic, round),
+                             round.problem,
+                             topic_advice(topic, round, into)});
   if (topic.is_mirror)
     std::ranges::move(partition_problems(topic, into), std::back_inserter(into.problems));
 }

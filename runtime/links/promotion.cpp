@@ -13,6 +13,7 @@ void add_end_obstacles(const topic_status* before, const topic_status& topic, st
   problem unknown{topic.name, {}, false, "the end offsets are not known yet"};
   problem written{topic.name, {}, false, "producers are still writing at the source", "stop them"};
   problem open{topic.name, {}, false, "a transaction is open at the source", "commit or abort it"};
+  problem unchecked{topic.name, {}, false, "the mirror's last records have not been compared with the source's yet"};
   problem behind{topic.name};
   std::int64_t lag = 0;
   auto is_known = [](const wire::partition_ends& ends) {
@@ -31,11 +32,13 @@ void add_end_obstacles(const topic_status* before, const topic_status& topic, st
     } else if (now.local_end < now.source_end) {
       behind.partitions.push_back(number);
       lag += now.source_end - now.local_end;
+    } else if (topic.partitions[i].is_in_doubt()) {
+      unchecked.partitions.push_back(number);
     }
   }
   behind.message = "the mirror lags by " + std::to_string(lag) + " offset(s)";
   auto count_before = into.size();
-  for (const auto& one : {unknown, written, open, behind})
+  for (const auto& one : {unknown, written, open, behind, unchecked})
     if (!one.partitions.empty())
       into.push_back(one);
   if (into.size() == count_before && !topic.progress.is_caught_up)
@@ -65,11 +68,12 @@ std::vector<problem> promotion_obstacles(const link_status& first, const link_st
     return {{{}, {}, true, "the link has no topics", "change --topics with " + command_text("alter", second)}};
   for (const auto& topic : second.topics) {
     auto before = std::ranges::lower_bound(first.topics, topic.name, {}, &topic_status::name);
-    if (topic.state == topic_state::mirroring)
+    auto differs = [&](const problem& one) { return one.topic == topic.name && one.has_failed; };
+    if (topic.state == topic_state::mirroring && std::ranges::none_of(second.problems, differs))
       add_end_obstacles(before != first.topics.end() && before->name == topic.name ? &*before : nullptr, topic, found);
     else if (topic.state == topic_state::paused)
       found.push_back({topic.name, {}, true, "the mirror is paused", "run " + command_text("resume", second)});
-    else if (topic.state >= topic_state::failed)
+    else if (topic.state == topic_state::mirroring || topic.state >= topic_state::failed)
       add_reported_obstacles(second, topic.name, found);
   }
   return found;

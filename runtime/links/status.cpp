@@ -63,6 +63,8 @@ topic_status mirror_status(const wire::described_link& link, const wire::describ
     if (one.progress.lag != 0
         && (state == topic_state::paused || link.is_paused || (link.sync && !link.sync->is_source_reachable)))
       one.progress.seconds_left.reset();
+    if (state == topic_state::mirroring && !link.is_paused && one.is_in_doubt())
+      one.progress.is_caught_up = false;
     has_failed |= one.fault() != metadata::mirror_fault::none;
     topic.progress.add(one.progress);
     topic.partitions.push_back(std::move(one));

@@ -43,6 +43,8 @@ struct partition_status {
   std::int64_t local_end = -1;  ///< the leader's log end, where a failover would stop
   copy_progress progress{};
 
+  /// Its leader has yet to compare it with the source, or has seen a difference.
+  bool is_in_doubt() const { return described.report && (described.report->is_unchecked || described.report->differs); }
   metadata::mirror_fault fault() const { return static_cast<metadata::mirror_fault>(described.fault); }
 };
 

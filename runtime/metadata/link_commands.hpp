@@ -24,6 +24,9 @@ struct mirror_restart {
   topic_id source_topic{};
   std::int32_t partitions = 0; ///< at the source
   std::vector<offset> cuts{};  ///< for each local partition, where it is truncated; empty: the topic is created again
+  /// For a topic that is created again, from metadata.version 10 on: by partition, the offset up to which the source
+  /// has the same records. Empty: it is another topic, so the groups' offsets are deleted.
+  std::vector<offset> shared_ends{};
 };
 
 /// An operator's request. It applies to all the topics that it names, or to none.
@@ -34,7 +37,7 @@ struct alter_link {
   link_source source{};              ///< for create and alter; the broker's link_manager fills it in
   std::vector<std::string> topics{}; ///< for pause to repair; empty: the whole link
   std::vector<mirror_restart> restarts{};
-  timestamp_ms now{0}; ///< the wall clock, for restart
+  timestamp_ms now{0}; ///< the wall clock, for repair and restart
   bool deletes_mirrors = false;
   bool validate_only = false;
 };

@@ -31,12 +31,25 @@ bool can_truncate(const topic& t, const topic_options& options) {
          && std::ranges::none_of(t.partitions, [](const partition& p) { return bool{p.tier}; });
 }
 
+bool inherits_offsets(const topic& t) {
+  return std::ranges::count(t.partitions.front().mirror->cuts, leader_epoch{0}, &log_cut::epoch) > 0;
+}
+
+offset highest_kept_offset(const partition& p, timestamp_ms committed_at) {
+  offset highest{INT64_MAX};
+  for (const auto& cut : p.mirror->cuts)
+    if (committed_at < cut.time)
+      highest = std::min(highest, cut.at);
+  return highest;
+}
+
 bool is_copying(const cluster_link& link, const topic& t) {
   return !link.is_paused && t.mirror && t.mirror->state == mirror_state::mirroring;
 }
 
 bool follows_config(const link_settings& settings, std::string_view key) {
-  return !settings.keeps_deleted || !key.starts_with("retention.");
+  return !settings.keeps_deleted
+         || !(key.starts_with("retention.") || key == "cleanup.policy" || key == "min.compaction.lag.ms");
 }
 
 bool has_acl(const metadata_image& image, const acl_binding& acl) {

@@ -15,6 +15,15 @@ node_id coordinator_of_link(const metadata_image& image, std::string_view link);
 /// may be in the object store: such a topic is copied again.
 bool can_truncate(const topic& t, const topic_options& options);
 
+/// Whether repairs and failbacks keep the groups' offsets, and move those beyond a cut back to it.
+inline bool rewinds_groups(const metadata_image& image) { return image.level() >= metadata_level::release_0_4; }
+
+/// Whether a repair or failback has created the topic in place of one with the same offsets.
+bool inherits_offsets(const topic& t);
+
+/// The highest offset that a commit of that time can still name. Later repairs and failbacks have discarded the rest.
+offset highest_kept_offset(const partition& p, timestamp_ms committed_at);
+
 /// Whether the partition's leader is to fetch from the source.
 bool is_copying(const cluster_link& link, const topic& t);
 

@@ -84,6 +84,8 @@ struct source_epoch {
 struct log_cut {
   offset at{0};
   leader_epoch epoch = no_leader_epoch;
+  /// Of a repair or failback, from metadata.version 10 on: offsets that groups committed before go back to `at`.
+  timestamp_ms time = no_timestamp;
 
   bool operator==(const log_cut&) const = default;
 };
@@ -95,7 +97,7 @@ enum class mirror_fault : std::uint8_t {
   source_behind, ///< the source's log ends at `from`, below the mirror's
   old_format,    ///< the records at `from` have message format 0 or 1
   too_large,     ///< the batch at `from` is larger than a log may hold
-  stale,         ///< compaction may have removed tombstones or markers before they were copied; the topic starts again
+  stale,         ///< compaction removed tombstones or markers before they were copied, and the link cannot supply them
 };
 
 struct mirror_failure {
@@ -121,7 +123,8 @@ struct mirror_progress {
   offset own_end{0};             ///< the records below were written in this cluster, before a failback
   offset promoted_at = no_offset;
   leader_epoch promoted_source_epoch = no_leader_epoch; ///< of the record before `promoted_at`
-  bool is_closed = false; ///< the transactions that were open at `promoted_at` are aborted
+  bool is_closed = false;  ///< the transactions that were open at `promoted_at` are aborted
+  offset caught_up_end{0}; ///< where the log ended at `caught_up_at`; from metadata.version 10 on
 
   void add_cut(log_cut cut) {
     cuts.push_back(cut);

@@ -25,8 +25,10 @@ wire::described_mirror describe_mirror(const link_knowledge& broker, const metad
     described.partitions.push_back({one.leader.value(), static_cast<std::int8_t>(progress.failure.fault),
                                     progress.failure.from.value(), progress.failure.until.value(),
                                     progress.promoted_at.value(), progress.promoted_source_epoch.value()});
-    if (auto report = reports.find({topic.id, id}); report != reports.end() && one.leader == broker.self)
+    if (auto report = reports.find({topic.id, id}); one.leader == broker.self && report != reports.end())
       described.partitions.back().report = report->second;
+    else if (one.leader == broker.self && topic.is_mirror())
+      described.partitions.back().report = {.is_unchecked = true};
     ++id;
   }
   return described;
@@ -51,6 +53,7 @@ wire::describe_links_response describe_links(const link_knowledge& broker,
     auto coordinator = metadata::coordinator_of_link(broker.image, name);
     response.links.push_back({name, convert_settings<wire::link_settings_fields>(link->settings),
                               link->source.cluster_id, link->is_paused, link->is_promoted, coordinator.value()});
+    response.links.back().rewinds_groups = metadata::rewinds_groups(broker.image);
     if (coordinator == broker.self)
       response.links.back().sync = broker.board.sync_of(name, broker.now_ms);
     for (const auto& topic : metadata::topics_of_link(broker.image, name))

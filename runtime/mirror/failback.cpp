@@ -15,7 +15,10 @@ std::optional<wire::restart_offer> failback_offer(const topic_context& context, 
                                                   const wire::described_mirror& copy) {
   wire::restart_offer offer{local.id, copy.topic_id, static_cast<std::int32_t>(copy.partitions.size())};
   auto options = context.defaults.resolve(local.configs, context.image.overrides_of(metadata::every_broker));
-  auto is_prefix = metadata::can_truncate(local, options) && local.partitions.size() <= copy.partitions.size();
+  auto is_prefix = local.partitions.size() <= copy.partitions.size();
+  // A compacted or tiered topic can stay if it has nothing to discard. An older controller would refuse that.
+  auto can_truncate = metadata::can_truncate(local, options);
+  auto is_complete = context.image.level() >= metadata::metadata_level::release_0_4;
   named_partition name{local.name, partition_id{0}};
   for (const auto& partition : local.partitions) {
     auto index = offer.promoted_offsets.size();
@@ -35,13 +38,14 @@ std::optional<wire::restart_offer> failback_offer(const topic_context& context, 
         !has_epoch
         || (epoch_end->second.first.value() == theirs.promoted_source_epoch && epoch_end->second.second >= at);
     is_prefix &= end >= at && has_same_history;
+    is_complete &= end == at;
     offer.promoted_offsets.push_back(has_same_history ? at.value()
                                                       : std::clamp(epoch_end->second.second, offset{0}, at).value());
     offer.older_here += std::max<std::int64_t>(std::min(their_start, at) - start, 0);
     offer.older_at_source += std::max<std::int64_t>(std::min(start, at) - their_start, 0);
     ++name.partition;
   }
-  if (is_prefix)
+  if (is_prefix && (can_truncate || is_complete))
     offer.cuts = offer.promoted_offsets;
   return offer;
 }

@@ -19,7 +19,8 @@ std::string explain(const metadata::mirror_failure& failure) {
   case too_large:
     return "the batch at offset " + from + " is too large to store";
   case stale:
-    return "the mirror was behind for longer than delete.retention.ms, so it may have missed tombstones";
+    return "the mirror was behind for longer than delete.retention.ms, and the link cannot replace the tombstones or "
+           "transaction markers that it may have missed";
   default:
     return "fault " + std::to_string(static_cast<int>(failure.fault));
   }

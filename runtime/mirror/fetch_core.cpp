@@ -18,6 +18,13 @@ constexpr std::int32_t short_wait_ms = 50;
 constexpr std::int64_t fetch_min_bytes = limits::mib;
 constexpr std::int64_t fetch_max_bytes = 16 * limits::mib;
 constexpr std::int64_t source_throttle_max_ms = 60'000;
+constexpr std::int64_t scans_max = 4;
+constexpr std::int64_t scan_min_bytes = 16 * limits::mib;
+
+/// Troupe refuses a fetch whose last epoch is above the leader's. That lasts if the source has gone back in time.
+bool is_from_lost_epoch(const fetch_position& asked, const source_route& route, std::int16_t code) {
+  return code == wire::number(wire::error_code::unknown_leader_epoch) && asked.last_epoch > route.epoch;
+}
 
 mirror_phase phase_of(const metadata::cluster_link& link, const metadata::topic& topic) {
   if (topic.mirror->is_closing())
@@ -65,6 +72,7 @@ void fetch_core::take_topic(const metadata::metadata_image& image, const metadat
   mirror_orders orders{phase_of(*link_, *topic), {}, !link_->settings.keeps_deleted, link_->source.has_legacy_batches};
   if (options.cleanup_compact)
     orders.delete_retention_ms = options.delete_retention_ms;
+  orders.stores_caught_up_end = image.level() >= metadata::metadata_level::release_0_4;
   topic_partition name{topic->id, partition_id{0}};
   for (const auto& state : topic->partitions) {
     auto known = partitions_.find(name);
@@ -83,10 +91,14 @@ void fetch_core::take_topic(const metadata::metadata_image& image, const metadat
 }
 
 void fetch_core::advance(const topic_partition& name, led_partition& partition, instant now, fetch_effects& out) {
-  auto [write, commit] = partition.mirror.advance(now);
-  if (write) {
-    partition.write_round = ++round_;
+  auto [write, commit, read] = partition.mirror.advance(now);
+  if (write || read)
+    reads_.erase(std::exchange(partition.write_round, ++round_));
+  if (write)
     out.writes.push_back({name, round_, partition.mirror.epoch(), std::move(*write)});
+  if (read) {
+    reads_[round_] = name;
+    out.reads.push_back({name, round_, partition.mirror.epoch(), *read});
   }
   if (commit)
     out.commits.push_back({name.topic, name.partition, partition.mirror.epoch(), std::move(*commit)});
@@ -94,23 +106,54 @@ void fetch_core::advance(const topic_partition& name, led_partition& partition, 
 
 fetch_effects fetch_core::on_log(const topic_partition& partition, std::uint64_t round, errc code, local_log log,
                                  instant now) {
-  fetch_effects out;
   auto found = partitions_.find(partition);
   if (found == partitions_.end() || found->second.write_round != round)
-    return out;
+    return {};
   found->second.mirror.on_log(code, std::move(log), now);
-  advance(partition, found->second, now, out);
-  if (auto source = sources_.find(found->second.route.leader); source != sources_.end()) {
-    source->second.writing.erase(partition);
+  return after_reply(partition, found->second, now);
+}
+
+fetch_effects fetch_core::on_read(std::uint64_t round, errc code, const std::vector<bytes>& batches, instant now) {
+  auto name = reads_.extract(round);
+  auto found = name ? partitions_.find(name.mapped()) : partitions_.end();
+  if (found == partitions_.end() || found->second.write_round != round)
+    return {};
+  std::string joined;
+  for (const auto& slice : batches)
+    joined += slice.view();
+  found->second.mirror.on_read(code, joined, now);
+  return after_reply(found->first, found->second, now);
+}
+
+fetch_effects fetch_core::after_reply(const topic_partition& name, led_partition& partition, instant now) {
+  fetch_effects out;
+  advance(name, partition, now, out);
+  if (auto source = sources_.find(partition.route.leader); source != sources_.end()) {
+    source->second.writing.erase(name);
     ask_source(source->first, source->second, now, out);
   }
   return out;
+}
+
+/// A few at a time, since each holds keys in memory; the longest wait first.
+void fetch_core::begin_scans(instant now) {
+  std::multimap<std::int64_t, partition_mirror*> waiting;
+  std::int64_t running = 0;
+  for (auto& [name, partition] : partitions_) {
+    running += partition.mirror.has_scan() ? 1 : 0;
+    if (auto since_ms = partition.mirror.wants_scan_since_ms())
+      waiting.emplace(*since_ms, &partition.mirror);
+  }
+  for (auto [since_ms, mirror] : waiting)
+    if (mirror->has_scan() || running++ < scans_max)
+      mirror->begin_scan(std::max(settings_.memory_bytes / scans_max, scan_min_bytes), now);
 }
 
 fetch_effects fetch_core::tick(instant now) {
   fetch_effects out;
   if (now.ms >= tick_at_ms_) {
     tick_at_ms_ = now.ms + fetch_tick_ms;
+    begin_scans(now);
     for (auto& [name, partition] : partitions_)
       advance(name, partition, now, out);
   }
@@ -150,10 +193,14 @@ void fetch_core::assign_routes() {
     if (!partition.mirror.is_copying())
       continue;
     partition.route = routes_.route_of(*partition.topic, name.partition);
-    if (partition.route.leader == metadata::no_leader)
+    auto leader = partition.route.leader;
+    if (leader == metadata::no_leader) {
       routes_.refresh();
-    else
-      sources_[partition.route.leader].partitions.push_back(name);
+      continue;
+    }
+    sources_[leader].partitions.push_back(name);
+    if (std::exchange(partition.last_leader, leader) != leader)
+      partition.mirror.on_source_moved();
   }
   std::erase_if(sources_, [](const auto& one) {
     return one.second.partitions.empty() && !one.second.fetch && !one.second.lookup;
@@ -206,10 +253,11 @@ std::optional<wire::fetch_request> fetch_core::next_fetch(source_broker& source,
   for (const auto& name : names) {
     auto& partition = partitions_.at(name);
     auto position = partition.mirror.position(now_ms);
-    if (!position) {
-      fetch.max_wait_ms = partition.mirror.is_copying() ? short_wait_ms : fetch.max_wait_ms;
+    if (partition.mirror.is_copying() && (!position || !partition.mirror.is_checked()))
+      fetch.max_wait_ms = short_wait_ms;
+    if (!position)
       continue;
-    }
+    partition.asked = *position;
     if (sent.partitions.empty() || sent.partitions.back().topic != name.topic)
       fetch.topics.push_back({partition.topic->name, partition.topic->mirror->source_topic, {}});
     auto& wanted = fetch.topics.back().partitions.emplace_back();
@@ -240,6 +288,7 @@ fetch_effects fetch_core::on_fetch(node_id node, const result<wire::fetch_respon
       for (const auto& part : topic.partitions)
         parts[{topic.topic, topic.topic_id, part.partition_index}] = &part;
   }
+  auto is_crowded = false;
   for (const auto& name : sent.partitions) {
     auto* partition = find(name, sent.round);
     if (!partition)
@@ -251,14 +300,17 @@ fetch_effects fetch_core::on_fetch(node_id node, const result<wire::fetch_respon
       if (failure != errc::none || response->throttle_time_ms <= 0) // a throttled response is empty
         fail(*partition, failure == errc::none ? missing_from_response : failure, now);
     } else if (auto why = client::broker_error(part->second->error_code);
-               why != errc::none && why != errc::offset_out_of_range) {
+               why != errc::none && why != errc::offset_out_of_range
+               && !is_from_lost_epoch(partition->asked, partition->route, part->second->error_code)) {
       fail(*partition, why, now);
     } else {
-      partition->mirror.on_fetch(*part->second, now);
+      if (partition->mirror.position(now.ms) == partition->asked)
+        partition->mirror.on_fetch(*part->second, now, is_crowded);
       advance(name, *partition, now, out);
       if (auto size_bytes = part->second->records ? part->second->records->size() : 0; size_bytes > 0) {
         rate_.pay(static_cast<std::int64_t>(size_bytes), now.ms * ns_per_ms);
         source.last_served = name;
+        is_crowded = true;
       }
       if (partition->mirror.is_writing())
         source.writing.insert(name);

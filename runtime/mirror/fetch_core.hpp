@@ -14,7 +14,7 @@
 
 namespace troupe::mirror {
 
-/// Each request to the source gets exactly one response or error. Writes and commits may be lost.
+/// Each request to the source gets exactly one response or error. Writes, reads and commits may be lost.
 struct fetch_effects {
   struct write {
     topic_partition partition;
@@ -23,7 +23,15 @@ struct fetch_effects {
     log_write what;
   };
 
+  struct read {
+    topic_partition partition;
+    std::uint64_t round = 0;
+    leader_epoch epoch;
+    offset from;
+  };
+
   std::vector<write> writes{};
+  std::vector<read> reads{};
   std::vector<metadata::mirror_commit> commits{};
   std::vector<std::pair<node_id, wire::fetch_request>> fetches{};
   std::vector<std::pair<node_id, wire::list_offsets_request>> lookups{};
@@ -43,6 +51,7 @@ public:
 
   fetch_effects on_image(const metadata::metadata_image& image, instant now);
   fetch_effects on_log(const topic_partition& partition, std::uint64_t round, errc code, local_log log, instant now);
+  fetch_effects on_read(std::uint64_t round, errc code, const std::vector<bytes>& batches, instant now);
   fetch_effects on_metadata(const result<wire::metadata_response>& response, instant now);
   fetch_effects on_fetch(node_id source, const result<wire::fetch_response>& response, instant now);
   fetch_effects on_lookup(node_id source, const result<wire::list_offsets_response>& response, instant now);
@@ -59,6 +68,8 @@ private:
     source_route route{};
     std::uint64_t write_round = 0;
     std::uint64_t source_round = 0; ///< of its last request to the source
+    fetch_position asked{};
+    node_id last_leader = metadata::no_leader; ///< at the source
   };
   /// The partitions of a request in flight.
   struct request {
@@ -78,6 +89,8 @@ private:
   void take_topic(const metadata::metadata_image& image, const metadata::topic_ptr& topic, instant now,
                   fetch_effects& out);
   void assign_routes();
+  void begin_scans(instant now);
+  fetch_effects after_reply(const topic_partition& name, led_partition& partition, instant now);
   void advance(const topic_partition& name, led_partition& partition, instant now, fetch_effects& out);
   void ask_source(node_id node, source_broker& source, instant now, fetch_effects& out);
   std::optional<wire::fetch_request> next_fetch(source_broker& source, std::int64_t now_ms);
@@ -90,6 +103,7 @@ private:
   std::shared_ptr<const metadata::cluster_link> link_;
   std::map<topic_id, metadata::topic_ptr> topics_;
   std::map<topic_partition, led_partition> partitions_;
+  std::map<std::uint64_t, topic_partition> reads_; ///< by round
   std::map<node_id, source_broker> sources_;
   source_routes routes_;
   replication::token_bucket rate_;

@@ -1,9 +1,10 @@
 #include "runtime/mirror/mirrored_batches.hpp"
 
+#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/record/builder.hpp"
 #include "runtime/record/thin_batch.hpp"
-#include "runtime/record/transaction_marker.hpp"
 #include "runtime/record/transactional_producer_id.hpp"
 
 #include <algorithm>
@@ -18,10 +19,21 @@ constexpr std::int64_t id_step = std::int64_t{1} << 53;
 /// Reaching it from 0 takes 8 MiB of empty batches.
 constexpr offset source_offset_max{std::int64_t{1} << 48};
 
+const gap_fillers no_fillers;
+
+bytes batch_of(const gap_filler& filler) {
+  if (filler.marker)
+    return record::build_marker(*filler.marker, filler.time);
+  record::batch_builder builder;
+  CHECK(builder.add(filler.time, filler.key, std::nullopt).has_value(), "the key has been in a batch");
+  return builder.build();
+}
+
 class batch_copier {
 public:
   explicit batch_copier(const copy_rules& rules)
-      : rules_(rules), lost_(rules.lost), own_(rules.own.begin(), rules.own.end()) {
+      : rules_(rules), fillers_(rules.fillers ? *rules.fillers : no_fillers), lost_(rules.lost),
+        own_(rules.own.begin(), rules.own.end()) {
     out_.end = rules.log_end;
   }
 
@@ -50,47 +62,73 @@ private:
   }
 
   bool take(const record::batch_view& batch) {
-    if (batch.base_offset() < offset{0} || batch.base_offset() > source_offset_max || batch.last_offset_delta() < 0)
+    if (!has_valid_offsets(batch))
       return refuse("has offsets that are out of range");
     if (batch.next_offset() <= out_.end)
       return true;
     if (!batch.crc_ok())
       return refuse("has a wrong checksum");
-    if (batch.record_count() == 0) { // it may begin below the log end
-      fill(batch.next_offset(), batch.partition_leader_epoch());
-      return true;
-    }
+    if (batch.record_count() == 0) // it may begin below the log end
+      return fill(batch.next_offset(), batch.partition_leader_epoch());
     if (batch.base_offset() < out_.end)
       out_.failure = {mirror_fault::diverged, batch.base_offset()};
     else if (batch.size() > limits::large_batch_max_bytes)
       out_.failure = {mirror_fault::too_large, batch.base_offset()};
-    if (out_.failure)
+    if (out_.failure || !fill(batch.base_offset(), batch.partition_leader_epoch()))
       return false;
-    fill(batch.base_offset(), batch.partition_leader_epoch());
-    out_.has_holes |= batch.record_count() <= batch.last_offset_delta();
+    auto has_gaps = batch.record_count() <= batch.last_offset_delta();
+    if (out_.is_at_gap = has_gaps && batch.next_offset() > rules_.gaps_end; out_.is_at_gap)
+      return false;
+    note_epoch(batch.partition_leader_epoch());
     out_.size_bytes += static_cast<std::int64_t>(batch.size());
     out_.records += batch.record_count();
-    out_.batches.push_back(restamped(batch));
+    out_.batches.push_back(has_gaps ? with_fillers(restamped(batch)) : restamped(batch));
     out_.end = batch.next_offset();
     return true;
   }
 
-  /// A gap counts as part of the epoch that follows it: the one before may have ended inside it.
-  void fill(offset until, leader_epoch at_source) {
+  void note_epoch(leader_epoch at_source) {
     if (out_.epochs.empty() || out_.epochs.back().epoch != at_source)
       out_.epochs.push_back({at_source, out_.end, rules_.epoch});
+  }
+
+  /// A gap counts as part of the epoch that follows it: the one before may have ended inside it.
+  bool fill(offset wanted, leader_epoch at_source) {
+    auto until = std::min(wanted, std::max(out_.end, rules_.gaps_end));
     auto lost = std::exchange(lost_, {});
-    out_.has_holes |= until > out_.end;
+    if (until > out_.end)
+      note_epoch(at_source);
     for (auto& marker : abort_markers(lost.first(std::min(lost.size(), static_cast<std::size_t>(until - out_.end))),
                                       out_.end, rules_.epoch, rules_.now)) {
       out_.batches.push_back(std::move(marker));
       ++out_.end;
     }
+    for (auto one = fillers_.lower_bound(out_.end); one != fillers_.end() && one->first < until; ++one) {
+      cover(one->first);
+      out_.batches.push_back(batch_of(one->second));
+      record::assign_offsets(out_.batches.back(), out_.end, rules_.epoch);
+      ++out_.end;
+    }
+    cover(until);
+    out_.is_at_gap = until < wanted;
+    return !out_.is_at_gap;
+  }
+
+  void cover(offset until) {
     while (out_.end < until) {
       auto end = std::min(until, out_.end + INT32_MAX);
       out_.batches.push_back(record::empty_batch(out_.end, end - 1, rules_.epoch));
       out_.end = end;
     }
+  }
+
+  bytes with_fillers(bytes data) const {
+    auto batch = *record::batch_view::parse(data.view());
+    std::map<offset, std::string_view> keys;
+    for (auto one = fillers_.lower_bound(out_.end); one != fillers_.end() && batch.contains(one->first); ++one)
+      if (!one->second.marker)
+        keys.emplace(one->first, one->second.key);
+    return keys.empty() ? data : record::with_tombstones(batch, keys).value_or(data);
   }
 
   producer_id local_producer(const record::batch_view& batch) {
@@ -112,7 +150,7 @@ private:
       return copy;
     auto* data = copy.mutable_data();
     store_be(data + record::position::producer_id, local_producer(batch).value());
-    if (rules_.has_legacy_batches && !batch.is_control() && !record::is_transactional_producer(batch.producer_id()))
+    if (is_legacy_batch(batch, rules_.has_legacy_batches))
       store_be(data + record::position::attributes,
                static_cast<std::int16_t>(batch.attributes() & ~record::attribute::transactional));
     store_be(data + record::position::crc, crc32c(copy.view().substr(record::position::attributes)));
@@ -120,6 +158,7 @@ private:
   }
 
   const copy_rules& rules_;
+  const gap_fillers& fillers_;
   std::span<const open_transaction> lost_;
   std::vector<open_transaction> own_;
   copied_batches out_;
@@ -132,6 +171,14 @@ producer_id mirrored_producer(producer_id id) {
     return record::mirrored_ids_begin + id.value() % id_step;
   return record::mirrored_ids_begin
          + (id - record::mirrored_ids_begin + id_step) % (record::mirrored_ids_end - record::mirrored_ids_begin);
+}
+
+bool has_valid_offsets(const record::batch_view& batch) {
+  return batch.base_offset() >= offset{0} && batch.base_offset() <= source_offset_max && batch.last_offset_delta() >= 0;
+}
+
+bool is_legacy_batch(const record::batch_view& batch, bool has_legacy_batches) {
+  return has_legacy_batches && !batch.is_control() && !record::is_transactional_producer(batch.producer_id());
 }
 
 copied_batches copy_batches(std::string_view records, const copy_rules& rules, offset fill_until) {

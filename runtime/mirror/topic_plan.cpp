@@ -74,6 +74,9 @@ private:
       add_ends(local, source->partitions.size(), report);
       if (is_copying(context_.link, local))
         plan_change(*source, &local, report);
+      else if (!local.mirror->is_closing())
+        check_paused_ends(report);
+      check_partition_count(*source, local, report);
       return;
     }
     plan_.missing.insert(local.name);
@@ -83,6 +86,29 @@ private:
                               "keeps its records";
     if (source && report.has_failed)
       report.restart = {local.id, source->topic_id, static_cast<std::int32_t>(source->partitions.size())};
+  }
+
+  /// The source's metadata have gone back in time.
+  void check_partition_count(const listed_topic& source, const metadata::topic& local,
+                             wire::topic_sync_report& report) {
+    if (source.partitions.size() >= local.partitions.size() || local.mirror->is_closing())
+      return;
+    plan_.missing.insert(local.name);
+    if (!missing_before_.contains(local.name))
+      return;
+    report.has_failed = true;
+    report.problem = "the source has fewer partitions than the mirror; fail over to keep their records, or add them at "
+                     "the source with `troupe topic alter "
+                     + local.name + " --partitions " + std::to_string(local.partitions.size()) + "` and repair";
+  }
+
+  /// While a mirror is copying, its leader notices that.
+  void check_paused_ends(wire::topic_sync_report& report) {
+    if (std::ranges::none_of(report.partitions, wire::is_mirror_longer))
+      return;
+    plan_.missing.insert(report.name);
+    if (missing_before_.contains(report.name))
+      report.problem = "the source's log is shorter than the mirror";
   }
 
   /// A local topic of the same name: one that this link has promoted, or one that it never had.
@@ -130,7 +156,36 @@ private:
     metadata::sync_link::topic wanted{report.name, source.topic_id, static_cast<std::int32_t>(source.partitions.size()),
                                       std::move(configs)};
     if (report.problem.empty() && wanted.partitions > 0 && (!local || differs(*local, wanted)))
-      plan_.changes.push_back(std::move(wanted));
+      plan_.changes.push_back(wanted);
+    if (local)
+      report_unfollowed(*local, wanted, report);
+  }
+
+  /// With another cleanup.policy, one side deletes records that the other keeps, and only an operator knows which is
+  /// right.
+  void report_unfollowed(const metadata::topic& local, const metadata::sync_link::topic& wanted,
+                         wire::topic_sync_report& report) const {
+    auto resolve = [this](const metadata::config_overrides& configs) {
+      auto options = context_.defaults.resolve(configs, context_.image.overrides_of(metadata::every_broker));
+      return std::tuple{options.cleanup_compact, options.cleanup_delete, options.retention_ms, options.retention_bytes,
+                        options.min_compaction_lag_ms};
+    };
+    for (const auto& [key, value] : wanted.configs) {
+      if (metadata::follows_config(context_.link.settings, key))
+        continue;
+      auto followed = local.configs;
+      followed[key] = value;
+      if (resolve(followed) == resolve(local.configs))
+        continue;
+      auto text = key + " is " + value + " at the source, which --keep-deleted does not follow";
+      if (key == "cleanup.policy") {
+        report.has_failed = true;
+        report.problem = text + "; correct it there, or accept it with `troupe topic alter " + local.name + " -o " + key
+                         + "=" + value + "`";
+      } else {
+        report.notes.push_back(std::move(text));
+      }
+    }
   }
 
   bool differs(const metadata::topic& local, const metadata::sync_link::topic& wanted) const {

@@ -25,7 +25,7 @@ config_plan plan_configs(const wire::describe_configs_response::describe_configs
 struct topic_plan {
   std::vector<metadata::sync_link::topic> changes{};
   std::vector<wire::topic_sync_report> reports{}; ///< by name
-  std::set<std::string> missing{};                ///< mirrors whose topic the source did not list
+  std::set<std::string> missing{};                ///< mirrors whose topic or records the source lacked
 };
 
 struct topic_context {

@@ -2,8 +2,10 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
+#include "runtime/record/varint.hpp"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <string>
 #include <vector>
@@ -19,6 +21,30 @@ void finish(char* batch, std::size_t size, std::int32_t record_count, timestamp_
   store_be(batch + at::max_timestamp, newest.value());
   store_be(batch + at::record_count, record_count);
   store_be(batch + at::crc, crc32c({batch + at::attributes, size - at::attributes}));
+}
+
+/// The header and the codec of `batch`, with other records.
+result<bytes> rebuilt(const batch_view& batch, std::vector<char> section, std::int32_t count, timestamp_ms newest,
+                      std::size_t max_bytes) {
+  auto header = batch.data().substr(0, at::records);
+  std::vector<char> made(header.begin(), header.end());
+  compress(batch.compression(), {section.data(), section.size()}, made);
+  section = std::vector<char>{}; // frees it before the last copy
+  if (made.size() > max_bytes)
+    return fail(errc::too_large, "the compacted batch at offset " + std::to_string(batch.base_offset().value()));
+  finish(made.data(), made.size(), count, newest);
+  return bytes::copy_of({made.data(), made.size()});
+}
+
+void append_tombstone(std::vector<char>& section, std::int64_t timestamp_delta, std::int64_t offset_delta,
+                      std::string_view key) {
+  auto encoded = [](std::int64_t number) {
+    std::array<char, 10> digits{};
+    return std::string{digits.data(), detail::write_varlong(digits.data(), number)};
+  };
+  auto body = '\0' + encoded(timestamp_delta) + encoded(offset_delta) + encoded(std::ssize(key)) + std::string{key}
+              + encoded(-1) + encoded(0);
+  std::ranges::copy(encoded(std::ssize(body)) + body, std::back_inserter(section));
 }
 
 } // namespace
@@ -48,16 +74,38 @@ result<thinned_batch> thin_batch(const batch_view& batch,
   if (out.record_count == 0 || out.record_count == batch.record_count())
     return out;
   kept.insert(kept.end(), run.begin(), run.end());
-  auto header = batch.data().substr(0, at::records);
-  std::vector<char> made(header.begin(), header.end());
-  compress(batch.compression(), {kept.data(), kept.size()}, made);
-  kept = std::vector<char>{}; // frees it before the last copy
   // Only a batch that is large already shows that the cluster's metadata.version allows large ones.
-  if (made.size() > (batch.size() > limits::batch_max_bytes ? limits::large_batch_max_bytes : limits::batch_max_bytes))
-    return fail(errc::too_large, "the compacted batch at offset " + std::to_string(batch.base_offset().value()));
-  finish(made.data(), made.size(), out.record_count, newest);
-  out.data = bytes::copy_of({made.data(), made.size()});
-  return out;
+  auto max_bytes = batch.size() > limits::batch_max_bytes ? limits::large_batch_max_bytes : limits::batch_max_bytes;
+  return rebuilt(batch, std::move(kept), out.record_count, newest, max_bytes).map([&](bytes data) {
+    out.data = std::move(data);
+    return std::move(out);
+  });
+}
+
+result<bytes> with_tombstones(const batch_view& batch, const std::map<offset, std::string_view>& keys) {
+  decompression_budget budget;
+  auto records = batch_records::open(batch, budget);
+  if (!records)
+    return fail(std::move(records));
+  std::vector<char> section;
+  auto count = batch.record_count();
+  auto key = keys.begin();
+  auto next = records->next();
+  const auto timestamp_delta = next ? next->timestamp_delta : 0;
+  for (;; next = records->next()) {
+    auto until = next ? records->offset_of(*next) : batch.next_offset();
+    for (; key != keys.end() && key->first <= until; ++key)
+      if (key->first < until) {
+        append_tombstone(section, timestamp_delta, key->first - batch.base_offset(), key->second);
+        ++count;
+      }
+    if (!next)
+      break;
+    section.insert(section.end(), next->raw.begin(), next->raw.end());
+  }
+  if (!records->ok())
+    return fail(errc::malformed, "a record of the batch at " + std::to_string(batch.base_offset().value()));
+  return rebuilt(batch, std::move(section), count, batch.max_timestamp(), limits::large_batch_max_bytes);
 }
 
 bytes without_records(const batch_view& batch) {

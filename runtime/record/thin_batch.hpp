@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 
 namespace troupe::record {
 
@@ -20,6 +21,10 @@ struct thinned_batch {
 /// each, in order. Errors: those of `decompress`; malformed if a record is damaged; too_large if the codec, with its
 /// default level, makes more of the rest than a batch may have.
 result<thinned_batch> thin_batch(const batch_view& batch, const std::function<bool(const record_view&, offset)>& keeps);
+
+/// The batch with a tombstone at each of these offsets that has no record; it must cover them all. They get the time of
+/// the first record. Errors as those of thin_batch().
+result<bytes> with_tombstones(const batch_view& batch, const std::map<offset, std::string_view>& keys);
 
 /// The batch without records: still of the same producer, with the same sequence numbers. It has no time.
 bytes without_records(const batch_view& batch);

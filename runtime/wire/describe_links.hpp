@@ -63,6 +63,7 @@ struct described_link {
   bool is_promoted = false;
   std::int32_t coordinator_id = -1;
   std::optional<link_sync_report> sync{}; ///< only from the coordinator, once it has finished a round
+  bool rewinds_groups = false;            ///< see metadata::rewinds_groups()
 
   bool operator==(const described_link&) const = default;
 };
@@ -76,6 +77,7 @@ void describe(F& f, described_link& m) {
   f("is_promoted", m.is_promoted);
   f("coordinator_id", m.coordinator_id);
   f("sync", m.sync);
+  f("rewinds_groups", m.rewinds_groups, since(0).tagged(0));
 }
 
 /// See metadata::mirror_progress.

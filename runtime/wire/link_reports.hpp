@@ -16,6 +16,8 @@ struct mirror_report {
   std::int64_t offsets_per_second = 0;
   std::int64_t behind_ms = 0; ///< since it last had all of the source's records, or since this leadership began
   std::string problem{};      ///< why it is not copying; it keeps trying
+  bool is_unchecked = false;  ///< it has yet to confirm that the source still has the mirror's records
+  bool differs = false;       ///< `problem` is a difference from the source, which fails the mirror if it lasts
 
   bool operator==(const mirror_report&) const = default;
 };
@@ -31,6 +33,8 @@ void describe(F& f, mirror_report& m) {
   f("offsets_per_second", m.offsets_per_second);
   f("behind_ms", m.behind_ms);
   f("problem", m.problem);
+  f("is_unchecked", m.is_unchecked, since(0).tagged(0));
+  f("differs", m.differs, since(0).tagged(1));
 }
 
 /// -1 where an offset could not be read.
@@ -41,6 +45,11 @@ struct partition_ends {
 
   bool operator==(const partition_ends&) const = default;
 };
+
+/// That is normal while the mirror is copying, since its end is read later.
+inline bool is_mirror_longer(const partition_ends& ends) {
+  return ends.source_end >= 0 && ends.local_end > ends.source_end;
+}
 
 template <class F>
 void describe(F& f, partition_ends& m) {

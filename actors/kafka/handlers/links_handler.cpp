@@ -30,7 +30,7 @@ error check_link_request(const operation_context& context, const metadata::alter
     return {errc::invalid_request, "this broker does not support that action"};
   auto is_long = [](const std::string& name) { return name.size() > limits::topic_name_max_bytes; };
   auto has_many = [](const metadata::mirror_restart& one) {
-    return std::ssize(one.cuts) > limits::partitions_per_topic_max;
+    return std::max(std::ssize(one.cuts), std::ssize(one.shared_ends)) > limits::partitions_per_topic_max;
   };
   if (std::max(what.topics.size(), what.restarts.size()) > link_list_max_length
       || std::ranges::any_of(what.topics, is_long) || std::ranges::any_of(what.restarts, has_many))
@@ -44,8 +44,7 @@ error check_link_request(const operation_context& context, const metadata::alter
 class alter_link_operation final : public controller_operation<wire::alter_link_response> {
 public:
   void start(const operation_context& context, metadata::alter_link what, std::int32_t timeout_ms) {
-    caf::anon_send(context.environment.link_manager,
-                   controller_request{context.tag, std::move(what), context.environment.self});
+    caf::anon_send(context.environment.link_manager, context.request_for_controller(std::move(what)));
     context.wake_after(std::chrono::milliseconds{std::clamp(timeout_ms, 1, timeout_max_ms)});
   }
 
@@ -75,9 +74,12 @@ result<operation_ptr> handle_alter_link(const operation_context& context, const 
                             .validate_only = request->validate_only};
   if (what.action <= metadata::link_action::alter)
     what.settings = mirror::convert_settings<metadata::link_settings>(request->settings);
-  for (const auto& one : request->restarts)
+  for (const auto& one : request->restarts) {
     what.restarts.push_back(
         {one.topic, one.source_topic, one.partitions, std::vector<offset>(one.cuts.begin(), one.cuts.end())});
+    if (one.cuts.empty() && context.view.image->level() >= metadata::metadata_level::release_0_4)
+      what.restarts.back().shared_ends = std::vector<offset>(one.promoted_offsets.begin(), one.promoted_offsets.end());
+  }
   if (auto wrong = check_link_request(context, what); wrong != errc::none)
     return answer(link_response(wrong));
   auto work = std::make_unique<alter_link_operation>();

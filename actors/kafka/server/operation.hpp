@@ -33,6 +33,7 @@ struct operation_context {
   void wake_after(std::chrono::milliseconds delay) const;
   /// Asks the controller; the operation gets a controller_reply with its tag.
   void ask_controller(metadata::command what) const;
+  controller_request request_for_controller(metadata::command what) const;
   /// Asks the coordinator of a group; the operation gets a group_reply with the tag of that part.
   void ask_coordinator(std::size_t index, std::string group, coordinator::group_command what) const;
 };

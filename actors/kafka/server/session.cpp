@@ -37,7 +37,12 @@ void operation_context::wake_after(std::chrono::milliseconds delay) const {
 }
 
 void operation_context::ask_controller(metadata::command what) const {
-  caf::anon_send(environment.controller, controller_request{tag, std::move(what), environment.self});
+  caf::anon_send(environment.controller, request_for_controller(std::move(what)));
+}
+
+controller_request operation_context::request_for_controller(metadata::command what) const {
+  const auto& client = environment.principal;
+  return {tag, std::move(what), environment.self, client.name + " at " + client.host};
 }
 
 void operation_context::ask_coordinator(std::size_t index, std::string group, coordinator::group_command what) const {

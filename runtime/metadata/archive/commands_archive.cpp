@@ -13,7 +13,7 @@ namespace troupe::metadata {
 namespace {
 
 constexpr std::uint8_t message_format = 1;
-enum class message_kind : std::uint8_t { command = 1, reply = 2 };
+enum class message_kind : std::uint8_t { command = 1, reply = 2, command_with_requester = 3 };
 
 class header_writer {
 public:
@@ -43,6 +43,12 @@ public:
     std::memcpy(&value, rest_.data(), sizeof value);
     rest_.remove_prefix(sizeof value);
     return value;
+  }
+  std::string get_text() {
+    auto size = get<std::uint8_t>();
+    if (rest_.size() < size)
+      throw refused_archive{errc::malformed};
+    return std::string{std::exchange(rest_, rest_.substr(size)).substr(0, size)};
   }
   std::string_view rest() const { return rest_; }
 
@@ -92,8 +98,10 @@ controller_message load_message(std::string_view data) {
     throw refused_archive{errc::wrong_format};
   auto kind = static_cast<message_kind>(header.get<std::uint8_t>());
   auto correlation = header.get<std::uint64_t>();
-  if (kind == message_kind::command)
-    return command_message{correlation, load_alternative<command>(header.rest())};
+  if (kind == message_kind::command || kind == message_kind::command_with_requester) {
+    auto requester = kind == message_kind::command ? std::string{} : header.get_text();
+    return command_message{correlation, load_alternative<command>(header.rest()), std::move(requester)};
+  }
   if (kind != message_kind::reply)
     throw refused_archive{errc::wrong_format};
   auto code = header.get<std::uint8_t>();
@@ -115,10 +123,11 @@ controller_message load_message(std::string_view data) {
 
 result<bytes> encode(const command_message& message) {
   archive_sink sink;
-  header_writer{sink.data}
-      .put(message_format)
-      .put(static_cast<std::uint8_t>(message_kind::command))
-      .put(message.correlation);
+  auto requester = std::string_view{message.requester}.substr(0, UINT8_MAX);
+  auto kind = requester.empty() ? message_kind::command : message_kind::command_with_requester;
+  header_writer{sink.data}.put(message_format).put(static_cast<std::uint8_t>(kind)).put(message.correlation);
+  if (!requester.empty())
+    sink.data.append(1, static_cast<char>(requester.size())).append(requester);
   try {
     save_alternative(sink, message.what);
   } catch (const refused_archive&) {

@@ -11,10 +11,16 @@ void serialize(Archive& archive, mirror_restart& r, unsigned version) {
   fields<mirror_restart>(archive, version, r.topic, r.source_topic, r.partitions, r.cuts);
 }
 
+/// The top bit of the action says that the fields of metadata.version 10 follow.
 template <class Archive>
 void serialize(Archive& archive, alter_link& r, unsigned version) {
-  fields<alter_link>(archive, version, r.action, r.name, r.settings, r.source, r.topics, r.restarts, r.now,
-                     r.deletes_mirrors, r.validate_only);
+  auto is_extended = std::ranges::any_of(r.restarts, [](const auto& one) { return !one.shared_ends.empty(); });
+  field_with_flag(archive, r.action, is_extended);
+  fields<alter_link>(archive, version, r.name, r.settings, r.source, r.topics, r.restarts, r.now, r.deletes_mirrors,
+                     r.validate_only);
+  if (is_extended)
+    for (auto& one : r.restarts)
+      field(archive, one.shared_ends);
 }
 
 template <class Archive>

@@ -3,7 +3,21 @@
 
 #include "runtime/metadata/archive/records_archive.hpp"
 
+#include <algorithm>
+
 namespace troupe::metadata {
+
+/// A one-byte enum with a flag in its top bit. A new class version would lock older releases out of every value.
+template <class Archive, class Enum>
+void field_with_flag(Archive& archive, Enum& value, bool& flag) {
+  constexpr unsigned top_bit = 0x80;
+  auto raw = static_cast<std::uint8_t>((static_cast<unsigned>(value) & ~top_bit) | (flag ? top_bit : 0));
+  field(archive, raw);
+  if constexpr (!Archive::is_saving::value) {
+    value = static_cast<Enum>(raw & ~top_bit);
+    flag = (raw & top_bit) != 0;
+  }
+}
 
 template <class Archive>
 void serialize(Archive& archive, link_settings& r, unsigned version) {
@@ -39,11 +53,20 @@ void serialize(Archive& archive, log_cut& r, unsigned version) {
   fields<log_cut>(archive, version, r.at, r.epoch);
 }
 
+/// The top bit of the fault says that the fields of metadata.version 10 follow.
 template <class Archive>
 void serialize(Archive& archive, mirror_progress& r, unsigned version) {
-  fields<mirror_progress>(archive, version, r.sequence, r.epochs, r.cuts, r.caught_up_at, r.failure.fault,
-                          r.failure.from, r.failure.until, r.skip_until, r.own_end, r.promoted_at,
+  auto is_extended = r.caught_up_end != offset{0}
+                     || std::ranges::any_of(r.cuts, [](const log_cut& cut) { return cut.time != no_timestamp; });
+  fields<mirror_progress>(archive, version, r.sequence, r.epochs, r.cuts, r.caught_up_at);
+  field_with_flag(archive, r.failure.fault, is_extended);
+  fields<mirror_progress>(archive, version, r.failure.from, r.failure.until, r.skip_until, r.own_end, r.promoted_at,
                           r.promoted_source_epoch, r.is_closed);
+  if (!is_extended)
+    return;
+  field(archive, r.caught_up_end);
+  for (auto& cut : r.cuts)
+    field(archive, cut.time);
 }
 
 template <class Archive>

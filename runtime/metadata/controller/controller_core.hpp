@@ -75,8 +75,9 @@ struct silent_broker {
 };
 
 struct decision {
-  std::vector<record> records; // one batch of the metadata log
-  reply answer;                // to be given once `records` are committed
+  std::vector<record> records;          // one batch of the metadata log
+  reply answer;                         // to be given once `records` are committed
+  std::vector<std::string> deletions{}; // for the node's log: each topic that `records` delete, and why
 };
 
 struct balancing_decision {
@@ -210,6 +211,8 @@ private:
   replica_rules rules_of(const topic& t) const;
   void settle_after_options(decision& into);
   created_topic create_one(const new_topic& wanted, bool repeated, decision& into);
+  /// The only way in which a topic is deleted. `cause` completes "deleted topic T ...".
+  error delete_one(const topic& t, const std::string& cause, decision& into);
   error extend_one(const more_partitions& wanted, decision& into);
   error alter_one(const altered_resource& wanted, decision& into);
   error alter_topic(const altered_resource& wanted, decision& into);

@@ -19,6 +19,29 @@ bool has_failed(const topic& t) {
   return std::ranges::any_of(t.partitions, [](const partition& p) { return bool{p.mirror->failure}; });
 }
 
+bool needs_cut(const mirror_failure& failure) {
+  return failure.fault == mirror_fault::diverged || failure.fault == mirror_fault::source_behind;
+}
+
+/// A repair may have one restart for each topic that it names. Its cuts say from where on the operator has seen each
+/// partition fail, with INT64_MAX for none.
+bool has_seen_failures(const alter_link& what, const topic& t) {
+  auto index = static_cast<std::size_t>(std::ranges::find(what.topics, t.name) - what.topics.begin());
+  if (index >= what.restarts.size())
+    return true;
+  const auto& seen = what.restarts[index].cuts;
+  for (std::size_t i = 0; i < t.partitions.size(); ++i)
+    if (const auto& failure = t.partitions[i].mirror->failure; failure && (i >= seen.size() || seen[i] != failure.from))
+      return false;
+  return true;
+}
+
+/// A compacted or tiered topic can be cut where its logs end, which only the link's coordinator knows.
+bool are_valid_cuts(const topic& t, const std::vector<offset>& cuts) {
+  return std::ranges::equal(t.partitions, cuts,
+                            [](const partition& p, offset at) { return at >= std::max(p.tier->end, offset{0}); });
+}
+
 error check_settings(const metadata_image& image, const alter_link& what) {
   if (auto valid = validate(what.settings); !valid)
     return std::move(valid).error();
@@ -91,10 +114,8 @@ error link_control::remove(const cluster_link& link, bool deletes_mirrors) {
     } else if (!deletes_mirrors) {
       return {errc::invalid_request, "topic " + t->name + " is still a mirror of link " + link.name
                                          + ": promote the mirrors, fail over, or delete them with the link"};
-    } else if (!core_.config_.defaults.allows_topic_deletion()) {
-      return {errc::policy_violation, "topic deletion is disabled (delete.topic.enable=false)"};
-    } else {
-      records.emplace_back(remove_topic_record{t->id});
+    } else if (auto wrong = core_.delete_one(*t, "with link " + link.name, into_); wrong != errc::none) {
+      return wrong;
     }
   }
   draft(std::move(records));
@@ -124,7 +145,7 @@ error link_control::change_topics(const alter_link& what, cluster_link link) {
     return {errc::invalid_request, "link " + link.name + " is paused as a whole: resume it without naming topics"};
   if (what.action != link_action::pause || !is_whole)
     for (const auto& t : *topics)
-      if (auto wrong = change_topic(what.action, link, *t); wrong != errc::none)
+      if (auto wrong = change_topic(what, link, *t); wrong != errc::none)
         return wrong;
   if (!is_whole || what.action == link_action::repair)
     return {};
@@ -136,7 +157,8 @@ error link_control::change_topics(const alter_link& what, cluster_link link) {
 }
 
 /// Repeating an action changes nothing.
-error link_control::change_topic(link_action action, const cluster_link& link, const topic& t) {
+error link_control::change_topic(const alter_link& what, const cluster_link& link, const topic& t) {
+  auto action = what.action;
   auto state = t.mirror->state;
   auto is_open = state == mirror_state::mirroring || state == mirror_state::paused;
   switch (action) {
@@ -155,7 +177,10 @@ error link_control::change_topic(link_action action, const cluster_link& link, c
     }
     return {};
   case link_action::repair:
-    return is_open && has_failed(t) ? repair(t) : error{};
+    if (!has_seen_failures(what, t))
+      return {errc::invalid_request, "nothing was changed, because another partition of topic " + t.name
+                                         + " has just failed; run the command again"};
+    return is_open && has_failed(t) ? repair(t, what.now) : error{};
   default:
     return {errc::invalid_request, "unknown action " + std::to_string(static_cast<int>(action))};
   }
@@ -171,23 +196,28 @@ error link_control::promote(const cluster_link& link, const topic& t) {
   return {};
 }
 
-error link_control::repair(const topic& t) {
+error link_control::repair(const topic& t, timestamp_ms now) {
   auto is_cut_unknown = std::ranges::any_of(t.partitions, [](const partition& p) {
     return p.mirror->failure.fault == mirror_fault::diverged && p.mirror->failure.from < offset{0};
   });
   if (is_cut_unknown || has_fault(t, mirror_fault::stale)
-      || (has_fault(t, mirror_fault::diverged, mirror_fault::source_behind) && !can_truncate(t)))
-    return copy_again(t, *t.mirror, static_cast<std::int32_t>(t.partitions.size()));
-  begin_epochs(t, [](mirror_progress& progress, partition_id, leader_epoch epoch) {
+      || (has_fault(t, mirror_fault::diverged, mirror_fault::source_behind) && !can_truncate(t))) {
+    mirror_restart again{.partitions = static_cast<std::int32_t>(t.partitions.size())};
+    for (const auto& p : t.partitions)
+      again.shared_ends.push_back(needs_cut(p.mirror->failure) ? p.mirror->failure.from : offset{INT64_MAX});
+    return copy_again(t, *t.mirror, again, now);
+  }
+  begin_epochs(t, [&](mirror_progress& progress, partition_id, leader_epoch epoch) {
     auto failure = std::exchange(progress.failure, {});
     if (failure.fault == mirror_fault::records_lost) {
       progress.skip_until = failure.until;
-    } else if (failure.fault == mirror_fault::diverged || failure.fault == mirror_fault::source_behind) {
-      progress.add_cut({failure.from, epoch});
+    } else if (needs_cut(failure)) {
+      progress.add_cut(cut_for_operator(failure.from, epoch, now));
       progress.own_end = std::min(progress.own_end, failure.from);
       progress.skip_until = no_offset;
     }
   });
+  set_state(t, t.mirror->state); // group coordinators look at the cuts when the topic changes
   return {};
 }
 
@@ -205,15 +235,14 @@ error link_control::restart(const cluster_link& link, const mirror_restart& what
     mirror.managed_configs = t->mirror->managed_configs;
   }
   if (what.cuts.empty())
-    return copy_again(*t, std::move(mirror), what.partitions);
-  if (t->is_mirror() || !can_truncate(*t) || what.cuts.size() != t->partitions.size()
-      || std::ranges::min(what.cuts) < offset{0})
+    return copy_again(*t, std::move(mirror), what, now);
+  if (t->is_mirror() || !are_valid_cuts(*t, what.cuts))
     return {errc::invalid_request,
             "topic " + t->name + " cannot be truncated at these offsets; look at the link's status again"};
   begin_epochs(*t, [&](mirror_progress& progress, partition_id id, leader_epoch epoch) {
     auto at = what.cuts[static_cast<std::size_t>(id.value())];
-    progress = {.cuts = progress.cuts, .caught_up_at = now, .own_end = at};
-    progress.add_cut({at, epoch});
+    progress = {.cuts = progress.cuts, .caught_up_at = timestamp_ms{0}, .own_end = at}; // at an unknown time
+    progress.add_cut(cut_for_operator(at, epoch, now));
   });
   draft({topic_mirror_record{t->id, std::move(mirror)}});
   return {};

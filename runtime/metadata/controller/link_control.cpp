@@ -23,7 +23,7 @@ decision controller_core::on(const alter_link& what) {
     wrong = link_control{*this, made}.alter(what);
   if (wrong != errc::none || what.validate_only) {
     tentative_ = before;
-    made.records.clear();
+    made = {};
   }
   made.answer = link_reply{std::move(wrong)};
   return made;
@@ -49,21 +49,39 @@ error link_control::create_mirror(const new_topic& wanted, topic_mirror mirror) 
   return created.what;
 }
 
-/// In one batch, so that no client can create a topic of that name in between. After an error nothing has changed.
-error link_control::copy_again(const topic& t, topic_mirror mirror, std::int32_t partitions) {
-  auto before = core_.tentative_;
-  auto drafted = into_.records.size();
-  new_topic wanted{t.name, partitions, static_cast<std::int16_t>(t.partitions.front().replication_factor()), {}, {}};
+/// In one batch, so that no client can create a topic of that name in between.
+error link_control::copy_again(const topic& t, topic_mirror mirror, const mirror_restart& what, timestamp_ms now) {
+  new_topic wanted{
+      t.name, what.partitions, static_cast<std::int16_t>(t.partitions.front().replication_factor()), {}, {}};
   for (const auto& [key, value] : t.configs)
     if (key != "remote.log.restored.from")
       wanted.configs.push_back({key, value});
-  draft({remove_topic_record{t.id}});
-  auto wrong = create_mirror(wanted, std::move(mirror));
-  if (wrong != errc::none) {
-    core_.tentative_ = before;
-    into_.records.resize(drafted);
+  if (auto wrong = core_.delete_one(t, "to copy it again through link " + mirror.link, into_); wrong != errc::none)
+    return {wrong.code, "topic " + t.name + " would have to be deleted and copied again, but " + wrong.detail
+                            + ": restart the nodes without that setting, or leave the topic out with --topics"};
+  if (auto wrong = create_mirror(wanted, std::move(mirror)); wrong != errc::none)
+    return wrong;
+  if (what.shared_ends.empty() || !rewinds_groups(image()))
+    return {};
+  // No log is older than epoch 0, so these cuts concern only the groups: see inherits_offsets().
+  const auto fresh = image().find_topic(t.name)->id;
+  std::vector<record> records;
+  for (std::size_t i = 0; std::cmp_less(i, what.partitions); ++i) {
+    mirror_progress progress{.sequence = 1};
+    if (i < t.partitions.size())
+      for (const auto& cut : t.partitions[i].mirror->cuts)
+        if (cut.time != no_timestamp)
+          progress.add_cut({cut.at, leader_epoch{0}, cut.time});
+    auto end = i < what.shared_ends.size() ? what.shared_ends[i] : offset{0};
+    progress.add_cut({std::max(end, offset{0}), leader_epoch{0}, now});
+    records.emplace_back(mirror_progress_record{fresh, partition_id{static_cast<std::int32_t>(i)}, progress});
   }
-  return wrong;
+  draft(std::move(records));
+  return {};
+}
+
+log_cut link_control::cut_for_operator(offset at, leader_epoch epoch, timestamp_ms now) const {
+  return {at, epoch, rewinds_groups(image()) ? now : no_timestamp};
 }
 
 void link_control::set_state(const topic& t, mirror_state state) {

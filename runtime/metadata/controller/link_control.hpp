@@ -23,9 +23,9 @@ private:
   error remove(const cluster_link& link, bool deletes_mirrors);
   result<std::vector<topic_ptr>> select(const alter_link& what) const;
   error change_topics(const alter_link& what, cluster_link link);
-  error change_topic(link_action action, const cluster_link& link, const topic& t);
+  error change_topic(const alter_link& what, const cluster_link& link, const topic& t);
   error promote(const cluster_link& link, const topic& t);
-  error repair(const topic& t);
+  error repair(const topic& t, timestamp_ms now);
   error restart(const cluster_link& link, const mirror_restart& what, timestamp_ms now);
 
   error sync_topic(const cluster_link& link, const sync_link::topic& wanted);
@@ -34,7 +34,8 @@ private:
 
   // link_control.cpp
   error create_mirror(const new_topic& wanted, topic_mirror mirror);
-  error copy_again(const topic& t, topic_mirror mirror, std::int32_t partitions);
+  error copy_again(const topic& t, topic_mirror mirror, const mirror_restart& what, timestamp_ms now);
+  log_cut cut_for_operator(offset at, leader_epoch epoch, timestamp_ms now) const;
   void set_state(const topic& t, mirror_state state);
   /// Starts a new leader epoch in every partition, which fences what is in flight.
   void begin_epochs(const topic& t, const progress_change& change = {}, bool marks_loss = false);

@@ -109,22 +109,15 @@ void link_control::sync_acls(cluster_link link, const std::vector<acl_binding>& 
 void link_control::commit(const commit_mirrors& what) {
   std::vector<record> records;
   std::set<topic_partition> changed;
-  std::set<topic_id> stale;
   for (const auto& [id, partition, epoch, progress] : what.commits) {
     const auto* known = image().find_partition({id, partition});
     if (!known || !image().mirror_of(id) || known->leader != what.node || known->leader_epoch != epoch
         || progress.sequence != known->mirror->sequence + 1 || !changed.insert({id, partition}).second)
       continue;
     records.emplace_back(mirror_progress_record{id, partition, progress});
-    if (progress.failure.fault == mirror_fault::stale && image().mirror_of(id)->state == mirror_state::mirroring)
-      stale.insert(id);
   }
   if (!records.empty())
     draft(std::move(records));
-  for (const auto& id : stale) { // if this fails, the partition stays failed until an operator repairs it
-    auto t = image().share_topic(id);
-    copy_again(*t, *t->mirror, static_cast<std::int32_t>(t->partitions.size()));
-  }
 }
 
 } // namespace troupe::metadata

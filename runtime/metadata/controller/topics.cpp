@@ -174,6 +174,8 @@ std::set<std::string> repeated_names(const Items& items, NameOf name_of) {
   return repeated;
 }
 
+error deletion_disabled() { return {errc::policy_violation, "topic deletion is disabled (delete.topic.enable=false)"}; }
+
 } // namespace
 
 created_topic controller_core::create_one(const new_topic& wanted, bool repeated, decision& into) {
@@ -243,6 +245,17 @@ decision controller_core::on(const create_topics& what) {
   return made;
 }
 
+error controller_core::delete_one(const topic& t, const std::string& cause, decision& into) {
+  if (!config_.defaults.allows_topic_deletion())
+    return deletion_disabled();
+  if (config_.defaults.is_registry_topic(t.name))
+    return {errc::policy_violation, "_schemas cannot be deleted while schema_registry_listener is set"};
+  into.deletions.push_back("topic " + t.name + " (id " + t.id.to_string() + ", " + std::to_string(t.partitions.size())
+                           + " partition(s)) " + cause);
+  draft(into, {remove_topic_record{t.id}});
+  return {};
+}
+
 decision controller_core::on(const delete_topics& what) {
   decision made;
   delete_topics_reply answer;
@@ -251,13 +264,12 @@ decision controller_core::on(const delete_topics& what) {
     return known ? known->id.to_string() : "name " + t.name + t.id.to_string();
   };
   auto repeated = repeated_names(what.topics, key);
-  std::vector<record> records;
   for (auto& wanted : what.topics) {
     auto by_id = !wanted.id.is_zero();
     auto* known = by_id ? tentative_->find_topic(wanted.id) : tentative_->find_topic(wanted.name);
     auto& item = answer.topics.emplace_back(deleted_topic{wanted.name, wanted.id, {}});
-    if (!config_.defaults.allows_topic_deletion())
-      item.what = {errc::policy_violation, "topic deletion is disabled (delete.topic.enable=false)"};
+    if (!config_.defaults.allows_topic_deletion()) // as in Kafka, also for a topic that does not exist
+      item.what = deletion_disabled();
     else if (by_id != wanted.name.empty())
       item.what = {errc::invalid_request, "specify a topic by either its name or its id"};
     else if (repeated.contains(key(wanted)))
@@ -265,16 +277,11 @@ decision controller_core::on(const delete_topics& what) {
     else if (!known)
       item.what = {by_id ? errc::unknown_topic_id : errc::unknown_topic_or_partition,
                    by_id ? wanted.id.to_string() : wanted.name.substr(0, limits::topic_name_max_bytes)};
-    else if (config_.defaults.is_registry_topic(known->name))
-      item.what = {errc::policy_violation, "_schemas cannot be deleted while schema_registry_listener is set"};
     else {
-      item.name = known->name;
-      item.id = known->id;
-      records.push_back(remove_topic_record{known->id});
+      item = {known->name, known->id, {}};
+      item.what = delete_one(*known, "by DeleteTopics", made);
     }
   }
-  if (!records.empty())
-    draft(made, std::move(records));
   made.answer = std::move(answer);
   return made;
 }

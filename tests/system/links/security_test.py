@@ -76,7 +76,7 @@ def reading_needs_describe_and_changing_needs_alter(source, target, directory):
     says(link(*create, code=1), "needs Alter on the cluster")
     Link(target, "guarded").create(source, "none")
     link("status", *login)
-    for action in (["pause"], ["alter", "--no-groups"], ["promote"], ["failover", "--yes"], ["delete"]):
+    for action in (["pause"], ["alter", "--no-groups"], ["promote"], ["promote", "--dry-run"], ["failover", "--dry-run"], ["failover", "--yes"], ["delete"]):
         says(link(*action, *login, code=1), "needs Alter on the cluster")
     allow(target, "alice", "--cluster", "--operation", "alter")
     link("delete", *login)

@@ -116,7 +116,7 @@ def a_deleted_or_recreated_topic_fails_and_keeps_its_data(kafka):
 
 
 @cases.case
-def a_compacted_mirror_that_missed_a_tombstone_is_copied_again(kafka):
+def a_compacted_mirror_that_missed_a_tombstone_gets_another(kafka):
     kafka.create_topic("stale", 1, {**COMPACTED, "delete.retention.ms": "3000"})
     write(kafka, "stale", numbered(0, 10))
     with Destination() as target:
@@ -126,9 +126,8 @@ def a_compacted_mirror_that_missed_a_tombstone_is_copied_again(kafka):
         compact(kafka, "stale", lambda found: all(record["key"] != "k3" for record in found))
         check_equal([one["offset"] for one in link.differences()], [3], "what `link verify` finds")
         link("resume")
-        expect(lambda: bool(target.leaders("stale")) and link.topic("stale")["lag"] == 0
-               and [record["key"] for record in records(target, "stale") if record["key"] != "roll"],
-               [f"k{i}" for i in range(10) if i != 3], "the keys of the mirror")
+        expect(lambda: link.topic("stale")["lag"] == 0 and [record["value"] for record in records(target, "stale") if record["key"] == "k3"][-1:] in ([], [None]),
+               True, "the deletion at the mirror")
         check_equal(link.differences(), [], "what `link verify` finds afterwards")
 
 

@@ -70,5 +70,25 @@ def a_failover_skips_the_ids_that_it_may_have_missed():
         check_equal(target.registry.register("people-value", avro_record("c")), 100_002, "the next id, also after a restart")
 
 
+@cases.case
+def is_replaced_by_a_failback_only_without_the_registry():
+    with RegistryNode(process.workdir("primary"), **linked.SETTINGS) as primary, RegistryNode(process.workdir("standby"), **linked.SETTINGS) as standby:
+        primary.registry.register("orders-value", avro_record("a"))
+        linked.Link(standby, "dr").create(primary, TOPIC).catch_up()("failover", "--yes")
+        primary.registry.register("unsent-value", '"long"')
+        standby.registry.register("new-value", '"string"')
+        back = linked.Link(primary, "back").create(standby, TOPIC)
+        linked.says(back("failback", "--yes", code=1), "Schemas that only this cluster has are lost", "while schema_registry_listener is set")
+        listener = primary.settings.pop("schema_registry_listener")
+        primary.stop()
+        primary.start()
+        back("failback", "--yes")
+        primary.settings["schema_registry_listener"] = listener
+        primary.stop()
+        primary.start()
+        back.catch_up()
+        process.wait_until(lambda: primary.registry.call("GET", "/subjects")[1] == ["new-value", "orders-value"], 20, "the standby's subjects")
+
+
 if __name__ == "__main__":
     main(cases)

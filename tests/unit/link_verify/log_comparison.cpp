@@ -199,6 +199,16 @@ CAF_TEST(any compaction is accepted and any loss of a live record is found withi
   }
 }
 
+CAF_TEST(a sample finds a missed deletion in its last range) {
+  two_logs logs{0};
+  logs.rules.is_sampled = logs.rules.is_compacted = true;
+  logs.source.limits = {offset{0}, offset{100'000}, offset{100'000}};
+  logs.source.fetch_offsets = 1'000;
+  logs.mirror = logs.source;
+  logs.mirror.records[99'500] = {"erased"};
+  CAF_CHECK(logs.difference().starts_with("99500: only the mirror has this record"));
+}
+
 CAF_TEST(a sample covers both ends and reads a bounded part) {
   two_logs logs{0};
   logs.rules.is_sampled = true;

@@ -132,19 +132,30 @@ CAF_TEST(the end of an epoch below the local log is unknown until the manifest i
     auto part = admin().call_any<wire::offset_for_leader_epoch_response>(request).value().topics.at(0).partitions.at(0);
     return part.error_code == 0 ? std::to_string(part.end_offset) : wire::name(wire::error_code{part.error_code});
   };
+  auto diverging_end = [this](std::int32_t epoch) {
+    wire::fetch_request request;
+    auto& topic = request.topics.emplace_back();
+    topic.topic = "t";
+    topic.partitions.push_back({.fetch_offset = 7, .last_fetched_epoch = epoch, .partition_max_bytes = 1});
+    auto part = admin().call_broker<wire::fetch_response>(1, request, 12).value().responses.at(0).partitions.at(0);
+    return part.error_code == 0 ? std::to_string(part.diverging_epoch.end_offset)
+                                : wire::name(wire::error_code{part.error_code});
+  };
   auto first = partition(1, "t").leader_epoch;
   restart(1);
-  write_at({70});
-  CAF_REQUIRE(evicts("t", 7));
+  write_at({70, 80});
+  CAF_REQUIRE(evicts("t", 8));
   auto second = partition(1, "t").leader_epoch;
   CAF_REQUIRE_LESS(first, second);
   store_faults().is_down = true;
   restart(1);
-  CAF_REQUIRE(evicts("t", 7));
+  CAF_REQUIRE(evicts("t", 8));
   CAF_CHECK_EQUAL(epoch_end(first), "OFFSET_NOT_AVAILABLE");
-  CAF_CHECK_EQUAL(epoch_end(second), "7");
+  CAF_CHECK_EQUAL(diverging_end(first), "OFFSET_NOT_AVAILABLE");
+  CAF_CHECK_EQUAL(epoch_end(second), "8");
   store_faults().is_down = false;
   CAF_CHECK(eventually([&] { return epoch_end(first) == "6"; }));
+  CAF_CHECK_EQUAL(diverging_end(first), "6");
 }
 
 CAF_TEST(lookups skip deleted records that are still in an object) {

@@ -51,6 +51,20 @@ CAF_TEST(a failback overwrites what was committed before it) {
   CAF_CHECK_EQUAL(copy(7), "none");
 }
 
+CAF_TEST(an offset beyond a cut goes back to it and can still be copied) {
+  auto prune = [this] { forget([](const auto&, const auto&) { return true; }); };
+  commit("", -1, 150);
+  pass(1);
+  cluster().mirrors["t"] = now().wall;
+  cluster().cut = {now().wall, offset{100}};
+  prune();
+  fail_over();
+  CAF_CHECK_EQUAL(committed(), 100);
+  CAF_CHECK_EQUAL(copy(170), "none");
+  prune();
+  CAF_CHECK_EQUAL(committed(), 170);
+}
+
 CAF_TEST(a late commit of a link is refused) {
   copy(7, 6);
   CAF_CHECK_EQUAL(copy(3, 5), "busy");

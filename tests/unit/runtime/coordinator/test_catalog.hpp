@@ -41,6 +41,12 @@ public:
   }
   group_configs configs_of(const std::string&) const override { return configs; }
   bool is_actor(const std::string&) const override { return has_actor; }
+  std::optional<offset_limit> limit_of(std::string_view name, std::int32_t, const topic_id&,
+                                       timestamp_ms committed_at) const override {
+    if (!cut)
+      return std::nullopt;
+    return offset_limit{id_of(name), committed_at < cut->first ? cut->second : offset{INT64_MAX}};
+  }
   std::optional<timestamp_ms> mirrored_since(std::string_view name) const override {
     auto found = mirrors.find(name);
     return found == mirrors.end() ? std::nullopt : std::optional{found->second};
@@ -49,6 +55,7 @@ public:
   group_configs configs;
   bool has_actor = false;
   std::map<std::string, timestamp_ms, std::less<>> mirrors;
+  std::optional<std::pair<timestamp_ms, offset>> cut; ///< of every partition
 
 private:
   std::map<std::string, std::int32_t> sizes_{{"t", 4}};

@@ -107,6 +107,34 @@ CAF_TEST(a promotion needs two quiet and complete rounds) {
   CAF_CHECK_EQUAL(obstacles(status(), before), "cannot list groups; the link keeps trying");
 }
 
+CAF_TEST(equal ends are not enough while the leader doubts the records) {
+  mirror.partitions[1].report = {.is_unchecked = true};
+  CAF_CHECK(!status().progress.is_caught_up && !status().has_failed());
+  CAF_CHECK_EQUAL(obstacles(), "orders/1: the mirror's last records have not been compared with the source's yet");
+  mirror.partitions[1].report = {.problem = "a marker is missing", .differs = true};
+  CAF_CHECK(status().has_failed() && obstacles().starts_with("orders/1: a marker is missing"));
+}
+
+CAF_TEST(a paused mirror that is longer than its source has failed) {
+  link.is_paused = true;
+  ends().source_end = 9;
+  round.topics[0].problem = "shorter";
+  CAF_CHECK(status().has_failed() && status().problems.at(0).advice.starts_with("`troupe link resume old`"));
+}
+
+CAF_TEST(a repair names what it deletes besides the tail) {
+  fail_with(mirror_fault::records_lost, 10, 20);
+  CAF_CHECK(links::plan_repair(status()).losses.at(1)
+            == (links::loss{"orders", 1, true, 0, 10, "the source has deleted them"}));
+  link.settings.keeps_deleted = true;
+  CAF_CHECK_EQUAL(links::plan_repair(status()).losses.size(), 1u);
+  mirror.can_truncate = false;
+  fail_with(mirror_fault::diverged, 6);
+  auto plan = links::plan_repair(status());
+  CAF_CHECK(plan.warnings.at(0).starts_with("orders loses the records that --keep-deleted has kept"));
+  CAF_CHECK(plan.offset_changes.at(0).limits == (std::vector<std::int64_t>{INT64_MAX, 6}));
+}
+
 CAF_TEST(a group cannot move while it runs at the source or lags) {
   round.groups = {{.name = "idle", .is_synced = true},
                   {.name = "running", .is_active_at_source = true, .is_synced = true},

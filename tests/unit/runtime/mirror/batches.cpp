@@ -39,7 +39,7 @@ CAF_TEST(records are copied as they are in every codec) {
     CAF_CHECK(batch.partition_leader_epoch() == leader_epoch{9});
     CAF_CHECK(batch.producer_id() == mirrored_producer(producer_id{5}));
     CAF_CHECK(copied.epochs == source_epochs{entry(40, 0, 9)});
-    CAF_CHECK(!copied.has_holes);
+    CAF_CHECK(!copied.is_at_gap);
   }
 }
 
@@ -49,7 +49,10 @@ CAF_TEST(gaps are filled and belong to the following epoch) {
   CAF_CHECK_EQUAL(shape_of(copied.batches),
                   "0-4:gap 5-6:data 7-2147483653:gap 2147483654-2147483746:gap 2147483747-2147483747:data");
   CAF_CHECK(copied.epochs == (source_epochs{entry(1, 0, 9), entry(3, 7, 9)}));
-  CAF_CHECK(copied.has_holes);
+  auto rules = from(0);
+  rules.gaps_end = offset{8};
+  copied = copy_batches(source_batch(5, 2, 1) + source_batch(far, 1, 3), rules);
+  CAF_CHECK(copied.is_at_gap && shape_of(copied.batches) == "0-4:gap 5-6:data 7-7:gap");
   CAF_CHECK_EQUAL(shape_of(copy_batches({}, from(3), offset{8}).batches), "3-7:gap");
 }
 

@@ -1,6 +1,7 @@
 #define CAF_SUITE controller
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/metadata/archive/commands_archive.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "tests/unit/runtime/mirror/linked_cluster.hpp"
 
@@ -90,7 +91,55 @@ CAF_TEST(a repair truncates or skips or copies again) {
   CAF_CHECK(topic("compact").id != compacted && topic("compact").is_mirror());
   compacted = topic("compact").id;
   report("compact", {.failure = {mirror_fault::stale}});
+  CAF_CHECK(topic("compact").id == compacted && first("compact").mirror->failure);
+  CAF_CHECK(act(action::repair) == errc::none);
   CAF_CHECK(topic("compact").id != compacted && topic("compact").configs.at("cleanup.policy") == "compact");
+}
+
+CAF_TEST(a repair discards nothing that the operator has not seen) {
+  mirror("t");
+  report("t", {.failure = {mirror_fault::diverged, offset{7}}});
+  auto repair = [this](std::int64_t seen) {
+    return change({.action = action::repair, .name = "old", .topics = {"t"}, .restarts = {{.cuts = {offset{seen}}}}});
+  };
+  CAF_CHECK(repair(INT64_MAX) == errc::invalid_request && repair(9) == errc::invalid_request);
+  CAF_CHECK(first("t").mirror->cuts.empty());
+  CAF_CHECK(repair(7) == errc::none);
+  CAF_CHECK_EQUAL(first("t").mirror->cuts.size(), 1u);
+}
+
+CAF_TEST(repairs and failbacks say how far the offsets of groups stay valid) {
+  commit({feature_level_record{"metadata.version", 10}});
+  const timestamp_ms before{76};
+  const timestamp_ms then{77};
+  mirror("cut");
+  mirror("compact", 2, {{"cleanup.policy", "compact"}});
+  for (const auto* name : {"cut", "compact"})
+    report(name, {.failure = {mirror_fault::diverged, offset{7}}, .caught_up_end = offset{3}});
+  CAF_CHECK(change({.action = action::repair, .name = "old", .now = then}) == errc::none);
+  const alter_link back{
+      .action = action::restart,
+      .name = "old",
+      .restarts = {{create("back").id, source_id(2), 1, {}, {offset{7}}}, {create("other").id, source_id(3), 1}},
+      .now = then};
+  auto sent = decode_controller_message(encode(command_message{1, back, "User:a"}).value().view()).value();
+  CAF_CHECK_EQUAL(std::get<command_message>(sent).requester, "User:a");
+  CAF_CHECK(change(std::get<alter_link>(std::get<command_message>(sent).what)) == errc::none);
+  for (const auto* name : {"cut", "compact", "back"})
+    CAF_CHECK(highest_kept_offset(first(name), before) == offset{7}
+              && highest_kept_offset(first(name), then) > offset{7});
+  CAF_CHECK(highest_kept_offset(topic("compact").partitions[1], before) == offset{INT64_MAX});
+  CAF_CHECK(inherits_offsets(topic("compact")) && inherits_offsets(topic("back")));
+  CAF_CHECK(!inherits_offsets(topic("cut")) && !inherits_offsets(topic("other")));
+  CAF_CHECK(*decode_snapshot(encode_snapshot(image()).view()).value() == image());
+}
+
+CAF_TEST(with keep deleted no config that deletes records follows the source) {
+  CAF_CHECK(change({action::alter, "old", {.source = "127.0.0.1:1", .keeps_deleted = true}, {"there"}}) == errc::none);
+  const configs created{{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "9"}, {"retention.ms", "9"}};
+  mirror("t", 1, created);
+  mirror("t", 1, {{"cleanup.policy", "delete"}, {"min.compaction.lag.ms", "0"}, {"retention.ms", "1"}});
+  CAF_CHECK(topic("t").configs == config_overrides(created.begin(), created.end()));
 }
 
 CAF_TEST(a failback makes a topic a mirror below a cut) {

@@ -1,9 +1,7 @@
 #define CAF_SUITE partition
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/base/list_offset.hpp"
-#include "runtime/mirror/partition_mirror.hpp"
-#include "tests/unit/runtime/mirror/source_batches.hpp"
+#include "tests/unit/runtime/mirror/mirror_story.hpp"
 
 using namespace troupe;
 using namespace troupe::mirror;
@@ -12,93 +10,20 @@ using metadata::mirror_fault;
 
 namespace {
 
-/// A partition_mirror with a log and a controller that do at once what they are asked, unless they are held.
-struct story {
-  story() { elect(); }
-
-  instant now() const { return {now_ms, timestamp_ms{1'000'000 + now_ms}}; }
-
-  void elect() {
-    mirror.emplace(leader_epoch{++epoch}, orders, now());
-    settle();
+/// The offsets from `base` up to `end`, one in each batch.
+std::string history(std::int64_t base, std::int64_t end, const std::string& value) {
+  std::string all;
+  for (auto at = base; at < end; ++at) {
+    record::batch_builder builder{{.compression_level = {}, .base_offset = offset{at}, .epoch = leader_epoch{0}}};
+    CHECK(builder.add(timestamp_ms{1}, "key", value).has_value());
+    all += builder.build().view();
   }
-
-  void settle() {
-    for (auto moved = true; moved;) {
-      auto [write, commit] = mirror->advance(now());
-      moved = write || (commit && !holds_commits);
-      if (commit && !holds_commits) {
-        orders.progress = *commit;
-        mirror->set_orders(orders);
-      }
-      if (write)
-        apply(*write);
-    }
-  }
-
-  void apply(const log_write& write) {
-    for (const auto& data : write.batches) {
-      auto batch = record::batch_view::parse(data.view()).value();
-      CAF_REQUIRE(batch.base_offset() == log.end);
-      if (batch.is_control())
-        std::erase_if(log.open, [&](const auto& one) { return one.producer == batch.producer_id(); });
-      else if (batch.is_transactional())
-        log.open.push_back({batch.producer_id(), batch.producer_epoch(), batch.base_offset()});
-      log.end = batch.next_offset();
-      log.last_epoch = batch.partition_leader_epoch();
-      batches.push_back(data);
-    }
-    log.high_watermark = holds_replication ? log.high_watermark : log.end;
-    log.start = std::max(log.start, std::min(write.start, log.high_watermark));
-    if (log.high_watermark >= write.awaits)
-      mirror->on_log(errc::none, log, now());
-  }
-
-  void respond(const wire::fetch_response::partition_data& response) {
-    mirror->on_fetch(response, now());
-    settle();
-  }
-
-  void fetch(const std::string& records, std::int64_t end, std::int64_t start = 0) {
-    wire::fetch_response::partition_data response;
-    response.high_watermark = end;
-    response.log_start_offset = start;
-    response.records = wire::record_slices{{bytes::copy_of(records)}};
-    respond(response);
-  }
-
-  void out_of_range(std::int64_t start, std::int64_t end) {
-    wire::fetch_response::partition_data response;
-    response.error_code = 1;
-    respond(response);
-    while (auto wanted = mirror->lookup(now_ms))
-      mirror->on_lookup(offset{wanted == list_offset::earliest ? start : end}, now());
-    settle();
-  }
-
-  void pass(std::int64_t ms) {
-    now_ms += ms;
-    settle();
-  }
-
-  std::string position() const {
-    auto at = mirror->position(now_ms);
-    return at ? std::to_string(at->at.value()) + "@" + std::to_string(at->last_epoch.value()) : "none";
-  }
-
-  std::int64_t now_ms = 1;
-  int epoch = -1;
-  bool holds_commits = false;
-  bool holds_replication = false;
-  mirror_orders orders;
-  local_log log;
-  std::vector<bytes> batches;
-  std::optional<partition_mirror> mirror;
-};
+  return all;
+}
 
 } // namespace
 
-CAF_TEST_FIXTURE_SCOPE(stories, story)
+CAF_TEST_FIXTURE_SCOPE(stories, mirror_story)
 
 CAF_TEST(a new source epoch is committed before its records are appended) {
   holds_commits = true;
@@ -149,9 +74,9 @@ CAF_TEST(records that retention took are skipped only on request) {
 
 CAF_TEST(a diverging source fails the partition) {
   fetch(source_batch(0, 5, 1) + source_batch(5, 5, 2), 10);
-  wire::fetch_response::partition_data response;
-  response.diverging_epoch = {1, 8};
-  respond(response);
+  diverging = {1, 8};
+  source.pop_back();
+  fetch(history(5, 8, "new"), 8);
   CAF_CHECK(orders.progress.failure == (mirror_failure{mirror_fault::diverged, offset{5}}));
 }
 
@@ -161,36 +86,103 @@ CAF_TEST(a source that ends below the mirror gets time to catch up) {
   pass(partition_mirror::source_behind_patience_ms);
   fetch("", 5);
   out_of_range(0, 3);
-  CAF_CHECK(!orders.progress.failure);
+  CAF_CHECK(!orders.progress.failure && mirror->report(now_ms).differs);
   pass(partition_mirror::source_behind_patience_ms);
   out_of_range(0, 3);
+  serve();
   CAF_CHECK(orders.progress.failure == (mirror_failure{mirror_fault::source_behind, offset{3}}));
 }
 
-CAF_TEST(a compacted mirror is stale only if it was behind and meets a hole) {
-  orders.delete_retention_ms = 100'000;
-  elect();
-  fetch(source_batch(2, 1), 3);
-  pass(200'000);
-  fetch(source_batch(3, 1), 4);
-  pass(90'000);
-  fetch(source_batch(6, 1), 7);
-  CAF_CHECK(!orders.progress.failure);
-  pass(100'001);
-  elect();
-  fetch(source_batch(9, 1), 10);
-  CAF_CHECK(orders.progress.failure.fault == mirror_fault::stale);
-  CAF_CHECK(log.end == offset{7});
+CAF_TEST(a source that went back in time and reused its epoch is noticed after any interruption) {
+  auto pause = [](mirror_story& story) {
+    for (auto phase : {mirror_phase::paused, mirror_phase::copying}) {
+      story.orders.phase = phase;
+      story.mirror->set_orders(story.orders);
+    }
+  };
+  const std::vector<std::function<void(mirror_story&)>> interruptions{
+      pause, [](auto& story) { story.elect(); }, [](auto& story) { story.pass(6'000); },
+      [](auto& story) { story.mirror->on_source_error("down", 0); }};
+  for (const auto& interrupt : interruptions)
+    for (auto at : {0, 1, 137, 299}) {
+      mirror_story story;
+      story.fetch(history(0, 300, "old"), 300);
+      CAF_CHECK(!story.mirror->report(1).is_unchecked);
+      interrupt(story);
+      story.pass(100);
+      CAF_CHECK(story.mirror->report(1).is_unchecked);
+      story.source.resize(static_cast<std::size_t>(at));
+      story.batches_per_read = 3;
+      story.fetch(history(at, 400, "new"), 400, 0);
+      CAF_CHECK(story.orders.progress.failure == (mirror_failure{mirror_fault::diverged, offset{at}}));
+      CAF_CHECK(story.log.end == offset{300} && story.fetches < 15);
+    }
 }
 
-CAF_TEST(a slow first copy of a compacted topic does not start again) {
-  orders.delete_retention_ms = 100;
-  elect();
-  for (int base = 1; base < 40; base += 2) {
-    fetch(source_batch(base, 1), 100);
-    pass(10'000);
+CAF_TEST(a shorter source with other records has diverged below its end) {
+  fetch(history(0, 9, "old"), 9);
+  source.resize(2);
+  fetch(history(2, 5, "new"), 5);
+  for (int i = 0; i < 2; ++i) {
+    pass(partition_mirror::source_behind_patience_ms);
+    out_of_range(0, 5);
   }
+  serve_until_copied();
+  CAF_CHECK(orders.progress.failure == (mirror_failure{mirror_fault::diverged, offset{2}}));
+}
+
+CAF_TEST(a compacted source that ends in a gap is compared before it) {
+  orders.delete_retention_ms = 100;
+  fetch(history(0, 9, "old"), 9);
+  source.resize(6);
+  elect();
+  serve_until_copied();
+  CAF_CHECK(mirror->is_checked() && !orders.progress.failure);
+}
+
+CAF_TEST(epochs that the metadata have lost are no divergence) {
+  fetch(source_batch(0, 5, 1), 5);
+  const auto old = orders.progress;
+  fetch(source_batch(5, 5, 2), 10);
+  orders.progress = old;
+  diverging = {1, 5};
+  elect();
+  fetch(source_batch(10, 1, 2), 11);
   CAF_CHECK(!orders.progress.failure);
+  CAF_CHECK_EQUAL(position(), "11@2");
+}
+
+CAF_TEST(a mirror whose progress is lost does not skip to the start of the source) {
+  orders.follows_start = false;
+  fetch(source_batch(0, 5), 5);
+  orders.progress = {};
+  holds_commits = true;
+  elect();
+  out_of_range(8, 9);
+  holds_commits = false;
+  pass(1'000);
+  CAF_CHECK(orders.progress.failure == (mirror_failure{mirror_fault::records_lost, offset{5}, offset{8}}));
+  CAF_CHECK(log.start == offset{0});
+}
+
+CAF_TEST(records that were written after a lost promotion stop the mirror) {
+  orders.delete_retention_ms = 100;
+  fetch(source_batch(0, 2), 2);
+  apply({.batches = {bytes::copy_of(source_batch(2, 3, 1, 7))}});
+  elect();
+  fetch(source_batch(9, 1), 10, 4); // the source has nothing to compare them with
+  CAF_CHECK(orders.progress.failure.fault == mirror_fault::diverged);
+  CAF_CHECK(log.start == offset{0} && log.end == offset{5});
+}
+
+CAF_TEST(a transaction that has ended only at the source fails the mirror) {
+  fetch(source_batch(0, 3, 0, 1, true), 3);
+  source_stable = 3;
+  fetch("", 3);
+  CAF_CHECK(mirror->report(now_ms).differs && !orders.progress.failure);
+  pass(partition_mirror::source_behind_patience_ms);
+  fetch("", 3);
+  CAF_CHECK(orders.progress.failure.fault == mirror_fault::stale);
 }
 
 CAF_TEST(at most two responses wait for replication) {

@@ -117,6 +117,36 @@ CAF_TEST(a failback truncates only a common history) {
   CAF_CHECK(!report.restart && report.problem.ends_with("would form a cycle"));
 }
 
+CAF_TEST(a failback keeps a compacted topic that has nothing to discard) {
+  commit({metadata::feature_level_record{"metadata.version", 10}});
+  run<metadata::create_topics_reply>(metadata::create_topics{{{"t", 1, 1, {}, {{"cleanup.policy", "compact"}}}}});
+  promote_at_source(12);
+  CAF_CHECK(topics().reports.at(0).restart.value().cuts.empty());
+  survey.local_ends[t0] = offset{12};
+  CAF_CHECK(topics().reports.at(0).restart.value().cuts == std::vector<std::int64_t>{12});
+}
+
+CAF_TEST(a cleanup policy that is not followed needs an operator) {
+  change({action::alter, "old", {.source = "127.0.0.1:1", .keeps_deleted = true}, {"there"}});
+  mirror("t", 1, {{"cleanup.policy", "compact,delete"}, {"retention.ms", "9"}});
+  list("t");
+  survey.configs["t"].configs = {config("cleanup.policy", "delete,compact", 1), config("retention.ms", "5", 1)};
+  CAF_CHECK(!topics().reports.at(0).has_failed && topics().reports.at(0).notes.size() == 1);
+  survey.configs["t"].configs[0].value = "delete";
+  auto report = topics().reports.at(0);
+  CAF_CHECK(report.has_failed && report.problem.ends_with("`troupe topic alter t -o cleanup.policy=delete`"));
+}
+
+CAF_TEST(a paused mirror that is longer than its source is reported in the second round) {
+  mirror("t");
+  list("t");
+  act(action::pause);
+  survey.source_ends[t0] = offset{3};
+  survey.local_ends[t0] = offset{4};
+  CAF_CHECK(topics().reports.at(0).problem.empty());
+  CAF_CHECK(topics(topics().missing).reports.at(0).problem == "the source's log is shorter than the mirror");
+}
+
 CAF_TEST(a server without Metadata is a controller and not an old broker) {
   CAF_CHECK(check_source_version({}).error().detail.starts_with("the address is a controller's"));
 }
