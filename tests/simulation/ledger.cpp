@@ -23,18 +23,18 @@ std::string hex(std::uint32_t value) {
 
 record_number ledger::invent(random_source& random, const place& where, int producer, timestamp_ms now,
                              std::uint64_t padding_max_bytes) {
-  auto number = attempts_.size();
+  auto number = attempts_->size();
   attempt made;
   made.where = where;
   made.producer = producer;
   made.key = random.one_in(3) && !is_compacted ? "" : "key-" + std::to_string(random.below(10));
-  made.time = timestamp_ms{now.value() - static_cast<std::int64_t>(random.below(3'000)) + 1'000};
+  made.time = timestamp_ms{now.value() - static_cast<std::int64_t>(random.below(3'000)) + time_ahead_max_ms};
   made.value = std::to_string(number) + "|" + where.to_string() + "|";
   // Half of it compresses well.
   for (auto n = random.below(padding_max_bytes + 1); n > 0; --n)
     made.value.push_back(n % 2 == 0 ? '.' : static_cast<char>('a' + random.below(26)));
   made.value += "|" + hex(crc32c(made.value));
-  attempts_.push_back(std::move(made));
+  attempts_->push_back(std::move(made));
   return number;
 }
 
@@ -46,7 +46,7 @@ std::optional<record_number> ledger::recognise(std::string_view value) const {
     return std::nullopt;
   record_number number = 0;
   auto [end, problem] = std::from_chars(body.data(), body.data() + body.size(), number);
-  if (problem != std::errc{} || number >= attempts_.size() || attempts_[number].value != value)
+  if (problem != std::errc{} || number >= attempts_->size() || of(number).value != value)
     return std::nullopt;
   return number;
 }
@@ -92,10 +92,10 @@ bool ledger::is_live(const std::string& name) {
   return topic && topic->state == topic_state::live;
 }
 
-std::vector<place> ledger::live_places() const {
+std::vector<place> ledger::live_places(std::optional<workload> of) const {
   std::vector<place> places;
   for (auto& topic : topics_)
-    if (topic.state == topic_state::live)
+    if (topic.state == topic_state::live && of.value_or(topic.used_by) == topic.used_by)
       for (std::int32_t i = 0; i < topic.partitions; ++i)
         places.push_back({topic.name, i});
   return places;

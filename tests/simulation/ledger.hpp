@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -41,11 +42,15 @@ struct attempt {
 
 enum class topic_state { asked_for, live, leaving, gone };
 
+/// The clients that use a topic.
+enum class workload : std::uint8_t { plain, transactions, queue, dead_letters, window, typed, input, output, link };
+
 struct topic_facts {
   std::string name;
   topic_id id;
   std::int32_t partitions = 0;
   topic_state state = topic_state::asked_for;
+  workload used_by = workload::plain;
 };
 
 /// What the node itself has said of a partition.
@@ -57,20 +62,24 @@ struct partition_facts {
   bool is_deleted_from = false;                                ///< somebody asked for a deletion, at least
   std::vector<std::pair<std::int64_t, std::int64_t>> may_lack; ///< [from, end): was in what is damaged
 
+  std::int64_t first_offset = 0; ///< the records below were written before a disaster
+
   /// Whether all of [from, end) may be missing.
   bool may_lack_all(std::int64_t from, std::int64_t end) const;
 };
 
 class ledger {
 public:
+  static constexpr std::int64_t time_ahead_max_ms = 1'000;
+
   /// Of each key only the latest record need stay.
   bool is_compacted = false;
 
   /// Invents a record. Times lie around `now`, in no order.
   record_number invent(random_source& random, const place& where, int producer, timestamp_ms now,
                        std::uint64_t padding_max_bytes);
-  attempt& of(record_number number) { return attempts_.at(number); }
-  const attempt& of(record_number number) const { return attempts_.at(number); }
+  attempt& of(record_number number) { return attempts_->at(number); }
+  const attempt& of(record_number number) const { return attempts_->at(number); }
   /// Which record this is; nothing if it is none that was ever invented, or is damaged.
   std::optional<record_number> recognise(std::string_view value) const;
 
@@ -86,10 +95,13 @@ public:
   /// Only some answers tell a client the id.
   const topic_facts* find(const topic_id& id) const;
   bool is_live(const std::string& name);
-  std::vector<place> live_places() const;
+  /// Without a workload: those of all.
+  std::vector<place> live_places(std::optional<workload> of = workload::plain) const;
+  /// For a cluster that may hold the other one's records.
+  void share_records_with(const ledger& other) { attempts_ = other.attempts_; }
 
 private:
-  std::vector<attempt> attempts_;
+  std::shared_ptr<std::vector<attempt>> attempts_ = std::make_shared<std::vector<attempt>>();
   std::map<place, partition_facts> partitions_;
   std::vector<topic_facts> topics_;
 };

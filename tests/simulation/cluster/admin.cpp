@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/admin.hpp"
 
+#include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/elect_leaders.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/partition_reassignments.hpp"
@@ -16,19 +17,9 @@ namespace {
 constexpr std::int32_t timeout_ms = 5'000;
 constexpr std::uint64_t voter_out_max_ms = 12'000;
 
-/// A topic that is added during the run is like the first one.
-const topic_wish* wish_for(const plan& drawn, const std::string& topic) {
-  auto found = std::ranges::find(drawn.topics, topic, &topic_wish::name);
-  return found == drawn.topics.end() ? &drawn.topics.front() : &*found;
-}
-
 } // namespace
 
-admin::admin(const world_parts& world, std::uint64_t seed) : client(world, "admin", seed) {
-  for (auto& wish : world.drawn.topics)
-    if (!world.known.find(wish.name))
-      world.known.topics().push_back({wish.name, {}, wish.partitions, topic_state::asked_for});
-}
+admin::admin(const world_parts& world, std::uint64_t seed) : client(world, "admin", seed) {}
 
 topic_facts* admin::unsettled() const {
   for (auto& topic : world_.known.topics())
@@ -56,7 +47,7 @@ void admin::act() {
     create(*topic, by);
   else if (voter_out_ && (finishing_ || world_.clock.ms() >= voter_back_at_ms_))
     add_the_voter(by);
-  else if (finishing_)
+  else if (finishing_ || world_.drawn.endures)
     return;
   else if (world_.drawn.standalone)
     change_topics(by);
@@ -66,26 +57,20 @@ void admin::act() {
     reassign(by);
   else if (world_.drawn.elections && random_.one_in(60))
     elect(by);
+  else if (world_.drawn.has(feature::directories) && random_.one_in(30))
+    move_between_directories(by, node);
 }
 
 void admin::create(topic_facts& topic, wire_client& by) {
   note("creates " + topic.name);
-  const auto* wish = wish_for(world_.drawn, topic.name);
+  const auto* wish = &world_.drawn.wish_for(topic);
   wire::create_topics_request request;
   auto& wanted = request.topics.emplace_back();
   wanted.name = topic.name;
   wanted.num_partitions = topic.partitions;
   wanted.replication_factor = wish->replicas;
-  wanted.configs.push_back({"min.insync.replicas", std::to_string(wish->min_insync)});
-  for (const auto& [key, value] : world_.drawn.topic_configs)
+  for (const auto& [key, value] : wish->configs)
     wanted.configs.push_back({key, value});
-  if (world_.drawn.compaction) {
-    auto deletes = world_.drawn.retention || world_.drawn.deletions;
-    wanted.configs.push_back({"cleanup.policy", deletes ? "compact,delete" : "compact"});
-    wanted.configs.push_back({"min.cleanable.dirty.ratio", "0"});
-    if (world_.drawn.removes_markers)
-      wanted.configs.push_back({"delete.retention.ms", std::to_string(world_.drawn.marker_retention_ms)});
-  }
   request.timeout_ms = timeout_ms;
   by.send(request);
 }
@@ -149,12 +134,14 @@ void admin::on_listed(const wire::metadata_response& said) {
 }
 
 void admin::reassign(wire_client& by) {
-  auto places = world_.known.live_places();
+  auto places = world_.known.live_places(std::nullopt);
+  if (places.empty())
+    return;
   auto& where = places[random_.below(places.size())];
-  const auto* wish = wish_for(world_.drawn, where.topic);
+  const auto* wish = &world_.drawn.wish_for(*world_.known.find(where.topic));
   std::vector<std::int32_t> brokers;
   for (auto& node : world_.nodes)
-    if (node->is_broker())
+    if (node->is_broker() && !world_.drawn.spares.contains(node->number()))
       brokers.push_back(node->id().value());
   for (auto i = brokers.size(); i > 1; --i)
     std::swap(brokers[i - 1], brokers[random_.below(i)]);
@@ -171,6 +158,17 @@ void admin::reassign(wire_client& by) {
     line += " " + std::to_string(node);
   note(line);
   by.send(request);
+}
+
+void admin::move_between_directories(wire_client& by, int node) {
+  auto places = world_.known.live_places(std::nullopt);
+  if (places.empty())
+    return;
+  const auto& where = places[random_.below(places.size())];
+  auto path =
+      random_.one_in(2) ? second_directory : world_.drawn.nodes.at(static_cast<std::size_t>(node)).data_directory;
+  note("moves " + where.to_string() + " to " + path);
+  by.send(wire::alter_replica_log_dirs_request{{{path, {{where.topic, {where.partition}}}}}});
 }
 
 void admin::elect(wire_client& by) {
@@ -227,6 +225,9 @@ void admin::on_answer(int node, const answer& from) {
     note("addition: " + wire::name(code));
     if (code == error_code::none || code == error_code::duplicate_voter)
       voter_out_.reset();
+  } else if (from.key == wire::api_key::alter_replica_log_dirs) {
+    if (auto said = link_to(node)->open<wire::alter_replica_log_dirs_response>(from))
+      note("move: " + error_name(said->results.at(0).partitions.at(0).error_code));
   } else if (auto said = link_to(node)->open<wire::elect_leaders_response>(from)) {
     note("election: " + error_name(said->error_code));
   }

@@ -30,6 +30,7 @@ private:
   void on_removed(const wire::delete_topics_response& said);
   void on_listed(const wire::metadata_response& said);
   void reassign(wire_client& by);
+  void move_between_directories(wire_client& by, int node);
   void elect(wire_client& by);
   bool may_remove_a_voter() const;
   void remove_a_voter(wire_client& by);

@@ -113,7 +113,7 @@ void auditor::on_offset(const wire::list_offsets_response::list_offsets_partitio
   auto& where = left_.front();
   note(where.to_string() + " for " + std::to_string(asked_) + " is offset " + std::to_string(part.offset));
   world_.checks.on(offset_found{where, asked_, part.offset, part.timestamp, told_up_to(where, to_.epoch),
-                                world_.drawn.compaction || world_.drawn.removes_records()});
+                                world_.drawn.has(feature::compaction) || world_.drawn.removes_records()});
   if (stage_ == stage::times) {
     if (++searches_ < searches_max)
       return;
@@ -139,7 +139,7 @@ void auditor::next_if_read() {
        + std::to_string(position_));
   world_.checks.on(all_);
   stage_ = stage::times;
-  if (!world_.drawn.retention && !world_.drawn.compaction)
+  if (!world_.drawn.retention && !world_.drawn.has(feature::compaction))
     return;
   left_.pop_front(); // records may be removed during a search
   begin_next();

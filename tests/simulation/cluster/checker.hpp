@@ -8,6 +8,7 @@
 #include "tests/simulation/history.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -198,26 +199,37 @@ checker_ptr make_epoch_end_checker(history& report, replica_disks& disks);
 
 class judge {
 public:
-  /// Without checkers, for a node that has no replicas.
+  /// A checker, and the topics for which this run does not make its promise.
+  struct exemption {
+    checker_factory checker;
+    std::function<bool(const std::string& topic)> applies_to{}; ///< empty: all
+  };
+
+  /// Without checkers: for a node that has no replicas, and while a cluster recovers from a disaster.
   judge() = default;
-  /// `omitted`: the checkers of promises that this run does not make.
-  judge(history& report, replica_disks& disks, const std::vector<checker_factory>& omitted = {}) {
+  judge(history& report, replica_disks& disks, const std::vector<exemption>& exemptions = {}) {
     for (auto make : {make_leader_checker, make_term_checker, make_agreement_checker, make_partition_checker,
                       make_realtime_checker, make_durable_checker, make_divergence_checker, make_follower_checker,
                       make_retention_checker, make_epoch_end_checker, make_minimum_checker, make_liveness_checker,
                       make_view_checker, make_availability_checker, make_stability_checker})
-      if (std::ranges::count(omitted, make) == 0)
-        checkers_.push_back(make(report, disks));
+      if (auto found = std::ranges::find(exemptions, make, &exemption::checker); found == exemptions.end())
+        checkers_.emplace_back(make(report, disks), nullptr);
+      else if (found->applies_to)
+        checkers_.emplace_back(make(report, disks), found->applies_to);
   }
 
   template <class Event>
   void on(const Event& event) {
-    for (auto& one : checkers_)
+    for (auto& [one, is_exempt] : checkers_) {
+      if constexpr (requires { event.where; })
+        if (is_exempt && is_exempt(event.where.topic))
+          continue;
       one->on(event);
+    }
   }
 
 private:
-  std::vector<checker_ptr> checkers_;
+  std::vector<std::pair<checker_ptr, decltype(exemption::applies_to)>> checkers_;
 };
 
 } // namespace troupe::simulation::cluster

@@ -114,7 +114,30 @@ snapshot client::told_up_to(const place& where, std::int32_t epoch) {
 snapshot client::shown_by_leader(const place& where, std::int32_t epoch) {
   if (world_.drawn.standalone)
     return told_up_to(where, epoch);
-  return world_.drawn.partition_deaths ? snapshot{} : world_.told.in(where, epoch);
+  auto may_restart = world_.drawn.partition_deaths || world_.drawn.has(feature::directories); // a move restarts it
+  return may_restart ? snapshot{} : world_.told.in(where, epoch);
+}
+
+written_to client::written(const place& where, std::int64_t offset, std::string key, std::optional<std::string> value,
+                           timestamp_ms sent) const {
+  const auto& drawn = world_.drawn;
+  const auto& wish = drawn.wish_for(*world_.known.find(where.topic));
+  written_to record{drawn.name,        where,         offset, std::move(key), std::move(value), sent.value(),
+                    wish.is_compacted, wish.is_cached};
+  // A mirror has its own cluster's default.
+  const auto* topic = drawn.caching ? world_.known.find(where.topic) : nullptr;
+  record.is_cached |= topic && std::ranges::count(drawn.topics, topic->name, &topic_wish::name) == 0;
+  if (drawn.retention && wish.used_by == workload::plain)
+    record.expires_ms = drawn.clock_jumps ? 0 : sent.value() + drawn.nodes.front().log_retention_ms;
+  return record;
+}
+
+void client::conserve(written_to record) {
+  if (world_.drawn.standalone || world_.drawn.is_clone)
+    return;
+  if (record.is_cached && world_.disks.copies(record.where, record.offset, 0) == 0)
+    world_.features.saw(feature::caching);
+  world_.records.acknowledged(std::move(record));
 }
 
 void client::refresh_routes() {
@@ -127,7 +150,8 @@ void client::refresh_routes() {
   refresh_at_ms_ = now + 20 + static_cast<std::int64_t>(random_.below(100));
   asking_ = true;
   stale_ = false;
-  link_to(asked_)->send(wire::metadata_request{}, true, world_.drawn.recreates_topics ? topic_ids_since : epochs_since);
+  link_to(asked_)->send(wire::metadata_request{}, true,
+                        world_.drawn.has(feature::links) ? topic_ids_since : epochs_since);
 }
 
 void client::take_routes(int node, const wire::metadata_response& said) {
@@ -139,7 +163,7 @@ void client::take_routes(int node, const wire::metadata_response& said) {
       place where{*topic.name, part.partition_index};
       world_.cluster_checks.on(leader_told{where, part.leader_epoch, part.leader_id, node, life, name_});
       auto& known = routes_[where];
-      if (world_.drawn.recreates_topics && topic.topic_id != known.topic)
+      if (world_.drawn.has(feature::links) && topic.topic_id != known.topic)
         known = {.topic = topic.topic_id};
       if (part.leader_epoch < known.epoch) {
         stale_ = true;

@@ -8,6 +8,7 @@
 #include "tests/simulation/cluster/member.hpp"
 #include "tests/simulation/cluster/synced_logs.hpp"
 #include "tests/simulation/cluster/told.hpp"
+#include "tests/simulation/disasters/conservation.hpp"
 #include "tests/simulation/wire_client.hpp"
 
 #include <map>
@@ -37,6 +38,8 @@ struct world_parts {
   synced_logs& disks;
   history& report;
   const plan& drawn;
+  conservation& records;
+  exercised& features;
 };
 
 class client {
@@ -62,7 +65,7 @@ protected:
   struct route {
     int node = -1; ///< its place in the plan; -1: nobody
     std::int32_t epoch = -1;
-    topic_id topic{}; ///< only with plan::recreates_topics
+    topic_id topic{}; ///< only with a link, which may create a topic again
   };
   using request_name = std::pair<int, std::int32_t>; ///< node, correlation id
 
@@ -90,6 +93,11 @@ protected:
   /// The oldest version to send, given the first with leader epochs. A standalone node needs none.
   wire::api_version with_epochs(wire::api_version since) const { return world_.drawn.standalone ? 0 : since; }
 
+  /// For the conservation check. `sent` may be too early.
+  written_to written(const place& where, std::int64_t offset, std::string key, std::optional<std::string> value,
+                     timestamp_ms sent) const;
+  /// All in-sync replicas have acknowledged it.
+  void conserve(written_to record);
   void note(const std::string& line) { world_.report.note(name_ + ": " + line); }
   void wrong(const std::string& why) { world_.report.fail(outcome::correctness, name_ + ": " + why); }
 

@@ -274,7 +274,7 @@ void consumer::take(const question& asked, int node,
 
 void consumer::tell_log_start(const question& asked, const records_read& event) {
   auto& plan = world_.drawn;
-  if (plan.deletions || plan.compaction || plan.clock_jumps)
+  if (plan.deletions || plan.has(feature::compaction) || plan.clock_jumps)
     return; // other reasons to remove, and other opinions of what is old
   auto youngest =
       plan.retention ? world_.clock.wall().value() - plan.nodes.front().log_retention_ms : no_timestamp.value();
@@ -295,7 +295,7 @@ void consumer::take(const question& asked, int node,
   }
   note(asked.where.to_string() + " for " + std::to_string(asked.asked) + " is offset " + std::to_string(part.offset));
   world_.checks.on(offset_found{asked.where, asked.asked, part.offset, part.timestamp, asked.before,
-                                world_.drawn.compaction || world_.drawn.removes_records()});
+                                world_.drawn.has(feature::compaction) || world_.drawn.removes_records()});
   if (asked.asked == list_offset::earliest)
     positions_[asked.where] = std::max(positions_[asked.where], part.offset);
   served(asked, node,

@@ -49,7 +49,7 @@ void faults::tick() {
   roll();
   if (!healed_ && now >= strike_at_ms_) {
     strike_at_ms_ = in(2 * calm_ms_);
-    if (!plan_.standalone && plan_.lasting_fault.empty()) // a standalone node is struck between any two events
+    if (!plan_.standalone) // a standalone node is struck between any two events
       strike();
   }
   next_ms_ = std::min(now + look_again_ms, healed_ ? now + look_again_ms : strike_at_ms_);
@@ -72,7 +72,7 @@ void faults::strike() {
     else
       hit(any());
   });
-  add(plan_.pauses, [this] { pause(any()); });
+  add(plan_.pauses && !plan_.endures, [this] { pause(any()); });
   add(plan_.partitions && cuts_.empty(), [this] { partition_network(); });
   add(plan_.hold_ups, [this] { hold_up(); });
   add(plan_.partition_deaths, [this] { at(any_to_lose()).kill_an_actor(); });
@@ -81,10 +81,12 @@ void faults::strike() {
     report_.note("the clock of node " + std::to_string(at(node).id().value()) + " jumps");
     at(node).clock().jump(static_cast<std::int64_t>(random_.below(2'400'000)) - 1'200'000);
   });
-  add(plan_.wipes && may_wipe(), [this] { wipe(any_to_lose()); });
-  add(plan_.rot, [this] { rot(any()); });
-  add(plan_.full_disks && random_.one_in(3), [this] { fill_disk(any_to_lose()); });
-  add(plan_.failing_disks && random_.one_in(3), [this] { fail_disk(any_to_lose()); });
+  auto may_damage = !plan_.endures; // a lasting fault may have taken the other copies
+  add(may_damage && plan_.wipes && may_wipe(), [this] { wipe(any_to_lose()); });
+  add(may_damage && plan_.wipes && plan_.rollbacks && may_wipe(), [this] { roll_back(); });
+  add(may_damage && plan_.rot, [this] { rot(any()); });
+  add(may_damage && plan_.full_disks && random_.one_in(3), [this] { fill_disk(any_to_lose()); });
+  add(may_damage && plan_.failing_disks && random_.one_in(3), [this] { fail_disk(any_to_lose()); });
   if (!choices.empty())
     choices[random_.below(choices.size())]();
 }
@@ -156,7 +158,7 @@ void faults::start(int node) {
   // The power went or the disk failed in the middle of the recovery, or has no room for it. What else keeps a node from
   // starting is a fault of its own.
   auto is_off = at(node).disk().is_off();
-  if (!is_off && !disk_has_failed(node) && of(node).room_again_at_ms == 0)
+  if (!is_off && !disk_has_failed(node) && at(node).disk().capacity_bytes({}) == 0)
     report_.fail(outcome::correctness, "a node does not start: " + at(node).why());
   crash(node, is_off, 1'000);
 }
@@ -213,15 +215,30 @@ bool faults::may_wipe() const {
   return broker && broker->epoch > wiped_in_;
 }
 
-void faults::wipe(int node) {
-  if (!at(node).is_broker())
+void faults::wipe(int node, std::unique_ptr<test::simulated_file_system> copy) {
+  if (!at(node).is_broker() || of(node).is_away)
     return;
   wiped_ = at(node).id();
   wiped_in_ = newest_->find_broker(*wiped_)->epoch;
   crash(node, true, 3'000);
-  at(node).wipe();
+  at(node).wipe(std::move(copy));
   of(node).room_again_at_ms = 0;
   of(node).fails_at.reset();
+}
+
+// The manual allows this for a node that does not vote, and a copy from before its last start.
+void faults::roll_back() {
+  auto node = copy_ && !plan_.tests(caching_plan::test::minority) ? copy_->node : any_to_lose();
+  if (at(node).options().is_controller() || of(node).is_away)
+    return;
+  const auto& broker = *newest_->find_broker(at(node).id());
+  if (copy_ && copy_->node == node && broker.served_epoch > copy_->taken_in) {
+    wipe(node, std::move(copy_->disk));
+    copy_.reset();
+    return;
+  }
+  copy_ = {node, broker.epoch, at(node).disk().durable_copy()};
+  crash(node, false, 1'000);
 }
 
 // --- rot ---
@@ -240,6 +257,7 @@ void faults::rot(int node) {
   };
   if (!state || state->is_reassigned() || !has(at(node).id().value())) // who is none may be one again, the only one
     return;
+
   auto others = plan_.wipes ? 2 : 1;
   for (auto& other : nodes_) {
     if (other->number() == node || !has(other->id().value()) || other->disk().is_off())

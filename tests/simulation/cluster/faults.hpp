@@ -37,6 +37,7 @@ public:
   void crash(int node, bool power_cut, std::uint64_t down_ms_max);
   /// Crashes a node and keeps it down. The cluster can be whole without it.
   void take_away(int node, bool power_cut);
+  bool is_away(int node) const { return troubles_.at(static_cast<std::size_t>(node)).is_away; }
   /// Starts a spare, or a node that was taken away.
   void bring_in(int node) { of(node).is_away = false; }
   /// From now on all is well.
@@ -68,7 +69,8 @@ private:
   void pause(int node);
   void wake(int node);
   bool may_wipe() const;
-  void wipe(int node);
+  void wipe(int node, std::unique_ptr<test::simulated_file_system> copy = {});
+  void roll_back();
   void rot(int node);
   void fill_disk(int node);
   void make_room(int node);
@@ -104,6 +106,12 @@ private:
   std::optional<int> rolling_; ///< who is to be restarted next
   std::optional<node_id> wiped_;
   metadata::broker_epoch wiped_in_;
+  struct disk_copy {
+    int node = 0;
+    metadata::broker_epoch taken_in;
+    std::unique_ptr<test::simulated_file_system> disk;
+  };
+  std::optional<disk_copy> copy_;
   int fragile_ = 0;
   metadata::broker_epoch fragile_failed_in_;
   std::int64_t strike_at_ms_ = 3'000;

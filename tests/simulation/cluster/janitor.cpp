@@ -11,6 +11,8 @@ using wire::error_code;
 namespace {
 
 constexpr std::int32_t deletion_timeout_ms = 5'000;
+/// A request without a response may wait in a paused node, and then for its commit.
+constexpr std::int64_t late_deletion_max_ms = 30'000;
 
 } // namespace
 
@@ -47,6 +49,8 @@ void janitor::act() {
       before_ = committed + 1'000'000;
   }
   world_.known.facts(where_).is_deleted_from = true;
+  deletion_ = before_ < 0 ? world_.records.deleting(world_.drawn.name, where_, INT64_MAX, late_deletion_max_ms)
+                          : world_.records.deleting(world_.drawn.name, where_, before_, 0);
   send(*link_to(to.node));
 }
 
@@ -73,6 +77,8 @@ void janitor::on_answer(int node, const answer& from) {
   if (code == error_code::none) {
     // It was asked without an epoch: who answered may be a newer leader than all that were heard of.
     world_.checks.on(records_deleted{where_, before_, part.low_watermark, then_});
+    if (before_ < 0)
+      world_.records.deleted(deletion_, part.low_watermark);
     world_.told.note_deleted(where_, epoch_, part.low_watermark);
     return;
   }

@@ -23,6 +23,7 @@ private:
   bool must_retry_ = false; ///< standalone only: no response has arrived yet
   std::int64_t before_ = 0; ///< this offset; -1: everything that is committed
   std::int32_t epoch_ = -1;
+  conservation::deletion_id deletion_ = 0;
 };
 
 } // namespace troupe::simulation::cluster

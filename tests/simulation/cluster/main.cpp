@@ -1,8 +1,6 @@
 #include "tests/simulation/cluster/healing/lasting_fault.hpp"
 #include "tests/simulation/cluster/world.hpp"
 #include "tests/simulation/command_line.hpp"
-#include "tests/simulation/links/link_run.hpp"
-#include "tests/simulation/tiering/tiering_workload.hpp"
 
 #include <spdlog/fmt/fmt.h>
 
@@ -11,81 +9,54 @@ using namespace troupe::simulation;
 namespace {
 
 struct choices {
-  std::int64_t fault_time_s = 60;
+  cluster::filters filters;
   bool messages = false;
-  bool standalone = false;
-  bool transactions = false;
-  bool queues = false;
-  int brokers = 0;
-  bool healing = false;
-  bool caching = false;
-  bool tiering = false;
-  bool links = false;
-  std::string fault;
-  std::int64_t memory_bytes = 0;
+  bool coverage = false;
 };
 
-void add_options(CLI::App& app, choices& into) {
-  app.add_option("--seconds", into.fault_time_s, "about how much virtual time before all is healed")
-      ->capture_default_str();
-  app.add_flag("--messages", into.messages, "with --verbose: what the nodes say to each other, too");
-  app.add_flag("--standalone", into.standalone, "one node without peers, with more storage faults and stricter checks");
-  app.add_flag("--transactions", into.transactions, "transactional producers and read_committed consumers")
-      ->excludes("--standalone");
-  app.add_flag("--queues", into.queues, "a share group with a dead-letter topic")
-      ->excludes("--standalone", "--transactions");
-  app.add_option("--brokers", into.brokers, "that many brokers instead of one to five")
-      ->check(CLI::Range(3, 100))
-      ->excludes("--standalone", "--transactions", "--queues");
-  app.add_flag("--healing", into.healing, "one fault that lasts, which the cluster must handle; the seeds take turns")
-      ->excludes("--standalone", "--transactions", "--queues", "--brokers");
-  app.add_flag("--caching", into.caching,
-               "write.caching; the seeds take turns: a minority fails, all replicas fail, and transactions")
-      ->excludes("--standalone", "--transactions", "--queues", "--brokers", "--healing");
-  app.add_flag("--tiering", into.tiering,
-               "an object store; the seeds take turns: plain, transactions, queues, compaction")
-      ->excludes("--standalone", "--transactions", "--queues", "--brokers", "--healing", "--caching");
-  app.add_flag("--links", into.links,
-               "two clusters and a link; the seeds take turns in how it ends and what crashes then")
-      ->excludes("--standalone", "--transactions", "--queues", "--brokers", "--healing", "--caching", "--tiering");
+void add_filters(CLI::App& app, cluster::filters& into) {
+  auto* standalone = app.add_flag("--standalone", into.standalone,
+                                  "one node without peers, with more storage faults and stricter checks");
+  auto add = [&](const std::string& name, std::optional<bool>& filter, const std::string& what) {
+    app.add_flag_function(
+           fmt::format("--{0},!--no-{0}", name), [&filter](std::int64_t count) { filter = count > 0; },
+           "every seed or none has " + what)
+        ->excludes(standalone);
+  };
+  for (std::size_t i = 0; i < cluster::feature_names.size(); ++i)
+    add(cluster::feature_names.at(i), into.features.at(i), "this feature");
+  add("healing", into.healing, "a fault that lasts; the seeds take them in turn");
+  add("disasters", into.disasters, "a disaster");
+  add("operator", into.operator_steps, "an operator who drains brokers, and deletes and restores topics");
+  app.add_flag("--only", into.only, "no seed has what is not asked for");
   app.add_option("--fault", into.fault, "the same lasting fault in every seed")
       ->check(CLI::IsMember(cluster::lasting_fault_names()))
-      ->needs("--healing");
-  app.add_option("--memory", into.memory_bytes,
+      ->excludes(standalone);
+  app.add_option("--disaster", into.disaster, "the same disaster in every seed")
+      ->check(CLI::IsMember(std::vector<std::string>{cluster::disaster_names.begin(), cluster::disaster_names.end()}))
+      ->excludes(standalone);
+  app.add_option("--brokers", into.brokers, "that many brokers instead of one to five")
+      ->check(CLI::Range(3, 100))
+      ->excludes(standalone);
+}
+
+void add_options(CLI::App& app, choices& into) {
+  app.add_option("--seconds", into.filters.fault_time_s, "about how much virtual time before all is healed")
+      ->capture_default_str();
+  app.add_flag("--messages", into.messages, "with --verbose: what the nodes say to each other, too");
+  app.add_flag("--coverage", into.coverage, "count the seeds that exercise each pair, and fail if a pair has none");
+  app.add_option("--memory", into.filters.memory_bytes,
                  "each node's memory budget in bytes; 30000 causes constant back-pressure")
       ->check(CLI::Range(std::int64_t{1'000}, INT64_MAX));
+  add_filters(app, into.filters);
 }
 
-void limit_memory(cluster::plan& drawn, std::int64_t memory_bytes) {
-  for (auto& node : drawn.nodes)
-    node.memory_bytes = memory_bytes > 0 ? memory_bytes : node.memory_bytes;
-}
-
-seed_result result_of(const cluster::run_result& done) {
+seed_result play(const choices& chosen, cluster::coverage& reached, std::uint64_t seed, bool verbose) {
+  auto done = cluster::world{cluster::draw_run(seed, chosen.filters), verbose, verbose && chosen.messages}.run();
+  reached.add(done.features);
   return {done.what, done.why, done.trace,
           fmt::format("{} jobs, {} messages, {} records, {} lives, {} virtual seconds", done.jobs, done.messages,
                       done.records, done.lives, done.virtual_ms / 1'000)};
-}
-
-seed_result play(const choices& chosen, std::uint64_t seed, bool verbose) {
-  auto fault_time_ms = chosen.fault_time_s * 1'000;
-  if (chosen.links) {
-    auto both = cluster::draw_link_plan(seed, fault_time_ms);
-    limit_memory(both.first, chosen.memory_bytes);
-    limit_memory(both.second, chosen.memory_bytes);
-    return result_of(cluster::run_linked_clusters(both, verbose, verbose && chosen.messages));
-  }
-  auto draw = chosen.standalone     ? cluster::draw_standalone_plan
-              : chosen.transactions ? cluster::draw_transaction_plan
-              : chosen.queues       ? cluster::draw_queue_plan
-              : chosen.caching      ? cluster::draw_caching_plan
-              : chosen.tiering      ? cluster::draw_tiering_plan
-                                    : cluster::draw_plan;
-  auto drawn = chosen.healing       ? cluster::draw_healing_plan(seed, fault_time_ms, chosen.fault)
-               : chosen.brokers > 0 ? cluster::draw_large_plan(seed, fault_time_ms, chosen.brokers)
-                                    : draw(seed, fault_time_ms);
-  limit_memory(drawn, chosen.memory_bytes);
-  return result_of(cluster::world{drawn, verbose, verbose && chosen.messages}.run());
 }
 
 } // namespace
@@ -98,5 +69,12 @@ int main(int argc, char** argv) {
       120};
   choices chosen;
   add_options(line.app(), chosen);
-  return line.run(argc, argv, [&chosen](std::uint64_t seed, bool verbose) { return play(chosen, seed, verbose); });
+  auto& reached = cluster::coverage::create();
+  auto code =
+      line.run(argc, argv, [&](std::uint64_t seed, bool verbose) { return play(chosen, reached, seed, verbose); });
+  if (!chosen.coverage || code == static_cast<int>(outcome::usage))
+    return code;
+  auto missing = reached.missing();
+  fmt::print("{}\n{}\n", reached.table(), missing.empty() ? "every pair was exercised" : "never exercised: " + missing);
+  return code == 0 && !missing.empty() ? static_cast<int>(outcome::liveness) : code;
 }

@@ -1,5 +1,7 @@
 #include "tests/simulation/cluster/member.hpp"
 
+#include "runtime/worker/simulated_backends.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -32,19 +34,19 @@ member::member(const member_parts& parts, int number, observations watched)
 
 void member::note(const std::string& line) { parts_.report.note("node " + std::to_string(id().value()) + ": " + line); }
 
-void member::wipe() {
+void member::wipe(std::unique_ptr<test::simulated_file_system> copy) {
   if (disks_++ > 0) {
-    note("gets an empty disk");
+    note(copy ? "gets a copy of a disk" : "gets an empty disk");
     watched_.wiped();
   }
-  disk_ = std::make_unique<test::simulated_file_system>(random_.next());
+  disk_ = copy ? std::move(copy) : std::make_unique<test::simulated_file_system>(random_.next());
   disk_->set_direct(parts_.drawn.direct_disk);
   disk_->on_operation = [this](std::string_view kind, const std::string& path) {
     parts_.blocking.before_operation(process_number_, kind, path);
   };
   disk_->on_durable_write = [this](const std::string& path, std::string_view data) {
     if (path.find("/journal/") != std::string::npos)
-      watched_.journal_written(data);
+      watched_.journal_written(path, data);
   };
 }
 
@@ -54,6 +56,8 @@ bool member::start() {
                                {.clock = &clock_,
                                 .seed = random_.next(),
                                 .sizes = parts_.drawn.sizes,
+                                .actor_types = parts_.actor_types,
+                                .actor_states = std::make_shared<worker::simulated_backends>(),
                                 .object_store = store_,
                                 .open_link_source = parts_.open_link_source});
   if (!opened) {

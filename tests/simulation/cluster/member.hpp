@@ -27,6 +27,7 @@ struct member_parts {
   const plan& drawn;
   history& report;
   const remote::link_factory& open_link_source;
+  std::shared_ptr<const application> actor_types;
 };
 
 class member final : public connector {
@@ -38,8 +39,8 @@ public:
   /// All actors end where they are, and nothing of them reaches the disk or the network any more. With the power, what
   /// was not synced goes, too.
   void crash(bool power_cut);
-  /// A new disk. Only while it is down.
-  void wipe();
+  /// A new disk, or that copy of one. Only while it is down.
+  void wipe(std::unique_ptr<test::simulated_file_system> copy = {});
   void stop();
   void kill_an_actor();
   /// Kills a child of the root or of the broker.
@@ -49,7 +50,8 @@ public:
   /// A job of the node was run: whatever its actors reported takes effect.
   void settle();
 
-  int number() const { return number_; } ///< its place in the plan
+  int number() const { return number_; }          ///< its place in the plan
+  int process() const { return process_number_; } ///< its number in the job pool
   node_id id() const { return node_id{options().node_id}; }
   bool is_broker() const { return options().is_broker(); }
   bool is_up() const { return process_.root() != nullptr; }
@@ -58,6 +60,9 @@ public:
   bool has_ended() const { return process_.end_reason().has_value(); }
   /// Null unless it is ready.
   caf::actor native_listener() const { return process_.access() ? process_.access()->native_listener : nullptr; }
+  /// Null unless it runs with the schema registry.
+  const std::shared_ptr<registry::gateway>& schemas() const { return process_.schemas(); }
+
   const std::string& why() const { return why_; }
   int lives() const { return lives_; }
   int observers() const { return observers_; } ///< so many so far: one for each time that its actors began
@@ -65,6 +70,8 @@ public:
   objects::simulated_object_store& store() { return *store_; }
   node_clock& clock() { return clock_; }
   const config::node_options& options() const { return parts_.drawn.nodes[static_cast<std::size_t>(number_)]; }
+
+  metadata::metadata_version known_version; ///< the newest that its observer has seen
 
   pipe_ptr connect() override;
   void moved(const pipe_ptr& connection) override;

@@ -14,7 +14,7 @@ struct observations {
   std::function<void(int observer, const metadata::image_ptr&)> metadata = [](int, const metadata::image_ptr&) {};
   std::function<void(int observer, const quorum_leader&)> leader = [](int, const quorum_leader&) {};
   /// A group of its journal is durable.
-  std::function<void(std::string_view group)> journal_written = [](std::string_view) {};
+  std::function<void(const std::string& path, std::string_view group)> journal_written = [](auto&, auto) {};
   std::function<void()> wiped = [] {};
   /// Its actors have ended other than by an orderly stop.
   std::function<void()> failed = [] {};

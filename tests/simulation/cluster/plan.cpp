@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/plan.hpp"
 
+#include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
 
 #include <algorithm>
@@ -13,10 +14,6 @@ constexpr std::int64_t block_bytes = static_cast<std::int64_t>(limits::block_siz
 constexpr std::uint16_t kafka_port = 9'000;
 constexpr std::uint16_t peer_port = 7'000;
 constexpr int controllers_from = 100; ///< ids of nodes that are only controllers
-
-std::int64_t between(random_source& random, std::int64_t from, std::int64_t to) {
-  return from + static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(to - from) + 1));
-}
 
 void draw_sizes(plan& drawn, config::node_options& node, random_source& random) {
   auto& sizes = drawn.sizes;
@@ -90,15 +87,20 @@ void add_nodes(plan& drawn, const config::node_options& base, int brokers, int c
   }
 }
 
-void draw_nodes(plan& drawn, random_source& random, std::optional<int> brokers_wanted) {
+void draw_nodes(plan& drawn, random_source& random, const cluster_shape& shape) {
   auto base = draw_node(drawn, random);
-  auto brokers = brokers_wanted ? *brokers_wanted : draw_brokers(random);
-  auto apart = random.one_in(5);
-  add_nodes(drawn, base, brokers, draw_controllers(brokers, apart, random), apart);
+  auto brokers = std::clamp(draw_brokers(random), shape.brokers_min, shape.brokers_max);
+  auto apart = random.one_in(5) && shape.brokers_max > 3;
+  auto controllers = draw_controllers(brokers, apart, random);
+  base.offsets_topic_num_partitions = base.transaction_state_log_num_partitions = internal_topic_partitions;
+  base.offsets_topic_replication_factor = base.transaction_state_log_replication_factor = std::min(brokers, 3);
+  base.offsets_topic_replication_factor_is_set = base.transaction_state_log_replication_factor_is_set = true;
+  base.default_replication_factor = std::min(brokers, 3);
+  add_nodes(drawn, base, brokers, shape.has_three_voters ? 3 : controllers, apart);
 }
 
 void draw_topics(plan& drawn, random_source& random) {
-  auto brokers = std::count_if(drawn.nodes.begin(), drawn.nodes.end(), [](auto& node) { return node.is_broker(); });
+  auto brokers = drawn.brokers();
   auto count = between(random, 1, 3);
   for (int i = 1; i <= count; ++i) {
     topic_wish wish;
@@ -112,19 +114,31 @@ void draw_topics(plan& drawn, random_source& random) {
   }
 }
 
+void draw_redundant_topics(plan& drawn, random_source& random) {
+  drawn.topics.push_back(
+      {"t1", static_cast<std::int32_t>(between(random, drawn.brokers(), drawn.brokers() + 2)), 3, 2});
+  if (random.one_in(3))
+    drawn.topics.push_back({"t2", 2, 2, 1});
+}
+
 void draw_faults(plan& drawn, random_source& random) {
   for (auto fault : {&plan::crashes, &plan::power_cuts, &plan::blackouts, &plan::torn_writes, &plan::orderly_stops,
                      &plan::pauses, &plan::partitions, &plan::one_way, &plan::hold_ups, &plan::partition_deaths,
                      &plan::lost_connections, &plan::clock_jumps, &plan::wipes, &plan::reassignments, &plan::elections,
-                     &plan::rot, &plan::membership, &plan::clock_drift})
+                     &plan::rot, &plan::membership, &plan::clock_drift, &plan::rollbacks})
     drawn.*fault = random.one_in(2);
+}
+
+void spare_last_copies(plan& drawn) {
   // What a wiped disk had was there once more.
   auto controllers = drawn.nodes.front().voters.size();
-  drawn.wipes &= controllers >= 3; // nor may the only copy of the metadata go
+  drawn.wipes &= controllers >= 3 && drawn.brokers() >= 3; // nor may the only copy of the metadata or of a group go
   for (auto& topic : drawn.topics)
     drawn.wipes &= topic.min_insync >= 2;
   // Of two voters neither may lose its disk.
   drawn.membership &= controllers >= (drawn.wipes ? 5u : 3u);
+  drawn.rollbacks &= !drawn.removes_markers;               // it could miss one: see docs/transactions.md
+  drawn.failing_disks &= !drawn.has(feature::directories); // a directory goes offline with its replicas
 }
 
 void draw_racks(plan& drawn, random_source& random) {
@@ -151,12 +165,14 @@ void draw_removal(plan& drawn, random_source& random) {
 
 /// Rot is mended with the same bytes from elsewhere, which replicas that compact their logs need not have.
 void draw_compaction(plan& drawn, random_source& random) {
-  drawn.compaction = random.one_in(4);
+
   drawn.sizes.compaction.step_bytes = static_cast<std::size_t>(between(random, 1, 30'000));
   auto memory_bytes = random.one_in(2) ? between(random, 1, 2'000) : 1'000'000;
   auto roll_ms = between(random, 500, 5'000);
-  if (!drawn.compaction)
+  if (!drawn.has(feature::compaction))
     return;
+  for (auto& topic : drawn.topics)
+    topic.is_compacted = true;
   drawn.rot = false;
   drawn.journal_rot = false; // the lost record may have superseded others
   for (auto& node : drawn.nodes) {
@@ -169,6 +185,24 @@ void draw_compaction(plan& drawn, random_source& random) {
 void draw_disks(plan& drawn, random_source& random) {
   drawn.full_disks = random.one_in(6);
   drawn.failing_disks = random.one_in(6);
+}
+
+void add_configs(const plan& drawn, topic_wish& topic) {
+  auto is_plain = topic.used_by == workload::plain;
+  config_list configs{{"min.insync.replicas", std::to_string(topic.min_insync)}};
+  if (!is_plain && drawn.retention)
+    configs.emplace_back("retention.ms", "-1");
+  if (topic.is_compacted) {
+    configs.emplace_back("cleanup.policy", is_plain && drawn.removes_records() ? "compact,delete" : "compact");
+    configs.emplace_back("min.cleanable.dirty.ratio", "0");
+  }
+  if (topic.is_compacted && drawn.removes_markers)
+    configs.emplace_back("delete.retention.ms", std::to_string(drawn.marker_retention_ms));
+  if (!drawn.standalone && (drawn.rot || drawn.damages_segments || drawn.has(feature::links)))
+    configs.emplace_back("segment.ms", std::to_string(drawn.nodes.front().log_roll_ms));
+  for (auto& one : configs)
+    if (std::ranges::count(topic.configs, one.first, &config_list::value_type::first) == 0)
+      topic.configs.push_back(std::move(one));
 }
 
 /// Now and then the smallest, often small, seldom large.
@@ -202,6 +236,10 @@ config::node_options draw_standalone_node(plan& drawn, random_source& random) {
 
 } // namespace
 
+std::int64_t between(random_source& random, std::int64_t from, std::int64_t to) {
+  return from + static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(to - from) + 1));
+}
+
 plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
   random_source random{seed};
   plan drawn;
@@ -221,20 +259,24 @@ plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
   drawn.torn_writes = drawn.crashes || drawn.power_cuts;
   drawn.full_disks = random.one_in(4);
   drawn.failing_disks = random.one_in(4);
+  drawn.features.set(feature::compaction, random.one_in(4));
   draw_compaction(drawn, random);
-  drawn.nodes.front().auto_create_topics_enable = !drawn.compaction && random.one_in(2);
+  drawn.nodes.front().auto_create_topics_enable = !drawn.has(feature::compaction) && random.one_in(2);
+  for (auto& topic : drawn.topics)
+    add_configs(drawn, topic);
   return drawn;
 }
 
 std::string rack_name(int number) { return "rack-" + std::to_string(number); }
 
-static plan draw_cluster_plan(std::uint64_t seed, std::int64_t fault_time_ms, std::optional<int> brokers) {
+plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms, const cluster_shape& shape, feature_set features) {
   random_source random{seed};
   plan drawn;
   drawn.seed = seed;
+  drawn.features = features;
   drawn.fault_time_ms = fault_time_ms / 2 + between(random, 0, fault_time_ms);
-  draw_nodes(drawn, random, brokers);
-  draw_topics(drawn, random);
+  draw_nodes(drawn, random, shape);
+  (shape.is_redundant ? draw_redundant_topics : draw_topics)(drawn, random);
   drawn.slow_links = random.one_in(2);
   drawn.slow_nodes = random.one_in(2);
   drawn.producers = static_cast<int>(between(random, 1, 4));
@@ -249,31 +291,37 @@ static plan draw_cluster_plan(std::uint64_t seed, std::int64_t fault_time_ms, st
   return drawn;
 }
 
-plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms) { return draw_cluster_plan(seed, fault_time_ms, {}); }
-
-plan draw_large_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers) {
-  auto drawn = draw_cluster_plan(seed, fault_time_ms, brokers);
-  drawn.topics.push_back({"wide", brokers, 3, 2});
-  return drawn;
+void complete_plan(plan& drawn) {
+  spare_last_copies(drawn);
+  for (auto& topic : drawn.topics)
+    add_configs(drawn, topic);
+  for (auto& node : drawn.nodes) {
+    if (drawn.rot || drawn.damages_segments) // a compacted segment cannot be repaired, so internal topics must not roll
+      node.log_roll_ms = config::node_options{}.log_roll_ms;
+    if (drawn.has(feature::directories) && node.is_broker())
+      node.extra_data_directories = second_directory;
+    if (drawn.has(feature::registry))
+      node.schema_registry_listener = "127.0.0.1:8081"; // never opened
+  }
 }
 
-plan draw_calm_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers, bool controllers_apart) {
-  random_source random{seed};
-  plan drawn;
-  drawn.seed = seed;
-  drawn.fault_time_ms = fault_time_ms;
-  auto base = draw_node(drawn, random);
-  base.replica_lag_time_max_ms = config::node_options{}.replica_lag_time_max_ms;
-  add_nodes(drawn, base, brokers, 3, controllers_apart);
-  drawn.topics.push_back({"t1", static_cast<std::int32_t>(between(random, brokers, brokers + 2)), 3, 2});
-  if (random.one_in(3))
-    drawn.topics.push_back({"t2", 2, 2, 1});
-  drawn.producers = static_cast<int>(between(random, 1, 2));
-  drawn.think_max_ms = 400;
-  for (auto variant : {&plan::slow_links, &plan::slow_nodes, &plan::clock_drift})
-    drawn.*variant = random.one_in(2);
-  return drawn;
+const topic_wish& plan::topic_of(workload user) const {
+  auto found = std::ranges::find(topics, user, &topic_wish::used_by);
+  CHECK(found != topics.end(), "a workload has a topic");
+  return *found;
 }
+
+const topic_wish& plan::wish_for(const topic_facts& topic) const {
+  auto found = std::ranges::find(topics, topic.name, &topic_wish::name);
+  return found == topics.end() ? topic_of(topic.used_by) : *found;
+}
+
+topic_wish& plan::add_topic(std::string topic, std::int32_t partitions, workload user) {
+  return topics.emplace_back(
+      topic_wish{std::move(topic), partitions, topics.front().replicas, topics.front().min_insync, user});
+}
+
+int plan::brokers() const { return static_cast<int>(std::ranges::count_if(nodes, &config::node_options::is_broker)); }
 
 int add_spare(plan& drawn, const std::string& roles) {
   auto place = static_cast<int>(drawn.nodes.size());
@@ -286,7 +334,7 @@ int add_spare(plan& drawn, const std::string& roles) {
 }
 
 void move_nodes(plan& drawn, int distance) {
-  drawn.first_process += distance;
+
   for (auto node : std::exchange(drawn.nodes, {})) {
     for (auto* endpoints : {&node.peers, &node.voters})
       for (auto& one : *endpoints) {
@@ -322,14 +370,18 @@ std::string plan::to_string() const {
     if (on)
       text += std::string{", "} + what;
   };
-  add(!lasting_fault.empty(), lasting_fault.c_str());
+  for (std::size_t i = 0; i < feature_names.size(); ++i)
+    add(has(static_cast<feature>(i)), feature_names.at(i));
+  for (const auto& fault : lasting_faults)
+    add(true, fault.c_str());
+  add(is_operated, "operator steps");
   if (caching)
     text += ", write caching for " + std::to_string(caching->flush_ms) + " ms and "
             + std::to_string(caching->flush_bytes) + " bytes, disks take " + std::to_string(caching->disk_ms) + " ms";
   add(tests(caching_plan::test::minority), "one cache lost at a time");
   add(caching && caching->toggles, "toggled");
   text += tiering ? tiering->to_string() : "";
-  add(transactions, "transactions");
+  add(removes_markers, "markers expire");
   add(!direct_disk, "no direct I/O");
   add(topic_changes, "topic changes");
   add(journal_rot, "journal corruption");
@@ -349,9 +401,10 @@ std::string plan::to_string() const {
   add(lost_connections, "lost connections");
   add(clock_jumps, "clock jumps");
   add(wipes, "wipes");
+  add(wipes && rollbacks, "rollbacks");
   add(deletions, "deletions");
   add(retention, "retention");
-  add(compaction, "compaction");
+
   add(reassignments, "reassignments");
   add(elections, "elections");
   add(membership, "membership");

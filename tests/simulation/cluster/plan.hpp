@@ -4,6 +4,8 @@
 
 #include "actors/node/node_parts.hpp"
 #include "config/node_options.hpp"
+#include "tests/simulation/cluster/features.hpp"
+#include "tests/simulation/ledger.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -13,11 +15,17 @@
 
 namespace troupe::simulation::cluster {
 
+using config_list = std::vector<std::pair<std::string, std::string>>;
+
 struct topic_wish {
   std::string name;
   std::int32_t partitions = 1;
   std::int16_t replicas = 1;
   std::int32_t min_insync = 1;
+  workload used_by = workload::plain;
+  bool is_compacted = false;
+  bool is_cached = false; ///< its plain records are acknowledged before they are synced
+  config_list configs{};
 };
 
 /// The nodes use write caching by default.
@@ -25,8 +33,8 @@ struct caching_plan {
   /// What may fail, and so what is checked.
   enum class test {
     minority,     ///< one node at a time loses its cache: nothing is lost
-    all_replicas, ///< any number do: at most the window is lost
-    transactions, ///< any number do: no transaction is lost
+    all_replicas, ///< any number do: at most the window is lost, and no transaction
+
   } kind = test::minority;
   std::int64_t flush_ms = 0;
   std::int64_t flush_bytes = 0;
@@ -51,21 +59,24 @@ struct tiering_plan {
   std::string to_string() const;
 };
 
-using config_list = std::vector<std::pair<std::string, std::string>>;
-
 struct plan {
   std::uint64_t seed = 0;
   std::int64_t fault_time_ms = 0; ///< until everything is healed
 
   std::string name;      ///< tells its clients from those of another cluster of the run; empty: there is none
-  int first_process = 0; ///< the job pool's number for its first node
+  int incarnation = 0;   ///< how many disasters have replaced this cluster
+  bool is_clone = false; ///< it runs beside its original, and nothing of it is checked
+  int first_process = 0; ///< the job pool's number for its first node; set by the stage
+  feature_set features;
+  bool is_operated = false; ///< an operator takes steps while it runs
+
   std::vector<config::node_options> nodes;
   node_sizes sizes;
   bool racks = false; ///< nodes stand in some, and consumers read from the nearest replica (KIP-392)
   bool slow_links = false;
   bool slow_nodes = false; ///< time passes while actors have work to do
   std::vector<topic_wish> topics;
-  config_list topic_configs; ///< of every topic
+
   int producers = 1;
   int consumers = 1;
   std::uint64_t think_max_ms = 200; ///< of clients
@@ -84,12 +95,13 @@ struct plan {
   bool lost_connections = false; ///< of clients
   bool clock_jumps = false;
   bool wipes = false;
+  bool rollbacks = false;     ///< instead of an empty disk, a broker gets an older copy of its own
   bool rot = false;           ///< bits flip on disks
   bool full_disks = false;    ///< they have no room for some seconds
   bool failing_disks = false; ///< single operations fail with EIO
   bool deletions = false;     ///< of records
   bool retention = false;     ///< old segments go
-  bool compaction = false;    ///< of each key only the latest record stays
+
   bool reassignments = false;
   bool elections = false;
   bool membership = false;  ///< voters of the metadata quorum are removed and added again
@@ -101,35 +113,66 @@ struct plan {
   bool topic_changes = false; ///< standalone only: topics are created and deleted throughout the run
   bool journal_rot = false;   ///< standalone only: at the end, the journal is corrupted while the node is down
 
-  bool transactions = false;              ///< the clients are those of tests/simulation/transactions
   bool removes_markers = false;           ///< compaction does so within the run
   std::int64_t marker_retention_ms = 500; ///< if it does
-  bool queues = false;                    ///< the clients are those of tests/simulation/queues
 
-  bool recreates_topics = false; ///< a cluster link may, under the same name and with new leader epochs
-
-  std::string lasting_fault; ///< a name from healing/lasting_fault.cpp; empty: none
-  std::set<int> spares;      ///< places of nodes that only the lasting fault starts
+  std::vector<std::string> lasting_faults; ///< names from healing/lasting_fault.cpp
+  bool is_calm = false;                    ///< no passing fault strikes beside them
+  bool endures = false;                    ///< set while they last
+  bool damages_segments = false;           ///< a lasting fault does
+  std::set<int> spares;                    ///< places of nodes that only the lasting fault starts
 
   std::optional<caching_plan> caching;
   std::optional<tiering_plan> tiering;
+
+  bool has(feature one) const { return features.has(one); }
+  /// The first topic of the workload, which must have one.
+  const topic_wish& topic_of(workload user) const;
+  /// A topic that is added during the run is like the first one of its workload.
+  const topic_wish& wish_for(const topic_facts& topic) const;
+  /// Adds a topic that is replicated like the first one.
+  topic_wish& add_topic(std::string topic, std::int32_t partitions, workload user);
+  /// For groups and transactional ids, which start afresh after a disaster.
+  std::string own(const std::string& id) const {
+    return incarnation == 0 ? id : id + "-" + std::to_string(incarnation);
+  }
+  int brokers() const;
 
   bool tests(caching_plan::test kind) const { return caching && caching->kind == kind; }
   bool removes_records() const { return deletions || retention; }
   std::string to_string() const;
 };
 
+/// Records name their producer by its number, and outlive a disaster.
+inline int first_producer(const plan& drawn) { return drawn.incarnation * 100'000; }
+
 constexpr int racks_count = 2;
 std::string rack_name(int number);
 
-plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms);
-/// With that many brokers, at most 100, and a topic that has replicas on all of them.
-plan draw_large_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers);
-/// Three controllers, that many brokers, replicated topics, and no faults yet.
-plan draw_calm_plan(std::uint64_t seed, std::int64_t fault_time_ms, int brokers, bool controllers_apart);
+/// A plain topic that the operator deletes.
+constexpr auto doomed_topic = "doomed";
+/// A restored copy of a live topic, which the operator deletes again.
+inline bool is_passing_copy(const std::string& topic) { return topic.ends_with(".copy"); }
+constexpr auto second_directory = "second";
+constexpr std::int32_t internal_topic_partitions = 2;
+
+std::int64_t between(random_source& random, std::int64_t from, std::int64_t to);
+
+/// What the features and faults of a run need.
+struct cluster_shape {
+  int brokers_min = 1;
+  int brokers_max = 5;
+  bool has_three_voters = false;
+  bool is_redundant = false; ///< every topic survives the loss of a broker, and the first is on all of them
+};
+
+/// The nodes, the plain topics and their clients, and the passing faults.
+plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms, const cluster_shape& shape, feature_set features);
+/// Last, once the plan has all its topics: turns off the faults that would lose records, and completes the configs.
+void complete_plan(plan& drawn);
 /// Adds a node that is in no other node's configuration, and joins the cluster when it is started. Returns its place.
 int add_spare(plan& drawn, const std::string& roles);
-/// Adds `distance` to the ids, ports and process numbers of all nodes, for the second cluster of a run.
+/// Adds `distance` to the ids and ports of all nodes, for the second cluster of a run.
 void move_nodes(plan& drawn, int distance);
 plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms);
 

@@ -217,6 +217,7 @@ void producer::on_answer(int node, const answer& from) {
     epoch_ = said->producer_epoch;
     note("is producer id " + std::to_string(id_));
     world_.checks.on(producer_id_given{id_, number_});
+    world_.records.id_given(world_.drawn.name, "producer id", id_, world_.drawn.own(name()));
     return;
   }
   auto said = wire.open<produce_response>(from);
@@ -267,15 +268,21 @@ void producer::acknowledged(lane& from, const produce_response::partition_produc
   world_.cluster_checks.on(event);
   world_.cluster_checks.on(write_done{from.where, world_.clock.ms(), said.base_offset < 0 ? 0 : end});
   world_.checks.on(event);
-  if (said.base_offset >= 0)
-    world_.told.note_acknowledged(from.where, from.epoch, {end, 0, 0});
+  if (said.base_offset < 0)
+    return;
+  world_.told.note_acknowledged(from.where, from.epoch, {end, 0, 0});
+  for (auto at = said.base_offset; auto number : done.records) {
+    const auto& record = world_.known.of(number);
+    conserve(written(from.where, at++, record.key, record.value, record.time - ledger::time_ahead_max_ms));
+  }
 }
 
 // As in Kafka, a replica that restarts at the leader's log start offset loses the producer state below it. It cannot
 // recognize a retry of a batch that was committed and then deleted. A tiered partition's leader sends that state.
 bool producer::is_deleted_duplicate(const lane& from, const batch& what) {
   auto leader = world_.nodes[static_cast<std::size_t>(from.node)]->id();
-  auto gets_state = world_.drawn.tiering && world_.drawn.tiering->is_always_on() && !world_.drawn.compaction;
+  auto gets_state =
+      world_.drawn.tiering && world_.drawn.tiering->is_always_on() && !world_.drawn.has(feature::compaction);
   return idempotent_ && !world_.drawn.standalone && !gets_state && what.sent > 1
          && world_.disks.restarted_after(leader, from.where, producer_id{id_}, what.sequence);
 }

@@ -1,5 +1,7 @@
 #include "tests/simulation/cluster/site.hpp"
 
+#include "runtime/storage/journal/journal.hpp"
+#include "tests/simulation/applications/applications.hpp"
 #include "tests/simulation/cluster/peer_words.hpp"
 #include "tests/simulation/cluster/stage.hpp"
 #include "tests/simulation/write_caching/caching_workload.hpp"
@@ -9,6 +11,22 @@
 namespace troupe::simulation::cluster {
 
 namespace {
+
+void note_features(const metadata::metadata_image& before, const metadata::metadata_image& image, const plan& drawn,
+                   exercised& features) {
+  auto is_drained = false;
+  image.for_each_broker([&](const metadata::broker& one) { is_drained |= one.drained; });
+  image.for_each_topic([&](const metadata::topic& topic) {
+    for (partition_id id{0}; const auto* now = topic.find_partition(id); ++id) {
+      const auto* was = before.find_partition({topic.id, id});
+      if (was && now->tier->has_records() && now->tier->end > was->tier->end && !topic.name.starts_with('_'))
+        features.saw(feature::tiering);
+      if (was && now->is_reassigned() && !was->is_reassigned() && drawn.has(feature::balancing)
+          && (is_drained || !drawn.reassignments))
+        features.saw(feature::balancing);
+    }
+  });
+}
 
 simulated::simulated_network::settings network_of(const plan& drawn) {
   simulated::simulated_network::settings settings;
@@ -24,31 +42,82 @@ simulated::simulated_network::settings network_of(const plan& drawn) {
 site::site(stage& on, plan wanted)
     : stage_(on), drawn(std::move(wanted)), network(on.system, drawn.seed ^ 0x4e7, network_of(drawn)),
       checks(known, on.report),
-      cluster_checks(drawn.standalone ? judge{} : judge{on.report, disks, checkers_omitted_in(drawn)}),
+
       faults(drawn, nodes, network, on.clock, checks, on.report, drawn.seed ^ 0xfa17) {
-  on.report.note(drawn.to_string());
-  disks.expect_rot(drawn.rot);
-  disks.expect_compaction(drawn.compaction || drawn.transactions || drawn.queues);
-  known.is_compacted = drawn.compaction;
+  on.report.note(drawn.name + drawn.to_string());
+  disks.expect_rot(drawn.rot || drawn.damages_segments);
+  // All of these write to compacted internal topics.
+  disks.expect_compaction(drawn.is_operated
+                          || drawn.features.meets({feature::compaction, feature::transactions, feature::queues,
+                                                   feature::registry, feature::links, feature::actor}));
+  known.is_compacted = drawn.has(feature::compaction);
   disks.on_cut([this](node_id node, const place& where, std::int64_t at) {
     cluster_checks.on(log_cut{node, where, at});
   });
-  member_parts shared{on.system, on.jobs, on.blocking, network, on.store, on.clock, drawn, on.report, open_link_source};
+  member_parts shared{on.system,
+                      on.jobs,
+                      on.blocking,
+                      network,
+                      on.store,
+                      on.clock,
+                      drawn,
+                      on.report,
+                      on.open_link_source,
+                      make_actor_types(drawn, on.features)};
   for (int i = 0; i < static_cast<int>(drawn.nodes.size()); ++i)
     nodes.push_back(std::make_unique<member>(shared, i, watch(i)));
   network.on_send([this](node_id from, const peer_send& what, bool is_lost) { overhear(from, what, is_lost); });
+}
+
+void site::start_checks() {
+  is_checked_ = true;
+  cluster_checks = judge{stage_.report, disks, exemptions_in(drawn)};
+  if (drawn.incarnation > 0)
+    for (auto* node : present_nodes()) {
+      disks.look_at(node->id());
+      cluster_checks.on(metadata_seen{node->number(), 0, faults.newest(), node->id(), stage_.clock.ms()});
+    }
+  start_store_checks();
+}
+
+void site::start_store_checks() {
+  if (!drawn.tiering)
+    return;
+  store_checks.emplace(parts(), stage_.store);
+  store_checks->learn(faults.newest());
+  store_checks->objects().inherit();
+}
+
+std::uint64_t site::draw_seed() { return stage_.random.next(); }
+
+std::vector<member*> site::present_nodes() const {
+  std::vector<member*> present;
+  for (const auto& node : nodes)
+    if (!faults.is_away(node->number()))
+      present.push_back(node.get());
+  return present;
+}
+
+void site::learn(const metadata::image_ptr& image) {
+  if (stage_.shows_messages)
+    stage_.report.note(describe(*image));
+  told.learn(*image);
+  disks.learn(*image);
+  stage_.on_image(*this, *image);
+  if (store_checks)
+    store_checks->learn(image);
+  on_image(image);
 }
 
 observations site::watch(int node) {
   node_id id{drawn.nodes[static_cast<std::size_t>(node)].node_id};
   observations watched;
   watched.metadata = [this, node, id](int observer, const metadata::image_ptr& image) {
-    if (faults.learn(image)) {
-      if (stage_.shows_messages)
-        stage_.report.note(describe(*image));
-      told.learn(*image);
-      disks.learn(*image);
-      on_image(image);
+    auto& known_version = nodes.at(static_cast<std::size_t>(node))->known_version;
+    known_version = std::max(known_version, image->version());
+    if (auto before = faults.newest(); faults.learn(image)) {
+      note_features(*before, *image, drawn, stage_.features);
+      learn(image);
     }
     cluster_checks.on(metadata_seen{node, observer, image, id, stage_.clock.ms()});
   };
@@ -57,19 +126,25 @@ observations site::watch(int node) {
       controller = leader;
     cluster_checks.on(quorum_leader_seen{node, observer, leader});
   };
-  watched.journal_written = [this, id](std::string_view group) {
+  watched.journal_written = [this, id](const std::string& path, std::string_view group) {
     if (!drawn.standalone)
       disks.wrote(id, group);
+    if (auto header = storage::decode_journal_group_header(group);
+        header && header->entry_count > 0 && path.starts_with(second_directory))
+      stage_.features.saw(feature::directories);
   };
   watched.wiped = [this, id] {
     disks.wiped(id);
-    on_wiped(id);
+    if (store_checks)
+      store_checks->wiped(id);
     cluster_checks.on(node_wiped{id});
   };
   watched.failed = [this, node, id] {
     faults.failed(node);
     if (drawn.tests(caching_plan::test::minority)) // its log may end below the high watermark that it knew
       cluster_checks.on(node_wiped{id});
+    if (drawn.tests(caching_plan::test::all_replicas))
+      stage_.records.caches_lost(drawn.name);
     on_node_failed();
   };
   return watched;
@@ -86,7 +161,8 @@ void site::overhear(node_id from, const peer_send& what, bool is_lost) {
 }
 
 world_parts site::parts() {
-  return {nodes, stage_.clock, known, told, checks, cluster_checks, disks, stage_.report, drawn};
+  return {nodes, stage_.clock,  known, told,           checks,         cluster_checks,
+          disks, stage_.report, drawn, stage_.records, stage_.features};
 }
 
 bool site::is_at_rest() const {
@@ -102,6 +178,8 @@ std::string site::unfinished() const {
 }
 
 void site::look_at_disk(int node) {
+  if (!is_checked_)
+    return;
   auto gone = disks.look_again(nodes[static_cast<std::size_t>(node)]->id());
   if (!gone.empty() && !drawn.reassignments) // which take away what was there
     stage_.report.fail(outcome::correctness, "disks: " + gone);

@@ -3,6 +3,7 @@
 
 #include "tests/simulation/cluster/client.hpp"
 #include "tests/simulation/cluster/faults.hpp"
+#include "tests/simulation/tiering/tiering_run.hpp"
 
 #include <functional>
 
@@ -15,6 +16,20 @@ public:
   site(stage& on, plan wanted);
 
   world_parts parts();
+  /// Starts the checks of replication, metadata and the store, from the present state.
+  void start_checks();
+  void start_store_checks();
+  /// Removes all clients but the first `kept_clients`, as if they had crashed.
+  void dismiss_clients() { clients.resize(kept_clients); }
+  template <class Client, class... Arguments>
+  Client& add_client(Arguments... arguments) {
+    return static_cast<Client&>(*clients.emplace_back(std::make_unique<Client>(parts(), arguments..., draw_seed())));
+  }
+  std::uint64_t draw_seed();
+  const metadata::metadata_image& image() const { return *faults.newest(); }
+  /// Those that are not spares or lost.
+  std::vector<member*> present_nodes() const;
+
   /// Whether all clients are done and the cluster is whole.
   bool is_at_rest() const;
   /// What keeps it from being at rest.
@@ -23,19 +38,20 @@ public:
   void look_at_disk(int node);
 
 private:
+  void learn(const metadata::image_ptr& image);
   void overhear(node_id from, const peer_send& what, bool is_lost);
   observations watch(int node);
 
   stage& stage_;
+  bool is_checked_ = false;
 
 public:
   /// Called once for each new version of the metadata, before the checkers see it.
   std::function<void(const metadata::image_ptr&)> on_image = [](const metadata::image_ptr&) {};
-  std::function<void(node_id)> on_wiped = [](node_id) {};
-  std::function<void()> on_node_failed = [] {};
-  remote::link_factory open_link_source; ///< for its cluster links; set it before the nodes start
 
-  const plan drawn;
+  std::function<void()> on_node_failed = [] {};
+
+  plan drawn;
   simulated::simulated_network network;
   ledger known;
   told_by_epoch told;
@@ -45,7 +61,10 @@ public:
   synced_logs disks{nodes};
   judge cluster_checks;
   cluster::faults faults;
+  std::optional<tiering_run> store_checks;
   std::vector<std::unique_ptr<client>> clients;
+  std::size_t kept_clients = 0;
+  bool has_had_clone = false;
 };
 
 } // namespace troupe::simulation::cluster

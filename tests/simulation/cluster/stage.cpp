@@ -24,9 +24,36 @@ stage::stage(std::uint64_t seed, bool verbose, bool messages)
     : shows_messages(messages), report(verbose), system(for_testing(config)), jobs(system),
       clock(jobs.scheduler().clock()), store(clock, seed ^ 0xb0c4e7), random(seed ^ 0x5eed) {
   jobs.scheduler().advance_time(up_for);
+  store.bucket().before_put = [this](const std::string& key, const bytes& content) {
+    report.note("store: put " + key);
+    put_at_ms[key] = clock.ms();
+    for (auto* one : running_)
+      if (one->store_checks)
+        one->store_checks->objects().before_put(key, content);
+  };
+  store.bucket().before_remove = [this](const std::string& key) {
+    report.note("store: remove " + key);
+    for (auto* one : running_)
+      if (one->store_checks)
+        one->store_checks->objects().before_remove(key);
+  };
 }
 
-site& stage::add(plan drawn) { return *sites_.emplace_back(std::make_unique<site>(*this, std::move(drawn))); }
+site& stage::add(plan drawn) {
+  constexpr int processes_per_site = 200;
+  drawn.first_process = static_cast<int>(sites_.size()) * processes_per_site;
+  return *running_.emplace_back(sites_.emplace_back(std::make_unique<site>(*this, std::move(drawn))).get());
+}
+
+void stage::retire(site& one) {
+  one.clients.clear();
+  one.cluster_checks = {};
+  one.store_checks.reset();
+  for (auto& node : one.nodes)
+    one.faults.take_away(node->number(), true);
+  one.on_image = [](const metadata::image_ptr&) {};
+  std::erase(running_, &one);
+}
 
 void stage::shut_down() {
   for (auto& one : sites_) {
@@ -57,7 +84,7 @@ std::optional<int> stage::turn() {
 }
 
 void stage::look_after(int process) {
-  for (auto& one : sites_)
+  for (auto* one : running_)
     if (auto node = process - one->drawn.first_process; node >= 0 && node < std::ssize(one->nodes)) {
       one->nodes[static_cast<std::size_t>(node)]->settle();
       one->faults.look_after(node);
@@ -65,7 +92,7 @@ void stage::look_after(int process) {
 }
 
 bool stage::let_a_client_act() {
-  for (auto& at : sites_) {
+  for (auto* at : running_) {
     auto& clients = at->clients;
     auto first = clients.empty() ? 0 : random.below(clients.size());
     for (std::size_t i = 0; i < clients.size(); ++i) {
@@ -84,7 +111,7 @@ bool stage::let_a_client_act() {
 
 std::int64_t stage::next_ms() const {
   auto next = std::min(blocking.next_ms(), store.next_ms());
-  for (const auto& at : sites_) {
+  for (const auto* at : running_) {
     next = std::min(next, at->faults.next_ms());
     for (const auto& one : at->clients)
       next = std::min(next, one->next_ms());
@@ -110,19 +137,22 @@ void stage::let_time_pass() {
     scheduler.advance_time(std::max<caf::actor_clock::duration_type>(wait, microseconds{1}));
   }
   report.now(clock.ms());
-  on_time(was_idle);
+  on_time();
+  for (auto* one : running_)
+    if (one->store_checks)
+      one->store_checks->tick(was_idle);
   store.run_due();
-  for (auto& one : sites_)
+  for (auto* one : running_)
     if (clock.ms() >= one->faults.next_ms())
       one->faults.tick();
   if (!pace().standalone && clock.ms() >= look_at_ms_) {
     look_at_ms_ = clock.ms() + look_interval_ms;
-    for (auto& one : sites_)
+    for (auto* one : running_)
       one->look_at_disk(static_cast<int>(random.below(one->nodes.size())));
   }
 }
 
-run_result stage::sum_up(std::uint64_t records) {
+run_result stage::sum_up(std::uint64_t records_seen) {
   run_result result;
   result.what = report.result();
   result.why = report.why();
@@ -137,7 +167,8 @@ run_result stage::sum_up(std::uint64_t records) {
   result.trace = report.hash();
   result.jobs = jobs.jobs_run();
   result.virtual_ms = clock.ms() - std::chrono::milliseconds{up_for}.count();
-  result.records = records;
+  result.records = records_seen;
+  result.features = features;
   return result;
 }
 

@@ -14,6 +14,7 @@ struct run_result {
   std::uint64_t messages = 0; ///< between nodes
   std::int64_t virtual_ms = 0;
   int lives = 0;
+  exercised features;
 };
 
 class stage {
@@ -23,15 +24,23 @@ public:
 
   /// The first cluster's plan decides how jobs and time interleave.
   site& add(plan drawn);
+  /// Ends its clients and cuts the power of its nodes. It stays valid.
+  void retire(site& one);
+  /// Those that are not retired.
+  const std::vector<site*>& sites() const { return running_; }
+
   /// One event: a job, a client's step, or time. Returns the plan::first_process plus the place of the node whose job
   /// ran.
   std::optional<int> turn();
-  run_result sum_up(std::uint64_t records);
+  run_result sum_up(std::uint64_t records_seen);
   /// Ends all clients and actors. The owner calls it while the clusters' callbacks are still valid.
   void shut_down();
 
-  /// Called when time has passed, and told whether no job was waiting.
-  std::function<void(bool was_idle)> on_time = [](bool) {};
+  /// Called when time has passed.
+  std::function<void()> on_time = [] {};
+
+  std::function<void(const site&, const metadata::metadata_image&)> on_image = [](auto&, auto&) {};
+  remote::link_factory open_link_source; ///< for cluster links; set it before the nodes start
 
   const bool shows_messages;
   history report;
@@ -42,6 +51,9 @@ public:
   testing::virtual_store store;
   blocking_jobs blocking{jobs, clock};
   random_source random;
+  conservation records{report, [this] { return clock.wall().value(); }};
+  exercised features;
+  std::map<std::string, std::int64_t> put_at_ms; ///< of each object
 
 private:
   const plan& pace() const { return sites_.front()->drawn; }
@@ -51,6 +63,7 @@ private:
   void let_time_pass();
 
   std::vector<std::unique_ptr<site>> sites_;
+  std::vector<site*> running_;
   std::int64_t look_at_ms_ = 0;
 };
 

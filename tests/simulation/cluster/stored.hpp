@@ -4,6 +4,7 @@
 #include "tests/simulation/cluster/member.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -20,6 +21,16 @@ struct stored_copy {
 
 /// By partition and base offset.
 using stored_copies = std::map<std::pair<topic_partition, std::int64_t>, stored_copy>;
+
+/// A replica as a node would recover it.
+struct durable_log {
+  std::int64_t start = 0;
+  std::map<std::int64_t, std::string> batches{}; ///< the sound ones, by base offset
+};
+/// `replayed` sees every batch of the journal, also those that were truncated later.
+std::map<topic_partition, durable_log> durable_logs(
+    test::simulated_file_system& disk, const std::string& directory,
+    const std::function<void(const topic_partition&, std::string_view batch)>& replayed = [](auto&, auto) {});
 
 /// What the node's segments hold; nothing if they cannot be read, as on a machine without power.
 std::optional<stored_copies> copies_on(member& node);

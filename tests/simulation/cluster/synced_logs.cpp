@@ -2,10 +2,9 @@
 
 #include "config/node/data_directories.hpp"
 #include "runtime/record/batch_view.hpp"
-#include "runtime/storage/checkpoint.hpp"
-#include "runtime/storage/directory_check.hpp"
 #include "runtime/storage/journal/journal.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
+#include "tests/simulation/cluster/stored.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -189,8 +188,15 @@ synced_logs::node_logs synced_logs::read_disk(node_id node) {
       std::erase_if(found.by_partition, is_lost);
       std::erase_if(found.log_starts, is_lost);
     }
-    all.by_partition.merge(found.by_partition);
-    all.log_starts.merge(found.log_starts);
+    // A replica that has moved, or is moving, is in two directories.
+    auto extent = [](const log& one) { return std::pair{one.empty() ? 0 : one.rbegin()->second.end, one.size()}; };
+    for (const auto& [name, batches] : found.by_partition) {
+      auto start = all.log_starts[name] = std::max(all.log_starts[name], found.log_starts[name]);
+      auto& known = all.by_partition[name];
+      if (extent(batches) > extent(known))
+        known = batches;
+      std::erase_if(known, [start](const auto& one) { return one.second.end <= start; });
+    }
   }
   return all;
 }
@@ -198,43 +204,20 @@ synced_logs::node_logs synced_logs::read_disk(node_id node) {
 synced_logs::node_logs synced_logs::read_directory(node_id node, test::simulated_file_system& disk,
                                                    const std::string& directory) {
   node_logs found;
-  std::map<topic_partition, log> in_segments;
-  static_cast<void>(storage::dump_segments(
-      disk, directory, std::nullopt,
-      [&](const storage::stored_batch& one) {
-        auto mark = mark_of(one.batch);
-        if (one.checksum_ok)
-          in_segments[one.partition].emplace(mark.base, mark);
-      },
-      [](const storage::finding&) {}));
-  std::map<topic_partition, log> in_journal;
-  auto replay = [&](const storage::journal_entry& entry) {
-    auto batch = entry.flushed ? std::string_view{} : entry.batch.view(); // dump_segments() has found what is flushed
-    take(node, in_journal[entry.partition], entry.partition, entry.base_offset.value(), batch);
+  auto replayed = [&](const topic_partition& name, std::string_view batch) {
+    log unused;
+    take(node, unused, name, 0, batch);
   };
-  storage::journal_options options;
-  options.directory = directory + "/journal";
-  static_cast<void>(storage::journal::inspect(disk, options, replay));
-  // As a node does when it starts: what is in segments comes first.
-  found.by_partition = std::move(in_segments);
-  for (auto& [name, all] : in_journal) {
+  for (const auto& [name, stored] : durable_logs(disk, directory, replayed)) {
+    found.log_starts[name] = stored.start;
     auto& into = found.by_partition[name];
-    auto end = into.empty() ? 0 : into.rbegin()->second.end;
-    for (auto& [base, mark] : all)
-      if (mark.end > end)
-        into.emplace(base, mark);
-  }
-  for (auto& [name, all] : found.by_partition)
-    for (auto& [base, mark] : all)
+    for (const auto& [base, batch] : stored.batches) {
+      auto mark = mark_of(record::batch_view::parse(batch).value());
       note_copy(node, name, mark);
-  auto checkpoint = storage::read_checkpoint_file(disk, storage::checkpoint_path(directory));
-  if (!checkpoint) // the next one takes its place just now
-    checkpoint = storage::read_checkpoint_file(disk, storage::old_checkpoint_path(directory));
-  if (checkpoint)
-    for (auto& [name, state] : checkpoint->partitions)
-      found.log_starts[name] = state.log_start.value();
-  for (auto& [name, all] : found.by_partition)
-    std::erase_if(all, [start = found.log_starts[name]](auto& one) { return one.second.end <= start; });
+      if (mark.end > stored.start)
+        into.emplace(base, mark);
+    }
+  }
   return found;
 }
 
@@ -261,7 +244,7 @@ std::string synced_logs::look_again(node_id node) {
       if (is_there || mark.end <= now.log_starts[name] || !where)
         continue;
       return where->to_string() + " at " + std::to_string(base) + " was synced on node " + std::to_string(node.value())
-             + " and is not there any more";
+             + " and is not there any more; its log starts at " + std::to_string(now.log_starts[name]);
     }
   }
   return {};

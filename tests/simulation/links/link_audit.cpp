@@ -1,7 +1,7 @@
 #include "tests/simulation/links/link_audit.hpp"
 
+#include "runtime/metadata/link_settings.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/wire/list_offsets.hpp"
 #include "tests/simulation/links/link_clients.hpp"
 #include "tests/simulation/links/link_workload.hpp"
 
@@ -14,56 +14,33 @@ namespace {
 /// Each check returns what is wrong, or an empty string.
 class link_audit {
 public:
-  link_audit(link_driver& driver, link_checker& link, link_phase phase) : driver_(driver), link_(link), phase_(phase) {}
+  link_audit(driver& runs, link_checker& link, link_phase phase) : driver_(runs), link_(link), phase_(phase) {}
 
   std::string run() {
     std::vector<metadata::topic_ptr> topics;
     source_->for_each_topic([&](const metadata::topic& topic) {
-      if (!metadata::is_internal_topic(topic.name))
+      if (!topic.name.starts_with("__") && !metadata::name_filter{{unlinked_topics}}.matches(topic.name))
         topics.push_back(source_->share_topic(topic.id));
     });
+    if (auto topic = link_.copied_again_unasked(); !topic.empty())
+      return "the mirror of " + topic + " was deleted and copied again, and no command said so";
     for (const auto& topic : topics)
       if (auto wrong = check_topic(*topic); !wrong.empty())
         return wrong;
-    for (const auto& groups : {committing_groups, linked_transactional_ids})
-      for (const auto* group : groups)
-        if (auto wrong = check_group(group); !wrong.empty())
-          return fmt::format("group {} {}", group, wrong);
+    std::vector<std::string> groups{committing_groups.begin(), committing_groups.end()};
+    for (const auto* id : linked_transactional_ids)
+      groups.push_back(link_.source.drawn.own(id));
+    for (const auto& group : groups)
+      if (auto wrong = check_group(group); !wrong.empty())
+        return fmt::format("group {} {}", group, wrong);
+    for (const auto& [where, end] : phase_ == link_phase::mirroring ? ends_ : decltype(ends_){})
+      link_.acknowledged_end[where] = end;
     return {};
   }
 
   std::uint64_t records_compared = 0;
 
 private:
-  std::optional<std::int64_t> read_start(site& at, const place& where) {
-    wire::list_offsets_request request;
-    request.topics.push_back({where.topic, {{where.partition, -1, list_offset::earliest}}});
-    auto response = driver_.client_at(at).ask<wire::list_offsets_response>(
-        {where}, request, [](auto& r) { return r.topics.at(0).partitions.at(0).error_code; });
-    return response ? std::optional{response->topics[0].partitions[0].offset} : std::nullopt;
-  }
-
-  std::optional<log_copy> read_log(site& at, node_id replica, const place& where, std::optional<std::int64_t> start) {
-    if (!start || place_of_node(at, replica) < 0)
-      return std::nullopt;
-    const blocking_client::destination to{where, replica_fetch_since, fetch_by_name_max, place_of_node(at, replica),
-                                          true};
-    log_copy log;
-    for (auto is_committed : {true, false})
-      for (auto from = *start;;) {
-        auto response =
-            driver_.client_at(at).ask<wire::fetch_response>(to, fetch_from_replica(where, from, is_committed));
-        if (!response || response->responses.at(0).partitions.at(0).error_code != 0)
-          return std::nullopt;
-        from = log.take(response->responses[0].partitions[0], from, is_committed);
-        if (from >= log.end || log.stable < log.end)
-          break;
-        if (driver_.failed() || driver_.world.clock.ms() > give_up_at_ms_)
-          return std::nullopt;
-      }
-    return log;
-  }
-
   std::string check_topic(const metadata::topic& topic) {
     const auto* copy = mirror_->find_topic(topic.name);
     auto is_copied = copy && copy->mirror && copy->mirror->link == link_.name;
@@ -75,30 +52,30 @@ private:
       const auto* state = is_copied ? copy->find_partition(partition_id{where.partition}) : nullptr;
       auto may_be_missing =
           phase_ == link_phase::failed_over || (phase_ == link_phase::promoted && link_.acknowledged_end[where] == 0);
-      if (auto wrong = state
-                           ? check_partition(where, topic.find_partition(partition_id{where.partition})->leader, *state)
-                           : (may_be_missing ? "" : "is not mirrored");
+      if (auto wrong = state ? check_partition(where, *state) : (may_be_missing ? "" : "is not mirrored");
           !wrong.empty())
         return where.to_string() + " " + wrong;
     }
     return {};
   }
 
-  std::string check_partition(const place& where, node_id source_leader, const metadata::partition& state) {
-    auto source = read_log(link_.source, source_leader, where, read_start(link_.source, where));
+  std::string check_partition(const place& where, const metadata::partition& state) {
+    auto source = driver_.read_log(link_.source, where);
     if (!source || source->stable < source->end)
       return "cannot be read to its end at the source";
-    copy_rules rules{link_.source.drawn.compaction};
+    const auto& configs = source_->find_topic(where.topic)->configs;
+    copy_rules rules{configs.contains("cleanup.policy") && configs.at("cleanup.policy").starts_with("compact")};
     if (phase_ != link_phase::mirroring)
       rules.promoted_at = state.mirror->promoted_at.value();
     ends_[where] = std::min(source->end, rules.promoted_at);
     if (auto wrong = check_promotion(where, *source, rules.promoted_at); !wrong.empty())
       return wrong;
-    if (auto wrong = find_foreign_record(*source, link_.seen[where], rules); !wrong.empty())
+    if (auto wrong = find_foreign_record(*source, link_.seen[where], rules);
+        !wrong.empty() && !link_.may_diverge(where))
       return "was read earlier: it " + wrong;
-    auto start = read_start(link_.mirror, where);
-    for (auto replica : state.replicas) {
-      auto mirror = read_log(link_.mirror, replica, where, start);
+    // Only a leader reads from the store.
+    for (auto replica : state.tier->is_tiered() ? std::vector{state.leader} : state.replicas) {
+      auto mirror = driver_.read_log(link_.mirror, where, replica);
       if (auto wrong = mirror ? check_replica(where, *source, *mirror, rules) : "cannot be read"; !wrong.empty())
         return fmt::format("on node {} {}", replica.value(), wrong);
     }
@@ -126,8 +103,8 @@ private:
       return fmt::format("ends at {} instead of {}", mirror.end, ends_[where]);
     if (mirror.stable < mirror.end)
       return fmt::format("has its last stable offset at {}, below its end at {}", mirror.stable, mirror.end);
-    if (mirror.start > link_.deleted_until[where]
-        || (is_mirroring && !driver_.drawn.keeps_deleted && mirror.start < source.start))
+    if ((mirror.start > link_.deleted_until[where] && !link_.may_start_anywhere(where.topic))
+        || (is_mirroring && !driver_.drawn.link->keeps_deleted && mirror.start < source.start))
       return fmt::format("starts at {}, and the source at {}", mirror.start, source.start);
     records_compared += mirror.uncommitted.size();
     for (auto find : {find_foreign_record, find_missing_record})
@@ -138,15 +115,20 @@ private:
 
   std::string check_own_records(const place& where, const log_copy& mirror, const copy_rules& rules) {
     for (const auto& [at, entry] : link_.own_records[where]) {
+      if (where.topic == expiring_topic && at < mirror.start)
+        continue;
       auto found = mirror.committed.find(at);
       if (at < rules.promoted_at
           || (found != mirror.committed.end() ? found->second.value != entry.value
                                               : !mirror.delivers(at, entry.key, rules.is_compacted)))
         return fmt::format("has lost {} at {}, which was written after the promotion", entry.to_string(), at);
     }
+    auto is_own = [this](const log_entry& entry) {
+      return entry.what == log_entry::kind::abort || entry.value.value_or("").starts_with(link_.mirror.drawn.name)
+             || entry.key.find("__troupe_highest_id") != std::string::npos; // the registry skips ids
+    };
     for (auto one = mirror.uncommitted.lower_bound(rules.promoted_at); one != mirror.uncommitted.end(); ++one)
-      if (const auto& entry = one->second;
-          entry.what != log_entry::kind::abort && !entry.value.value_or("").starts_with(link_.mirror.drawn.name))
+      if (const auto& entry = one->second; !is_own(entry))
         return fmt::format("has the source's {} at {}, after its promotion", entry.to_string(), one->first);
     return {};
   }
@@ -163,10 +145,8 @@ private:
     auto mirror = read_group(link_.mirror, group);
     if (!source || !mirror)
       return "cannot be read";
-    if (group == moving_group && link_.moved_on) {
-      auto must_have_it = link_.has_moved && mirror_->find_topic(*link_.moved_on);
-      return must_have_it && (*mirror)[{transaction_topic, 0}].note != moved_note ? "has lost its own commit" : "";
-    }
+    if (group == moving_group && link_.is_moving)
+      return link_.has_moved && (*mirror)[{linked_topic, 0}].note != moved_note ? "has lost its own commit" : "";
     for (const auto& [where, end] : ends_) {
       const auto& original = (*source)[where];
       const auto& copy = (*mirror)[where];
@@ -183,7 +163,7 @@ private:
     return {};
   }
 
-  link_driver& driver_;
+  driver& driver_;
   link_checker& link_;
   link_phase phase_;
   metadata::image_ptr source_ = link_.source.faults.newest();
@@ -194,8 +174,8 @@ private:
 
 } // namespace
 
-std::string audit_link(link_driver& driver, link_checker& link, link_phase phase, std::uint64_t& records_compared) {
-  link_audit audit{driver, link, phase};
+std::string audit_link(driver& runs, link_checker& link, link_phase phase, std::uint64_t& records_compared) {
+  link_audit audit{runs, link, phase};
   auto wrong = audit.run();
   if (wrong.empty()) {
     records_compared += audit.records_compared;

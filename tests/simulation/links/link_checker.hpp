@@ -26,6 +26,9 @@ int place_of_node(const site& in, node_id id);
 /// Turns off the checkers which assume that committed records stay and that a topic's name is used once.
 void expect_discards(site& in, history& report);
 
+/// Tells the conservation check that retention applies to expiring_topic from now on.
+void let_expire(site& in);
+
 class link_checker {
 public:
   link_checker(std::string link, site& from, site& to, history& report);
@@ -39,6 +42,14 @@ public:
   void read_offsets_at_mirror(const std::string& group, const group_offsets& offsets);
   /// From now on the mirror cluster may truncate or recreate its topics.
   void allow_discards();
+  /// The operator has deleted all mirrors.
+  void forget_mirrors() { topic_ids_.clear(); }
+  /// Whether the source may have lost records that the mirror has.
+  bool may_diverge(const place& where) const;
+  /// Whether something else than the link's own clients removes records.
+  bool may_start_anywhere(const std::string& topic) const;
+  /// Of those that have a new topic id: the first that no command has named; empty if there is none.
+  std::string copied_again_unasked() const;
 
   const std::string name;
   site& source;
@@ -50,8 +61,10 @@ public:
   std::optional<place> diverged;                    ///< the source had an unclean election
   std::map<place, log_copy> seen;                   ///< at the mirror, since the last audit
   std::map<place, log_copy::entries> own_records;   ///< of the mirror cluster's clients
-  std::optional<topic_id> moved_on;                 ///< moving_group was told to commit on this transaction_topic
-  bool has_moved = false;                           ///< and that was acknowledged
+  bool follows_disaster = false;
+  std::set<std::string> named_as_copied_again; ///< by a repair or a failback
+  bool is_moving = false;                      ///< moving_group was told to commit at the mirror
+  bool has_moved = false;                      ///< and that was acknowledged
 
 private:
   bool has_cause(const place& where, const metadata::mirror_failure& failure);
@@ -61,6 +74,7 @@ private:
   history& report_;
   std::map<place, std::int64_t> overtaken_until_; ///< deletions of records that the mirror was not known to have
   std::map<std::string, topic_id> topic_ids_;
+  std::set<std::string> copied_again_;
   bool discards_ = false;
 };
 

@@ -26,7 +26,7 @@ protected:
 
   void again(std::int64_t delay_ms = 0) {
     after(delay_ms, [this] {
-      if (auto places = world_.known.live_places(); !places.empty())
+      if (auto places = world_.known.live_places(workload::link); !places.empty())
         next(places[random_.below(places.size())]);
     });
   }
@@ -89,7 +89,9 @@ private:
         [this, where, &to](wire::error_code code, auto& r) {
           if (code == wire::error_code::none) {
             ++to.sequence;
-            stored_(where, r.responses[0].partition_responses[0].base_offset, *std::exchange(to.record, std::nullopt));
+            auto at = r.responses[0].partition_responses[0].base_offset;
+            conserve(written(where, at, to.record->key, to.record->value, timestamp_ms{to.record->timestamp}));
+            stored_(where, at, *std::exchange(to.record, std::nullopt));
           } else if (code != wire::error_code::policy_violation) {
             wrong(where.to_string() + ": " + status());
           }
@@ -112,7 +114,7 @@ private:
     std::string group = committing_groups.at(random_.below(committing_groups.size()));
     auto number = world_.clock.ms();
     group_offsets offsets;
-    for (const auto& where : world_.known.live_places()) {
+    for (const auto& where : world_.known.live_places(workload::link)) {
       auto at = std::max<std::int64_t>(link_.acknowledged_end[where] + 3 - draw(random_.one_in(8) ? 100 : 6), 0);
       offsets[where] = {at, draw(20), fmt::format("{} {}", number, at)};
     }
@@ -130,7 +132,9 @@ public:
   mirror_reader(link_checker& link, std::uint64_t seed) : looping_client(link.mirror, "reader", seed), link_(link) {}
 
 private:
-  void next(const place& where) override {
+  void next(const place&) override {
+    auto places = world_.known.live_places(std::nullopt);
+    auto where = places[random_.below(places.size())];
     const auto& known = link_.seen[where];
     auto from = std::max({known.start, link_.deleted_until[where], known.end - draw(30)});
     auto is_committed = !random_.one_in(3);
@@ -138,8 +142,9 @@ private:
         {where, replica_fetch_since, fetch_by_name_max, draw(static_cast<int>(world_.nodes.size()))},
         fetch_from_replica(where, from, is_committed), [](auto& r) { return r.error_code; },
         [this, where, from, is_committed](wire::error_code, auto& r) {
-          if (const auto& data = r.responses.at(0).partitions.at(0); data.error_code == 0)
-            link_.seen[where].take(data, from, is_committed);
+          if (const auto& data = r.responses.at(0).partitions.at(0);
+              data.error_code == 0 && link_.seen[where].take(data, from, is_committed) > from)
+            world_.features.saw(feature::links);
           again();
         });
   }
@@ -154,7 +159,7 @@ public:
 
 private:
   void next(const place&) override {
-    if (moves_group_ && !link_.has_moved && random_.one_in(15))
+    if (moves_group_ && !link_.has_moved && world_.known.find(linked_topic) && random_.one_in(15))
       return move_group();
     std::string group = committing_groups.at(random_.below(committing_groups.size()));
     call<wire::offset_fetch_response>(
@@ -167,8 +172,8 @@ private:
 
   void move_group() {
     note("moves its group");
-    link_.moved_on = link_.mirror.faults.newest()->find_topic(transaction_topic)->id;
-    commit(moving_group, {{{transaction_topic, 0}, {0, -1, moved_note}}}, [this] {
+    link_.is_moving = true;
+    commit(moving_group, {{{linked_topic, 0}, {0, -1, moved_note}}}, [this] {
       link_.has_moved = true;
       again();
     });

@@ -78,20 +78,21 @@ private:
 
 } // namespace
 
-link_faults::link_faults(const link_plan& drawn, stage& on, site& first, site& second)
-    : plan_(drawn), stage_(on), sites_{&first, &second}, random_(drawn.seed ^ 0xcab1e) {
-  first.open_link_source = links_to(second);
-  second.open_link_source = links_to(first);
+const member& link_faults::broker_at(std::uint16_t port) const {
+  const member* found = nullptr;
+  for (const auto* one : stage_.sites())
+    for (const auto& node : one->nodes)
+      if (!one->drawn.is_clone && node->is_broker() && node->options().listeners.front().port == port)
+        found = node.get();
+  CHECK(found != nullptr, "a link connects only to its source");
+  return *found;
 }
 
-remote::link_factory link_faults::links_to(site& source) {
-  return [this, &source](caf::actor_system& system, remote::link_settings settings) {
-    auto broker = std::ranges::find_if(source.nodes, [&](const auto& node) {
-      return node->is_broker() && node->options().listeners.front().port == settings.server.port;
+link_faults::link_faults(const link_plan& drawn, stage& on) : plan_(drawn), stage_(on), random_(on.random.next()) {
+  on.open_link_source = [this](caf::actor_system& system, remote::link_settings settings) {
+    auto cable = system.spawn([this, to = &broker_at(settings.server.port)](caf::stateful_actor<cable_state>* self) {
+      return self->state.start(*this, to);
     });
-    CHECK(broker != source.nodes.end(), "a link connects only to its source");
-    auto cable = system.spawn(
-        [this, to = broker->get()](caf::stateful_actor<cable_state>* self) { return self->state.start(*this, to); });
     connections_.push_back(cable.address());
     return remote::native_links(cable, {})(system, std::move(settings));
   };
@@ -133,7 +134,7 @@ void link_faults::strike() {
   } else if (choice == 4 && plan_.breaks_connections) {
     auto until_ms = stage_.clock.ms() + static_cast<std::int64_t>(random_.below(random_.one_in(3) ? 12'000 : 2'000));
     auto hits_all = random_.one_in(3);
-    for (const auto* one : sites_)
+    for (const auto* one : stage_.sites())
       for (const auto& node : one->nodes)
         if (hits_all || random_.one_in(3)) {
           silent_until_ms_[node->id()] = until_ms;
@@ -158,7 +159,9 @@ void link_faults::arm(link_checker& link, const promotion_crash& crash) {
 /// A promotion without open transactions appends no aborts; the next step then stands in.
 std::optional<place> link_faults::partition_at_step() const {
   auto& mirror = promoting_->mirror;
-  const auto& topic = *mirror.faults.newest()->find_topic(transaction_topic);
+  const auto& drawn = promoting_->source.drawn;
+  const auto& topic = *mirror.image().find_topic(
+      drawn.topic_of(drawn.has(feature::transactions) ? workload::transactions : workload::link).name);
   if (topic.is_mirror() && !topic.mirror->is_closing())
     return std::nullopt;
   std::optional<place> found;

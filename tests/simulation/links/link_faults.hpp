@@ -8,8 +8,8 @@ namespace troupe::simulation::cluster {
 
 class link_faults {
 public:
-  /// Leads the links of each cluster to the other one.
-  link_faults(const link_plan& drawn, stage& on, site& first, site& second);
+  /// Leads each link to the running cluster that has its address.
+  link_faults(const link_plan& drawn, stage& on);
 
   /// Called after every event, since an actor can be found only while it has a job.
   void after_turn();
@@ -22,7 +22,7 @@ public:
   std::int64_t arrival_us(node_id broker);
 
 private:
-  remote::link_factory links_to(site& source);
+  const member& broker_at(std::uint16_t port) const;
   void strike();
   void kill_doomed_actor();
   std::optional<place> partition_at_step() const;
@@ -30,7 +30,7 @@ private:
 
   const link_plan& plan_;
   stage& stage_;
-  std::array<site*, 2> sites_;
+
   random_source random_;
   bool is_active_ = true;
   std::int64_t strike_at_ms_ = 0;

@@ -1,117 +1,175 @@
 #include "tests/simulation/links/link_operator.hpp"
 
+#include "actors/admin_client/link_admin.hpp"
 #include "runtime/metadata/link_queries.hpp"
-#include "runtime/mirror/descriptions.hpp"
 
 #include <spdlog/fmt/fmt.h>
 
 namespace troupe::simulation::cluster {
 
-using metadata::link_action;
-
-std::string link_operator::send(link_action action, std::vector<wire::restart_offer> restarts) {
-  metadata::link_settings settings{.bytes_per_second = driver_.drawn.bytes_per_second,
-                                   .keeps_deleted = driver_.drawn.keeps_deleted,
-                                   .sync_interval_ms = driver_.drawn.sync_interval_ms};
-  for (const auto& node : link_.source.drawn.nodes)
-    for (const auto& listener : node.listeners)
-      settings.source += fmt::format("{}{}:{}", settings.source.empty() ? "" : ",", listener.host, listener.port);
-  wire::alter_link_request request{.action = static_cast<std::int8_t>(action),
-                                   .name = link_.name,
-                                   .settings = mirror::convert_settings<wire::link_settings_fields>(settings),
-                                   .restarts = std::move(restarts),
-                                   .timeout_ms = 2'500};
-  auto response = driver_.client_at(link_.mirror).ask<wire::alter_link_response>({}, request);
-  auto text = !response ? "no response" : error_name(response->error_code) + " " + response->error_message.value_or("");
-  driver_.world.report.note(fmt::format("link {}: action {}: {}", link_.name, request.action, text));
-  return text;
+command_result link_operator::run(const std::string& name, subcommand which) {
+  command::link_arguments arguments{
+      .name = link_.name, .give_up_ms = 8'000, .is_json = true, .is_confirmed = true, .deletes_mirrors = true};
+  arguments.edits.emplace_back([this, &drawn = *driver_.drawn.link](wire::link_settings_fields& settings) {
+    for (const auto& node : link_.source.drawn.nodes)
+      for (const auto& listener : node.listeners)
+        settings.source += fmt::format("{}{}:{}", settings.source.empty() ? "" : ",", listener.host, listener.port);
+    settings.excluded_topics = {unlinked_topics};
+    settings.bytes_per_second = drawn.bytes_per_second;
+    settings.keeps_deleted = drawn.keeps_deleted;
+    settings.sync_interval_ms = drawn.sync_interval_ms;
+  });
+  auto done = driver_.run_command(link_.mirror, "link " + name, std::bind_front(which, arguments));
+  follow_advice(done.errors);
+  if (!done.printed.contains("losses"))
+    return done;
+  auto& records = driver_.world.records;
+  for (const auto& loss : done.printed.at("losses"))
+    if (loss.at("is_discarded") == true)
+      records.discard(link_.mirror.drawn.name,
+                      [named = place{loss.at("topic"), loss.at("partition")},
+                       from = loss.at("from").get<std::int64_t>(),
+                       until = loss.at("until").is_null() ? INT64_MAX : loss.at("until").get<std::int64_t>()](
+                          const place& where, std::int64_t at) { return where == named && at >= from && at < until; });
+  for (const auto& topic : done.printed.at("copied_again")) {
+    link_.named_as_copied_again.insert(topic.get<std::string>());
+    records.discard(link_.mirror.drawn.name, [name = topic.get<std::string>()](const place& where, std::int64_t) {
+      return where.topic == name;
+    });
+  }
+  driver_.check_copies("after `link " + name + "`");
+  return done;
 }
 
-std::optional<wire::link_sync_report> link_operator::round_since(std::int64_t since_ms) {
-  auto node = place_of_node(link_.mirror, metadata::coordinator_of_link(image(), link_.name));
-  if (node < 0)
-    return std::nullopt;
-  auto elapsed_ms = driver_.world.clock.ms() - since_ms;
-  auto response = driver_.client_at(link_.mirror)
-                      .ask<wire::describe_links_response>({.leader_of = {}, .node = node, .insists = true},
-                                                          wire::describe_links_request{link_.name});
-  if (!response || response->links.empty() || !response->links[0].sync || response->links[0].sync->age_ms >= elapsed_ms)
-    return std::nullopt;
-  return response->links[0].sync;
+void link_operator::follow_advice(const std::string& text) {
+  auto& at = link_.mirror;
+  if (text.find("schema_registry_listener") != std::string::npos && at.drawn.nodes.front().has_schema_registry()) {
+    driver_.note("operator: restarts the nodes without the registry");
+    for (auto& node : at.drawn.nodes)
+      node.schema_registry_listener = "off";
+    for (auto* node : at.present_nodes()) {
+      driver_.await("a whole cluster", [&] { return at.faults.what_is_missing(); });
+      at.faults.crash(node->number(), false, 1);
+    }
+  }
+  const std::string advice = "-o cleanup.policy=";
+  if (auto found = text.find(advice); found != std::string::npos) {
+    found += advice.size();
+    let_expire(at);
+    driver_.with_admin(at, [&](admin_client& admin) {
+      auto policy = text.substr(found, text.find('`', found) - found);
+      static_cast<void>(admin.alter_configs({.name = expiring_topic}, {{"cleanup.policy", policy}}));
+    });
+  }
+}
+
+std::optional<links::link_status> link_operator::status() {
+  std::optional<links::link_status> found;
+  driver_.with_admin(link_.mirror, [&](admin_client& admin) {
+    if (auto described = command::describe_link(admin, link_.name))
+      found = std::move(*described);
+  });
+  return found;
 }
 
 void link_operator::create() {
   driver_.await("the creation of link " + link_.name,
-                [this] { return image().find_link(link_.name) ? "" : send(link_action::create); });
+                [this] { return exists() ? "" : "it is missing: " + run("create", command::create_link).errors; });
+}
+
+std::string link_operator::check_offers(const std::vector<metadata::topic_ptr>& promoted) {
+  auto now = status().value_or(links::link_status{});
+  for (const auto& topic : promoted) {
+    auto found = std::ranges::find(now.topics, topic->name, &links::topic_status::name);
+    if (found == now.topics.end() || !found->restart)
+      return "no offer for " + topic->name;
+    const auto& shown = found->restart->promoted_offsets;
+    for (std::size_t i = 0; i < topic->partitions.size(); ++i)
+      if (auto at = topic->partitions[i].mirror->promoted_at.value(); at >= 0 && (i >= shown.size() || shown[i] != at))
+        return fmt::format("the offer for {}-{} does not show offset {}", topic->name, i, at);
+  }
+  return {};
 }
 
 void link_operator::fail_back(const link_checker& forward) {
   link_.allow_discards();
+  driver_.check_copies("before a failback");
   driver_.await("the failback", [&]() -> std::string {
-    auto promoted = metadata::topics_of_link(*link_.source.faults.newest(), forward.name);
+    auto promoted = metadata::topics_of_link(link_.source.image(), forward.name);
     std::erase_if(promoted, [this](const auto& topic) { return image().find_topic(topic->name)->is_mirror(); });
     if (promoted.empty())
       return {};
-    std::vector<wire::restart_offer> offers;
-    auto round = round_since(0).value_or(wire::link_sync_report{});
-    for (const auto& topic : promoted) {
-      auto report = std::ranges::find(round.topics, topic->name, &wire::topic_sync_report::name);
-      if (report == round.topics.end() || !report->restart)
-        return "no offer for " + topic->name + (report == round.topics.end() ? "" : ": " + report->problem);
-      offers.push_back(*report->restart);
-      const auto& shown = offers.back().promoted_offsets;
-      for (std::size_t i = 0; i < topic->partitions.size(); ++i)
-        if (auto at = topic->partitions[i].mirror->promoted_at.value();
-            at >= 0 && (i >= shown.size() || shown[i] != at))
-          return fmt::format("the offer for {}-{} does not show offset {}", topic->name, i, at);
-    }
-    return send(link_action::restart, std::move(offers));
+    auto problem = check_offers(promoted);
+    return problem.empty() ? "it is not done: " + run("failback", command::fail_back_link).errors : problem;
   });
+}
+
+void link_operator::delete_mirror(const std::string& topic) {
+  link_.named_as_copied_again.insert(topic);
+
+  driver_.world.records.discard(link_.mirror.drawn.name,
+                                [&](const place& where, std::int64_t) { return where.topic == topic; });
+  driver_.await_admin(link_.mirror, "the deletion of the mirror " + topic,
+                      [&, id = image().find_topic(topic)->id](admin_client& admin) {
+                        auto deleted = image().find_topic(id) ? admin.delete_topic(topic) : result<void>{};
+                        follow_advice(deleted ? "" : deleted.error().message());
+                        return deleted;
+                      });
+}
+
+void link_operator::resume() {
+  driver_.await("the link to resume", [this] {
+    return image().find_link(link_.name)->is_paused ? "it is paused: " + run("resume", command::resume_link).errors
+                                                    : "";
+  });
+}
+
+std::string link_operator::summary() {
+  auto now = status();
+  if (!now)
+    return "the link has no status";
+  std::string text = now->problems.empty() ? "the link reports no problem" : "the link reports:";
+  for (const auto& one : now->problems)
+    text += " [" + one.text() + "]";
+  return text;
 }
 
 void link_operator::tend() {
   if (image().find_link(link_.name)->is_paused)
-    send(link_action::resume);
+    run("resume", command::resume_link);
   auto has_failed = false;
-  for (const auto& topic : metadata::topics_of_link(image(), link_.name))
-    for (const auto& one : topic->partitions)
-      has_failed |= topic->is_mirror() && one.mirror->failure;
+  for (const auto& topic : metadata::topics_of_link(image(), link_.name)) {
+    if (link_.follows_disaster && topic->is_mirror() && !link_.source.known.find(topic->name)
+        && !link_.source.image().find_topic(topic->name))
+      delete_mirror(topic->name); // the disaster took its source
+    const auto* original = link_.source.image().find_topic(topic->name);
+    if (original && topic->is_mirror() && original->partitions.size() < topic->partitions.size()
+        && original->id == topic->mirror->source_topic && summary().find("fewer partitions") != std::string::npos)
+      driver_.with_admin(link_.source, [&](admin_client& admin) {
+        static_cast<void>(admin.create_partitions({{topic->name, std::ssize(topic->partitions)}}));
+      });
+    auto discards = original && original->id != topic->mirror->source_topic;
+    for (const auto& one : topic->partitions) {
+      has_failed |= topic->is_mirror() && (one.mirror->failure || discards);
+      discards |= one.mirror->failure && one.mirror->failure.fault != metadata::mirror_fault::records_lost;
+    }
+    if (discards && topic->is_mirror())
+      link_.allow_discards();
+  }
   if (has_failed)
-    send(link_action::repair);
+    run("repair", command::repair_link);
 }
 
 void link_operator::check_status() {
-  auto round = round_since(0).value_or(wire::link_sync_report{});
+  auto round = status().value_or(links::link_status{}).link.sync.value_or(wire::link_sync_report{});
   if (round.is_another_cluster)
     driver_.world.report.fail(outcome::correctness, "link " + link_.name + " reports another cluster without a cause");
   for (const auto& topic : round.topics)
     if (const auto* local = image().find_topic(topic.name);
-        topic.has_failed && (!local || &link_.mirror == &driver_.second))
+        topic.has_failed && !link_.follows_disaster && (!local || &link_.mirror == &driver_.second())
+        && !(topic.name == expiring_topic && driver_.drawn.link->keeps_deleted))
       driver_.world.report.fail(outcome::correctness, "link " + link_.name + " reports without a cause that "
                                                           + topic.name + " has failed: " + topic.problem);
-}
-
-/// Empty once two rounds in a row have found the same ends on both sides, and no open transaction.
-std::string link_operator::find_lag() {
-  auto round = round_since(checked_at_ms_);
-  if (!round)
-    return "no new round";
-  checked_at_ms_ = driver_.world.clock.ms();
-  auto before = std::exchange(checked_ends_, {});
-  if (!round->is_source_reachable || !round->problems.empty())
-    return "the round is incomplete: " + (round->problems.empty() ? "" : round->problems.front());
-  std::vector<wire::partition_ends> ends;
-  for (const auto& topic : round->topics) {
-    if (!topic.problem.empty())
-      return topic.name + ": " + topic.problem;
-    for (const auto& one : topic.partitions)
-      if (ends.push_back(one);
-          one.source_end < 0 || one.source_stable != one.source_end || one.local_end != one.source_end)
-        return fmt::format("a partition of {} is at {} of {}, stable at {}", topic.name, one.local_end, one.source_end,
-                           one.source_stable);
-  }
-  checked_ends_ = ends;
-  return ends == before ? "" : "the ends must be confirmed";
 }
 
 std::string link_operator::find_mirror() const {
@@ -122,26 +180,26 @@ std::string link_operator::find_mirror() const {
 }
 
 void link_operator::promote() {
-  checked_at_ms_ = driver_.world.clock.ms();
   driver_.await("a promotion to be accepted", [this]() -> std::string {
     if (image().find_link(link_.name)->is_promoted)
       return {};
     tend();
-    auto lag = find_lag();
-    return lag.empty() ? send(link_action::promote) : lag;
+    return "it is not: " + run("promote", command::promote_link).errors;
   });
   driver_.await("the promotion", [this] { return find_mirror(); });
 }
 
 void link_operator::fail_over() {
   driver_.await("the failover", [this] {
-    return image().find_link(link_.name)->is_promoted ? find_mirror() : send(link_action::failover);
+    return image().find_link(link_.name)->is_promoted
+               ? find_mirror()
+               : "it is not accepted: " + run("failover", command::fail_over_link).errors;
   });
 }
 
 void link_operator::remove() {
   driver_.await("the deletion of link " + link_.name,
-                [this] { return image().find_link(link_.name) ? send(link_action::remove) : ""; });
+                [this] { return exists() ? "it is there: " + run("delete", command::delete_link).errors : ""; });
 }
 
 } // namespace troupe::simulation::cluster

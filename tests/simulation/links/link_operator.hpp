@@ -1,42 +1,49 @@
-// Does with a link what an operator does with `troupe link`. Each step is repeated until the metadata show its effect.
+// Runs the real `troupe link` commands. Each is repeated until the metadata show its effect.
 #pragma once
 
-#include "runtime/metadata/link_commands.hpp"
-#include "runtime/wire/alter_link.hpp"
-#include "tests/simulation/links/link_driver.hpp"
+#include "cli/link/link_actions.hpp"
+#include "tests/simulation/cluster/driver.hpp"
+#include "tests/simulation/links/link_checker.hpp"
 
 namespace troupe::simulation::cluster {
 
 class link_operator {
 public:
-  link_operator(link_driver& driver, link_checker& link) : driver_(driver), link_(link) {}
+  link_operator(driver& runs, link_checker& link) : driver_(runs), link_(link) {}
 
+  bool exists() const { return image().find_link(link_.name) != nullptr; }
   void create();
   /// Makes the old source's topics mirrors, after checking that it discards what `forward` has left behind.
   void fail_back(const link_checker& forward);
-  void pause() { send(metadata::link_action::pause); }
+  void pause() { run("pause", command::pause_link); }
+  void resume();
+  /// What `link status` says, for a failure's message.
+  std::string summary();
   /// Resumes the link and repairs its failed partitions, once.
   void tend();
-  /// Fails the run if the coordinator reports trouble that needs an operator.
+  /// Fails the run if the link reports trouble that needs an operator.
   void check_status();
   /// The source's clients must have stopped.
   void promote();
   void fail_over();
+  void delete_mirror(const std::string& topic);
+  /// With its mirrors, if it has any.
   void remove();
 
 private:
-  const metadata::metadata_image& image() const { return *link_.mirror.faults.newest(); }
-  /// Returns the response as text.
-  std::string send(metadata::link_action action, std::vector<wire::restart_offer> restarts = {});
-  /// The coordinator's last round, if that began after `since_ms`.
-  std::optional<wire::link_sync_report> round_since(std::int64_t since_ms);
-  std::string find_lag();
+  /// Does what an error message says.
+  void follow_advice(const std::string& text);
+  using subcommand = int (*)(const command::link_arguments&, const command::streams&, admin_client&);
+
+  const metadata::metadata_image& image() const { return link_.mirror.image(); }
+  /// Tells the checkers what it says that it discards.
+  command_result run(const std::string& name, subcommand which);
+  std::optional<links::link_status> status();
+  std::string check_offers(const std::vector<metadata::topic_ptr>& promoted);
   std::string find_mirror() const;
 
-  link_driver& driver_;
+  driver& driver_;
   link_checker& link_;
-  std::int64_t checked_at_ms_ = 0;
-  std::vector<wire::partition_ends> checked_ends_; ///< of the last round, if that found no lag
 };
 
 } // namespace troupe::simulation::cluster

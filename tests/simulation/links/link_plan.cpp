@@ -1,7 +1,5 @@
 #include "tests/simulation/links/link_plan.hpp"
 
-#include "tests/simulation/transactions/workload.hpp"
-
 #include <algorithm>
 
 #include <spdlog/fmt/fmt.h>
@@ -10,26 +8,7 @@ namespace troupe::simulation::cluster {
 
 namespace {
 
-constexpr int second_cluster_from = 10;
-constexpr std::size_t cluster_nodes_max = 4;
-
-plan draw_linked_cluster(std::int64_t fault_time_ms, bool compacts, bool needs_three_voters, random_source& random) {
-  plan drawn;
-  do
-    drawn = draw_transaction_plan(random.below(1'000'000'000), fault_time_ms);
-  while (drawn.compaction != compacts || drawn.nodes.size() > cluster_nodes_max
-         || (needs_three_voters && (drawn.nodes.size() != 3 || drawn.nodes.front().voters.size() != 3)));
-  auto replicas = drawn.nodes.front().offsets_topic_replication_factor;
-  auto min_insync = replicas == 3 ? 2 : 1;
-  drawn.topics = {{transaction_topic, 3, static_cast<std::int16_t>(replicas), min_insync}};
-  for (auto& node : drawn.nodes)
-    node.default_replication_factor = replicas;
-  drawn.rot = false; // a corrupt batch that a failback has discarded elsewhere cannot be repaired
-  drawn.recreates_topics = true;
-  drawn.think_max_ms = 250;
-  drawn.marker_retention_ms = 5'000;
-  return drawn;
-}
+constexpr int second_cluster_from = 200;
 
 promotion_crash crash_for(std::uint64_t turn) {
   return {static_cast<promotion_step>(turn % promotion_step_names.size()),
@@ -38,37 +17,77 @@ promotion_crash crash_for(std::uint64_t turn) {
 
 } // namespace
 
-link_plan draw_link_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
-  random_source random{seed ^ 0x11c4};
+link_plan draw_link_plan(std::uint64_t seed, random_source& random) {
   link_plan drawn;
-  drawn.seed = seed;
   drawn.ending = static_cast<link_ending>(seed % link_ending_names.size());
   drawn.crash = crash_for(seed);
   drawn.second_crash = crash_for(random.next());
   for (auto choice : {&link_plan::fails_back, &link_plan::moves_group, &link_plan::pauses_link,
                       &link_plan::kills_actors, &link_plan::breaks_connections, &link_plan::deletions_overtake})
     drawn.*choice = random.one_in(2);
-  drawn.keeps_deleted = random.one_in(4);
+  drawn.keeps_deleted = random.one_in(3);
   drawn.sync_interval_ms = random.one_in(2) ? 1'000 : 300;
-  drawn.bytes_per_second = random.one_in(4) ? 50'000 : 0;
+  drawn.bytes_per_second = random.one_in(3) ? between(random, 5'000, 100'000) : 0;
   drawn.delay_max_us = random.one_in(2) ? 500 : 40'000;
 
-  auto compacts = random.one_in(3);
-  auto is_unclean = drawn.ending == link_ending::repair_and_promotion;
-  auto& first = drawn.first = draw_linked_cluster(fault_time_ms, compacts, is_unclean, random);
-  auto& second = drawn.second = draw_linked_cluster(fault_time_ms, compacts, false, random);
-  first.name = "A ";
-  second.name = "B ";
-  move_nodes(second, second_cluster_from);
-  second.removes_markers = first.removes_markers;
-  if (compacts)
-    first.topic_configs = second.topic_configs = {{"segment.ms", std::to_string(500 + random.below(3'000))}};
-  const auto like = first.topics.front();
-  first.topics.push_back(is_unclean ? topic_wish{fragile_topic, 2, 2, 1}
-                                    : topic_wish{fragile_topic, 1, like.replicas, like.min_insync});
-  first.wipes &= !is_unclean;
+  return drawn;
+}
+
+void plan_link_source(plan& source, const link_plan& link) {
+  auto compacts = source.has(feature::compaction);
+  source.name = "A ";
+  source.add_topic(linked_topic, 2, workload::link).is_compacted = compacts;
+  auto& fragile = source.add_topic(fragile_topic, 1, workload::link);
+  if (link.ending == link_ending::repair_and_promotion)
+    fragile = {fragile_topic, 2, 2, 1, workload::link};
+  fragile.is_compacted = compacts;
+  if (compacts) {
+    auto& expiring = source.add_topic(expiring_topic, 1, workload::link);
+    expiring.is_compacted = true;
+    expiring.configs.emplace_back("retention.ms", "1000");
+  }
+  for (auto& topic : source.topics) // the writer must go on while a broker is away
+    if (link.ending == link_ending::repair_and_promotion && topic.used_by == workload::link
+        && topic.name != fragile_topic)
+      std::tie(topic.replicas, topic.min_insync) = std::pair{std::int16_t{3}, 2};
+  source.rot = false; // a corrupt batch that a failback has discarded elsewhere cannot be repaired
+  source.think_max_ms = 250;
+  source.marker_retention_ms = link.bytes_per_second > 0 ? 1'000 : 5'000;
   // A failback tells old commits from new ones by the wall clocks of two brokers.
-  first.clock_jumps &= !drawn.fails_back;
+  source.clock_jumps &= !link.fails_back;
+  for (auto& node : source.nodes)
+    node.log_retention_check_interval_ms = std::min<std::int64_t>(node.log_retention_check_interval_ms, 2'000);
+}
+
+plan draw_standby(const plan& source, bool has_three_voters, random_source& random) {
+  auto features = source.features;
+  features.remove({feature::caching, feature::balancing, feature::actor, feature::queues});
+  auto drawn =
+      draw_plan(random.next(), source.fault_time_ms, {has_three_voters ? 3 : 1, 3, has_three_voters}, features);
+  drawn.name = "B ";
+  drawn.topics = source.topics;
+  for (auto& topic : drawn.topics) {
+    topic.replicas = static_cast<std::int16_t>(drawn.brokers());
+    topic.min_insync = drawn.brokers() == 3 ? 2 : 1;
+    topic.is_cached = false;
+    std::erase_if(topic.configs, [](const auto& one) { return one.first == "min.insync.replicas"; });
+  }
+  drawn.rot = drawn.retention = drawn.deletions = false;
+  drawn.clock_jumps &=
+      !source.retention && !source.has(feature::compaction); // the mirrors' retention would strike early
+  drawn.removes_markers = source.removes_markers;
+  drawn.marker_retention_ms = source.marker_retention_ms;
+  drawn.think_max_ms = source.think_max_ms;
+  const auto& like = source.nodes.front();
+  for (auto& node : drawn.nodes) {
+    node.log_retention_ms = -1;
+    node.log_retention_check_interval_ms = like.log_retention_check_interval_ms;
+    node.object_store = like.object_store;
+    node.remote_upload_interval_ms = like.remote_upload_interval_ms;
+    node.remote_object_bytes = like.remote_object_bytes;
+  }
+  complete_plan(drawn);
+  move_nodes(drawn, second_cluster_from);
   return drawn;
 }
 
@@ -84,7 +103,7 @@ std::string link_plan::to_string() const {
   for (auto [on, what] : {std::pair{fails_back, ", failback"},
                           {bytes_per_second > 0, ", rate limit"},
                           {keeps_deleted, ", keeps deleted records"},
-                          {first.removes_markers, ", markers expire"},
+
                           {deletions_overtake, ", deletions overtake"},
                           {moves_group, ", a group moves"},
                           {pauses_link, ", paused"},

@@ -1,4 +1,4 @@
-// What a seed decides for a run of two clusters and the link between them.
+// What a seed decides for a link to a second cluster.
 #pragma once
 
 #include "tests/simulation/cluster/plan.hpp"
@@ -7,9 +7,15 @@
 
 namespace troupe::simulation::cluster {
 
-/// Transactions write to the first; the second can lose records in an unclean election.
-constexpr auto transaction_topic = "t1";
-constexpr auto fragile_topic = "t2";
+/// Topics of the link's own clients. The second can lose records in an unclean election. The third is compacted until
+/// the operator also lets its records expire.
+constexpr auto linked_topic = "linked";
+constexpr auto fragile_topic = "fragile";
+constexpr auto expiring_topic = "expiring";
+
+constexpr std::int32_t linked_partitions_max = 8; ///< of all these topics
+/// The operator deletes these.
+constexpr auto unlinked_topics = "doomed|.*[.].*";
 
 enum class link_ending : std::uint8_t { promotion, failover, source_lost, repair_and_promotion };
 enum class promotion_step : std::uint8_t { closing, offset_stored, aborts_appended, closed, promoted };
@@ -29,10 +35,6 @@ struct promotion_crash {
 };
 
 struct link_plan {
-  std::uint64_t seed = 0;
-  plan first;  ///< the source, until a failback
-  plan second; ///< has no topics of its own at the start
-
   link_ending ending = link_ending::promotion;
   promotion_crash crash;
   bool fails_back = false;
@@ -53,6 +55,10 @@ struct link_plan {
 };
 
 /// Sixty consecutive seeds have every combination of an ending, a step and a victim.
-link_plan draw_link_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+link_plan draw_link_plan(std::uint64_t seed, random_source& random);
+/// Adds the link's topics to its source.
+void plan_link_source(plan& source, const link_plan& link);
+/// The cluster that gets the mirrors. It has the features of the complete `source` that concern them.
+plan draw_standby(const plan& source, bool has_three_voters, random_source& random);
 
 } // namespace troupe::simulation::cluster

@@ -3,8 +3,6 @@
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/create_partitions.hpp"
 #include "runtime/wire/delete_records.hpp"
-#include "tests/simulation/cluster/admin.hpp"
-#include "tests/simulation/cluster/producer.hpp"
 #include "tests/simulation/links/link_clients.hpp"
 #include "tests/simulation/transactions/workload.hpp"
 
@@ -12,7 +10,6 @@ namespace troupe::simulation::cluster {
 
 namespace {
 
-constexpr std::size_t linked_partitions_max = 8;
 constexpr std::int32_t change_timeout_ms = 2'000;
 
 } // namespace
@@ -26,23 +23,20 @@ void link_workload::remove(site& at, client_list& list) {
   std::erase_if(at.clients, [&list](const auto& one) { return std::erase(list, one.get()) > 0; });
 }
 
-void link_workload::start_admin(site& at) { add(at, admins_, std::make_unique<admin>(at.parts(), seed())); }
-
-void link_workload::start_producer() {
-  has_producer_ = true;
-  add(link_.source, at_source_, std::make_unique<producer>(link_.source.parts(), 0, seed()));
-}
-
 void link_workload::start_writer() {
   add(link_.source, at_source_, make_source_writer(link_, ++producer_ids_, seed()));
 }
 
-void link_workload::start_transactions_and_groups() {
+void link_workload::start_committer() { add(link_.source, at_source_, make_committer(link_, seed())); }
+
+void link_workload::start_transactions() {
   auto& source = link_.source;
-  transactions_.emplace(driver_.world.report, source.drawn.compaction);
+  if (!source.drawn.has(feature::transactions))
+    return;
+  transactions_.emplace(driver_.world.report, source.drawn.has(feature::compaction));
   for (const auto* id : linked_transactional_ids)
-    add(source, at_source_, make_transactional_producer(source.parts(), *transactions_, id, false, seed()));
-  add(source, at_source_, make_committer(link_, seed()));
+    add(source, at_source_,
+        make_transactional_producer(source.parts(), *transactions_, source.drawn.own(id), false, seed()));
 }
 
 void link_workload::start_mirror_writer() {
@@ -51,7 +45,7 @@ void link_workload::start_mirror_writer() {
 
 void link_workload::start_mirror_readers() {
   add(link_.mirror, at_mirror_, make_mirror_reader(link_, seed()));
-  add(link_.mirror, at_mirror_, make_group_watcher(link_, driver_.drawn.moves_group, seed()));
+  add(link_.mirror, at_mirror_, make_group_watcher(link_, driver_.drawn.link->moves_group, seed()));
 }
 
 void link_workload::stop_source() {
@@ -59,54 +53,54 @@ void link_workload::stop_source() {
   auto raise = [this](const place& where, std::int64_t end) {
     link_.acknowledged_end[where] = std::max(link_.acknowledged_end[where], end);
   };
-  if (std::exchange(has_producer_, false))
-    for (const auto& [where, facts] : link_.source.known.partitions())
-      raise(where, facts.acknowledged_end);
   if (transactions_)
     for (const auto& [position, record] : transactions_->records())
-      raise({transaction_topic, position.partition}, position.at + 1);
+      raise({link_.source.drawn.topic_of(workload::transactions).name, position.partition}, position.at + 1);
   transactions_.reset();
 }
 
 void link_workload::come_to_rest() {
   stop_source();
-  remove(link_.mirror, at_mirror_);
+  stop_mirror();
   driver_.heal();
   for (auto* at : {&link_.source, &link_.mirror})
     for (auto& one : at->clients)
-      if (std::ranges::count(admins_, one.get()) > 0)
-        one->finish();
+      one->finish();
   driver_.await("both clusters to be whole", [this] { return link_.source.unfinished() + link_.mirror.unfinished(); });
-  remove(link_.source, admins_);
-  remove(link_.mirror, admins_);
+  link_.source.dismiss_clients();
+  link_.mirror.dismiss_clients();
 }
 
 void link_workload::change_source() {
   auto& known = link_.source.known;
-  auto places = known.live_places();
+  auto places = known.live_places(workload::link);
   if (places.empty())
     return;
   auto where = places[driver_.world.random.below(places.size())];
   auto choice = driver_.draw(8);
-  auto may_grow = places.size() < linked_partitions_max;
+  auto may_grow = std::ssize(places) < linked_partitions_max;
   if (choice < 3)
     delete_records(where);
   else if (choice == 3)
-    change_config(where.topic);
+    change_config(where.topic, changing_config, std::to_string(100'000 + driver_.draw(100'000)));
+  else if (choice == 6 && where.topic == expiring_topic)
+    let_records_expire();
   else if (choice == 4 && may_grow)
     add_partition(where.topic);
   else if (auto name = "late" + std::to_string(producer_ids_); choice == 5 && may_grow && !known.find(name))
-    known.topics().push_back({name, {}, 1, topic_state::asked_for});
+    known.topics().push_back({name, {}, 1, topic_state::asked_for, workload::link});
 }
 
 void link_workload::delete_records(const place& where) {
-  auto has_link = link_.mirror.faults.newest()->find_link(link_.name) != nullptr;
-  auto most = driver_.drawn.deletions_overtake || !has_link ? link_.acknowledged_end[where] : link_.seen[where].end;
+  auto has_link = link_.mirror.image().find_link(link_.name) != nullptr;
+  auto most =
+      driver_.drawn.link->deletions_overtake || !has_link ? link_.acknowledged_end[where] : link_.seen[where].end;
   if (most == 0)
     return;
   auto before = driver_.draw(2) == 0 ? most : driver_.draw(most);
   driver_.world.report.note("deleting " + where.to_string() + " before " + std::to_string(before));
   link_.deleting(where, before);
+  driver_.world.records.deleting(link_.source.drawn.name, where, before, 0);
   driver_.client_at(link_.source)
       .ask<wire::delete_records_response>(
           {where}, wire::delete_records_request{{{where.topic, {{where.partition, before}}}}, change_timeout_ms},
@@ -121,12 +115,17 @@ void link_workload::add_partition(const std::string& topic) {
                                              wire::create_partitions_request{{{topic, count, {}}}, change_timeout_ms});
 }
 
-void link_workload::change_config(const std::string& topic) {
+void link_workload::let_records_expire() {
+  let_expire(link_.source);
+  change_config(expiring_topic, "cleanup.policy", "compact,delete");
+}
+
+void link_workload::change_config(const std::string& topic, const std::string& key, const std::string& value) {
   constexpr std::int8_t topic_resource = 2;
   wire::incremental_alter_configs_request request;
   request.resources.push_back({topic_resource, topic, {}});
-  request.resources[0].configs.push_back({changing_config, 0, std::to_string(100'000 + driver_.draw(100'000))});
-  driver_.world.report.note("changing a config of " + topic);
+  request.resources[0].configs.push_back({key, 0, value});
+  driver_.world.report.note("changing " + key + " of " + topic);
   driver_.client_at(link_.source).ask<wire::incremental_alter_configs_response>({}, request);
 }
 

@@ -1,7 +1,7 @@
 // What happens on both sides of a link while it copies: its clients, and changes to the source's topics.
 #pragma once
 
-#include "tests/simulation/links/link_driver.hpp"
+#include "tests/simulation/cluster/driver.hpp"
 #include "tests/simulation/transactions/transaction_checker.hpp"
 
 namespace troupe::simulation::cluster {
@@ -15,15 +15,13 @@ constexpr std::array linked_transactional_ids{"a", "b"};
 class link_workload {
 public:
   /// `producer_ids` counts the ids that any workload of the run has used.
-  link_workload(link_driver& driver, link_checker& link, std::int64_t& producer_ids)
-      : driver_(driver), link_(link), producer_ids_(producer_ids) {}
+  link_workload(driver& runs, link_checker& link, std::int64_t& producer_ids)
+      : driver_(runs), link_(link), producer_ids_(producer_ids) {}
 
-  /// Creates the plan's topics, and later moves replicas, leaders and voters.
-  void start_admin(site& at);
-  /// The pipelining producer of the other simulations, whose checks do not survive an unclean election or a failback.
-  void start_producer();
   void start_writer();
-  void start_transactions_and_groups();
+  void start_committer();
+  /// For the time after the source's own workloads have finished. Nothing but the link's audit checks them.
+  void start_transactions();
   /// With the id of the source's latest writer.
   void start_mirror_writer();
   void start_mirror_readers();
@@ -31,6 +29,7 @@ public:
   void change_source();
 
   void stop_source();
+  void stop_mirror() { remove(link_.mirror, at_mirror_); }
   /// Stops all clients and faults, and waits until both clusters are whole.
   void come_to_rest();
 
@@ -42,15 +41,16 @@ private:
   std::uint64_t seed() { return driver_.world.random.next(); }
   void delete_records(const place& where);
   void add_partition(const std::string& topic);
-  void change_config(const std::string& topic);
+  void change_config(const std::string& topic, const std::string& key, const std::string& value);
+  /// As a tool does that resets the configs of a compacted topic.
+  void let_records_expire();
 
-  link_driver& driver_;
+  driver& driver_;
   link_checker& link_;
   std::int64_t& producer_ids_;
   client_list at_source_;
   client_list at_mirror_;
-  client_list admins_;
-  bool has_producer_ = false;
+
   std::optional<transaction_checker> transactions_;
 };
 

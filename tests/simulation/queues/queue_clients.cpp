@@ -11,11 +11,11 @@
 #include "tests/simulation/queues/queue_workload.hpp"
 #include "tests/simulation/transactions/sequential_client.hpp"
 
+#include <ranges>
+
 namespace troupe::simulation::cluster {
 
 namespace {
-
-constexpr auto queue_group = "workers";
 
 std::map<std::int64_t, std::string> values_by_offset(const wire::record_slices& records) {
   std::map<std::int64_t, std::string> values;
@@ -39,8 +39,9 @@ protected:
   void pause(std::int32_t below_ms) {
     after(draw(below_ms), [this] { next(); });
   }
-  static destination coordinator() { return {coordinator_of(metadata::offsets_topic_name, queue_group)}; }
-  const std::string& dead_letters() const { return world_.drawn.topics.back().name; }
+  destination coordinator() const { return {coordinator_of(metadata::offsets_topic_name, group_)}; }
+  const topic_wish& topic() const { return world_.drawn.topic_of(workload::queue); }
+  const std::string& dead_letters() const { return world_.drawn.topic_of(workload::dead_letters).name; }
 
   /// As call(), but a final error fails the run.
   template <class Response>
@@ -51,31 +52,44 @@ protected:
   }
 
   queue_run& run_;
+  const std::string group_ = world_.drawn.own("workers");
 };
 
-/// Configures the group before __consumer_offsets exists, so that every broker that can serve it has the configs.
+/// Joins the group only once every broker that can serve it has its configs.
 class queue_producer final : public queue_client {
 public:
   using queue_client::queue_client;
 
 private:
-  void next() override { run_.topic.is_zero() ? configure() : finishing_ ? stop() : produce(); }
+  void next() override { run_.topic.is_zero() ? configure() : finishing_ ? stop() : produce_jobs(); }
 
   void configure() {
     constexpr std::int8_t group_resource = 32;
     wire::incremental_alter_configs_request request;
     request.resources.push_back({group_resource,
-                                 queue_group,
+                                 group_,
                                  {{std::string{metadata::dead_letter_topic_config}, 0, dead_letters()},
                                   {std::string{metadata::share_offset_reset_config}, 0, "earliest"},
                                   {"share.delivery.backoff.ms", 0, random_.one_in(2) ? "0" : "100"}}});
     require<wire::incremental_alter_configs_response>(
-        {{topic().name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; }, [this](auto&) { join(); });
+        {{topic().name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; },
+        [this](auto&) { after(200, [this] { await_configs(); }); });
+  }
+
+  void await_configs() {
+    if (!configured_in_)
+      configured_in_ =
+          std::ranges::max(world_.nodes | std::views::transform([](const auto& node) { return node->known_version; }));
+    if (std::ranges::all_of(
+            world_.nodes,
+            [this](const auto& node) { return !node->is_ready() || node->known_version >= *configured_in_; })
+        && world_.known.is_live(dead_letters()))
+      join();
   }
 
   void join() {
     require<wire::share_group_heartbeat_response>(
-        coordinator(), wire::share_group_heartbeat_request{queue_group, name(), 0, {}, {{topic().name}}},
+        coordinator(), wire::share_group_heartbeat_request{group_, name(), 0, {}, {{topic().name}}},
         [](auto& r) { return r.error_code; },
         [this](auto& r) {
           run_.topic = r.assignment.value().topic_partitions.at(0).topic_id;
@@ -83,26 +97,19 @@ private:
         });
   }
 
-  void produce() {
-    record::batch_builder builder;
-    std::vector<std::string> values(1 + random_.below(6));
-    for (auto& value : values) {
-      value = "job " + std::to_string(++count_);
-      if (!builder.add(world_.clock.wall(), value, value))
-        return wrong("cannot build a batch");
-    }
+  void produce_jobs() {
+    std::vector<std::pair<std::string, std::string>> jobs(1 + random_.below(6));
+    for (auto& [key, value] : jobs)
+      key = value = world_.drawn.own("job " + std::to_string(++count_));
     auto partition = draw(topic().partitions);
-    require<wire::produce_response>(
-        {{topic().name, partition}, 3, 12},
-        wire::produce_request{{}, -1, 2'000, {{topic().name, {}, {{partition, builder.build()}}}}},
-        [](auto& r) { return r.responses.at(0).partition_responses.at(0).error_code; },
-        [=, this](auto& r) {
-          for (auto at = r.responses[0].partition_responses[0].base_offset; const auto& value : values)
-            run_.checks.produced({partition, at++}, value);
-          pause(100);
-        });
+    produce({topic().name, partition}, jobs, [=, this](std::int64_t at) {
+      for (const auto& job : jobs)
+        run_.checks.produced({partition, at++}, job.second);
+      pause(100);
+    });
   }
 
+  std::optional<metadata::metadata_version> configured_in_;
   int count_ = 0;
 };
 
@@ -129,7 +136,7 @@ private:
 
   void heartbeat() {
     call<wire::share_group_heartbeat_response>(
-        coordinator(), wire::share_group_heartbeat_request{queue_group, member_, member_epoch_, {}, {{topic().name}}},
+        coordinator(), wire::share_group_heartbeat_request{group_, member_, member_epoch_, {}, {{topic().name}}},
         [](auto&) { return std::int16_t{0}; },
         [this](wire::error_code, auto& r) {
           if (r.error_code == 0 && (r.member_epoch < member_epoch_ || r.assignment.value().topic_partitions.empty()))
@@ -144,7 +151,7 @@ private:
       home_ = draw(topic().partitions);
     else if (random_.one_in(15))
       session_epoch_ = -1;
-    wire::share_fetch_request request{queue_group,
+    wire::share_fetch_request request{group_,
                                       member_,
                                       session_epoch_,
                                       draw(600),
@@ -188,8 +195,10 @@ private:
       session_epoch_ = 0;
     }
     for (auto where : ended)
-      if (where.partition == found.partition_index && found.acknowledge_error_code == 0)
+      if (where.partition == found.partition_index && found.acknowledge_error_code == 0) {
         run_.checks.confirmed(where);
+        world_.features.saw(feature::queues);
+      }
     auto values = values_by_offset(found.records);
     for (const auto& range : found.acquired_records)
       for (log_position where{found.partition_index, range.first_offset}; where.at <= range.last_offset; ++where.at) {
@@ -216,7 +225,7 @@ public:
 private:
   void next() override {
     require<wire::describe_share_group_offsets_response>(
-        coordinator(), wire::describe_share_group_offsets_request{{{queue_group, {}}}},
+        coordinator(), wire::describe_share_group_offsets_request{{{group_, {}}}},
         [](auto& r) { return r.groups.at(0).error_code; },
         [this](auto& r) {
           run_.is_drained =
@@ -231,7 +240,9 @@ private:
     request.topics.push_back({dead_letters(), {{0, -1, -1}}});
     require<wire::list_offsets_response>(
         {{dead_letters(), 0}}, request, [](auto& r) { return r.topics.at(0).partitions.at(0).error_code; },
-        [this](auto& r) { read(0, r.topics[0].partitions[0].offset); });
+        [this](auto& r) {
+          read(world_.known.facts({dead_letters(), 0}).first_offset, r.topics[0].partitions[0].offset);
+        });
   }
 
   void read(std::int64_t from, std::int64_t end) {

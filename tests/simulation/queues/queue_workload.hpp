@@ -1,5 +1,4 @@
-// The plan and the clients of a run with a share group. The plan's first topic is the queue, its second takes the dead
-// letters.
+// The plan and the clients of a run with a share group.
 #pragma once
 
 #include "tests/simulation/cluster/client.hpp"
@@ -7,7 +6,7 @@
 
 namespace troupe::simulation::cluster {
 
-plan draw_queue_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+void plan_queue(plan& drawn);
 
 /// What the clients of a run share.
 struct queue_run {

@@ -14,7 +14,8 @@ void local_log_checker::partition_logs::begin_copy(node_id node) {
 
 void local_log_checker::learn(const metadata::image_ptr& image) {
   image->for_each_topic([this](const metadata::topic& topic) {
-    if (auto policy = topic.configs.find("cleanup.policy"); policy != topic.configs.end() && policy->second != "delete")
+    if (auto policy = topic.configs.find("cleanup.policy");
+        (policy != topic.configs.end() && policy->second != "delete"))
       return;
     for (std::int32_t i = 0; const auto& state : topic.partitions) {
       auto& known = partitions_[{topic.id, partition_id{i}}];
@@ -22,7 +23,7 @@ void local_log_checker::learn(const metadata::image_ptr& image) {
       if (state.tier->is_tiered())
         known.tiered_end = std::max(known.tiered_end, state.tier->end);
       for (auto node : state.replicas)
-        if (std::ranges::count(known.replicas, node) == 0 && !known.logs.contains(node))
+        if (!known.replicas.empty() && std::ranges::count(known.replicas, node) == 0 && !known.logs.contains(node))
           known.begin_copy(node);
       known.replicas = state.replicas;
     }

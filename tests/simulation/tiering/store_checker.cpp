@@ -1,10 +1,19 @@
 #include "tests/simulation/tiering/store_checker.hpp"
 
 #include "runtime/base/cluster_lineage.hpp"
+#include "runtime/tier/history.hpp"
+#include "tests/simulation/cluster/plan.hpp"
 
 namespace troupe::simulation::cluster {
 
 namespace {
+
+result<std::string_view> content_of(const store_checker::bucket_objects& objects, const std::string& key) {
+  auto found = objects.find(key);
+  if (found == objects.end())
+    return fail(errc::not_found, key);
+  return found->second.view();
+}
 
 /// Empty for the cluster's own objects.
 std::string partition_folder_of(const std::string& key) {
@@ -23,13 +32,17 @@ void store_checker::learn(const metadata::image_ptr& image) {
     for (std::int32_t i = 0; const auto& one : topic.partitions) {
       const auto& folder = *live.insert(tier::partition_folder(cluster_id_, {topic.id, partition_id{i++}})).first;
       auto& known = partitions_[folder];
+      if (is_passing_copy(topic.name)) { // its original may remove the objects
+        deleted_.insert(folder);
+        continue;
+      }
       auto previous_epoch = std::exchange(known.epoch, one.leader_epoch);
       if (auto id = tier::id_of(folder, one.tier->manifest);
           id && id->epoch < previous_epoch && one.tier->manifest != known.committed.manifest)
         wrong(one.tier->manifest + " is committed in the later epoch " + std::to_string(previous_epoch.value()));
       if (std::exchange(known.committed, *one.tier) == *one.tier)
         continue;
-      if (auto found = references_of(known.committed))
+      if (auto found = references_of(objects_, known.committed))
         known.of_committed = std::move(found->keys);
       else
         wrong("commit " + std::to_string(known.committed.sequence) + " is unreadable: " + found.error().message());
@@ -38,22 +51,20 @@ void store_checker::learn(const metadata::image_ptr& image) {
   for (const auto& [folder, known] : partitions_)
     if (!live.contains(folder) && known.committed.sequence > 0)
       deleted_.insert(folder);
+  image->retired_topics().for_each(
+      [this](const topic_id& id, bool) { deleted_.insert(tier::topic_folder(cluster_id_, id)); });
 }
 
-bool store_checker::is_deleted(const std::string& key) const { return deleted_.contains(partition_folder_of(key)); }
-
-result<std::string_view> store_checker::content_of(const std::string& key) const {
-  auto found = objects_.find(key);
-  if (found == objects_.end())
-    return fail(errc::not_found, key);
-  return found->second.view();
+bool store_checker::is_deleted(const std::string& key) const {
+  return deleted_.contains(partition_folder_of(key))
+         || deleted_.contains(key.substr(0, key.find('/', key.find('/') + 1) + 1));
 }
 
-result<store_checker::references> store_checker::references_of(const metadata::tier_state& state) const {
+result<references> references_of(const store_checker::bucket_objects& objects, const metadata::tier_state& state) {
   references found;
   if (!state.has_records())
     return found;
-  auto listed = content_of(state.manifest).and_then(tier::decode_manifest);
+  auto listed = content_of(objects, state.manifest).and_then(tier::decode_manifest);
   if (!listed)
     return fail(std::move(listed));
   found.keys.insert(state.manifest);
@@ -61,14 +72,15 @@ result<store_checker::references> store_checker::references_of(const metadata::t
   for (const auto& part : tier::parts_from(listed->parts, state.start)) {
     result<tier::part_list> entries = tier::part_list{part};
     if (part.is_page)
-      entries = content_of(*found.keys.insert(listed->key_of(part)).first).and_then([&](std::string_view page) {
-        return tier::decode_page(page, part, listed->folders.size());
-      });
+      entries =
+          content_of(objects, *found.keys.insert(listed->key_of(part)).first).and_then([&](std::string_view page) {
+            return tier::decode_page(page, part, listed->folders.size());
+          });
     if (!entries)
       return fail(std::move(entries));
     for (const auto& entry : tier::parts_from(*entries, state.start)) {
       const auto& key = *found.keys.insert(listed->key_of(entry)).first;
-      if (auto content = content_of(key); !content)
+      if (auto content = content_of(objects, key); !content)
         return fail(std::move(content));
       found.data.emplace_back(key, entry);
       end = entry.base <= end ? entry.end : end;
@@ -83,10 +95,11 @@ result<store_checker::references> store_checker::references_of(const metadata::t
 result<void> store_checker::follow_head(partition_objects& partition, const std::string& key,
                                         std::string_view content) {
   auto state = tier::decode_head(content);
-  auto found = state.and_then([this](const metadata::tier_state& one) { return references_of(one); });
+  auto found = state.and_then([this](const metadata::tier_state& one) { return references_of(objects_, one); });
   if (!found)
     return fail(std::move(found));
   partition.head = key;
+  partition.head_state = *state;
   partition.of_head = std::move(found->keys);
   partition.of_head.insert(key);
   stored_range backup{key, true, state->start.value(), state->end.value()};
@@ -108,11 +121,23 @@ result<void> store_checker::follow_head(partition_objects& partition, const std:
   return {};
 }
 
+void store_checker::inherit() {
+  for (const auto& [key, content] : objects_)
+    inherited_.insert(key);
+  for (const auto& [key, content] : objects_)
+    if (auto found = partitions_.find(partition_folder_of(key)); found != partitions_.end())
+      if (auto name = tier::head_name_of(found->first, key);
+          name && tier::is_own(found->second.committed, *name)
+          && tier::has_same_content(tier::decode_head(content.view()).value(), found->second.committed))
+        before_put(key, content);
+}
+
 void store_checker::before_put(const std::string& key, const bytes& content) {
-  if (auto old = content_of(key); old && *old != content.view())
+  // Two brokers may write a snapshot in the same millisecond, and either will do.
+  if (auto old = content_of(objects_, key); old && *old != content.view() && !key.ends_with(".snapshot"))
     wrong(key + " is overwritten with other bytes");
   auto folder = partition_folder_of(key);
-  if (!tier::sequence_of_head(folder, key) || is_deleted(key) || key <= partitions_[folder].head)
+  if (!is_own(key) || !tier::sequence_of_head(folder, key) || is_deleted(key) || key <= partitions_[folder].head)
     return;
   if (auto followed = follow_head(partitions_[folder], key, content.view()); !followed)
     wrong("a restore from " + key + " fails: " + followed.error().message());
@@ -136,21 +161,32 @@ void store_checker::check_records(const topic_partition& partition, const known_
 }
 
 std::set<std::string> store_checker::unreferenced() const {
+  auto needed = inherited_;
+  for (const auto& [folder, known] : partitions_)
+    if (!is_deleted(folder)) {
+      needed.insert(known.of_head.begin(), known.of_head.end());
+      needed.insert(known.committed.manifest);
+    }
   std::set<std::string> keys;
-  for (const auto& [key, content] : objects_) {
-    auto folder = partition_folder_of(key);
-    auto found = partitions_.find(folder);
-    auto is_needed = found != partitions_.end() && !is_deleted(key)
-                     && (found->second.of_head.contains(key) || key == found->second.committed.manifest);
-    if (!folder.empty() && !is_needed)
+  for (const auto& [key, content] : objects_)
+    if (is_own(key) && !partition_folder_of(key).empty() && !needed.contains(key))
       keys.insert(key);
-  }
   return keys;
+}
+
+bool store_checker::may_stay(const std::string& key) const {
+  auto found = partitions_.find(partition_folder_of(key));
+  if (is_deleted(key) || found == partitions_.end())
+    return !is_deleted(key);
+  const auto& [folder, known] = *found;
+  auto id = tier::id_of(folder, key);
+  return id && tier::writer_of(*id) != known.committed.history.writer() && !tier::is_own(known.committed, *id);
 }
 
 std::string store_checker::first_stale_head() const {
   for (const auto& [folder, known] : partitions_)
-    if (known.committed.sequence > 0 && !is_deleted(folder) && known.head != tier::head_key(folder, known.committed))
+    if (known.committed.sequence > 0 && !is_deleted(folder)
+        && !tier::has_same_content(known.head_state, known.committed))
       return folder;
   return {};
 }

@@ -11,6 +11,13 @@
 
 namespace troupe::simulation::cluster {
 
+struct references {
+  std::set<std::string> keys;
+  std::vector<std::pair<std::string, tier::part>> data; ///< with their keys
+};
+/// The objects that a state leads to. Fails unless they all exist.
+result<references> references_of(const std::map<std::string, bytes>& objects, const metadata::tier_state& state);
+
 class store_checker {
 public:
   using bucket_objects = std::map<std::string, bytes>;
@@ -19,6 +26,8 @@ public:
 
   /// The newest committed metadata.
   void learn(const metadata::image_ptr& image);
+  /// After a disaster and the first learn(): begins with the heads of the committed states, and leaves the rest alone.
+  void inherit();
   void before_put(const std::string& key, const bytes& content);
   void before_remove(const std::string& key);
 
@@ -26,34 +35,33 @@ public:
   void check_records(const topic_partition& partition, const known_log& known);
   /// The objects that nothing refers to.
   std::set<std::string> unreferenced() const;
-  /// A partition whose highest head is not its committed state; empty if there is none.
+  /// Whether only `troupe tier clean` has to remove this orphan, because another history may have committed it.
+  bool may_stay(const std::string& key) const;
+  /// A partition whose highest head does not have the content of its committed state; empty if there is none.
   std::string first_stale_head() const;
 
 private:
-  struct references {
-    std::set<std::string> keys;
-    std::vector<std::pair<std::string, tier::part>> data; ///< with their keys
-  };
   struct partition_objects {
     leader_epoch epoch;
     metadata::tier_state committed;
     std::set<std::string> of_committed;
     std::string head;
+    metadata::tier_state head_state;
     std::set<std::string> of_head;
     std::vector<stored_range> ranges;
   };
 
-  result<std::string_view> content_of(const std::string& key) const;
-  result<references> references_of(const metadata::tier_state& state) const;
   result<void> follow_head(partition_objects& partition, const std::string& key, std::string_view content);
   bool is_deleted(const std::string& key) const;
+  bool is_own(const std::string& key) const { return key.starts_with(cluster_id_ + '/'); }
   void wrong(const std::string& why) { report_.fail(outcome::correctness, "store: " + why); }
 
   history& report_;
   const bucket_objects& objects_;
   std::string cluster_id_;
+  std::set<std::string> inherited_;
   std::map<std::string, partition_objects> partitions_;                  ///< by folder
-  std::set<std::string> deleted_;                                        ///< folders of partitions
+  std::set<std::string> deleted_;                                        ///< folders of partitions and topics
   std::map<std::string, std::shared_ptr<const object_records>> records_; ///< by key
 };
 

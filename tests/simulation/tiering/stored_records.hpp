@@ -20,6 +20,7 @@ struct known_record {
 struct known_log {
   std::map<std::int64_t, known_record> records;
   bool has_all_committed = false; ///< no other record can have been committed
+  std::int64_t from = 0;          ///< nothing is known of the records below
 };
 
 /// What a read_committed consumer gets from one data object, by offset.

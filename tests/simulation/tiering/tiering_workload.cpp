@@ -1,26 +1,17 @@
 #include "tests/simulation/tiering/tiering_workload.hpp"
 
 #include "runtime/wire/alter_configs.hpp"
-#include "tests/simulation/queues/queue_workload.hpp"
 #include "tests/simulation/transactions/sequential_client.hpp"
-#include "tests/simulation/transactions/workload.hpp"
-#include "tests/simulation/write_caching/caching_workload.hpp"
 
 namespace troupe::simulation::cluster {
 
 namespace {
 
-constexpr auto deleted_topic = "to-delete";
-
 enum class tier_mode : std::uint8_t { on, without_copies, off };
 
-std::int64_t within(random_source& random, std::int64_t least, std::int64_t most) {
-  return least + static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(most - least) + 1));
-}
-
-config_list tier_configs(const plan& drawn, tier_mode mode) {
+config_list tier_configs(const plan& drawn, const topic_wish& topic, tier_mode mode) {
   config_list configs{{"remote.log.copy.disable", mode == tier_mode::without_copies ? "true" : "false"}};
-  if (drawn.compaction)
+  if (topic.is_compacted)
     return configs;
   configs.insert(configs.end(),
                  {{"remote.storage.enable", mode == tier_mode::off ? "false" : "true"},
@@ -29,32 +20,17 @@ config_list tier_configs(const plan& drawn, tier_mode mode) {
   return configs;
 }
 
-/// The plan of another mode.
-plan draw_untiered_plan(std::uint64_t seed, std::int64_t fault_time_ms, random_source& random) {
-  auto compacts = seed % 4 == 3;
-  auto has_transactions = seed % 4 == 1 || (compacts && random.one_in(2));
-  auto caches = random.one_in(5);
-  for (;;) {
-    auto turn = random.below(1'000'000) * 3; // see draw_caching_plan()
-    auto drawn = seed % 4 == 2      ? draw_queue_plan(turn, fault_time_ms)
-                 : caches           ? draw_caching_plan(turn + (has_transactions ? 0 : 1), fault_time_ms)
-                 : has_transactions ? draw_transaction_plan(turn, fault_time_ms)
-                                    : draw_plan(turn, fault_time_ms);
-    if (drawn.compaction == compacts)
-      return drawn;
-  }
-}
-
 void draw_tier_nodes(plan& drawn, random_source& random) {
-  auto interval_ms = within(random, 200, 2'000);
+  auto interval_ms = between(random, 200, 2'000);
   // An object takes at most 1/64 of the budget, and the download cache holds four of those.
-  auto memory_bytes = random.one_in(2) ? within(random, 100'000, 1'000'000) : 0;
-  auto check_ms = within(random, 200, 2'000);
-  drawn.sizes.tier_page_objects = static_cast<std::size_t>(within(random, 2, 8));
+  auto memory_bytes = random.one_in(2) ? between(random, 100'000, 1'000'000) : 0;
+  auto check_ms = between(random, 200, 2'000);
+  drawn.sizes.tier_page_objects = static_cast<std::size_t>(between(random, 2, 8));
   for (auto& node : drawn.nodes) {
     node.object_store = "file:///simulated";
     node.remote_upload_interval_ms = interval_ms;
     node.remote_object_bytes = 64 * limits::kib;
+    node.remote_deletion_delay_ms = drawn.is_operated ? 40'000 : 0;
     node.memory_bytes = memory_bytes;
     node.log_retention_check_interval_ms = check_ms;
   }
@@ -65,7 +41,10 @@ public:
   tier_operator(const world_parts& world, std::uint64_t seed)
       : sequential_client(world, "tier operator", seed), plan_(*world.drawn.tiering),
         mode_(plan_.starts_late ? tier_mode::off : tier_mode::on) {
-    pause();
+    if (world.drawn.incarnation > 0) // the metadata may be of any earlier mode
+      change(tier_mode::on);
+    else
+      pause();
   }
 
   void finish() override {
@@ -82,9 +61,6 @@ private:
 
   void next() {
     is_paused_ = false;
-    if (auto* doomed = world_.known.find(deleted_topic);
-        doomed && doomed->state == topic_state::live && !finishing_ && random_.one_in(2))
-      doomed->state = topic_state::leaving;
     if (mode_ != tier_mode::on && (finishing_ || !random_.one_in(3)))
       change(tier_mode::on);
     else if (finishing_)
@@ -101,18 +77,27 @@ private:
     mode_ = mode;
     note(mode == tier_mode::on ? "enables tiering" : mode == tier_mode::off ? "disables tiering" : "stops copying");
     for (const auto& where : world_.known.live_places())
-      world_.known.facts(where).is_deleted_from |= mode == tier_mode::off;
+      if (mode == tier_mode::off && where.topic != doomed_topic) {
+        world_.known.facts(where).is_deleted_from = true;
+        world_.records.deleting(world_.drawn.name, where, INT64_MAX, std::nullopt);
+      }
     configure(0);
   }
 
   void configure(std::size_t index) {
     constexpr std::int8_t topic_resource = 2;
     const auto& topics = world_.drawn.topics;
-    if (index == topics.size() || topics[index].name == deleted_topic)
+    if (index == topics.size()) {
+      for (const auto& where : world_.known.live_places())
+        if (mode_ == tier_mode::on && where.topic != doomed_topic)
+          world_.records.stop_deleting(where);
       return pause();
+    }
+    if (topics[index].name == doomed_topic || (mode_ == tier_mode::off && topics[index].used_by != workload::plain))
+      return configure(index + 1); // only the plain clients expect a deletion
     wire::incremental_alter_configs_request request;
     request.resources.push_back({topic_resource, topics[index].name, {}});
-    for (auto& [key, value] : tier_configs(world_.drawn, mode_))
+    for (auto& [key, value] : tier_configs(world_.drawn, topics[index], mode_))
       request.resources.back().configs.push_back({key, 0, value});
     call<wire::incremental_alter_configs_response>(
         {{topics[index].name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; },
@@ -130,30 +115,26 @@ private:
 
 } // namespace
 
-plan draw_tiering_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
-  random_source random{seed ^ 0x71e4};
-  auto drawn = draw_untiered_plan(seed, fault_time_ms, random);
-  drawn.seed = seed;
+void plan_tiering(plan& drawn, random_source& random) {
   draw_tier_nodes(drawn, random);
   auto& tiering = drawn.tiering.emplace();
-  tiering.local_ms = within(random, 0, 3'000);
+  tiering.local_ms = between(random, 0, 3'000);
   for (auto fault : {&tiering_plan::is_slow, &tiering_plan::fails, &tiering_plan::has_outages, &tiering_plan::is_late})
     tiering.*fault = random.one_in(2);
   tiering.starts_late = random.one_in(5);
   tiering.stops_copying = random.one_in(5);
-  auto may_lose_records = !drawn.transactions && !drawn.queues;
-  tiering.disables = may_lose_records && !drawn.compaction && random.one_in(4);
+  tiering.disables = !drawn.has(feature::compaction) && random.one_in(4);
   drawn.deletions |= tiering.disables;
   if (random.one_in(3))
     drawn.reassignments = drawn.elections = true;
-  if (may_lose_records && !tiering.starts_late && random.one_in(3)) {
-    drawn.topics.push_back(drawn.topics.front());
-    drawn.topics.back().name = deleted_topic;
+  auto segment_ms = std::to_string(between(random, 200, 3'000));
+  for (auto& topic : drawn.topics) {
+    auto late_mode = topic.is_compacted ? tier_mode::without_copies : tier_mode::off;
+    auto starts_late = tiering.starts_late && topic.name != doomed_topic;
+    std::ranges::move(tier_configs(drawn, topic, starts_late ? late_mode : tier_mode::on),
+                      std::back_inserter(topic.configs));
+    topic.configs.emplace_back("segment.ms", segment_ms);
   }
-  auto first_mode = drawn.compaction ? tier_mode::without_copies : tier_mode::off;
-  drawn.topic_configs = tier_configs(drawn, tiering.starts_late ? first_mode : tier_mode::on);
-  drawn.topic_configs.emplace_back("segment.ms", std::to_string(within(random, 200, 3'000)));
-  return drawn;
 }
 
 std::unique_ptr<client> make_tier_operator(const world_parts& world, std::uint64_t seed) {

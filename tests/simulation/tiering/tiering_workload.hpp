@@ -5,10 +5,10 @@
 
 namespace troupe::simulation::cluster {
 
-/// Consecutive seeds take plain, transactional and share-group clients on tiered topics, and compacted topics, in turn.
-plan draw_tiering_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+/// After the workloads have added their topics. Compacted ones are backed up, and the others are tiered.
+void plan_tiering(plan& drawn, random_source& random);
 
-/// Turns tiering on and off and deletes a topic, as the plan says. It ends with all topics copied to the store.
+/// Turns tiering on and off, as the plan says. It ends with all topics copied to the store.
 std::unique_ptr<client> make_tier_operator(const world_parts& world, std::uint64_t seed);
 
 } // namespace troupe::simulation::cluster

@@ -14,16 +14,20 @@ public:
                    std::uint64_t seed)
       : sequential_client(world, audited_node ? "auditor " + std::to_string(*audited_node) : "reader", seed),
         checks_(checks), audited_node_(audited_node), self_(checks.add_reader(name())) {
+    for (std::int32_t i = 0; i < topic().partitions; ++i)
+      self_.positions[i] = world.known.facts({topic().name, i}).first_offset;
     after(0, [this] { next(); });
   }
 
 private:
+  const topic_wish& topic() const { return world_.drawn.topic_of(workload::transactions); }
+
   void next() {
     if (!audited_node_) {
       partition_ = draw(topic().partitions);
       return finishing_ ? stop() : fetch(draw(static_cast<int>(world_.nodes.size())));
     }
-    if (self_.positions[partition_] < end_)
+    if (partition_ >= 0 && self_.positions[partition_] < end_)
       return fetch(*audited_node_);
     if (++partition_ < topic().partitions)
       return find_end();
@@ -48,8 +52,8 @@ private:
       checks_.drained(self_, offsets_);
       return stop();
     }
-    std::string group = simulated_transactional_ids[offsets_.size()];
-    fetch_offset(group, [this, group](std::int64_t committed) {
+    auto group = world_.drawn.own(simulated_transactional_ids[offsets_.size()]);
+    fetch_offset(group, topic().name, [this, group](std::int64_t committed) {
       offsets_[group] = committed;
       check_groups();
     });

@@ -2,8 +2,10 @@
 
 #include "runtime/coordinator/shard.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/record/builder.hpp"
 #include "runtime/wire/find_coordinator.hpp"
 #include "runtime/wire/offset_fetch.hpp"
+#include "runtime/wire/produce.hpp"
 
 namespace troupe::simulation::cluster {
 
@@ -56,16 +58,36 @@ int sequential_client::find_leader(const place& of) {
 }
 
 place sequential_client::coordinator_of(std::string_view topic, const std::string& key) {
-  return {std::string{topic}, coordinator::partition_of(key, transaction_log_partitions)};
+  return {std::string{topic}, coordinator::partition_of(key, internal_topic_partitions)};
 }
 
-void sequential_client::fetch_offset(const std::string& group, std::function<void(std::int64_t)> then) {
+void sequential_client::produce(const place& where, const std::vector<std::pair<std::string, std::string>>& records,
+                                std::function<void(std::int64_t)> then) {
+  record::batch_builder builder;
+  auto sent = world_.clock.wall();
+  for (const auto& [key, value] : records)
+    CHECK(builder.add(sent, key, value).has_value(), "a small batch can be built");
+  call<wire::produce_response>(
+      {where, 3, 12}, wire::produce_request{{}, -1, 2'000, {{where.topic, {}, {{where.partition, builder.build()}}}}},
+      [](auto& r) { return r.responses.at(0).partition_responses.at(0).error_code; },
+      [=, this](wire::error_code code, auto& r) {
+        if (code != wire::error_code::none)
+          return wrong("unexpected " + status());
+        auto base = r.responses[0].partition_responses[0].base_offset;
+        for (auto at = base; const auto& [key, value] : records)
+          conserve(written(where, at++, key, value, sent));
+        then(base);
+      });
+}
+
+void sequential_client::fetch_offset(const std::string& group, const std::string& topic,
+                                     std::function<void(std::int64_t)> then) {
   constexpr wire::api_version stable_since = 7;
   wire::offset_fetch_request request;
   request.group_id = group;
   request.require_stable = true;
   auto& wanted = request.topics.emplace().emplace_back();
-  wanted.name = topic().name;
+  wanted.name = topic;
   wanted.partition_indexes = {0};
   call<wire::offset_fetch_response>(
       {coordinator_of(metadata::offsets_topic_name, group), stable_since, stable_since}, request,

@@ -9,8 +9,6 @@
 
 namespace troupe::simulation::cluster {
 
-constexpr std::int32_t transaction_log_partitions = 2; ///< of both internal topics
-
 class sequential_client : public client {
 public:
   using client::client;
@@ -54,9 +52,11 @@ protected:
     awaited_.reset();
   }
   /// The group's committed offset, with require_stable; 0 if it has none.
-  void fetch_offset(const std::string& group, std::function<void(std::int64_t)> then);
+  void fetch_offset(const std::string& group, const std::string& topic, std::function<void(std::int64_t)> then);
   static place coordinator_of(std::string_view topic, const std::string& key);
-  const topic_wish& topic() const { return world_.drawn.topics.front(); }
+  /// One batch without a producer id, so a retry may store it twice. `then` gets the offset that was acknowledged.
+  void produce(const place& where, const std::vector<std::pair<std::string, std::string>>& records,
+               std::function<void(std::int64_t)> then);
   std::int32_t draw(std::int32_t below) {
     return static_cast<std::int32_t>(random_.below(static_cast<std::uint64_t>(below)));
   }

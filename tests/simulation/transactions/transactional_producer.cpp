@@ -29,6 +29,7 @@ private:
   static constexpr auto top_error = [](auto& r) { return r.error_code; };
   static constexpr auto partition_error = [](auto& r) { return r.topics.at(0).partitions.at(0).error_code; };
 
+  const topic_wish& topic() const { return world_.drawn.topic_of(workload::transactions); }
   place coordinator() const { return coordinator_of(metadata::transaction_topic_name, id_); }
 
   /// The versions of the session's flow.
@@ -54,8 +55,11 @@ private:
   void failed(wire::error_code code) {
     auto commits_too_late =
         code == wire::error_code::invalid_txn_state && is_v2_ && current_ && current_->now == phase::commit_requested;
+    // After a recovery, its rival gets a new producer id instead of the next epoch.
+    auto has_lost_id = code == wire::error_code::invalid_producer_id_mapping
+                       && std::ranges::count(world_.drawn.lasting_faults, "lost-majority") > 0;
     if (code != wire::error_code::producer_fenced && code != wire::error_code::invalid_producer_epoch
-        && !commits_too_late)
+        && !commits_too_late && !has_lost_id)
       wrong("unexpected " + status());
     after(draw(8'000), [this] { init(random_.one_in(3) ? session_ : takeover); });
   }
@@ -67,6 +71,7 @@ private:
         [this](auto& r) {
           session_ = {r.producer_id, r.producer_epoch};
           checks_.initialized(session_);
+          world_.records.id_given(world_.drawn.name, "producer id", r.producer_id, id_);
           sequences_.clear();
           is_v2_ = random_.one_in(2);
           begin();
@@ -75,11 +80,12 @@ private:
 
   void begin() {
     current_ = &checks_.begin(name());
+    writes_.clear();
     note("begins " + current_->name + " as " + std::to_string(session_.first) + "/" + std::to_string(session_.second)
          + (is_v2_ ? " with KIP-890" : ""));
     if (random_.one_in(2))
       return write();
-    fetch_offset(id_, [this](std::int64_t input) {
+    fetch_offset(id_, topic().name, [this](std::int64_t input) {
       current_->input = {id_, input};
       write();
     });
@@ -121,9 +127,10 @@ private:
     }
     step<wire::produce_response>(
         to, request, [](auto& r) { return r.responses.at(0).partition_responses.at(0).error_code; },
-        [this, partition, content, by_zombie = checks_.is_zombie(session_)](auto& r) {
-          checks_.acknowledged(*current_, {partition, r.responses[0].partition_responses[0].base_offset}, content,
-                               by_zombie);
+        [this, partition, content, sent = world_.clock.wall(), by_zombie = checks_.is_zombie(session_)](auto& r) {
+          auto at = r.responses[0].partition_responses[0].base_offset;
+          checks_.acknowledged(*current_, {partition, at}, content, by_zombie);
+          writes_.push_back(written({topic().name, partition}, at, content.key, content.value, sent));
           if (has_recovered_)
             stop(); // the coordinator has to abort this one
           else if (random_.one_in(2))
@@ -162,8 +169,12 @@ private:
     step<wire::end_txn_response>(flow(coordinator(), 5),
                                  wire::end_txn_request{id_, session_.first, session_.second, commits}, top_error,
                                  [this, commits, needs_epoch, by_zombie = checks_.is_zombie(session_)](auto& r) {
-                                   if (commits)
+                                   if (commits) {
                                      checks_.committed(*current_, by_zombie);
+                                     world_.features.saw(feature::transactions);
+                                   }
+                                   for (auto& one : std::exchange(writes_, {}))
+                                     commits ? conserve(std::move(one)) : world_.records.aborted(std::move(one));
                                    has_recovered_ |= commits && finishing_;
                                    if (is_v2_) {
                                      session_ = {r.producer_id, r.producer_epoch};
@@ -183,6 +194,7 @@ private:
   bool has_recovered_ = false;
   std::map<std::int32_t, std::int32_t> sequences_;
   observed_transaction* current_ = nullptr;
+  std::vector<written_to> writes_; ///< of that one
 };
 
 } // namespace

@@ -11,7 +11,7 @@ namespace troupe::simulation::cluster {
 /// Each is shared by two producers, which fence each other. Each also names a consumer group.
 constexpr std::array<const char*, 3> simulated_transactional_ids{"a", "b", "c"};
 
-plan draw_transaction_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+void plan_transactions(plan& drawn, random_source& random);
 
 /// Commits, aborts, stalls, and leaves delayed requests behind, with KIP-890 or the older flow. Once the cluster is
 /// healed, it must commit again.

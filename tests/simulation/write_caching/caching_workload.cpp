@@ -6,7 +6,6 @@
 #include "runtime/wire/produce.hpp"
 #include "tests/simulation/reading.hpp"
 #include "tests/simulation/transactions/sequential_client.hpp"
-#include "tests/simulation/transactions/workload.hpp"
 
 namespace troupe::simulation::cluster {
 
@@ -19,30 +18,24 @@ std::int64_t up_to(random_source& random, std::uint64_t most) {
 }
 
 /// The usual clients and checks, on topics that can afford to lose one replica's cache.
-plan draw_minority_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
-  auto drawn = draw_large_plan(seed, fault_time_ms, 3 + static_cast<int>(random_source{seed}.below(2)));
-  drawn.topics.pop_back();
+void plan_minority(plan& drawn) {
   for (auto& topic : drawn.topics) {
     topic.replicas = 3;
     topic.min_insync = 2;
+    topic.is_cached = topic.used_by != workload::transactions && topic.used_by != workload::output;
   }
   drawn.blackouts = false;
   drawn.power_cuts |= !drawn.crashes;
-  return drawn;
 }
 
-plan draw_all_replicas_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
-  auto drawn = draw_plan(seed, fault_time_ms);
-  drawn.producers = drawn.consumers = 0;
-  drawn.deletions = drawn.retention = drawn.compaction = false; // the checker needs every record
-  for (auto& node : drawn.nodes)
-    node.log_retention_ms = -1;
-  drawn.topics.resize(1);
-  drawn.topics.push_back(drawn.topics.front());
-  drawn.topics.back().name = always_synced_topic;
-  drawn.topics.back().partitions = 1;
+/// Only the window's clients can tell an allowed loss. Transactions must be synced all the same.
+void plan_all_replicas(plan& drawn) {
+  for (auto& topic : drawn.topics)
+    if (topic.used_by != workload::transactions && topic.used_by != workload::output)
+      topic.configs.emplace_back("write.caching", "false");
+  drawn.add_topic("cached", drawn.topics.front().partitions, workload::window).is_cached = true;
+  drawn.add_topic(always_synced_topic, 1, workload::window);
   drawn.blackouts = true;
-  return drawn;
 }
 
 class window_client : public sequential_client {
@@ -50,7 +43,7 @@ public:
   window_client(const world_parts& world, window_checker& checks, std::string name, std::uint64_t seed)
       : sequential_client(world, std::move(name), seed), checks_(checks) {
     for (const auto& wish : world.drawn.topics)
-      for (std::int32_t i = 0; i < wish.partitions; ++i)
+      for (std::int32_t i = 0; wish.used_by == workload::window && i < wish.partitions; ++i)
         places_.push_back({wish.name, i});
     pause(1);
   }
@@ -109,19 +102,10 @@ private:
     auto where = any_place();
     auto now = world_.clock.wall();
     auto value = world_.known.of(world_.known.invent(random_, where, 0, now, world_.drawn.padding_max_bytes)).value;
-    record::batch_builder builder;
-    if (!builder.add(now, "key", value))
-      return wrong("cannot build a batch");
-    call<wire::produce_response>(
-        {where, 3, 12}, wire::produce_request{{}, -1, 2'000, {{where.topic, {}, {{where.partition, builder.build()}}}}},
-        [](auto& r) { return r.responses.at(0).partition_responses.at(0).error_code; },
-        [this, where, value, sent_ms = world_.clock.ms()](wire::error_code code, auto& r) {
-          if (code != wire::error_code::none)
-            return wrong("unexpected " + status());
-          auto base = r.responses[0].partition_responses[0].base_offset;
-          checks_.acknowledged(where, {base, value, sent_ms, world_.clock.ms()});
-          pause(random_.one_in(50) ? 3'000 : 30);
-        });
+    produce(where, {{"key", value}}, [this, where, value, sent_ms = world_.clock.ms()](std::int64_t base) {
+      checks_.acknowledged(where, {base, value, sent_ms, world_.clock.ms()});
+      pause(random_.one_in(50) ? 3'000 : 30);
+    });
   }
 };
 
@@ -135,7 +119,7 @@ private:
     if (finishing_)
       return stop();
     auto where = any_place();
-    fetch(where, std::max<std::int64_t>(ends_[where] - draw(30), 0), [this, where](auto values) {
+    fetch(where, std::max(ends_[where] - draw(30), world_.known.facts(where).first_offset), [this, where](auto values) {
       if (!values || !values->empty())
         ends_[where] = values ? values->rbegin()->first + 1 : 0;
       pause(100);
@@ -162,7 +146,7 @@ private:
   }
 
   void read_up_to(std::int64_t end) {
-    auto from = log_.empty() ? 0 : log_.rbegin()->first + 1;
+    auto from = log_.empty() ? world_.known.facts(places_.back()).first_offset : log_.rbegin()->first + 1;
     if (from >= end) {
       checks_.drained(places_.back(), std::exchange(log_, {}));
       places_.pop_back();
@@ -188,11 +172,17 @@ private:
     constexpr std::int8_t topic_resource = 2;
     if (finishing_)
       return stop();
+    // Where any number of replicas may fail, the other topics must stay synced.
+    const auto& name =
+        world_.drawn
+            .topic_of(world_.drawn.tests(caching_plan::test::minority)               ? workload::plain
+                      : world_.drawn.has(feature::transactions) && random_.one_in(2) ? workload::transactions
+                                                                                     : workload::window)
+            .name;
     wire::incremental_alter_configs_request request;
-    request.resources.push_back(
-        {topic_resource, topic().name, {{"write.caching", 0, random_.one_in(3) ? "false" : "true"}}});
+    request.resources.push_back({topic_resource, name, {{"write.caching", 0, random_.one_in(3) ? "false" : "true"}}});
     call<wire::incremental_alter_configs_response>(
-        {{topic().name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; },
+        {{name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; },
         [this](wire::error_code code, auto&) {
           code == wire::error_code::none ? pause(4'000) : wrong("unexpected " + status());
         });
@@ -201,15 +191,11 @@ private:
 
 } // namespace
 
-plan draw_caching_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
-  using enum caching_plan::test;
-  auto kind = std::array{transactions, minority, all_replicas}[seed % 3];
-  auto drawn = kind == minority       ? draw_minority_plan(seed, fault_time_ms)
-               : kind == all_replicas ? draw_all_replicas_plan(seed, fault_time_ms)
-                                      : draw_transaction_plan(seed, fault_time_ms);
-  drawn.blackouts |= kind == transactions;
-  random_source random{~seed};
-  auto disk_ms = random.one_in(3) ? up_to(random, kind == all_replicas ? 80 : 20) : 0;
+void plan_caching(plan& drawn, caching_plan::test kind, random_source& random) {
+  auto is_minority = kind == caching_plan::test::minority;
+  (is_minority ? plan_minority : plan_all_replicas)(drawn);
+  auto is_busy = drawn.features.meets({feature::transactions, feature::queues, feature::links, feature::actor});
+  auto disk_ms = random.one_in(3) && drawn.lasting_faults.empty() ? up_to(random, is_minority || is_busy ? 20 : 80) : 0;
   auto flush_ms = up_to(random, disk_ms > 0 || random.one_in(4) ? 100 : 5'000); // a slow disk is to fall behind
   drawn.caching = {kind, flush_ms, random.one_in(3) ? up_to(random, 8'000) : 1'000'000, disk_ms, random.one_in(3)};
   drawn.pauses &= drawn.caching->disk_ms == 0; // a job that waits for its disk cannot be paused
@@ -220,21 +206,28 @@ plan draw_caching_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
     node.broker_configs = {{"write.caching", "true"},
                            {"log.flush.interval.ms", std::to_string(drawn.caching->flush_ms)},
                            {"log.flush.interval.bytes", std::to_string(drawn.caching->flush_bytes)}};
-  return drawn;
 }
 
 window_promise window_promise_of(const plan& drawn) {
   auto caching = drawn.caching.value_or(caching_plan{});
-  return {caching.flush_ms, caching.flush_bytes, caching.disk_ms == 0 && !drawn.pauses && !drawn.full_disks,
+  return {caching.flush_ms, caching.flush_bytes,
+          caching.disk_ms == 0 && !drawn.pauses && !drawn.full_disks && drawn.lasting_faults.empty(),
           always_synced_topic};
 }
 
-std::vector<checker_factory> checkers_omitted_in(const plan& drawn) {
+std::vector<judge::exemption> exemptions_in(const plan& drawn) {
+  auto is_cached = [&drawn](const std::string& topic) {
+    auto found = std::ranges::find(drawn.topics, topic, &topic_wish::name);
+    return found == drawn.topics.end() ? drawn.tests(caching_plan::test::minority) && !topic.starts_with('_')
+                                       : found->is_cached;
+  };
+  // A restored topic's records are committed as soon as its leader has them: any other would load them too.
+  auto may_be_unsynced = [is_cached](const std::string& topic) {
+    return is_cached(topic) || topic.find('.') != std::string::npos;
+  };
   if (drawn.tests(caching_plan::test::minority))
-    return {make_durable_checker};
-  if (drawn.tests(caching_plan::test::all_replicas))
-    return {make_durable_checker, make_divergence_checker};
-  return {};
+    return {{make_durable_checker, may_be_unsynced}};
+  return {{make_durable_checker, may_be_unsynced}, {make_divergence_checker, is_cached}};
 }
 
 void add_caching_clients(std::vector<std::unique_ptr<client>>& to, const world_parts& world, window_checker& checks,

@@ -6,10 +6,11 @@
 
 namespace troupe::simulation::cluster {
 
-/// Consecutive seeds take the kinds of caching_plan::test in turn.
-plan draw_caching_plan(std::uint64_t seed, std::int64_t fault_time_ms);
+/// After the other workloads have added their topics.
+void plan_caching(plan& drawn, caching_plan::test kind, random_source& random);
 window_promise window_promise_of(const plan& drawn);
-std::vector<checker_factory> checkers_omitted_in(const plan& drawn);
+/// The checks that do not hold for cached topics.
+std::vector<judge::exemption> exemptions_in(const plan& drawn);
 
 /// Adds the clients that the plan has besides the usual ones.
 void add_caching_clients(std::vector<std::unique_ptr<client>>& to, const world_parts& world, window_checker& checks,

@@ -24,7 +24,8 @@ public:
       return;
     newest_ = event.image;
     for (auto& [whose, known] : replicas_)
-      if (!is_replica(whose.first, whose.second))
+      if (!is_replica(whose.first, whose.second)
+          || std::ranges::count(state_of(whose.second)->offline, whose.first) > 0)
         known = {.since = removed_in(whose.second)};
     for (auto& [whose, known] : replicas_)
       if (known.suspect_in && *known.suspect_in != state_of(whose.second)->partition_epoch)
@@ -98,9 +99,11 @@ private:
     const auto& configs = newest_->find_topic(event.where.topic)->configs;
     const auto& state = *state_of(event.where);
     auto policy = configs.find("cleanup.policy");
-    return policy != configs.end() && policy->second.find("compact") != std::string::npos
-           && std::ranges::count(state.isr, event.node) + std::ranges::count(state.elr, event.node) == 0
-           && batches_of(event.node, event.where, 0, event.at).empty();
+    if (policy == configs.end() || policy->second.find("compact") == std::string::npos
+        || std::ranges::count(state.isr, event.node) + std::ranges::count(state.elr, event.node) > 0)
+      return false;
+    disks().look_at(event.node); // for its log start
+    return batches_of(event.node, event.where, 0, event.at).empty();
   }
 
   void judge(replica& known) {

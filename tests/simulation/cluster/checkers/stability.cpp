@@ -48,7 +48,7 @@ private:
   void compare(const fault_began& limits, const place& where, const metadata::partition& was,
                const metadata::partition& now) {
     auto name = "stability: " + where.to_string();
-    if (is_settled_ && was != now)
+    if (is_settled_ && was.partition_epoch != now.partition_epoch)
       too_late(name + " changed its leader, ISR or replicas after the cluster had settled");
     else if (was.leader != now.leader && ++elections_[where] > limits.elections_max)
       too_late(name + " changed its leader " + std::to_string(elections_[where]) + " times");

@@ -1,8 +1,8 @@
 // Nodes that are added, drained, or lost for good.
-#include "runtime/recovery/markers.hpp"
-#include "runtime/recovery/quorum_recovery.hpp"
 #include "tests/simulation/cluster/healing/lasting_fault.hpp"
 #include "tests/simulation/cluster/healing/operator_client.hpp"
+#include "tests/simulation/cluster/stored.hpp"
+#include "tests/simulation/disasters/recovery.hpp"
 
 #include <algorithm>
 #include <map>
@@ -24,19 +24,30 @@ void turn_on_balancing(plan& drawn, random_source& random) {
   }
 }
 
+/// For the balancer they rank above even counts.
+void forget_racks(plan& drawn) {
+  drawn.racks = false;
+  for (auto& node : drawn.nodes)
+    node.rack = config::node_options{}.rack;
+}
+
 void plan_a_spare(plan& drawn, random_source& random) {
+  forget_racks(drawn);
   turn_on_balancing(drawn, random);
   drawn.nodes[static_cast<std::size_t>(add_spare(drawn, "broker"))].is_spare_controller = true;
 }
 
 /// A drain needs no auto_balance.
 void plan_a_drain(plan& drawn, random_source& random) {
+  forget_racks(drawn);
   if (random.one_in(2))
     turn_on_balancing(drawn, random);
 }
 
 /// Two lost nodes must not hold all replicas of a partition.
-void plan_a_recovery(plan& drawn, random_source&) { drawn.topics.resize(1); }
+void plan_a_recovery(plan& drawn, random_source&) {
+  std::erase_if(drawn.topics, [](const topic_wish& one) { return one.replicas < 3; });
+}
 
 class node_change : public lasting_fault {
 public:
@@ -66,6 +77,14 @@ protected:
       return {};
     restarts_ = draw_victim(false);
     return {{node(*restarts_).id()}};
+  }
+
+  void undrain(int place) {
+    operator_->set_drained(node(place).id(), false);
+    auto refills = node(place).options().auto_balance;
+    parts_.run_until("the undrain", reaction_max_ms(), [&]() -> std::string {
+      return !operator_->is_done() ? " it was not accepted;" : refills ? imbalance() : "";
+    });
   }
 
   int replicas_on(int place) const {
@@ -178,13 +197,7 @@ public:
       parts_.world.report.fail(outcome::correctness, "drain: a drained broker got a new replica");
   }
 
-  void end() override {
-    operator_->set_drained(node(victim_).id(), false);
-    auto refills = node(victim_).options().auto_balance;
-    parts_.run_until("the undrain", reaction_max_ms(), [&]() -> std::string {
-      return !operator_->is_done() ? " it was not accepted;" : refills ? imbalance() : "";
-    });
-  }
+  void end() override { undrain(victim_); }
 
 private:
   int victim_ = draw_victim(true);
@@ -227,33 +240,105 @@ public:
 
 private:
   result<void> recover(int survivor, const std::vector<int>& stopped) {
-    auto& first = node(survivor);
-    auto planned =
-        recovery::plan_recovery(first.disk(), first.options().data_directory, first.id(), first.clock().wall());
-    auto done = planned.and_then([&](const auto& plan) { return recovery::recover(first.disk(), plan); });
+    auto planned = recover_quorum(node(survivor));
+    auto done = planned.map([](const auto&) {});
     for (auto place : stopped)
       if (done && place != survivor)
-        done = rejoin(node(place), planned->lineage);
+        done = rejoin_quorum(node(place), planned->lineage);
     return done;
   }
+};
 
-  /// The simulated network has no handshake, in which a real node finds that it is fenced.
-  static result<void> rejoin(member& one, const cluster_lineage& lineage) {
-    const auto& directory = one.options().data_directory;
-    return recovery::write_marker(one.disk(), directory, recovery::marker::fenced, lineage)
-        .and_then([&] { return recovery::plan_rejoin(one.disk(), directory, one.id()); })
-        .and_then([&](const auto& plan) { return recovery::rejoin(one.disk(), plan); });
+/// A broker's disk fills up, and the operator drains it to make room.
+class full_broker final : public node_change {
+public:
+  using node_change::node_change;
+
+  fault_began begin() override {
+    note(victim_, "its disk fills up, and it is drained");
+    node(victim_).disk().set_capacity(node(victim_).disk().used_bytes());
+    parts_.run_for(between(0, 10'000));
+    operator_->set_drained(node(victim_).id(), true);
+    return {{node(victim_).id()}};
+  }
+
+  std::string missing() override {
+    auto copies = copies_on(node(victim_));
+    if (!copies)
+      return " its disk cannot be read;";
+    return still_holds(victim_) + (copies->empty() ? "" : " it still has " + copies->begin()->second.file + ";");
+  }
+
+  void end() override {
+    node(victim_).disk().set_capacity(UINT64_MAX);
+    undrain(victim_);
+  }
+
+private:
+  int victim_ = draw_victim(true);
+};
+
+/// All disks fill up together, and the operator deletes records to make room.
+class full_cluster final : public lasting_fault {
+public:
+  using lasting_fault::lasting_fault;
+
+  fault_began begin() override {
+    parts_.world.report.note("fault: all disks fill up");
+    fault_began limits{.affected = {}, .write_max_ms = 20'000, .stale_max_ms = std::nullopt};
+    for (auto place : running(true)) {
+      node(place).disk().set_capacity(node(place).disk().used_bytes() + parts_.random.below(20'000));
+      limits.affected.push_back(node(place).id());
+    }
+    parts_.run_for(between(5'000, 15'000));
+    for (const auto& where : parts_.world.known.live_places())
+      delete_records(where);
+    for (auto place : running(true))
+      node(place).disk().set_capacity(UINT64_MAX);
+    parts_.run_until("the brokers to serve again", settling_ms, [this] { return parts_.nodes.what_is_missing(); });
+    return limits;
+  }
+
+private:
+  static constexpr std::int64_t settling_ms = 90'000;
+
+  void delete_records(const place& where) {
+    auto& facts = parts_.world.known.facts(where);
+    auto before = facts.acknowledged_end;
+    facts.is_deleted_from = true;
+    parts_.world.records.deleting(parts_.world.drawn.name, where, before, 0);
+    parts_.runs.await_admin(parts_.at, "DeleteRecords on full disks in " + where.to_string(), [&](admin_client& admin) {
+      return admin.delete_records(where.topic, {{partition_id{where.partition}, offset{before}}})
+          .and_then([](const auto& all) { return all.at(0).to_result(); });
+    });
   }
 };
+
+/// As large as a real one, since uploads keep changing the metadata.
+void plan_reserve(plan& drawn, random_source&) { drawn.sizes.disk_reserve_bytes = 8 * limits::mib; }
+
+void plan_deletions(plan& drawn, random_source& random) {
+  plan_reserve(drawn, random);
+  drawn.deletions = true;
+}
 
 } // namespace
 
 std::vector<lasting_fault_kind> changing_node_faults() {
-  return {{"new-broker", 3, make_fault<new_broker>, plan_a_spare},
-          {"lost-broker", 4, make_fault<lost_broker>, plan_a_spare},
-          {"lost-voter", 3, make_fault<lost_voter>, plan_a_spare},
+  // A cached partition could wait for the lost node. The disaster of the same name has those features.
+  return {{"new-broker", 3, make_fault<new_broker>, plan_a_spare, {feature::balancing}},
+          {"lost-broker", 4, make_fault<lost_broker>, plan_a_spare, {feature::balancing}, {feature::caching}},
+          {"lost-voter", 3, make_fault<lost_voter>, plan_a_spare, {feature::balancing}, {feature::caching}},
           {"drain", 4, make_fault<drained_broker>, plan_a_drain},
-          {"lost-majority", 3, make_fault<lost_majority>, plan_a_recovery}};
+          {"lost-majority",
+           3,
+           make_fault<lost_majority>,
+           plan_a_recovery,
+           {},
+           {feature::caching, feature::tiering, feature::balancing},
+           true},
+          {"full-broker", 4, make_fault<full_broker>, plan_reserve, {}, {}, true},
+          {"full-cluster", 3, make_fault<full_cluster>, plan_deletions, {}, {feature::caching}, true}};
 }
 
 } // namespace troupe::simulation::cluster

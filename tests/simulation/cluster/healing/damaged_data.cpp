@@ -10,7 +10,6 @@ namespace troupe::simulation::cluster {
 namespace {
 
 constexpr std::int64_t scan_interval_ms = 10'000;
-constexpr const char* second_directory = "second";
 
 void flush_early(plan& drawn) {
   drawn.sizes.log.flush_ms = std::min<std::int64_t>(drawn.sizes.log.flush_ms, 500);
@@ -21,17 +20,15 @@ void flush_early(plan& drawn) {
 void plan_a_scan(plan& drawn, random_source&) {
   flush_early(drawn);
   drawn.consumers = 0;
-  drawn.rot = true;
-  for (auto& node : drawn.nodes)
+  drawn.damages_segments = true;
+  drawn.retention = drawn.deletions = false;
+  for (auto& node : drawn.nodes) {
     node.log_scan_interval_ms = scan_interval_ms;
+    node.log_retention_ms = -1;
+  }
 }
 
-void plan_two_directories(plan& drawn, random_source&) {
-  flush_early(drawn);
-  for (auto& node : drawn.nodes)
-    if (node.is_broker())
-      node.extra_data_directories = second_directory;
-}
+void plan_two_directories(plan& drawn, random_source&) { flush_early(drawn); }
 
 /// The broker must find the damage by itself and have all its batches again, byte for byte.
 class silent_damage : public lasting_fault {
@@ -40,7 +37,10 @@ public:
 
   fault_began begin() override {
     parts_.run_until("a batch in a segment", scan_interval_ms, [this] {
+      if (!has_plain_replica()) // it was down when the topic was created
+        victim_ = draw_victim(true);
       sound_ = copies_on(node(victim_)).value_or(stored_copies{});
+      std::erase_if(sound_, [this](const auto& one) { return !is_plain(one.first.first); });
       return sound_.empty() ? " there is none;" : "";
     });
     if (!sound_.empty())
@@ -51,7 +51,8 @@ public:
   std::string missing() override {
     auto now = copies_on(node(victim_)).value_or(stored_copies{});
     for (const auto& [where, copy] : sound_)
-      if (auto found = now.find(where); found == now.end() || found->second.bytes != copy.bytes)
+      if (auto found = now.find(where);
+          (found == now.end() || found->second.bytes != copy.bytes) && is_still_local(where))
         return " " + copy.file + " is damaged at " + std::to_string(copy.position) + ";";
     return {};
   }
@@ -64,6 +65,22 @@ protected:
   test::simulated_file_system& disk() const { return node(victim_).disk(); }
 
 private:
+  bool is_plain(const topic_partition& name) const {
+    const auto* topic = image().find_topic(name.topic);
+    return topic && topic->name == parts_.world.drawn.topics.front().name;
+  }
+
+  bool has_plain_replica() const {
+    return std::ranges::any_of(
+        image().find_topic(parts_.world.drawn.topics.front().name)->partitions,
+        [this](const auto& one) { return std::ranges::count(one.replicas, node(victim_).id()) > 0; });
+  }
+
+  /// A batch that is in the object store may leave the disk.
+  bool is_still_local(const stored_copies::key_type& batch) const {
+    return batch.second >= image().find_partition(batch.first)->tier->end.value();
+  }
+
   int victim_ = draw_victim(true);
   stored_copies sound_;
 };
@@ -136,10 +153,13 @@ private:
 } // namespace
 
 std::vector<lasting_fault_kind> damaged_data_faults() {
-  return {{"corruption", 3, make_fault<flipped_bit>, plan_a_scan},
-          {"unreadable-sector", 3, make_fault<unreadable_sector>, plan_a_scan},
-          {"missing-segment", 3, make_fault<missing_segment>, plan_a_scan},
-          {"failed-directory", 3, make_fault<failed_directory>, plan_two_directories}};
+  // A compacted segment cannot be repaired, and a move takes the replica away.
+  const feature_set not_scanned{feature::compaction, feature::balancing};
+  return {
+      {"corruption", 3, make_fault<flipped_bit>, plan_a_scan, {}, not_scanned},
+      {"unreadable-sector", 3, make_fault<unreadable_sector>, plan_a_scan, {}, not_scanned},
+      {"missing-segment", 3, make_fault<missing_segment>, plan_a_scan, {}, not_scanned},
+      {"failed-directory", 3, make_fault<failed_directory>, plan_two_directories, {feature::directories}, {}, true}};
 }
 
 } // namespace troupe::simulation::cluster

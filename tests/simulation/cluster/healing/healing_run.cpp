@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/healing/healing_run.hpp"
 
+#include "tests/simulation/cluster/driver.hpp"
 #include "tests/simulation/cluster/producer.hpp"
 
 #include <algorithm>
@@ -34,16 +35,40 @@ public:
     parts_.run_for(warm_up_ms);
     if (world_.report.failed())
       return;
-    endure(*make_lasting_fault(parts_));
+    const auto& names = world_.drawn.lasting_faults;
+    if (names.size() > 1 || !world_.drawn.is_calm)
+      return endure_together(names);
+    endure(*fault_kind(names[0]).make(parts_));
     parts_.run_until("the cluster to settle", settling_max_ms, [this] { return unsettled() + recent_change(); });
     world_.cluster_checks.on(cluster_settled{});
     parts_.run_for(quiet_ms);
   }
 
 private:
+  void endure_together(const std::vector<std::string>& names) {
+    std::vector<lasting_fault_ptr> all;
+    for (const auto& name : names) {
+      all.emplace_back(fault_kind(name).make(parts_))->begin();
+      lasting_.push_back(all.back().get());
+    }
+    if (!world_.drawn.is_calm)
+      parts_.runs.resume_faults();
+    parts_.run_for(world_.drawn.fault_time_ms / 2);
+    lasting_.clear();
+    world_.report.note("fault: ends");
+    for (std::size_t i = 0; i < all.size(); ++i)
+      if (is_sickness(names[i]))
+        all[i]->end();
+    parts_.runs.heal();
+    if (is_sickness(names[0]))
+      return;
+    parts_.run_until("the cluster to react", settling_max_ms, [&] { return all[0]->missing(); });
+    all[0]->end();
+  }
+
   void endure(lasting_fault& fault) {
     world_.cluster_checks.on(fault.begin());
-    lasting_ = &fault;
+    lasting_ = {&fault};
     next_probe_ms_ = world_.clock.ms();
     auto end_ms = world_.clock.ms() + world_.drawn.fault_time_ms;
     auto await_reaction = [&] {
@@ -55,14 +80,14 @@ private:
     parts_.run_until("a new topic", creation_max_ms, [this] { return missing_topics(); });
     parts_.run_for(end_ms - world_.clock.ms());
     await_reaction();
-    lasting_ = nullptr;
+    lasting_.clear();
     world_.report.note("fault: ends");
     fault.end();
   }
 
   void after_turn(std::optional<int> node) {
-    if (lasting_)
-      lasting_->after_turn(node);
+    for (auto* one : lasting_)
+      one->after_turn(node);
     if (node)
       return;
     auto now = world_.clock.ms();
@@ -92,7 +117,8 @@ private:
   std::string missing_topics() const {
     std::string text;
     for (const auto& topic : world_.known.topics())
-      if (topic.state != topic_state::live || !parts_.nodes.newest()->find_topic(topic.name))
+      if (topic.state != topic_state::gone
+          && (topic.state != topic_state::live || !parts_.nodes.newest()->find_topic(topic.name)))
         text += " " + topic.name + " does not exist;";
     return text;
   }
@@ -120,9 +146,9 @@ private:
 
   healing_parts parts_;
   world_parts world_;
-  lasting_fault* lasting_ = nullptr;
+  std::vector<lasting_fault*> lasting_;
   std::map<std::string, std::int64_t> probes_; ///< when each unfinished one began, by name
-  int next_probe_ = 10'000;
+  int next_probe_ = first_producer(world_.drawn) + 10'000;
   std::int64_t next_probe_ms_ = INT64_MAX;
   std::int64_t changes_ = -1;
   std::int64_t changed_at_ms_ = 0;
@@ -130,6 +156,16 @@ private:
 
 } // namespace
 
-void run_lasting_fault(const healing_parts& parts) { healing_run{parts}.run(); }
+void run_lasting_faults(driver& runs, site& at) {
+  auto turn = [&] {
+    auto process = runs.turn();
+    return process ? std::optional{*process - at.drawn.first_process} : std::nullopt;
+  };
+  at.drawn.endures = true;
+  runs.heal();
+  healing_run{{runs, at, at.parts(), at.faults, at.network, runs.world.blocking, at.controller, at.clients,
+               runs.world.random, turn}}
+      .run();
+}
 
 } // namespace troupe::simulation::cluster

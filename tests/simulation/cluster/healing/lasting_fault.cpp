@@ -13,11 +13,6 @@ std::vector<lasting_fault_kind> all_fault_kinds() {
   return all;
 }
 
-lasting_fault_kind fault_kind(const std::string& name) {
-  auto all = all_fault_kinds();
-  return *std::ranges::find(all, name, &lasting_fault_kind::name);
-}
-
 } // namespace
 
 std::vector<std::string> lasting_fault_names() {
@@ -27,20 +22,41 @@ std::vector<std::string> lasting_fault_names() {
   return names;
 }
 
-plan draw_healing_plan(std::uint64_t seed, std::int64_t fault_time_ms, const std::string& fault) {
-  auto names = lasting_fault_names();
-  auto kind = fault_kind(fault.empty() ? names[(seed - 1) % names.size()] : fault);
-  random_source random{seed ^ 0x4ea1};
-  auto brokers = kind.brokers_min + (random.one_in(3) ? 1 : 0);
-  auto drawn = draw_calm_plan(seed, fault_time_ms, brokers, random.one_in(4));
-  drawn.lasting_fault = kind.name;
-  if (kind.prepare)
-    kind.prepare(drawn, random);
-  return drawn;
+lasting_fault_kind fault_kind(const std::string& name) {
+  auto all = all_fault_kinds();
+  return *std::ranges::find(all, name, &lasting_fault_kind::name);
 }
 
-lasting_fault_ptr make_lasting_fault(const healing_parts& parts) {
-  return fault_kind(parts.world.drawn.lasting_fault).make(parts);
+bool is_sickness(const std::string& fault) {
+  return std::ranges::count(sick_node_faults(), fault, &lasting_fault_kind::name) > 0;
+}
+
+std::vector<lasting_fault_kind> draw_lasting_faults(std::uint64_t seed, const std::string& fault, bool only_one,
+                                                    const feature_set& wanted, random_source& random) {
+  auto all = all_fault_kinds();
+  std::erase_if(all, [&](const auto& kind) { return kind.excludes.meets(wanted); });
+  std::vector chosen{fault.empty() ? all[(seed - 1) % all.size()] : fault_kind(fault)};
+  auto sicknesses = sick_node_faults();
+  const auto& second = sicknesses[random.below(sicknesses.size())];
+  const std::set<std::string_view> names{chosen[0].name, second.name};
+  // A job that waits for its disk cannot be paused.
+  auto conflicts = names.contains("starved-cpu") && (names.contains("slow-disk") || names.contains("hung-disk"));
+  if (random.one_in(4) && !only_one && !chosen[0].stands_alone && names.size() == 2 && !conflicts)
+    chosen.push_back(second);
+  return chosen;
+}
+
+void plan_lasting_faults(plan& drawn, bool alone, random_source& random) {
+  if (drawn.lasting_faults.empty())
+    return;
+  drawn.is_calm = alone || fault_kind(drawn.lasting_faults[0]).stands_alone || !random.one_in(3);
+  drawn.producers = std::min(drawn.producers, 2);
+  drawn.think_max_ms = 400;
+  for (auto& node : drawn.nodes)
+    node.replica_lag_time_max_ms = config::node_options{}.replica_lag_time_max_ms;
+  for (const auto& name : drawn.lasting_faults)
+    if (auto kind = fault_kind(name); kind.prepare)
+      kind.prepare(drawn, random);
 }
 
 void healing_parts::run_until(const std::string& goal, std::int64_t limit_ms,

@@ -11,8 +11,13 @@
 
 namespace troupe::simulation::cluster {
 
+class driver;
+class site;
+
 /// The parts of the world that a lasting fault works with.
 struct healing_parts {
+  driver& runs;
+  site& at;
   world_parts world;
   faults& nodes;
   simulated::simulated_network& network;
@@ -70,6 +75,9 @@ struct lasting_fault_kind {
   int brokers_min;
   lasting_fault_ptr (*make)(const healing_parts&);
   void (*prepare)(plan&, random_source&) = nullptr;
+  feature_set needs{};
+  feature_set excludes{};
+  bool stands_alone = false; ///< no other fault may strike meanwhile
 };
 
 template <class Fault>
@@ -82,8 +90,13 @@ std::vector<lasting_fault_kind> changing_node_faults();
 std::vector<lasting_fault_kind> damaged_data_faults();
 
 std::vector<std::string> lasting_fault_names();
-/// Without a `fault`, consecutive seeds take the faults in turn.
-plan draw_healing_plan(std::uint64_t seed, std::int64_t fault_time_ms, const std::string& fault);
-lasting_fault_ptr make_lasting_fault(const healing_parts& parts);
+/// One or two. Without a `fault`, consecutive seeds take the first in turn, but none that excludes a wanted feature.
+std::vector<lasting_fault_kind> draw_lasting_faults(std::uint64_t seed, const std::string& fault, bool only_one,
+                                                    const feature_set& wanted, random_source& random);
+/// For those that the plan names, once it has its topics. `alone`: no passing fault strikes meanwhile.
+void plan_lasting_faults(plan& drawn, bool alone, random_source& random);
+lasting_fault_kind fault_kind(const std::string& name);
+/// Whether it ends when the node is well again, and leaves all data where they are.
+bool is_sickness(const std::string& fault);
 
 } // namespace troupe::simulation::cluster

@@ -52,14 +52,14 @@ public:
 
   fault_began begin() override {
     note(victim_, "its disk is slow");
-    parts_.blocking.slow_down(victim_, [this](std::string_view operation, const std::string&) {
+    parts_.blocking.slow_down(node(victim_).process(), [this](std::string_view operation, const std::string&) {
       return waits_for_device(operation) ? between(1'000, 3'000) : 0;
     });
     return {{node(victim_).id()}};
   }
 
   std::string missing() override { return still_leads(victim_); }
-  void end() override { parts_.blocking.restore(victim_); }
+  void end() override { parts_.blocking.restore(node(victim_).process()); }
 
 private:
   int victim_ = draw_victim(false);
@@ -73,14 +73,14 @@ public:
   fault_began begin() override {
     auto is_total = parts_.random.one_in(2);
     note(victim_, is_total ? "all disk operations hang" : "disk writes hang");
-    parts_.blocking.slow_down(victim_, [is_total](std::string_view operation, const std::string&) {
+    parts_.blocking.slow_down(node(victim_).process(), [is_total](std::string_view operation, const std::string&) {
       return is_total || waits_for_device(operation) ? blocking_jobs::forever_ms : 0;
     });
     return {{node(victim_).id()}};
   }
 
   std::string missing() override { return still_leads(victim_); }
-  void end() override { parts_.blocking.restore(victim_); }
+  void end() override { parts_.blocking.restore(node(victim_).process()); }
 
 private:
   int victim_ = draw_victim(false);

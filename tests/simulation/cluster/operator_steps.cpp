@@ -1,0 +1,114 @@
+#include "tests/simulation/cluster/operator_steps.hpp"
+#include "runtime/metadata/image.hpp"
+
+#include "actors/admin_client/placement_admin.hpp"
+#include "tests/simulation/disasters/store_commands.hpp"
+
+namespace troupe::simulation::cluster {
+
+namespace {
+
+bool is_in_a_snapshot(driver& runs, const topic_id& topic) {
+  return std::ranges::any_of(runs.world.store.bucket().objects(), [&](const auto& object) {
+    return object.first.ends_with(".snapshot")
+           && metadata::decode_snapshot(object.second.view()).value()->find_topic(topic);
+  });
+}
+
+} // namespace
+
+void operator_steps::step() {
+  const auto& drawn = cluster().drawn;
+  auto is_live = [](const topic_facts& one) { return one.state != topic_state::asked_for; };
+  if (driver_.failed() || !std::ranges::all_of(cluster().known.topics(), is_live))
+    return;
+  auto choice = driver_.draw(20);
+  if (choice < 2 && drawn.brokers() - std::ssize(drawn.spares) > 3)
+    drained_ ? finish() : drain();
+  else if (choice == 2)
+    change_config();
+  else if (choice == 3)
+    delete_group();
+  else if (choice < 6 && choice > 3 && cluster().known.is_live(doomed_topic))
+    delete_topic();
+  else if (choice == 6 && drawn.tiering)
+    copy_topic();
+  else
+    return;
+  driver_.check_copies("after a step of the operator");
+}
+
+void operator_steps::drain() {
+  drained_ = node_id{static_cast<std::int32_t>(1 + driver_.draw(4))};
+  driver_.await_admin(cluster(), "a drain",
+                      [this](admin_client& admin) { return command::set_drained(admin, {drained_->value()}, true); });
+}
+
+void operator_steps::finish() {
+  if (auto broker = std::exchange(drained_, std::nullopt))
+    driver_.await_admin(cluster(), "the end of a drain",
+                        [&](admin_client& admin) { return command::set_drained(admin, {broker->value()}, false); });
+}
+
+void operator_steps::change_config() {
+  const auto& topics = cluster().drawn.topics;
+  const auto& topic = topics[driver_.world.random.below(topics.size())].name;
+  driver_.note("operator: changes the segments of " + topic);
+  driver_.with_admin(cluster(), [&](admin_client& admin) {
+    static_cast<void>(
+        admin.alter_configs({.name = topic}, {{"segment.ms", std::to_string(300 + driver_.draw(3'000))}}));
+  });
+}
+
+// The other groups share its partition of __consumer_offsets, and their checkers go on.
+void operator_steps::delete_group() {
+  auto group = "deleted-" + std::to_string(++count_);
+  const admin_client::topic_offsets offsets{{cluster().drawn.topics.front().name, {{partition_id{0}, offset{0}}}}};
+  driver_.await_admin(cluster(), "a commit of " + group,
+                      [&](admin_client& admin) { return admin.commit_offsets(group, offsets); });
+  driver_.await_admin(cluster(), "the deletion of " + group, [&](admin_client& admin) {
+    auto deleted = admin.delete_group(group);
+    return admin.committed_offsets(group).and_then([&](const auto& left) {
+      return left.empty() ? result<void>{} : deleted ? fail(errc::busy, "it has offsets") : deleted;
+    });
+  });
+}
+
+void operator_steps::delete_topic() {
+  auto& records = driver_.world.records;
+  const auto& drawn = cluster().drawn;
+  auto& topic = *cluster().known.find(doomed_topic);
+  auto is_undone = drawn.tiering && driver_.draw(3) > 0 && is_in_a_snapshot(driver_, topic.id);
+  driver_.check_copies("before the deletion of a topic");
+  census stored;
+  if (is_undone)
+    driver_.copies.add_heads(stored);
+  records.discard(
+      drawn.name, [](const place& where, std::int64_t) { return where.topic == doomed_topic; }, stored);
+
+  topic.state = topic_state::leaving;
+  driver_.await("the deletion of a topic", [this] {
+    return cluster().known.find(doomed_topic)->state == topic_state::gone ? "" : "it is not deleted";
+  });
+  if (std::ranges::none_of(stored, [](const holding& one) { return one.where.topic == doomed_topic; }))
+    return;
+  driver_.run_for(driver_.draw(5'000));
+  driver_.await(
+      "the restore of a deleted topic",
+      [this] {
+        return restore_topic(driver_, cluster(), doomed_topic, std::string{doomed_topic} + ".restored").problem();
+      },
+      outcome::correctness);
+}
+
+void operator_steps::copy_topic() {
+  const auto& original = cluster().drawn.topics.front().name;
+  auto copy = original + "." + std::to_string(++count_) + ".copy";
+  restore_topic(driver_, cluster(), original, copy);
+  driver_.await_admin(cluster(), "the deletion of " + copy, [&](admin_client& admin) {
+    auto deleted = admin.delete_topic(copy);
+    return deleted || cluster().image().find_topic(copy) ? deleted : result<void>{};
+  });
+}
+
+} // namespace troupe::simulation::cluster

@@ -1,0 +1,138 @@
+#include "tests/simulation/disasters/census.hpp"
+
+#include "config/node/data_directories.hpp"
+#include "runtime/base/cluster_lineage.hpp"
+#include "runtime/metadata/topic_name.hpp"
+#include "runtime/record/record_view.hpp"
+#include "runtime/record/transaction_marker.hpp"
+#include "runtime/tier/layout.hpp"
+#include "tests/simulation/cluster/stored.hpp"
+#include "tests/simulation/tiering/store_checker.hpp"
+
+#include <ranges>
+
+namespace troupe::simulation::cluster {
+
+namespace {
+
+object_records records_in(const durable_log& log) {
+  using enum known_record::outcome;
+  object_records found;
+  std::map<producer_id, std::vector<std::int64_t>> open;
+  for (const auto& content : log.batches | std::views::values) {
+    auto batch = record::batch_view::parse(content).value();
+    if (auto marker = record::marker_of(batch))
+      for (auto at : std::exchange(open[marker->producer], {}))
+        found[at].fate = marker->commits ? committed : aborted;
+    record::decompression_budget budget;
+    auto records = record::batch_records::open(batch, budget);
+    while (auto one = records && !batch.is_control() ? records->next() : std::nullopt) {
+      auto at = records->offset_of(*one).value();
+      found[at] = {std::string{one->key.value_or("")}, std::optional<std::string>{one->value},
+                   batch.is_transactional() ? unknown : committed};
+      if (batch.is_transactional())
+        open[batch.producer_id()].push_back(at);
+    }
+  }
+  return found;
+}
+
+/// The committed records that all of them have.
+holding common_to(const std::vector<holding>& replicas) {
+  auto common = std::make_shared<object_records>();
+  for (const auto& entry : *replicas.front().records) {
+    auto has_it = [&entry](const holding& one) {
+      auto found = one.records->find(entry.first);
+      return entry.first >= one.from && found != one.records->end() && found->second.value == entry.second.value
+             && found->second.fate == known_record::outcome::committed;
+    };
+    if (std::ranges::all_of(replicas, has_it))
+      common->insert(entry);
+  }
+  return {replicas.front().cluster, replicas.front().where, true, std::move(common)};
+}
+
+} // namespace
+
+void census_taker::learn(const std::string& cluster, const metadata::metadata_image& image) {
+  clusters_.emplace(cluster_lineage::parse(image.cluster_id()).cluster_id, cluster);
+  image.for_each_topic([this](const metadata::topic& topic) {
+    if (!topic.name.starts_with('_') && !is_passing_copy(topic.name))
+      topics_.emplace(topic.id, original_of(topic.name));
+  });
+}
+
+std::optional<place> census_taker::place_of(const topic_partition& which) const {
+  auto found = topics_.find(which.topic);
+  return found == topics_.end() ? std::nullopt : std::optional{place{found->second, which.partition.value()}};
+}
+
+void census_taker::add_disks(const std::string& cluster, const std::vector<member*>& nodes,
+                             const metadata::metadata_image& image, census& into) const {
+  std::map<topic_partition, std::map<node_id, std::vector<holding>>> found;
+  for (auto* node : nodes) {
+    auto disk = node->disk().durable_copy();
+    for (const auto& directory : config::data_directories_of(node->options()))
+      for (const auto& [name, log] : durable_logs(*disk, directory))
+        if (auto where = place_of(name)) {
+          into.push_back({cluster, *where, false, std::make_shared<object_records>(records_in(log)), log.start});
+          found[name][node->id()].push_back(into.back());
+        }
+  }
+  for (auto& [name, by_node] : found) {
+    const auto* state = image.find_partition(name);
+    std::vector<holding> replicas;
+    auto is_complete = state != nullptr;
+    for (const auto* node : nodes)
+      if (state && std::ranges::count(state->replicas, node->id()) > 0) {
+        is_complete &= by_node.contains(node->id());
+        std::ranges::copy(by_node[node->id()], std::back_inserter(replicas));
+      }
+    if (is_complete && !replicas.empty())
+      into.push_back(common_to(replicas));
+  }
+}
+
+void census_taker::add_objects(const holding& like, const metadata::tier_state& state, census& into) {
+  auto found = references_of(bucket_.objects(), state);
+  if (!found)
+    return;
+  for (const auto& [key, entry] : found->data) {
+    auto& records = objects_[key];
+    if (!records)
+      records = std::make_shared<object_records>(
+          read_object(bucket_.objects().at(key).view(), entry).value_or(object_records{}));
+    auto from = std::max(state.start, entry.base).value();
+    if (std::ranges::none_of(into, [&](const holding& one) {
+          return one.records == records && one.cluster == like.cluster && one.from <= from;
+        }))
+      into.push_back({like.cluster, like.where, true, records, from});
+  }
+}
+
+void census_taker::add_heads(census& into) {
+  std::string given_up; // the folder in which a higher head says that the partition has left the store
+  for (const auto& [key, content] : std::views::reverse(bucket_.objects())) {
+    if (!key.ends_with(".head") || (!given_up.empty() && key.starts_with(given_up)))
+      continue;
+    auto state = tier::decode_head(content.view());
+    if (state && state->kind == metadata::tier_kind::none)
+      given_up = key.substr(0, key.rfind('/') + 1);
+    auto topic_at = key.find('/') + 1;
+    auto partition_at = key.find('/', topic_at) + 1;
+    auto topic = topic_id::parse(key.substr(topic_at, partition_at - topic_at - 1));
+    auto where = place_of({topic.value(), partition_id{std::stoi(key.substr(partition_at))}});
+    if (state && where)
+      add_objects({clusters_.at(key.substr(0, topic_at - 1)), *where, true, {}}, *state, into);
+  }
+}
+
+void census_taker::add_commits(const std::string& cluster, const metadata::metadata_image& image, census& into) {
+  image.for_each_topic([&](const metadata::topic& topic) {
+    for (partition_id id{0}; const auto* state = topic.find_partition(id); ++id)
+      if (auto where = place_of({topic.id, id}))
+        add_objects({cluster, *where, true, {}}, *state->tier, into);
+  });
+}
+
+} // namespace troupe::simulation::cluster

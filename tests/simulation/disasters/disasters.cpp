@@ -1,0 +1,245 @@
+#include "tests/simulation/disasters/disasters.hpp"
+
+#include "actors/admin_client/placement_admin.hpp"
+#include "runtime/recovery/recovered_image.hpp"
+#include "runtime/tier/layout.hpp"
+#include "tests/simulation/applications/applications.hpp"
+#include "tests/simulation/cluster/admin.hpp"
+#include "tests/simulation/cluster/producer.hpp"
+#include "tests/simulation/cluster/workloads.hpp"
+#include "tests/simulation/disasters/recovery.hpp"
+#include "tests/simulation/disasters/store_commands.hpp"
+
+namespace troupe::simulation::cluster {
+
+namespace {
+
+bool every_record(const place&, std::int64_t) { return true; }
+bool no_record(const place&, std::int64_t) { return false; }
+
+std::string name_of(disaster kind) { return disaster_names.at(static_cast<std::size_t>(kind)); }
+
+} // namespace
+
+disaster_course::disaster_course(driver& runs, site& victim, disaster kind)
+    : driver_(runs), victim_(victim), kind_(kind) {
+  runs.note("disaster: the disks are copied");
+  for (const auto& node : victim.nodes)
+    older_.push_back(node->disk().durable_copy());
+}
+
+disaster_course::aftermath disaster_course::strike() {
+  driver_.check_copies("before a disaster");
+  driver_.note("disaster: " + victim_.drawn.name + name_of(kind_));
+  driver_.world.features.struck(kind_);
+  auto& next = driver_.replace(victim_);
+  if (kind_ == disaster::lost_majority || kind_ == disaster::older_node)
+    recover(next);
+  else if (kind_ == disaster::older_cluster)
+    start_older_copy(next);
+  else
+    restore(next);
+  if (!driver_.failed())
+    start_afresh(next);
+  return result_;
+}
+
+void disaster_course::keep_only(const std::vector<member*>& nodes, const metadata::metadata_image& image,
+                                const conservation::selection& at_risk) {
+  const auto& name = victim_.drawn.name;
+  census left;
+  driver_.copies.add_heads(left);
+  // The metadata are from before the partition, or before it used the store. `tier verify` lists its objects.
+  std::set<place> forgotten;
+  for (const auto& one : left)
+    if (const auto* topic = image.find_topic(one.where.topic); topic && one.cluster == name && !nodes.empty())
+      if (const auto* state = topic->find_partition(partition_id{one.where.partition});
+          !state || state->tier->kind == metadata::tier_kind::none)
+        forgotten.insert(one.where);
+  std::erase_if(left, [&](const holding& one) { return forgotten.contains(one.where); });
+  driver_.world.records.lose(name, left, at_risk);
+  driver_.copies.add_disks(name, nodes, image, left);
+  driver_.world.records.lose(name, left, every_record);
+}
+
+/// `recover` and `restore` say that they lose these topics, and `tier verify` lists their folders.
+void disaster_course::name_unknown_topics(const std::function<bool(const metadata::topic&)>& is_known) {
+  std::set<std::string> unknown;
+  victim_.image().for_each_topic([&](const metadata::topic& topic) {
+    if (!is_known(topic))
+      unknown.insert(original_of(topic.name));
+  });
+  driver_.world.records.name_as_lost(victim_.drawn.name,
+                                     [&](const place& where, std::int64_t) { return unknown.contains(where.topic); });
+}
+
+// One voter is left, as it was or as an older copy. Each node that does not vote is left or not.
+void disaster_course::recover(site& next) {
+  std::vector<member*> left;
+  std::optional<recovery::recovery_plan> planned;
+  for (std::size_t i = 0, first = driver_.world.random.below(older_.size()); i < older_.size(); ++i) {
+    auto place = (first + i) % older_.size();
+    auto& node = *next.nodes[place];
+    if (node.options().is_controller() ? planned.has_value() : driver_.draw(2) == 0)
+      continue;
+    node.wipe(kind_ == disaster::older_node ? std::move(older_[place]) : victim_.nodes[place]->disk().durable_copy());
+    if (!node.options().is_controller()) {
+      left.push_back(&node);
+    } else if (auto done = recover_quorum(node)) {
+      planned = std::move(*done);
+      left.insert(left.begin(), &node);
+    } else { // its disk had just been replaced
+      node.wipe();
+    }
+  }
+  if (!planned)
+    return driver_.world.report.fail(outcome::correctness, "recover: it fails on every voter");
+  std::erase_if(left, [&](member* node) {
+    auto is_empty = node != left.front() && !rejoin_quorum(*node, planned->lineage);
+    if (is_empty)
+      node->wipe();
+    return is_empty;
+  });
+  auto at_risk = recovery::partitions_at_risk(*planned->image, left.front()->id());
+  keep_only(left, *planned->image, [&](const place& where, std::int64_t) {
+    return std::ranges::any_of(at_risk, [&](const auto& one) {
+      return original_of(one.topic) == where.topic && one.partition.value() == where.partition;
+    });
+  });
+  name_unknown_topics([&](const metadata::topic& topic) { return planned->image->find_topic(topic.id) != nullptr; });
+  driver_.world.records.forget_aborts();
+  auto others = next.present_nodes();
+  std::erase(others, left.front());
+  for (auto* node : others)
+    next.faults.take_away(node->number(), false);
+  driver_.heal();
+  driver_.run_for(driver_.draw(3'000));
+  for (auto* node : others)
+    next.faults.bring_in(node->number());
+  await_service(driver_, next);
+}
+
+void disaster_course::start_older_copy(site& next) {
+  for (auto& node : next.nodes)
+    node->wipe(std::move(older_.at(static_cast<std::size_t>(node->number()))));
+  keep_only(next.present_nodes(), *older_image_, no_record);
+  if (!next.drawn.tiering) // nothing tells the registry of the loss: see docs/schemas.md
+    driver_.world.records.forget_ids(next.drawn.name, schema_id_kind);
+  driver_.heal();
+  await_service(driver_, next);
+  name_unknown_topics([&](const metadata::topic& topic) { return next.image().find_topic(topic.id) != nullptr; });
+}
+
+// A replica of a bucket gets the objects late, and in any order.
+void disaster_course::drop_recent_objects(std::int64_t struck_ms) {
+  auto since_ms = struck_ms - driver_.draw(3 * victim_.drawn.nodes.front().remote_upload_interval_ms);
+  auto& bucket = driver_.world.store.bucket();
+  for (const auto& [key, at_ms] : driver_.world.put_at_ms)
+    if (at_ms >= since_ms && key.starts_with(cluster_id_of(victim_)) && bucket.objects().contains(key)
+        && driver_.draw(3) == 0) {
+      driver_.note("disaster: the store lacks " + key);
+      bucket.drop(key);
+    }
+}
+
+void disaster_course::restore(site& next) {
+  auto struck_ms = driver_.world.clock.ms();
+  driver_.heal();
+  await_service(driver_, next);
+  driver_.run_for(late_put_max_ms);
+  if (kind_ == disaster::lagging_store)
+    drop_recent_objects(struck_ms);
+  keep_only({}, next.image(), no_record);
+  auto source_id = cluster_id_of(victim_);
+  const auto& objects = driver_.world.store.bucket().objects();
+  auto snapshot = objects.lower_bound(tier::snapshots_folder(source_id));
+  command::json printed{{"topics", command::json::array()}, {"actors", command::json::array()}};
+  if (snapshot != objects.end() && snapshot->first.starts_with(tier::snapshots_folder(source_id)))
+    driver_.await(
+        "the restore",
+        [&] {
+          auto done = restore_cluster(driver_, next, source_id);
+          printed = done.printed;
+          return done.code == 0 ? "" : done.errors + printed.value("problems", command::json{}).dump();
+        },
+        outcome::correctness);
+  if (driver_.failed())
+    return;
+  const auto& topics = printed.at("topics");
+  name_unknown_topics([&](const metadata::topic& topic) {
+    return std::ranges::any_of(topics, [&](const auto& one) { return one.at("topic") == topic.name; });
+  });
+  for (const auto& one : topics) // so the snapshot has the link
+    if (const auto* was = victim_.image().find_topic(one.at("topic").get<std::string>());
+        was && was->is_mirror() && printed.dump().find(was->mirror->link) == std::string::npos)
+      driver_.world.report.fail(outcome::correctness, "the restore says nothing of link " + was->mirror->link);
+  if (topics.empty())
+    for (const auto* kind : {schema_id_kind, "producer id"})
+      driver_.world.records.forget_ids(next.drawn.name, kind);
+  result_.has_restored_actor =
+      std::ranges::any_of(printed.at("actors"), [](const auto& one) { return one.at("paused_by_restore") == false; });
+  await_service(driver_, next);
+}
+
+void disaster_course::start_afresh(site& next) {
+  driver_.await_admin(next, "the end of all drains", [&](admin_client& admin) {
+    return admin.live_brokers().and_then(
+        [&](const auto& brokers) { return command::set_drained(admin, brokers, false); });
+  });
+  if (&next != &driver_.first()) {
+    driver_.check_copies("after a disaster");
+    next.add_client<admin>();
+    return next.start_checks();
+  }
+  ask_for_topics(next);
+  driver_.await("the topics", [&] { return next.unfinished(); });
+  if (next.drawn.has(feature::actor) && !result_.has_restored_actor)
+    reset_placed_actor(driver_, next);
+  abort_hanging_transactions(driver_, next);
+  census read;
+  driver_.read_everything(next, read);
+  driver_.check_copies("after a disaster");
+  driver_.world.records.check_readable(read, next.drawn.name);
+  for (const auto& where : next.known.live_places(std::nullopt))
+    driver_.await_admin(next, "the end of " + where.to_string(), [&](admin_client& admin) {
+      return admin.list_offsets(where.topic, admin_client::latest).map([&](auto ends) {
+        auto& facts = next.known.facts(where);
+        facts.first_offset = ends[partition_id{where.partition}].value();
+        facts.may_lack.emplace_back(0, facts.first_offset);
+        facts.is_deleted_from = facts.first_offset > 0;
+      });
+    });
+  next.start_checks();
+}
+
+site& disaster_course::start_clone() {
+  driver_.check_copies("before a clone");
+  driver_.note("disaster: " + name_of(kind_));
+  driver_.world.features.struck(kind_);
+  victim_.store_checks.reset(); // two writers share the folders
+  auto drawn = victim_.drawn;
+  drawn.name = "clone ";
+  drawn.is_clone = true;
+  drawn.seed = driver_.world.random.next();
+  auto& clone = driver_.add(std::move(drawn));
+  clone.known.share_records_with(victim_.known);
+  for (auto& node : clone.nodes)
+    node->wipe(std::move(older_.at(static_cast<std::size_t>(node->number()))));
+  clone.faults.heal();
+  if (const auto* topic = victim_.known.find(victim_.drawn.topics.front().name);
+      older_image_->find_topic(topic->name) && driver_.draw(2) == 0) {
+    clone.known.topics().push_back(*topic);
+    clone.add_client<producer>(first_producer(clone.drawn) + 50'000);
+  }
+  return clone;
+}
+
+void end_clone(driver& runs, site& clone) {
+  runs.world.retire(clone);
+  runs.heal();
+  runs.run_for(late_put_max_ms);
+  runs.first().has_had_clone = true;
+  runs.first().start_store_checks();
+}
+
+} // namespace troupe::simulation::cluster

@@ -1,0 +1,46 @@
+// The disasters. Except for a clone, each replaces a cluster by a successor, whose checks start afresh once an operator
+// has brought it back. Only the conservation check goes on.
+#pragma once
+
+#include "tests/simulation/cluster/driver.hpp"
+
+namespace troupe::simulation::cluster {
+
+class disaster_course {
+public:
+  struct aftermath {
+    bool has_restored_actor = false;
+  };
+
+  /// Takes the older copy of all disks, at one moment.
+  disaster_course(driver& runs, site& victim, disaster kind);
+
+  /// Returns when the successor serves, and has the plan's topics.
+  aftermath strike();
+  /// Starts the older copy beside the original, with the same store.
+  site& start_clone();
+
+private:
+  using disk_list = std::vector<std::unique_ptr<test::simulated_file_system>>;
+
+  void recover(site& next);
+  void start_older_copy(site& next);
+  void restore(site& next);
+  void drop_recent_objects(std::int64_t struck_ms);
+  /// Only the store and these nodes' disks are left of the cluster.
+  void keep_only(const std::vector<member*>& nodes, const metadata::metadata_image& image,
+                 const conservation::selection& at_risk);
+  void name_unknown_topics(const std::function<bool(const metadata::topic&)>& is_known);
+  void start_afresh(site& next);
+
+  driver& driver_;
+  site& victim_;
+  disaster kind_;
+  disk_list older_;
+  metadata::image_ptr older_image_ = victim_.faults.newest();
+  aftermath result_;
+};
+
+void end_clone(driver& runs, site& clone);
+
+} // namespace troupe::simulation::cluster

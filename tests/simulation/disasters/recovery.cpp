@@ -1,0 +1,138 @@
+#include "tests/simulation/disasters/recovery.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "runtime/recovery/markers.hpp"
+#include "runtime/wire/raft_voters.hpp"
+#include "tests/simulation/applications/applications.hpp"
+
+namespace troupe::simulation::cluster {
+
+namespace {
+
+/// Longer than an election takes, and than a broker needs to tell the controller what it has lost.
+constexpr std::int64_t leaderless_patience_ms = 3'000;
+
+std::string add_missing_voters(driver& runs, site& at) {
+  std::string missing;
+  runs.with_admin(at, [&](admin_client& admin) {
+    auto quorum = admin.describe_quorum();
+    if (!quorum)
+      missing = quorum.error().message();
+    for (const auto& voter : at.drawn.nodes.front().voters)
+      if (quorum && std::ranges::count(quorum->voters, voter.node_id, &admin_client::quorum_member::id) == 0) {
+        missing = std::to_string(voter.node_id) + " does not vote";
+        static_cast<void>(admin.call_any<wire::add_raft_voter_response>(
+            wire::add_raft_voter_request{{}, 2'000, voter.node_id, {}, {}}));
+      }
+  });
+  return missing;
+}
+
+admin_client::partitions_by_topic leaderless_in(const metadata::metadata_image& image) {
+  admin_client::partitions_by_topic found;
+  image.for_each_topic([&](const metadata::topic& topic) {
+    for (partition_id id{0}; const auto* state = topic.find_partition(id); ++id)
+      if (state->leader == metadata::no_leader)
+        found[topic.name].push_back(id);
+  });
+  return found;
+}
+
+/// The command says that it loses the records which the new leader lacks.
+std::string elect_uncleanly(driver& runs, site& at) {
+  if (!runs.run_until([&] { return leaderless_in(at.image()).empty(); }, leaderless_patience_ms)) {
+    auto partitions = leaderless_in(at.image());
+    runs.world.records.lose(at.drawn.name, runs.take_census(), [&](const place& where, std::int64_t) {
+      return std::ranges::any_of(partitions, [&](const auto& one) {
+        return original_of(one.first) == where.topic
+               && std::ranges::count(one.second, partition_id{where.partition}) > 0;
+      });
+    });
+    runs.note("operator: unclean elections in " + std::to_string(partitions.size()) + " topics");
+    runs.with_admin(at, [&](admin_client& admin) { static_cast<void>(admin.elect_leaders(partitions, true)); });
+  }
+  return at.faults.what_is_missing();
+}
+
+using open_transactions = std::map<std::tuple<std::string, partition_id, offset>, admin_client::producer_info>;
+
+/// Those that a coordinator is going to end have no producer id.
+result<open_transactions> find_hanging(admin_client& admin, const site& at) {
+  auto topics = admin.list_topics();
+  auto running = topics.and_then([&](const auto&) {
+    return admin.list_transactions({"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"});
+  });
+  if (!running)
+    return fail(std::move(running));
+  open_transactions found;
+  for (const auto& topic : *topics) {
+    if (const auto* known = at.image().find_topic(topic.name); !known || known->is_mirror())
+      continue;
+    auto producers = admin.describe_producers(topic);
+    if (!producers)
+      return fail(std::move(producers));
+    for (auto one : *producers)
+      if (one.transaction_start != no_offset) {
+        if (std::ranges::count(*running, one.producer, &admin_client::transaction_listing::producer) > 0)
+          one.producer = no_producer_id;
+        found[{topic.name, one.partition, one.transaction_start}] = one;
+      }
+  }
+  return found;
+}
+
+} // namespace
+
+result<recovery::recovery_plan> recover_quorum(member& survivor) {
+  auto planned = recovery::plan_recovery(survivor.disk(), survivor.options().data_directory, survivor.id(),
+                                         survivor.clock().wall());
+  if (auto done = planned.and_then([&](const auto& plan) { return recovery::recover(survivor.disk(), plan); }); !done)
+    return fail(std::move(done));
+  planned->lock.reset();
+  return planned;
+}
+
+result<void> rejoin_quorum(member& one, const cluster_lineage& lineage) {
+  const auto& directory = one.options().data_directory;
+  return recovery::write_marker(one.disk(), directory, recovery::marker::fenced, lineage)
+      .and_then([&] { return recovery::plan_rejoin(one.disk(), directory, one.id()); })
+      .and_then([&](const auto& plan) { return recovery::rejoin(one.disk(), plan); });
+}
+
+void await_service(driver& runs, site& at) {
+  runs.await("all brokers", [&] {
+    auto missing = at.faults.what_is_missing();
+    return missing.find("is not ready") == std::string::npos && missing.find("is fenced") == std::string::npos
+               ? ""
+               : missing;
+  });
+  runs.await("all leaders and replicas", [&] { return elect_uncleanly(runs, at); });
+  runs.await("all voters", [&] { return add_missing_voters(runs, at); });
+}
+
+void abort_hanging_transactions(driver& runs, site& at) {
+  open_transactions before;
+  runs.await_admin(at, "the end of all transactions", [&](admin_client& admin) {
+    return find_hanging(admin, at).and_then([&](const open_transactions& found) -> result<void> {
+      for (const auto& [name, one] : found)
+        if (auto earlier = before.find(name);
+            one.producer != no_producer_id && earlier != before.end() && earlier->second.producer == one.producer) {
+          runs.note("operator: aborts the transaction at offset " + std::to_string(one.transaction_start.value())
+                    + " of " + std::get<0>(name));
+          static_cast<void>(admin.abort_hanging_transaction(std::get<0>(name), one));
+        }
+      before = found;
+      return found.empty() ? result<void>{} : fail(errc::busy, "one is open in " + std::get<0>(found.begin()->first));
+    });
+  });
+}
+
+void reset_placed_actor(driver& runs, site& at) {
+  if (at.image().actors().contains(actor_name))
+    runs.await_admin(at, "the reset of the actor", [](admin_client& admin) {
+      return command::plan_actor_reset(admin, actor_name, command::start_point{})
+          .and_then([&](const command::actor_reset& plan) { return reset_actor(admin, plan); });
+    });
+}
+
+} // namespace troupe::simulation::cluster
