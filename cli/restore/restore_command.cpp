@@ -45,9 +45,11 @@ result<void> check_restore_choices(const restore_choices& choices) {
   return {};
 }
 
-/// Under its own name, a cluster can only get back what it no longer has.
+/// Under its own name, a cluster can only get back what it no longer has. Its own history comes before a clone's.
 result<void> choose_own_topics(admin_client& admin, restore_choices& choices) {
   choices.is_deleted |= choices.new_name.empty();
+  if (auto tiers = describe_tiers(admin, std::vector<std::string>{}); tiers && tiers->writer != tier::no_writer)
+    choices.writer = choices.writer.value_or(tiers->writer);
   return admin.list_topics().map([&](const auto& topics) {
     auto& live = choices.live.emplace();
     for (const auto& topic : topics)
@@ -76,7 +78,7 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
     return fail(std::move(own));
   auto source = cluster.and_then(
       [&](const std::string& id) { return read_restore_source(*store.objects, id, choices, &intact); });
-  if (auto known = source ? check_writer(source->stored, choices) : result<void>{}; !known)
+  if (auto known = source ? check_writer(source->stored, arguments.choices) : result<void>{}; !known)
     return fail(std::move(known));
   if (!source)
     return fail(std::move(source));

@@ -270,7 +270,8 @@ result<std::vector<tier::stored_head>> backup_reader::other_heads(const std::str
     auto other = whole_head(key);
     if (!other)
       return fail(std::move(other));
-    if (writer_ || !tier::descends_from(other->state, state)) // or a running cluster has just written it
+    auto is_passed_over = writer_ && other->state.history.writer() != writer_;
+    if (is_passed_over || !tier::descends_from(other->state, state)) // or a running cluster has just written it
       others.push_back(std::move(*other));
   }
   return others;

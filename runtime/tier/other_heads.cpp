@@ -30,7 +30,7 @@ void other_heads::load_from(std::vector<std::string> keys, objects::completion<v
     needed_.clear();
     for (const auto& [key, head] : heads_)
       needed_.merge(head.keys());
-    return done({});
+    return successor() ? load_markers(std::move(done)) : done({});
   }
   auto key = std::move(keys.back());
   keys.pop_back();
@@ -43,11 +43,37 @@ void other_heads::load_from(std::vector<std::string> keys, objects::completion<v
   });
 }
 
+void other_heads::load_markers(objects::completion<void> done) {
+  auto cluster = folder_.substr(0, folder_.find('/'));
+  store_.list(writers_folder(cluster), [this, cluster, done = std::move(done)](const auto& listed) {
+    if (!listed)
+      return done(tl::unexpected<error>{listed.error()});
+    std::vector<writer_marker> markers;
+    for (const auto& one : *listed)
+      if (auto marker = writer_marker_of(cluster, one.key))
+        markers.push_back(*marker);
+    meetings_ = meetings_among(markers);
+    done({});
+  });
+}
+
+// The head of a clone descends from the state of a partition that the original has left idle.
+bool other_heads::is_of_rival(const stored_head& head) const {
+  const auto& own = state_->history.writers;
+  return std::ranges::any_of(head.state.history.writers, [&](const metadata::tier_writer& theirs) {
+    return std::ranges::count(own, theirs.token, &metadata::tier_writer::token) == 0
+           && std::ranges::any_of(own, [&](const auto& ours) {
+                return meetings_.contains({ours.token, theirs.token});
+              });
+  });
+}
+
 bool other_heads::need(const std::string& key) const { return needed_.contains(key); }
 
 const stored_head* other_heads::successor() const {
   for (const auto& [key, head] : std::views::reverse(heads_))
-    if (head.damage.empty() && head.state.kind == state_->kind && descends_from(head.state, *state_))
+    if (head.damage.empty() && head.state.kind == state_->kind && descends_from(head.state, *state_)
+        && !is_of_rival(head))
       return &head;
   return nullptr;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/tier/catalog.hpp"
+#include "runtime/tier/writer_watch.hpp"
 
 namespace troupe::tier {
 
@@ -18,7 +19,7 @@ public:
   std::size_t size() const { return heads_.size(); }
   /// Whether one of them leads to that object.
   bool need(const std::string& key) const;
-  /// The newest whole one of the state's kind that descends from it; may be null.
+  /// The newest whole one of the state's kind that descends from it, and is no rival's; may be null.
   const stored_head* successor() const;
   std::uint64_t highest_sequence() const;
   /// The key of the highest head, if that is one of the partition's own.
@@ -28,6 +29,8 @@ public:
 
 private:
   void load_from(std::vector<std::string> keys, objects::completion<void> done);
+  void load_markers(objects::completion<void> done);
+  bool is_of_rival(const stored_head& head) const;
 
   objects::object_store& store_;
   std::string folder_;
@@ -35,6 +38,7 @@ private:
   std::map<std::string, stored_head> heads_; ///< by key
   std::set<std::string> needed_;
   std::string own_highest_;
+  writer_pairs meetings_;
 };
 
 } // namespace troupe::tier

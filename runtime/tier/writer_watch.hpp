@@ -11,7 +11,11 @@
 
 namespace troupe::tier {
 
-/// The writers that have answered each other.
+using writer_pairs = std::set<std::pair<metadata::writer_token, metadata::writer_token>>;
+
+/// The writers that have answered each other, in both orders.
+writer_pairs meetings_among(const std::vector<writer_marker>& markers);
+/// The writers in those pairs.
 std::set<metadata::writer_token> rivals_among(const std::vector<writer_marker>& markers);
 
 class writer_watch {

@@ -81,7 +81,7 @@ def two_histories_are_both_kept():
         older.produce("events", range(100, 105))
         store.with_name("away").rename(store)
         await_status(older, 1, "troupe tier repair")
-        check_in("run `troupe tier repair` first", upkeep(older, "clean", "--yes", code=1))
+        await_status(older, 1, "run `troupe tier repair` first", "tier", "clean", "--from", older.url, "--yes")
         check_in("add --yes", upkeep(older, "repair", code=1))
         check_in("No record is lost", upkeep(older, "repair", "--yes"))
         check_equal(values(older, "events"), [*range(10), *range(100, 105)], "the records of this history")
@@ -98,20 +98,21 @@ def two_histories_are_both_kept():
 def a_clone_removes_nothing_and_both_say_so():
     store = new_store()
     with StoreCluster(store) as production:
-        write(production, range(10), production.add_topic("events", EVICTED))
+        write(production, range(10), production.add_topic("events", EVICTED), production.add_topic("idle", TIERED))
         clone = copy_disk(production)
         write(production, range(10, 20), "events")
-        writer = production.json("tier", "status")["writer"]
         with clone:
-            clone.produce("events", [99])
+            write(clone, [99], "events", "idle")
             clone.run("topic", "delete-records", "events", "--before", 15)
             for one in (production, clone):
                 await_status(one, 1, "is using the same object store")
             check_in("is using the same object store", upkeep(production, "clean", "--yes", code=1))
             clone.run("topic", "delete", "events")
         await_status(production, 0, "troupe tier clean")
+        production.stop()
+        check_equal(values(production.start(), "idle"), list(range(10)), "the records after a restart")
         check_in("--writer", troupe("restore", "--from", production.url, "--dry-run", "--timeout", "100ms", code=2))
-        production.restore("--topic", "events", "--as", "copy", "--writer", writer)
+        production.restore("--topic", "events", "--as", "copy")
         check_equal(values(production, "copy"), list(range(20)), "the records that a restore gets")
         upkeep(production, "clean", "--yes")
         await_status(production, 0, "ok", "tier", "status")

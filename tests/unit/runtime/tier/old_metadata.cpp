@@ -167,6 +167,25 @@ CAF_TEST(restarts write few heads and leave none behind) {
   CAF_CHECK(keys() == reachable());
 }
 
+CAF_TEST(the head of a writer that has run beside this cluster is not adopted) {
+  const auto ours = older.history.writer();
+  goal.may_remove = false;
+  start_from(state());
+  await_leading();
+  write(1);
+  settle();
+  const auto theirs = state().history.writer();
+  for (const auto& marker : {writer_marker{ours, theirs}, writer_marker{theirs, ours}})
+    bucket.store(writer_key(cluster_id, marker), bytes::copy_of("troupe\n"));
+  auto clones_end = state().end;
+  roll_back_log(newer.end);
+  start_from(newer);
+  await_leading();
+  settle();
+  CAF_CHECK(state().end == newer.end && newer.end < clones_end);
+  CAF_CHECK(reports("another history"));
+}
+
 CAF_TEST(nothing is removed while another writer is known) {
   goal.may_remove = false;
   goal.start = offset{700};

@@ -119,14 +119,14 @@ CAF_TEST(a missing object is an error and the others stay readable) {
   CAF_CHECK(read(offset{390}).has_value());
 }
 
-CAF_TEST(batches that compaction has emptied are left out) {
+CAF_TEST(batches that compaction has emptied are left out unless the store ends with one) {
   append(record::empty_batch(offset{0}, offset{9}, leader_epoch{0}));
   write(1);
   append(record::empty_batch(offset{0}, offset{4}, leader_epoch{0}));
   settle();
   CAF_CHECK(joined(read(offset{3}).value().slices) == joined(batches_in(offset{10}, offset{12})));
   auto last = read(offset{12}).value();
-  CAF_CHECK(last.slices.empty());
+  CAF_CHECK(joined(last.slices) == joined(batches_in(offset{12}, offset{17})));
   CAF_CHECK(last.next == offset{17});
 }
 
