@@ -3,6 +3,7 @@
 
 #include "cli/restore/saved_offsets.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/metadata/restored_origin.hpp"
 #include "runtime/registry/state.hpp"
 
 #include <set>
@@ -10,7 +11,7 @@
 
 namespace troupe::command {
 
-constexpr std::string_view restored_from_key = "remote.log.restored.from";
+using metadata::restored_from_key;
 
 struct restore_choices {
   std::vector<std::string> topics{}; ///< empty: the whole cluster

@@ -12,11 +12,6 @@ void plan_restored_topics(const restore_source& source, const std::optional<rest
 /// The topic folders whose objects it uses, its own included.
 std::set<std::string> folders_of(const backup& source, const stored_topic& stored);
 
-/// The value of restored_from_key for a copy of the topic.
-inline std::string origin_of(const metadata::metadata_image& image, const metadata::topic& topic) {
-  return image.cluster_id() + '/' + topic.id.to_string();
-}
-
 /// Throttles belong to a reassignment of the source, and name its brokers.
 inline bool is_throttle_config(std::string_view key) { return key.find(".throttled.") != std::string_view::npos; }
 

@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/restored_origin.hpp"
 
 namespace troupe::metadata {
 
@@ -54,7 +55,7 @@ error link_control::copy_again(const topic& t, topic_mirror mirror, const mirror
   new_topic wanted{
       t.name, what.partitions, static_cast<std::int16_t>(t.partitions.front().replication_factor()), {}, {}};
   for (const auto& [key, value] : t.configs)
-    if (key != "remote.log.restored.from")
+    if (key != restored_from_key)
       wanted.configs.push_back({key, value});
   if (auto wrong = core_.delete_one(t, "to copy it again through link " + mirror.link, into_); wrong != errc::none)
     return {wrong.code, "topic " + t.name + " would have to be deleted and copied again, but " + wrong.detail

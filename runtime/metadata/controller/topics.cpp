@@ -10,6 +10,7 @@
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/partition_queries.hpp"
+#include "runtime/metadata/restored_origin.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
@@ -153,6 +154,8 @@ void inherit_epoch_gaps(const metadata_image& image, std::vector<record>& record
   auto recoveries = std::min<std::int64_t>(cluster_lineage::parse(image.lineage()).recoveries, 1'000);
   leader_epoch highest{static_cast<std::int32_t>(recoveries * epoch_gap)};
   image.for_each_topic([&](const topic& t) {
+    if (is_copy_of_own_topic(image, t)) // its gap stands for no loss
+      return;
     for (const auto& p : t.partitions)
       highest = std::max(highest, p.leader_epoch);
   });

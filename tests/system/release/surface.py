@@ -201,6 +201,8 @@ def running_cluster(release):
             with source:
                 source.command("produce", source.create_topic("shipments"), input=b"one\n")
                 yield from services(brokers, commands)
+            process.wait_until(lambda: "metric troupe_group_info has the label group" in {line for one in brokers.members
+                               for line in routes(one, ["/metrics"])}, 60, "a sample of the groups", step_s=0.5)
         consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:

@@ -2,7 +2,9 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/cluster_lineage.hpp"
+#include "runtime/metadata/controller/partition_change.hpp"
 #include "runtime/metadata/id_gaps.hpp"
+#include "runtime/metadata/restored_origin.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
 
 using namespace troupe;
@@ -77,6 +79,17 @@ CAF_TEST(a new topic starts behind a recovery) {
   recovered.add_broker(1);
   recovered.spread("_schemas", {1});
   CAF_CHECK_EQUAL(recovered.first("_schemas").leader_epoch.value(), 2 * epoch_gap);
+}
+
+CAF_TEST(a restored copy of an own topic leaves no gap for a new topic) {
+  auto origin = image().cluster_id() + '/' + spread("orders", {1}).id.to_string();
+  auto copy = spread("copy", {1}).id;
+  auto state = first("copy");
+  state.leader_epoch = leader_epoch{epoch_gap};
+  ++state.partition_epoch;
+  commit({topic_config_record{copy, std::string{restored_from_key}, origin}, to_record(copy, 0, state)});
+  spread("_schemas", {1});
+  CAF_CHECK(skipped("copy") == epoch_gap && skipped("_schemas") == 0);
 }
 
 CAF_TEST(a failover of a hanging promotion leaves a gap that a new topic inherits) {
