@@ -114,21 +114,17 @@ upgrade: build ## test a rolling upgrade from each release, back and forward aga
 soak: ## run the long form of every job that CI samples, and the rolling upgrade; takes hours
 	@.ci/run --soak
 
-SEEDS ?= 1-500
-VIRTUAL_SECONDS ?= 300
-simulate: ## simulate one cluster per seed in SEEDS, injecting faults for VIRTUAL_SECONDS each
+# A sample of fewer seeds need not reach every pair of features.
+SEEDS ?= 1-1000
+VIRTUAL_SECONDS ?= 20
+simulation = build/release/tests/simulation/cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
+simulate: ## simulate a combination of features, faults and disasters for each seed in SEEDS, with faults for VIRTUAL_SECONDS
 	@$(install) test
 	@mkdir -p build && $(call configure,release)
 	@cmake --build --preset release -j $(JOBS) --target simulation-cluster
-	@build/release/tests/simulation/cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
-	@build/release/tests/simulation/cluster/simulation-cluster --transactions --seeds $(SEEDS) -j $(JOBS)
-	@build/release/tests/simulation/cluster/simulation-cluster --queues --seeds $(SEEDS) -j $(JOBS)
-	@build/release/tests/simulation/cluster/simulation-cluster --memory 30000 --seeds $(SEEDS) --seconds 30 -j $(JOBS)
-	@build/release/tests/simulation/cluster/simulation-cluster --brokers 30 --seeds $(SEEDS) --seconds 20 --timeout 500 -j $(JOBS)
-	@build/release/tests/simulation/cluster/simulation-cluster --healing --seeds $(SEEDS) --seconds 30 -j $(JOBS)
-	@build/release/tests/simulation/cluster/simulation-cluster --caching --seeds $(SEEDS) -j $(JOBS)
-	@build/release/tests/simulation/cluster/simulation-cluster --tiering --seeds $(SEEDS) -j $(JOBS)
-	@build/release/tests/simulation/cluster/simulation-cluster --links --seeds $(SEEDS) --seconds 20 -j $(JOBS)
+	@$(simulation) $(if $(filter file,$(origin SEEDS)),--coverage)
+	@$(simulation) --only --memory 30000
+	@$(simulation) --only --brokers 30 --timeout 500
 
 FUZZ_SECONDS ?= 30
 fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each

@@ -3,5 +3,5 @@
 cd "$(dirname "$0")" || exit 1
 judge="simulation of a cluster"
 target=simulation-cluster
-arguments=(--seeds 1-400 --failures 1 --timeout 300 -j "${JOBS:-$(nproc)}")
+arguments=(--only --seeds 1-400 --failures 1 --timeout 300 -j "${JOBS:-$(nproc)}")
 source ../../../scripts/mutants/room.sh

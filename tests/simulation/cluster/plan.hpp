@@ -119,8 +119,9 @@ struct plan {
   std::vector<std::string> lasting_faults; ///< names from healing/lasting_fault.cpp
   bool is_calm = false;                    ///< no passing fault strikes beside them
   bool endures = false;                    ///< set while they last
-  bool damages_segments = false;           ///< a lasting fault does
-  std::set<int> spares;                    ///< places of nodes that only the lasting fault starts
+  bool gets_clone = false;
+  bool damages_segments = false; ///< a lasting fault does
+  std::set<int> spares;          ///< places of nodes that only the lasting fault starts
 
   std::optional<caching_plan> caching;
   std::optional<tiering_plan> tiering;

@@ -155,6 +155,7 @@ private:
     for (const auto& one : run_.disasters) {
       if (one.strikes_standby != standby)
         continue;
+      drawn.gets_clone |= one.kind == disaster::clone;
       drawn.rot = false; // the replicas that could repair it may be lost
       // New producer ids come from the wall clock, which must not be behind that of the lost time.
       drawn.clock_jumps &= one.kind != disaster::older_cluster;

@@ -82,6 +82,8 @@ void synced_logs::take_flushed(node_id node, const storage::journal_entry_header
     if (segment.empty())
       segment =
           member_of(node).disk().content(storage::segment_path(directory, entry.partition, {where.base})).value_or("");
+  if (segment.empty() && rots_)
+    unlinked_ends_[{node, entry.partition}] = entry.next_offset.value();
   auto rest = std::string_view{segment}.substr(0, where.size_bytes);
   while (auto batch = record::batch_view::parse(rest)) {
     if (batch->next_offset() > entry.base_offset && batch->next_offset() <= entry.next_offset && batch->crc_ok())
@@ -130,7 +132,7 @@ bool synced_logs::holds(node_id node, const place& where, std::int64_t offset) {
     auto start = known.log_starts.find(*name);
     if (start != known.log_starts.end() && offset < start->second)
       return true;
-    return covers(known.by_partition[*name], offset);
+    return covers(known.by_partition[*name], offset) || offset < unlinked_ends_[{node, *name}];
   };
   if (has())
     return true;

@@ -83,6 +83,8 @@ private:
   std::set<std::pair<node_id, std::string>> failed_directories_;
   std::set<std::pair<node_id, topic_partition>> were_offline_;
   std::set<std::pair<node_id, topic_partition>> were_moved_; ///< such a replica may be deleted
+  /// How far a node has written to a segment file that a fault had removed.
+  std::map<std::pair<node_id, topic_partition>, std::int64_t> unlinked_ends_;
   bool rots_ = false;
   bool compacts_ = false;
   std::function<void(node_id, const place&, std::int64_t)> told_of_cut_ = [](node_id, const place&, std::int64_t) {};

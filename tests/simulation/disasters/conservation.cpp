@@ -104,6 +104,16 @@ void conservation::discard(const std::string& cluster, const selection& among, c
   });
 }
 
+void conservation::give_up_other_histories(const std::string& cluster, const census& own) {
+  for_each_record(own, [&](tracked& record, const holdings& here) {
+    if (record.cluster == cluster && !record.is_at_home
+        && std::ranges::none_of(here, [&](const holding* one) { return has_copy(*one, record); })) {
+      record.safe_in.erase(cluster);
+      record.discarded_in.insert(cluster);
+    }
+  });
+}
+
 void conservation::name_as_lost(const std::string& cluster, const selection& among) {
   for_each_record({}, [&](tracked& record, const holdings&) {
     if (among(record.where, record.offset))

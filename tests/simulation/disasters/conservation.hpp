@@ -70,6 +70,8 @@ public:
   void lose(const std::string& cluster, const census& left, const selection& among);
   /// A command has said that the cluster discards them, except those that are safe in `left`.
   void discard(const std::string& cluster, const selection& among, const census& left = {});
+  /// Likewise for the records that a disaster has taken from the cluster, unless they are in `own`.
+  void give_up_other_histories(const std::string& cluster, const census& own);
   /// A command has said that the cluster does not serve them. Their copies must stay.
   void name_as_lost(const std::string& cluster, const selection& among);
   /// A recovery may join an open transaction with the commit of a later one.

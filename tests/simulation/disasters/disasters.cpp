@@ -49,12 +49,13 @@ void disaster_course::keep_only(const std::vector<member*>& nodes, const metadat
   const auto& name = victim_.drawn.name;
   census left;
   driver_.copies.add_heads(left);
-  // The metadata are from before the partition, or before it used the store. `tier verify` lists its objects.
+  // The metadata are from before the partition used the store, or before a leader saw its heads. `tier verify` lists
+  // its objects.
   std::set<place> forgotten;
   for (const auto& one : left)
     if (const auto* topic = image.find_topic(one.where.topic); topic && one.cluster == name && !nodes.empty())
       if (const auto* state = topic->find_partition(partition_id{one.where.partition});
-          !state || state->tier->kind == metadata::tier_kind::none)
+          !state || state->tier->kind == metadata::tier_kind::none || !state->tier->history.is_checked())
         forgotten.insert(one.where);
   std::erase_if(left, [&](const holding& one) { return forgotten.contains(one.where); });
   driver_.world.records.lose(name, left, at_risk);

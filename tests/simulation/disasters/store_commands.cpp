@@ -74,10 +74,7 @@ command_result run_restore(driver& runs, site& into, const std::string& source_i
 command_result restore_skipping_damage(driver& runs, site& into, const std::string& source_id,
                                        command::restore_choices choices) {
   auto done = run_restore(runs, into, source_id, choices);
-  if (done.errors.find("--writer") != std::string::npos && source_id == cluster_id_of(into)) {
-    choices.writer = into.image().store_writer();
-    done = run_restore(runs, into, source_id, choices);
-  }
+
   choices.skips_damaged = done.printed.dump().find("--skip-damaged") != std::string::npos;
   if (done.code != 0 && choices.skips_damaged)
     done = run_restore(runs, into, source_id, choices);
@@ -106,6 +103,11 @@ command_result clean_tiers(driver& runs, site& at) {
   // The command lists the topics that the cluster does not know.
   runs.world.records.discard(at.drawn.name,
                              [&](const place& where, std::int64_t) { return !known.contains(where.topic); });
+  // It also lists the other histories, and so whatever the cluster itself does not have.
+  census own;
+  runs.copies.add_commits(at.drawn.name, at.image(), own);
+  runs.copies.add_disks(at.drawn.name, at.present_nodes(), at.image(), own);
+  runs.world.records.give_up_other_histories(at.drawn.name, own);
   return run_upkeep(runs, at, "clean", command::clean_store);
 }
 

@@ -201,7 +201,7 @@ private:
   /// The command has named what the source has beyond the promotion offsets, and that it aborts open transactions.
   void name_losses_of_failover() {
     std::set<std::pair<place, std::int64_t>> aborted;
-    for (const auto& where : link.mirror.known.live_places())
+    for (const auto& where : link.mirror.known.live_places(std::nullopt))
       if (auto log = driver_.read_log(link.mirror, where))
         for (const auto& [at, entry] : log->uncommitted)
           if (!entry.is_marker()

@@ -37,8 +37,9 @@ void store_checker::learn(const metadata::image_ptr& image) {
         continue;
       }
       auto previous_epoch = std::exchange(known.epoch, one.leader_epoch);
-      if (auto id = tier::id_of(folder, one.tier->manifest);
-          id && id->epoch < previous_epoch && one.tier->manifest != known.committed.manifest)
+      if (auto id = tier::id_of(folder, one.tier->manifest); id && id->epoch < previous_epoch
+                                                             && !one.tier->history.is_adopted
+                                                             && one.tier->manifest != known.committed.manifest)
         wrong(one.tier->manifest + " is committed in the later epoch " + std::to_string(previous_epoch.value()));
       if (std::exchange(known.committed, *one.tier) == *one.tier)
         continue;
@@ -180,6 +181,8 @@ bool store_checker::may_stay(const std::string& key) const {
     return !is_deleted(key);
   const auto& [folder, known] = *found;
   auto id = tier::id_of(folder, key);
+  if (id && id->sequence > known.committed.sequence && id->epoch == known.epoch) // its leader may yet commit it
+    return true;
   return id && tier::writer_of(*id) != known.committed.history.writer() && !tier::is_own(known.committed, *id);
 }
 

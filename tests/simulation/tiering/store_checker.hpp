@@ -39,6 +39,7 @@ public:
   bool may_stay(const std::string& key) const;
   /// A partition whose highest head does not have the content of its committed state; empty if there is none.
   std::string first_stale_head() const;
+  bool is_deleted(const std::string& key) const;
 
 private:
   struct partition_objects {
@@ -52,7 +53,6 @@ private:
   };
 
   result<void> follow_head(partition_objects& partition, const std::string& key, std::string_view content);
-  bool is_deleted(const std::string& key) const;
   bool is_own(const std::string& key) const { return key.starts_with(cluster_id_ + '/'); }
   void wrong(const std::string& why) { report_.fail(outcome::correctness, "store: " + why); }
 

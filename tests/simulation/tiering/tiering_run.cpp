@@ -138,9 +138,14 @@ void tiering_run::await_cleanup(const std::function<void()>& turn, const std::fu
   for (auto end_ms = world_.clock.ms() + late_put_max_ms; world_.clock.ms() < end_ms;)
     turn();
   auto orphans = objects_.unreferenced(); // compaction may go on, and make more
+  // The time of a deletion may be from a clock that is far ahead of the others.
+  auto is_delayed = [&](const std::string& key) {
+    return world_.drawn.clock_jumps && world_.drawn.nodes.front().remote_deletion_delay_ms > 0
+           && objects_.is_deleted(key);
+  };
   auto first_orphan = [&](bool is_cleaned) -> std::string {
     for (const auto& key : orphans)
-      if (bucket_.objects().contains(key) && (is_cleaned || !objects_.may_stay(key)))
+      if (bucket_.objects().contains(key) && !is_delayed(key) && (is_cleaned || !objects_.may_stay(key)))
         return "the orphan " + key + " is still there";
     return {};
   };

@@ -55,9 +55,10 @@ private:
   void failed(wire::error_code code) {
     auto commits_too_late =
         code == wire::error_code::invalid_txn_state && is_v2_ && current_ && current_->now == phase::commit_requested;
-    // After a recovery, its rival gets a new producer id instead of the next epoch.
-    auto has_lost_id = code == wire::error_code::invalid_producer_id_mapping
-                       && std::ranges::count(world_.drawn.lasting_faults, "lost-majority") > 0;
+    // After a recovery or the adoption of a head, its rival gets a new producer id instead of the next epoch.
+    auto has_lost_id =
+        code == wire::error_code::invalid_producer_id_mapping
+        && (world_.drawn.gets_clone || std::ranges::count(world_.drawn.lasting_faults, "lost-majority") > 0);
     if (code != wire::error_code::producer_fenced && code != wire::error_code::invalid_producer_epoch
         && !commits_too_late && !has_lost_id)
       wrong("unexpected " + status());
