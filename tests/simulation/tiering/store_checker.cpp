@@ -166,7 +166,7 @@ std::set<std::string> store_checker::unreferenced() const {
   for (const auto& [folder, known] : partitions_)
     if (!is_deleted(folder)) {
       needed.insert(known.of_head.begin(), known.of_head.end());
-      needed.insert(known.committed.manifest);
+      needed.insert({known.committed.manifest, known.head_state.manifest});
     }
   std::set<std::string> keys;
   for (const auto& [key, content] : objects_)
