@@ -132,6 +132,10 @@ void replica_directories::on_installed(const topic_partition& name, move& one, s
   (*recovered_)[name] = {std::move(state), {}};
   if (one.source) {
     resumed_.insert(name);
+    // The source is no last copy, and its batches would fill its journal while the replica is out of sync.
+    if (std::ranges::count_if(board().lock()->directories(), [&](const auto& in) { return in.stale.contains(name); })
+        == 1)
+      superseded_.insert(name);
     spdlog::info("partition_manager: moved the replica of {} from {} to {}", label(name), path_of(one.from),
                  path_of(one.to));
   }

@@ -101,7 +101,6 @@ public:
   explicit installer_state(caf::event_based_actor* self) : self_(self) {}
 
   caf::behavior start(const disk_actor& disk, const flusher_actor& flusher) {
-    self_->set_default_handler(caf::drop);
     return {
         [this, disk](install_replica& order) { begin(disk, order); },
         [this, flusher](journal_durable) {
@@ -109,6 +108,9 @@ public:
             self_->send(flusher, flush_order{request_, as_partition()});
         },
         [this](flush_done& m) { end({m.outcome.map([this](auto&) { return request_.checkpoint; })}); },
+        // The disk takes this actor for the partition. caf::drop would answer with an error, which ends the disk.
+        [](journal_room) {},
+        [](flush_now) {},
     };
   }
 

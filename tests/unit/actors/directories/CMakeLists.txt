@@ -1,1 +1,1 @@
-troupe_test(directories ROOMS actors/testing runtime/directories runtime/simulated runtime/storage runtime/base)
+troupe_test(directories ROOMS actors/storage actors/testing runtime/directories runtime/simulated runtime/storage runtime/base)

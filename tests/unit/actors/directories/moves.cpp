@@ -1,6 +1,7 @@
 #define CAF_SUITE directory_moves
 #include "caf/test/unit_test.hpp"
 
+#include "actors/storage/replica_mover.hpp"
 #include "runtime/storage/directory_check.hpp"
 #include "tests/unit/actors/directories/directory_cluster.hpp"
 
@@ -60,6 +61,38 @@ CAF_TEST(leaders and followers move while records arrive) {
   three.node(1).process.crash();
   CAF_CHECK(three.eventually([&] { return three.partition(3, "t").leader_id == 2; }));
   CAF_CHECK(three.has_all_records("t"));
+}
+
+CAF_TEST(a replica that is out of sync leaves nothing in the directory that it has moved from) {
+  directory_cluster three{3};
+  three.start();
+  three.create("t", {{1, 2}}, {{"min.insync.replicas", "1"}});
+  three.write("t", 50);
+  CAF_REQUIRE_EQUAL(three.move(2, "t", 0, "disk2"), "NONE");
+  CAF_REQUIRE(three.reaches(2, "data:; disk2: t-0; disk3:"));
+  three.node(2).process.crash();
+  CAF_REQUIRE(three.eventually([&] { return three.partition(3, "t").isr_nodes.size() == 1; }));
+  three.write("t", 5);
+  three.node(1).process.crash();
+  three.restart(2);
+  CAF_REQUIRE(three.eventually([&] { return three.move(2, "t", 0, "disk3") == "NONE"; }));
+  CAF_CHECK(
+      three.eventually([&] { return three.entries(2, "disk3/topics") == 1 && three.entries(2, "disk2/topics") == 0; }));
+}
+
+CAF_TEST(an installer does not answer what the disk tells a partition) {
+  directory_cluster one{1};
+  auto& system = one.runtime.system;
+  auto installer = spawn_replica_installer(system, {}, {});
+  auto disk = system.spawn([installer](caf::event_based_actor* self) -> caf::behavior {
+    self->send(installer, journal_room{false});
+    self->send(installer, flush_now{});
+    return {[](int) {}};
+  });
+  one.runtime.advance(std::chrono::seconds{1});
+  CAF_CHECK(!disk->getf(caf::abstract_actor::is_terminated_flag));
+  for (const auto& actor : {installer, disk})
+    caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
 }
 
 CAF_TEST(a replica that is assigned later starts where it was asked to) {
