@@ -41,6 +41,14 @@ public:
     return found && found->is_mirror() ? std::optional{found->mirror->since} : std::nullopt;
   }
 
+  timestamp_ms last_cut_time(std::string_view name, std::int32_t partition) const override {
+    const auto* found = image_->find_topic(name);
+    const auto* state = found && found->mirror ? found->find_partition(partition_id{partition}) : nullptr;
+    if (!state || state->mirror->cuts.empty())
+      return no_timestamp;
+    return std::ranges::max(state->mirror->cuts, {}, &metadata::log_cut::time).time;
+  }
+
   std::optional<offset_limit> limit_of(std::string_view name, std::int32_t partition, const topic_id& of,
                                        timestamp_ms committed_at) const override {
     const auto* found = image_->find_topic(name);

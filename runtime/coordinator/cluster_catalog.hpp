@@ -43,6 +43,10 @@ public:
   virtual bool is_actor(const std::string& /*group*/) const { return false; }
   /// Nothing unless the topic is a read-only mirror. Then the time from which on a group's own commit stops the link.
   virtual std::optional<timestamp_ms> mirrored_since(std::string_view /*topic*/) const { return std::nullopt; }
+  /// When a cluster link last discarded records of the partition; no_timestamp if never.
+  virtual timestamp_ms last_cut_time(std::string_view /*topic*/, std::int32_t /*partition*/) const {
+    return no_timestamp;
+  }
   /// Nothing unless the topic is or was a mirror, and has the id `of` or has taken over that topic's offsets.
   virtual std::optional<offset_limit> limit_of(std::string_view /*topic*/, std::int32_t /*partition*/,
                                                const topic_id& /*of*/, timestamp_ms /*committed_at*/) const {

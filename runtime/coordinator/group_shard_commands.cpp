@@ -133,6 +133,8 @@ errc group_shard::admit_from_link(group_map::const_iterator of, const commit_off
   if (of == groups_.end())
     return errc::none;
   const auto& [members, offsets] = std::tie(of->second.members, of->second.offsets);
+  for (const auto& [name, value] : offsets.committed()) // the verdict must not depend on which offsets have changed
+    since = std::max(since, cluster_->mirrored_since(name.topic).value_or(since));
   auto is_own = [&](const auto& one) {
     return one.second.link_version < 0
            && one.second.committed_at >= cluster_->mirrored_since(one.first.topic).value_or(since);
@@ -161,9 +163,11 @@ void group_shard::on(ticket who, const std::string& id, commit_offsets& what, mo
     for (auto& one : what.offsets) {
       auto fits = one.metadata.size() <= settings_->offset_metadata_max_bytes;
       reply.offsets.push_back(fits ? errc::none : errc::offset_metadata_too_large);
+      // The controller's clock dates a cut, and may be ahead of this one.
+      auto committed_at = std::max(now.wall, cluster_->last_cut_time(one.of.topic, one.of.partition));
       if (fits)
         records.emplace_back(offset_record{id, std::move(one.of),
-                                           stored_offset{one.at, one.epoch, std::move(one.metadata), now.wall,
+                                           stored_offset{one.at, one.epoch, std::move(one.metadata), committed_at,
                                                          one.topic, expiry_of(what, now), what.link_version}});
     }
   given_answer then{who, code, std::move(reply)};

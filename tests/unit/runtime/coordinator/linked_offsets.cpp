@@ -65,6 +65,21 @@ CAF_TEST(an offset beyond a cut goes back to it and can still be copied) {
   CAF_CHECK_EQUAL(committed(), 170);
 }
 
+CAF_TEST(a commit after a cut stays although the clock of the controller is ahead) {
+  cluster().cut = {timestamp_ms{now().wall.value() + 60'000}, offset{100}};
+  CAF_CHECK_EQUAL(copy(170), "none");
+  forget([](const auto&, const auto&) { return true; });
+  CAF_CHECK_EQUAL(committed(), 170);
+}
+
+CAF_TEST(a commit from before a failback for a topic that is no mirror does not stop the link) {
+  commit("", -1, 20);
+  pass(1);
+  cluster().mirrors = {{"failed-back", now().wall}, {"new", timestamp_ms{0}}};
+  CAF_CHECK_EQUAL(copy(7, 5, "failed-back"), "none");
+  CAF_CHECK_EQUAL(copy(1, 5, "new"), "none");
+}
+
 CAF_TEST(a late commit of a link is refused) {
   copy(7, 6);
   CAF_CHECK_EQUAL(copy(3, 5), "busy");

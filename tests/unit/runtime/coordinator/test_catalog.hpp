@@ -47,6 +47,7 @@ public:
       return std::nullopt;
     return offset_limit{id_of(name), committed_at < cut->first ? cut->second : offset{INT64_MAX}};
   }
+  timestamp_ms last_cut_time(std::string_view, std::int32_t) const override { return cut ? cut->first : no_timestamp; }
   std::optional<timestamp_ms> mirrored_since(std::string_view name) const override {
     auto found = mirrors.find(name);
     return found == mirrors.end() ? std::nullopt : std::optional{found->second};
