@@ -23,6 +23,7 @@ public:
 
   caf::behavior make_behavior() override {
     auto& resources = *settings_.resources;
+    problem_ = resources.board->current_problems().cluster; // the board outlives this actor
     store_.emplace(*resources.store, address(), [this] { advance(); });
     ports_.emplace(tier::tier_ports{*store_, *settings_.clock, resources.options, *resources.board});
     keeper_.emplace(*ports_, settings_.self, [this](const topic_id& topic) { purged_.push_back(topic); });

@@ -25,6 +25,7 @@ public:
   const char* name() const override { return "tier_reader"; }
 
   caf::behavior make_behavior() override {
+    last_error_ = resources_->board->current_problems().reading; // the board outlives this actor
     store_.emplace(*resources_->store, address(), [this] { retry_all(); });
     reader_.emplace(*store_, clock_, resources_->options.cache_bytes, [this](const auto& loaded) {
       resources_->board->downloads.add();
