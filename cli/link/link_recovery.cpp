@@ -45,6 +45,8 @@ std::string loss_plan_text(const links::loss_plan& plan) {
                loss.is_discarded ? "discarded" : "missing", loss.reason});
   }
   auto text = plan.losses.empty() ? std::string{} : table.str();
+  if (std::ranges::any_of(plan.losses, [](const links::loss& one) { return one.is_discarded && one.from > 0; }))
+    text += "A transaction that ends at a discarded offset gets the source's outcome, also for its earlier records.\n";
   for (const auto& warning : plan.warnings)
     text += printable(warning) + ".\n";
   if (text.empty())
