@@ -90,7 +90,7 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
       return fail(std::move(found));
     find_target_schemas(admin, *source, *target);
   }
-  auto plan = plan_restore(*source, target, choices, wall_time());
+  auto plan = plan_restore(*source, target, choices, wall_time(admin));
   std::ranges::move(choice_notes(source->stored), std::back_inserter(plan.notes));
   auto foreseen = target ? rehearse_restore(admin, plan, shown) : std::vector<std::string>{};
   if (!target)

@@ -80,7 +80,7 @@ result<std::vector<partition_repair>> plan_repairs(const upkeep& run, const std:
   if (!cluster)
     return fail(std::move(cluster));
   const auto& access = run.admin.access();
-  const auto now = access.clock ? access.clock->wall() : wall_time();
+  const auto now = wall_time(run.admin);
   std::vector<partition_repair> repairs;
   for (const auto& topic : cluster->topics) {
     if (!run.arguments.topics.empty() && std::ranges::count(run.arguments.topics, topic.name) == 0)

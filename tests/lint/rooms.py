@@ -66,7 +66,8 @@ ROOMS = {
     "actors/kafka": ["runtime/mirror", "runtime/directories", "runtime/share:request", "runtime/client:stream_head", "actors/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/security",
                      "runtime/metadata", "runtime/coordinator:group_commands", "runtime/coordinator:shard",
                      "runtime/coordinator:transaction/transaction_rules", "runtime/memory", "runtime/metrics", "runtime/worker:report", "runtime/worker:state_read",
-                     "actors/scheduler", "actors/supervision:latest_value", "runtime/tier:manifest", "runtime/tier:tier_board", "runtime/tier:wire_state"],
+                     "actors/scheduler", "actors/supervision:latest_value", "runtime/tier:manifest", "runtime/tier:tier_board", "runtime/tier:wire_state",
+                     "runtime/tier:failed_read"],
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/scheduler", "actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
@@ -95,7 +96,7 @@ ROOMS = {
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
                             "runtime/links", "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier",
-                            "runtime/registry:state", "runtime/schema", "runtime/schema_client"],
+                            "runtime/registry:state", "runtime/schema", "runtime/schema_client", "actors/interface:public"],
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.
