@@ -12,6 +12,7 @@ namespace {
 
 constexpr int searches_max = 6;
 constexpr std::int32_t download_max_ms = 5'000;
+constexpr int empty_fetches_max = 3;
 
 } // namespace
 
@@ -152,12 +153,13 @@ void auditor::on_records(const wire::fetch_response::partition_data& part) {
   records_read event{where, -1, position_, 0, 0, true, {}, shown_by_leader(where, to_.epoch)};
   read_records(part, world_.known, event);
   world_.checks.on(event);
-  if (event.next <= position_) {
+  // Other readers may hold the cache of downloads for longer than a fetch waits.
+  if (event.next <= position_ && !(world_.drawn.tiering && ++empty_fetches_ <= empty_fetches_max)) {
     wrong("loss: " + where.to_string() + " gives nothing at " + std::to_string(position_) + " of "
           + std::to_string(all_.high_watermark));
     return;
   }
-  position_ = event.next;
+  position_ = std::max(position_, event.next);
   all_.records.insert(all_.records.end(), event.records.begin(), event.records.end());
   next_if_read();
 }

@@ -39,6 +39,7 @@ private:
   std::int64_t position_ = 0;
   route to_;
   int searches_ = 0;
+  int empty_fetches_ = 0;
   partition_drained all_;
 };
 

@@ -37,7 +37,7 @@ void member::note(const std::string& line) { parts_.report.note("node " + std::t
 void member::wipe(std::unique_ptr<test::simulated_file_system> copy) {
   if (disks_++ > 0) {
     note(copy ? "gets a copy of a disk" : "gets an empty disk");
-    watched_.wiped();
+    watched_.wiped(copy == nullptr);
   }
   disk_ = copy ? std::move(copy) : std::make_unique<test::simulated_file_system>(random_.next());
   disk_->set_direct(parts_.drawn.direct_disk);

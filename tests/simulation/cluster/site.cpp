@@ -133,10 +133,10 @@ observations site::watch(int node) {
         header && header->entry_count > 0 && path.starts_with(second_directory))
       stage_.features.saw(feature::directories);
   };
-  watched.wiped = [this, id] {
+  watched.wiped = [this, id](bool is_empty) {
     disks.wiped(id);
     if (store_checks)
-      store_checks->wiped(id);
+      store_checks->wiped(id, is_empty);
     cluster_checks.on(node_wiped{id});
   };
   watched.failed = [this, node, id] {

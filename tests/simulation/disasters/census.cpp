@@ -22,8 +22,10 @@ object_records records_in(const durable_log& log) {
   for (const auto& content : log.batches | std::views::values) {
     auto batch = record::batch_view::parse(content).value();
     if (auto marker = record::marker_of(batch))
-      for (auto at : std::exchange(open[marker->producer], {}))
+      for (auto at : std::exchange(open[marker->producer], {})) {
         found[at].fate = marker->commits ? committed : aborted;
+        found[at].marker_at = batch.base_offset().value();
+      }
     record::decompression_budget budget;
     auto records = record::batch_records::open(batch, budget);
     while (auto one = records && !batch.is_control() ? records->next() : std::nullopt) {

@@ -106,7 +106,7 @@ void conservation::discard(const std::string& cluster, const selection& among, c
 
 void conservation::give_up_other_histories(const std::string& cluster, const census& own) {
   for_each_record(own, [&](tracked& record, const holdings& here) {
-    if (record.cluster == cluster && !record.is_at_home
+    if (record.cluster == cluster && (!record.is_at_home || record.named_in.contains(cluster))
         && std::ranges::none_of(here, [&](const holding* one) { return has_copy(*one, record); })) {
       record.safe_in.erase(cluster);
       record.discarded_in.insert(cluster);

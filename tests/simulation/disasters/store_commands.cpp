@@ -97,18 +97,24 @@ std::string cluster_id_of(const site& one) { return cluster_lineage::parse(one.i
 
 command_result repair_tiers(driver& runs, site& at) { return run_upkeep(runs, at, "repair", command::repair_store); }
 
+void give_up_other_histories(driver& runs, site& at) {
+  census own;
+  runs.copies.add_commits(at.drawn.name, at.image(), own);
+  runs.copies.add_disks(at.drawn.name, at.present_nodes(), at.image(), own);
+  runs.world.records.give_up_other_histories(at.drawn.name, own);
+}
+
 command_result clean_tiers(driver& runs, site& at) {
   std::set<std::string> known;
   at.image().for_each_topic([&](const metadata::topic& topic) { known.insert(original_of(topic.name)); });
   // The command lists the topics that the cluster does not know.
   runs.world.records.discard(at.drawn.name,
                              [&](const place& where, std::int64_t) { return !known.contains(where.topic); });
-  // It also lists the other histories, and so whatever the cluster itself does not have.
-  census own;
-  runs.copies.add_commits(at.drawn.name, at.image(), own);
-  runs.copies.add_disks(at.drawn.name, at.present_nodes(), at.image(), own);
-  runs.world.records.give_up_other_histories(at.drawn.name, own);
-  return run_upkeep(runs, at, "clean", command::clean_store);
+  give_up_other_histories(runs, at);
+  auto done = run_upkeep(runs, at, "clean", command::clean_store);
+  if (done.errors.find("troupe tier repair") != std::string::npos)
+    repair_tiers(runs, at);
+  return done;
 }
 
 command_result restore_cluster(driver& runs, site& into, const std::string& source_id) {

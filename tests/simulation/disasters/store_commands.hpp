@@ -12,6 +12,8 @@ command_result restore_cluster(driver& runs, site& into, const std::string& sour
 command_result restore_topic(driver& runs, site& at, const std::string& topic, const std::string& new_name);
 std::string cluster_id_of(const site& one);
 command_result repair_tiers(driver& runs, site& at);
+/// `tier status` and `tier clean` name the other histories, and so whatever the cluster itself does not have.
+void give_up_other_histories(driver& runs, site& at);
 command_result clean_tiers(driver& runs, site& at);
 
 } // namespace troupe::simulation::cluster

@@ -19,6 +19,15 @@ command_result link_operator::run(const std::string& name, subcommand which) {
     settings.keeps_deleted = drawn.keeps_deleted;
     settings.sync_interval_ms = drawn.sync_interval_ms;
   });
+  auto before = name == "repair" || name == "failback" ? driver_.take_census() : census{};
+  // The command says that a transaction whose marker it discards may change its outcome.
+  auto decided_at = [&](const place& where, std::int64_t at) {
+    auto last = at;
+    for (const auto& one : before)
+      if (one.cluster == link_.mirror.drawn.name && one.where == where && one.records->contains(at))
+        last = std::max(last, one.records->at(at).marker_at);
+    return last;
+  };
   auto done = driver_.run_command(link_.mirror, "link " + name, std::bind_front(which, arguments));
   follow_advice(done.errors);
   if (!done.printed.contains("losses"))
@@ -26,11 +35,13 @@ command_result link_operator::run(const std::string& name, subcommand which) {
   auto& records = driver_.world.records;
   for (const auto& loss : done.printed.at("losses"))
     if (loss.at("is_discarded") == true)
-      records.discard(link_.mirror.drawn.name,
-                      [named = place{loss.at("topic"), loss.at("partition")},
-                       from = loss.at("from").get<std::int64_t>(),
-                       until = loss.at("until").is_null() ? INT64_MAX : loss.at("until").get<std::int64_t>()](
-                          const place& where, std::int64_t at) { return where == named && at >= from && at < until; });
+      records.discard(
+          link_.mirror.drawn.name,
+          [&, named = place{loss.at("topic"), loss.at("partition")}, from = loss.at("from").get<std::int64_t>(),
+           until = loss.at("until").is_null() ? INT64_MAX : loss.at("until").get<std::int64_t>()](const place& where,
+                                                                                                  std::int64_t at) {
+            return where == named && at < until && decided_at(where, at) >= from;
+          });
   for (const auto& topic : done.printed.at("copied_again")) {
     link_.named_as_copied_again.insert(topic.get<std::string>());
     records.discard(link_.mirror.drawn.name, [name = topic.get<std::string>()](const place& where, std::int64_t) {

@@ -30,9 +30,9 @@ void local_log_checker::learn(const metadata::image_ptr& image) {
   });
 }
 
-void local_log_checker::wiped(node_id node) {
+void local_log_checker::wiped(node_id node, bool is_empty) {
   for (auto& [name, known] : partitions_)
-    if (known.logs.erase(node) > 0 && std::ranges::count(known.replicas, node) > 0)
+    if (known.logs.erase(node) > 0 && is_empty && std::ranges::count(known.replicas, node) > 0)
       known.begin_copy(node);
 }
 

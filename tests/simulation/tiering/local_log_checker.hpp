@@ -16,7 +16,8 @@ public:
 
   /// The newest committed metadata.
   void learn(const metadata::image_ptr& image);
-  void wiped(node_id node);
+  /// The node gets an empty disk, or an older copy of its own.
+  void wiped(node_id node, bool is_empty = true);
   /// The node's segments have the offsets from `start` up to `end`.
   void saw(node_id node, const topic_partition& partition, offset start, offset end);
 

@@ -28,12 +28,14 @@ std::string partition_folder_of(const std::string& key) {
 void store_checker::learn(const metadata::image_ptr& image) {
   cluster_id_ = cluster_lineage::parse(image->cluster_id()).cluster_id;
   std::set<std::string> live;
+  copies_.clear();
   image->for_each_topic([&](const metadata::topic& topic) {
     for (std::int32_t i = 0; const auto& one : topic.partitions) {
       const auto& folder = *live.insert(tier::partition_folder(cluster_id_, {topic.id, partition_id{i++}})).first;
       auto& known = partitions_[folder];
       if (is_passing_copy(topic.name)) { // its original may remove the objects
         deleted_.insert(folder);
+        copies_.insert(folder);
         continue;
       }
       auto previous_epoch = std::exchange(known.epoch, one.leader_epoch);
@@ -138,6 +140,10 @@ void store_checker::before_put(const std::string& key, const bytes& content) {
   if (auto old = content_of(objects_, key); old && *old != content.view() && !key.ends_with(".snapshot"))
     wrong(key + " is overwritten with other bytes");
   auto folder = partition_folder_of(key);
+  if (!partitions_.contains(folder) && !is_deleted(key)) { // a late put for a topic that a disaster has taken
+    inherited_.insert(key);
+    return;
+  }
   if (!is_own(key) || !tier::sequence_of_head(folder, key) || is_deleted(key) || key <= partitions_[folder].head)
     return;
   if (auto followed = follow_head(partitions_[folder], key, content.view()); !followed)
@@ -170,7 +176,8 @@ std::set<std::string> store_checker::unreferenced() const {
     }
   std::set<std::string> keys;
   for (const auto& [key, content] : objects_)
-    if (is_own(key) && !partition_folder_of(key).empty() && !needed.contains(key))
+    if (auto folder = partition_folder_of(key);
+        is_own(key) && !folder.empty() && !needed.contains(key) && !copies_.contains(folder))
       keys.insert(key);
   return keys;
 }
@@ -180,6 +187,8 @@ bool store_checker::may_stay(const std::string& key) const {
   if (is_deleted(key) || found == partitions_.end())
     return !is_deleted(key);
   const auto& [folder, known] = *found;
+  if (auto head = tier::head_name_of(folder, key))
+    return head->writer != known.committed.history.writer() && !tier::is_own(known.committed, *head);
   auto id = tier::id_of(folder, key);
   if (id && id->sequence > known.committed.sequence && id->epoch == known.epoch) // its leader may yet commit it
     return true;

@@ -61,6 +61,7 @@ private:
   std::string cluster_id_;
   std::set<std::string> inherited_;
   std::map<std::string, partition_objects> partitions_;                  ///< by folder
+  std::set<std::string> copies_;                                         ///< folders of the passing copies that exist
   std::set<std::string> deleted_;                                        ///< folders of partitions and topics
   std::map<std::string, std::shared_ptr<const object_records>> records_; ///< by key
 };

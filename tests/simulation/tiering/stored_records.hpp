@@ -15,6 +15,7 @@ struct known_record {
   std::string key;
   std::optional<std::string> value;
   outcome fate = outcome::committed;
+  std::int64_t marker_at = -1; ///< of its transaction, if known
 };
 
 struct known_log {

@@ -91,7 +91,7 @@ void tiering_run::look_at_local_logs() {
   }
 }
 
-std::string tiering_run::first_pending_upload() {
+std::string tiering_run::first_pending_upload(std::map<place, std::int64_t>& ends) {
   std::string pending;
   newest_->for_each_topic([&](const metadata::topic& topic) {
     for (std::int32_t i = 0; const auto& one : topic.partitions) {
@@ -106,10 +106,14 @@ std::string tiering_run::first_pending_upload() {
       if (one.tier->kind == metadata::tier_kind::none)
         pending = where.to_string() + " does not use the store";
       auto uploaded_end = one.tier->end.value();
-      world_.disks.for_each(one.leader, where, uploaded_end, [&](const synced_batch&) {
+      // Coordinators go on writing.
+      if (auto [end, is_new] = ends.emplace(where, uploaded_end); is_new)
+        world_.disks.for_each(one.leader, where, uploaded_end, [&last = end->second](const synced_batch& batch) {
+          last = batch.end;
+          return true;
+        });
+      if (uploaded_end < ends[where])
         pending = where.to_string() + " is uploaded only up to offset " + std::to_string(uploaded_end);
-        return false;
-      });
     }
   });
   auto folder = objects_.first_stale_head();
@@ -130,7 +134,8 @@ void tiering_run::await(std::int64_t limit_ms, const std::function<void()>& turn
 }
 
 void tiering_run::await_uploads(std::int64_t limit_ms, const std::function<void()>& turn) {
-  await(limit_ms, turn, [this] { return first_pending_upload(); });
+  std::map<place, std::int64_t> ends;
+  await(limit_ms, turn, [&] { return first_pending_upload(ends); });
 }
 
 void tiering_run::await_cleanup(const std::function<void()>& turn, const std::function<void()>& clean) {
@@ -144,8 +149,8 @@ void tiering_run::await_cleanup(const std::function<void()>& turn, const std::fu
            && objects_.is_deleted(key);
   };
   auto first_orphan = [&](bool is_cleaned) -> std::string {
-    for (const auto& key : orphans)
-      if (bucket_.objects().contains(key) && !is_delayed(key) && (is_cleaned || !objects_.may_stay(key)))
+    for (const auto& key : objects_.unreferenced()) // an upload may have been committed since
+      if (orphans.contains(key) && !is_delayed(key) && (is_cleaned || !objects_.may_stay(key)))
         return "the orphan " + key + " is still there";
     return {};
   };

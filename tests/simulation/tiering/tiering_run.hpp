@@ -16,7 +16,7 @@ public:
 
   void learn(const metadata::image_ptr& image);
   store_checker& objects() { return objects_; }
-  void wiped(node_id node) { local_logs_.wiped(node); }
+  void wiped(node_id node, bool is_empty) { local_logs_.wiped(node, is_empty); }
   /// Time has passed. `is_idle`: no actor has work, so the metadata that any of them knows have been learned.
   void tick(bool is_idle);
 
@@ -28,7 +28,8 @@ public:
 
 private:
   void look_at_local_logs();
-  std::string first_pending_upload();
+  /// `ends`: how far each log reached when it was first looked at.
+  std::string first_pending_upload(std::map<place, std::int64_t>& ends);
   void await(std::int64_t limit_ms, const std::function<void()>& turn, const std::function<std::string()>& missing);
 
   world_parts world_;

@@ -56,9 +56,9 @@ private:
     auto commits_too_late =
         code == wire::error_code::invalid_txn_state && is_v2_ && current_ && current_->now == phase::commit_requested;
     // After a recovery or the adoption of a head, its rival gets a new producer id instead of the next epoch.
-    auto has_lost_id =
-        code == wire::error_code::invalid_producer_id_mapping
-        && (world_.drawn.gets_clone || std::ranges::count(world_.drawn.lasting_faults, "lost-majority") > 0);
+    auto has_lost_id = code == wire::error_code::invalid_producer_id_mapping
+                       && (world_.drawn.gets_clone || world_.drawn.incarnation > 0
+                           || std::ranges::count(world_.drawn.lasting_faults, "lost-majority") > 0);
     if (code != wire::error_code::producer_fenced && code != wire::error_code::invalid_producer_epoch
         && !commits_too_late && !has_lost_id)
       wrong("unexpected " + status());

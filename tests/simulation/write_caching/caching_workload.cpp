@@ -211,7 +211,8 @@ void plan_caching(plan& drawn, caching_plan::test kind, random_source& random) {
 window_promise window_promise_of(const plan& drawn) {
   auto caching = drawn.caching.value_or(caching_plan{});
   return {caching.flush_ms, caching.flush_bytes,
-          caching.disk_ms == 0 && !drawn.pauses && !drawn.full_disks && drawn.lasting_faults.empty(),
+          caching.disk_ms == 0 && !drawn.pauses && !drawn.full_disks && drawn.lasting_faults.empty()
+              && !(drawn.failing_disks && drawn.orderly_stops), // a stopping node outlives its disk
           always_synced_topic};
 }
 

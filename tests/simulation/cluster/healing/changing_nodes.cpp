@@ -37,6 +37,16 @@ void plan_a_spare(plan& drawn, random_source& random) {
   drawn.nodes[static_cast<std::size_t>(add_spare(drawn, "broker"))].is_spare_controller = true;
 }
 
+/// With min.insync.replicas = 1, another fault can leave the lost node as the only eligible replica.
+void plan_a_loss(plan& drawn, random_source& random) {
+  plan_a_spare(drawn, random);
+  for (auto& topic : drawn.topics)
+    if (!drawn.is_calm && topic.replicas == 2 && topic.used_by == workload::plain) {
+      topic.replicas = 3;
+      topic.min_insync = 2;
+    }
+}
+
 /// A drain needs no auto_balance.
 void plan_a_drain(plan& drawn, random_source& random) {
   forget_racks(drawn);
@@ -327,8 +337,8 @@ void plan_deletions(plan& drawn, random_source& random) {
 std::vector<lasting_fault_kind> changing_node_faults() {
   // A cached partition could wait for the lost node. The disaster of the same name has those features.
   return {{"new-broker", 3, make_fault<new_broker>, plan_a_spare, {feature::balancing}},
-          {"lost-broker", 4, make_fault<lost_broker>, plan_a_spare, {feature::balancing}, {feature::caching}},
-          {"lost-voter", 3, make_fault<lost_voter>, plan_a_spare, {feature::balancing}, {feature::caching}},
+          {"lost-broker", 4, make_fault<lost_broker>, plan_a_loss, {feature::balancing}, {feature::caching}},
+          {"lost-voter", 3, make_fault<lost_voter>, plan_a_loss, {feature::balancing}, {feature::caching}},
           {"drain", 4, make_fault<drained_broker>, plan_a_drain},
           {"lost-majority",
            3,
