@@ -180,8 +180,11 @@ CAF_TEST(a transaction that has ended only at the source fails the mirror) {
   source_stable = 3;
   fetch("", 3);
   CAF_CHECK(mirror->report(now_ms).differs && !orders.progress.failure);
-  pass(partition_mirror::source_behind_patience_ms);
-  fetch("", 3);
+  for (auto end_ms = now_ms + partition_mirror::source_behind_patience_ms; now_ms < end_ms;) {
+    CAF_REQUIRE(!orders.progress.failure);
+    pass(1'000);
+    fetch("", 3);
+  }
   CAF_CHECK(orders.progress.failure.fault == mirror_fault::stale);
 }
 
