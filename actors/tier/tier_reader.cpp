@@ -123,6 +123,7 @@ private:
     if (!found) {
       reply.code = refuse(found.error(), what.partition);
       reply.message = found.error().detail;
+      failed_in_ = {what.partition, what.log.state->manifest};
     } else if (!*found) {
       return false;
     } else if ((*found)->slices.empty() && (*found)->next > request.from) {
@@ -149,7 +150,8 @@ private:
       *what.request.from_disk -= static_cast<std::int64_t>(found.size_bytes);
     if (what.counters)
       what.counters->fetched_bytes.add(found.size_bytes);
-    if (!last_error_.empty() && timer_.now_ms() >= failed_at_ms_ + read_error_pause_ms) {
+    auto is_repaired = what.partition == failed_in_.first && what.log.state->manifest != failed_in_.second;
+    if (!last_error_.empty() && (is_repaired || timer_.now_ms() >= failed_at_ms_ + read_error_pause_ms)) {
       last_error_.clear();
       resources_->board->set_problem(&tier::tier_board::problems::reading, {});
     }
@@ -213,6 +215,7 @@ private:
   std::uint64_t turns_ = 0;
   std::string last_error_;
   std::int64_t failed_at_ms_ = 0;
+  std::pair<topic_partition, std::string> failed_in_; ///< with its manifest at that time
   std::map<topic_id, std::string> topic_names_;
   std::int64_t names_at_ms_ = INT64_MIN;
   std::int64_t log_at_ms_ = INT64_MIN;

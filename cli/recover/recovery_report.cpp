@@ -127,7 +127,7 @@ std::string risks_text(const recovery::recovery_plan& plan) {
       + index
       + ".\n    If several nodes survive, recover the one with the highest term, then the highest index.\n"
         "  - Records that were written after this node lost contact with the cluster, or after its copy was made,\n"
-        "    unless the object store has them.\n"
+        "    unless the object store has them. `troupe tier verify` then names those that are not served again.\n"
       + lost_metadata_text(*plan.image);
   auto at_risk = recovery::partitions_at_risk(*plan.image, survivor);
   if (at_risk.empty())

@@ -202,7 +202,8 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
     check_waiting_actors(*target, plan);
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)
     plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since");
-  if (std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
+  auto is_own = target && target->cluster_id == plan.snapshot.image->cluster_id();
+  if (!is_own && std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
     plan.notes.emplace_back("tiered records stay in the source's folder: while the source runs, its retention or the "
                             "deletion of a topic there can still delete them; once it is gone for good, "
                             "`troupe tier own` lets this cluster delete them");

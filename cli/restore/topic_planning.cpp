@@ -122,8 +122,11 @@ struct topic_remarks {
   std::vector<std::string> default_retention;
 
   void add(const topic_plan& topic, const metadata::config_overrides& shared) {
+    auto was_uploaded = [](const partition_plan& one) { return one.stored_end > offset{0}; };
     if (topic.kind == tier_kind::none)
       (is_meant_to_be_stored(topic.configs) ? not_uploaded : never_stored).push_back(topic.name);
+    else if (std::ranges::none_of(topic.partitions, was_uploaded))
+      not_uploaded.push_back(topic.name);
     if (topic.kind == tier_kind::tiered && !topic.configs.contains("retention.ms")
         && !shared.contains("log.retention.ms"))
       default_retention.push_back(topic.name);

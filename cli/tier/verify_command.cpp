@@ -34,6 +34,12 @@ struct verify_arguments {
   bool shows_progress = false;
 };
 
+bool expects_heads(const metadata::topic& topic) {
+  return metadata::is_set(topic.configs, metadata::remote_storage_key) || topic.name == metadata::offsets_topic_name
+         || (is_meant_to_be_stored(topic.configs) && !metadata::is_set(topic.configs, "remote.log.copy.disable")
+             && metadata::traits_of(topic.name).is_backed_up);
+}
+
 struct checked_partition {
   std::string cluster;
   metadata::topic_ptr topic;
@@ -44,6 +50,11 @@ struct checked_partition {
   partition_check found{};
 
   bool is_absent() const { return found.state.sequence == 0 && found.damage.empty() && found.own_objects.empty(); }
+  /// The cluster's metadata are from before the partition existed or used the store.
+  bool is_forgotten() const {
+    return (number >= topic->partitions.size() || !expects_heads(*topic)) && found.state.has_records()
+           && found.state.history.writer() != writer;
+  }
 };
 
 struct verification {
@@ -61,12 +72,6 @@ struct verification {
            && std::ranges::all_of(partitions, [](const auto& one) { return one.found.damage.empty(); });
   }
 };
-
-bool expects_heads(const metadata::topic& topic) {
-  return metadata::is_set(topic.configs, metadata::remote_storage_key) || topic.name == metadata::offsets_topic_name
-         || (is_meant_to_be_stored(topic.configs) && !metadata::is_set(topic.configs, "remote.log.copy.disable")
-             && metadata::traits_of(topic.name).is_backed_up);
-}
 
 void add_checked_partitions(const stored_cluster& cluster, const stored_topic& stored, metadata::writer_token writer,
                             verification& all) {
@@ -163,6 +168,11 @@ void judge_references(verification& all) {
                               "folder " + one.folder + " has objects but no head"});
     if (auto other = other_history_text(found.other_heads); !other.empty())
       all.notes.push_back(partition_label(one.topic->name, one.number) + " has " + other + '.');
+    if (one.is_forgotten())
+      all.notes.push_back(partition_label(one.topic->name, one.number) + " has records up to offset "
+                          + std::to_string(found.state.end.value() - 1)
+                          + " that the cluster has forgotten: `troupe restore --topic " + one.topic->name
+                          + " --as NAME` reads them.");
     for (const auto& object : found.own_objects) {
       if (!found.damage.empty() || is_referenced(object)) // with damage, the references are incomplete
         continue;

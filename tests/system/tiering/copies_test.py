@@ -73,6 +73,26 @@ def an_older_copy_gets_the_newer_records_and_topics():
 
 
 @cases.case
+def verify_names_what_an_older_copy_does_not_serve():
+    with StoreCluster(new_store()) as brokers:
+        write(brokers, range(10), brokers.add_topic("grown", TIERED))
+        brokers.produce(brokers.add_topic("plain"), range(10))
+        older = copy_disk(brokers)
+        brokers.run("topic", "alter", "grown", "-p", 2)
+        brokers.run("topic", "alter", "plain", "-o", "remote.storage.enable=true")
+        brokers.produce("grown", range(5), "-p", 1)
+        write(brokers, range(10, 20), "plain")
+        brokers.await_backup("grown")
+    with older:
+        older.await_backup("grown")
+        verified = troupe("tier", "verify", "--from", older.url)
+        check_in("grown/1 has records up to offset 4 that the cluster has forgotten", verified)
+        check_in("`troupe restore --topic plain --as NAME` reads them", verified)
+        older.restore("--topic", "plain", "--as", "whole")
+        check_equal(values(older, "whole"), list(range(20)), "the records that were uploaded after the copy")
+
+
+@cases.case
 def two_histories_are_both_kept():
     store = new_store()
     older, writer = lose_future(store)
