@@ -9,8 +9,6 @@ target_compile_definitions(troupe_cli PRIVATE TROUPE_VERSION="${PROJECT_VERSION}
 add_executable(troupe main.cpp)
 target_link_libraries(troupe PRIVATE troupe_cli troupe_actors_node)
 troupe_precompile(troupe optimized)
-# Commands spend their time in the libraries below them, and -O1 compiles a third faster.
-target_compile_options(troupe_cli PRIVATE $<$<CONFIG:Release>:-O1>)
 set_target_properties(troupe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 install(TARGETS troupe RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 

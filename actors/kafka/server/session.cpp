@@ -97,7 +97,7 @@ void session::resume_parked() {
     partition = view_->find_follower(topic, index.value());
   if (!partition)
     return abandon_response({errc::not_leader, {}});
-  fetch_request request;
+  troupe::fetch_request request;
   request.tag = {reload_tag, reloads_};
   request.from = missing.from;
   request.max_bytes = static_cast<std::uint32_t>(missing.size_bytes);
