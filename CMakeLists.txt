@@ -2,6 +2,7 @@ cmake_minimum_required(VERSION 3.25)
 project(troupe VERSION 0.4.0 LANGUAGES CXX
         DESCRIPTION "A distributed event-streaming platform as an actor-model runtime")
 
+option(TROUPE_TESTS "Configure the tests and examples" ${PROJECT_IS_TOP_LEVEL})
 option(TROUPE_FUZZ "Build the fuzz targets (needs clang)" OFF)
 set(TROUPE_SANITIZE "" CACHE STRING "Sanitizers to build with, e.g. address,undefined or thread")
 
@@ -27,7 +28,7 @@ add_subdirectory(config)
 add_subdirectory(actors)
 add_subdirectory(cli)
 include(install)
-if(PROJECT_IS_TOP_LEVEL)
+if(TROUPE_TESTS)
   add_subdirectory(examples)
   add_subdirectory(tests)
 endif()

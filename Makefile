@@ -5,22 +5,27 @@ SHELL := /bin/bash
 MAKEFLAGS += --no-print-directory
 .PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout object-stores tiering ecosystem migration clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
 
-JOBS ?= $(shell nproc)
+# The default is computed once.
+JOBS := $(or $(JOBS),$(shell scripts/build-jobs.sh))
 install := scripts/install-dependencies.sh
 # TROUPE_CCACHE=no builds without ccache.
 TROUPE_CCACHE ?= yes
-configure = cmake --preset $(1) -DTROUPE_CCACHE=$(TROUPE_CCACHE) --log-level=WARNING > build/$(1).configure.log || \
+configure = mkdir -p build && cmake --preset $(1) -DTROUPE_CCACHE=$(TROUPE_CCACHE) -DTROUPE_TESTS=$(or $(2),ON) --log-level=WARNING > build/$(1).configure.log || \
   { cat build/$(1).configure.log; exit 1; }
-# The programs of one folder of tests.
-programs = cmake --build --preset release -j $(JOBS) --target tests/$(1)/all
+# Builds these targets, which may be tests or examples.
+programs = $(call configure,release); cmake --build --preset release -j $(JOBS) --target $(1)
+# Unless the tests are configured already, `make build` leaves them out, and so needs none of their packages.
+has_tests = $(if $(shell grep -s '^TROUPE_TESTS:BOOL=ON' build/release/CMakeCache.txt),ON,OFF)
+BUILD_CPU_MINUTES := 16
 formatted = git ls-files '*.cpp' '*.hpp'
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
 
 build: ## build the release binary: build/release/troupe
+	@[ -e build/release/troupe ] || echo "A first build takes about $$(($(BUILD_CPU_MINUTES) / $(JOBS) + 1)) minutes with $(JOBS) job(s)."
 	@$(install) build
-	@mkdir -p build && $(call configure,release)
+	@$(call configure,release,$(has_tests))
 	@cmake --build --preset release -j $(JOBS) --target troupe
 
 PREFIX ?= /usr/local
@@ -34,7 +39,7 @@ run: build ## run a node in the foreground: Kafka on 127.0.0.1:9092, data in ./t
 
 test: ## build everything and run the unit, code rule, package and kcat tests
 	@$(install) test
-	@mkdir -p build && $(call configure,release)
+	@$(call configure,release)
 	@cmake --build --preset release -j $(JOBS)
 	@ctest --preset release -j $(JOBS)
 
@@ -45,7 +50,7 @@ demo: ## stream local text files through a three-node cluster and a pipeline of 
 	@python3 -B tests/system/topology/log_pipeline_test.py
 
 tutorial-test: ## follow docs/tutorial.md with the last commit fetched by CMake; builds Troupe once more
-	@$(install) build
+	@$(install) test
 	@python3 -B tests/system/package/tutorial.py build/fetched -DCMAKE_BUILD_TYPE=None \
 	  -DTROUPE_GIT_URL=file://$(CURDIR) -DTROUPE_GIT_TAG=$$(git rev-parse HEAD)
 
@@ -69,13 +74,12 @@ rollout: build ## test rollouts of the StatefulSet with Kubernetes' own controll
 
 object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with micromamba); CASES=minio for one
 	@$(install) test
-	@mkdir -p build && $(call configure,release)
-	@cmake --build --preset release -j $(JOBS) --target object-store-client
+	@$(call programs,object-store-client)
 	@PYTHONPATH=tests/support python3 -B tests/system/object_store/servers.py $(CASES)
 
 ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafka Streams; compare Avro with its Java library
 	@$(install) ecosystem
-	@cmake --build --preset release -j $(JOBS) --target avro-cases
+	@$(call programs,avro-cases)
 	@$(if $(CASES),true,PYTHONPATH=tests/support python3 -B tests/system/avro/against_java.py)
 	@PYTHONPATH=tests/support python3 -B tests/system/ecosystem/ecosystem.py $(CASES)
 
@@ -98,17 +102,17 @@ dashboard: build ## test the console in headless Chromium
 
 faults: build ## test kill -9, power failures, corruption and full disks
 	@$(install) faults
-	@$(call programs,system/faults)
+	@$(call programs,tests/system/faults/all)
 	@tests/system/faults/run.sh $(CASES)
 
 failover: build ## test a cluster under crashes, pauses, power failures and network partitions; FAILOVERS=200, CUTS=50 set the rounds, CASES the cases
 	@$(install) faults
-	@$(call programs,system/faults)
+	@$(call programs,tests/system/faults/all)
 	@tests/system/faults/run.sh $(or $(CASES),failover cluster)
 
 upgrade: build ## test a rolling upgrade from each release, back and forward again, under load; CASES=0.2.0 for one
 	@$(install) upgrade
-	@cmake --build --preset release -j $(JOBS) --target faults-writer faults-verifier example-count_orders example-event_sourcing
+	@$(call programs,faults-writer faults-verifier example-count_orders example-event_sourcing)
 	@tests/system/upgrade/run.sh $(CASES)
 
 soak: ## run the long form of every job that CI samples, and the rolling upgrade; takes hours
@@ -120,8 +124,7 @@ VIRTUAL_SECONDS ?= 20
 simulation = build/release/tests/simulation/cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
 simulate: ## simulate a combination of features, faults and disasters for each seed in SEEDS, with faults for VIRTUAL_SECONDS
 	@$(install) test
-	@mkdir -p build && $(call configure,release)
-	@cmake --build --preset release -j $(JOBS) --target simulation-cluster
+	@$(call programs,simulation-cluster)
 	@$(simulation) $(if $(filter file,$(origin SEEDS)),--coverage)
 	@$(simulation) --only --memory 30000
 	@$(simulation) --only --brokers 30 --timeout 500
@@ -144,18 +147,18 @@ compat: build ## run librdkafka's test suite; rewrites the table in docs/compati
 
 compare: build ## benchmark against Apache Kafka; rewrites docs/performance.md
 	@$(install) compare
-	@$(call programs,bench)
+	@$(call programs,tests/bench/all)
 	@tests/bench/run.sh
 
 sanitize: ## run the tests, except long simulations, with the address and undefined-behaviour sanitizers
 	@$(install) test
-	@mkdir -p build && $(call configure,asan)
+	@$(call configure,asan)
 	@cmake --build --preset asan -j $(JOBS)
 	@ctest --preset asan -j $(JOBS)
 
 tsan: ## run the tests of runtime/ with the thread sanitizer
 	@$(install) test
-	@mkdir -p build && $(call configure,tsan)
+	@$(call configure,tsan)
 	@cmake --build --preset tsan -j $(JOBS)
 	@ctest --preset tsan -j $(JOBS)
 
@@ -169,7 +172,7 @@ format-check: ## fail where clang-format would change something
 
 lint: ## run clang-tidy, ruff, mypy and shellcheck on the files added since the first release
 	@$(install) lint
-	@mkdir -p build && $(call configure,release)
+	@$(call configure,release)
 	@JOBS=$(JOBS) python3 scripts/lint.py
 
 clean: ## remove build/

@@ -12,32 +12,33 @@ compiler=(make g++ cmake ninja-build ccache)
 libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libisal-dev liblz4-dev libzstd-dev libsnappy-dev
   zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
   libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev)
-build=("${compiler[@]}" "${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev
-  pkg-config librdkafka-dev python3 protobuf-compiler) # this line: configuring includes the tests
+build=("${compiler[@]}" "${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev)
+# For configuring the tests and examples.
+tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler)
 
 packages_of() {
   case $1 in
     libraries) echo "${libraries[@]}" ;;
     build) echo "${build[@]}" ;;
-    demo) echo "${build[@]}" kcat ;;
-    test) echo "${build[@]}" kcat patch openssl zsh ;;
-    deb) echo "${build[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
+    demo) echo "${build[@]}" python3 kcat ;;
+    test) echo "${tests[@]}" kcat patch openssl zsh ;;
+    deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
     image) echo "${build[@]}" busybox ca-certificates ;;
     deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux ;;
-    ecosystem) echo "${build[@]}" kcat default-jdk-headless maven ;;
+    ecosystem) echo "${tests[@]}" kcat default-jdk-headless maven ;;
     migration) echo "$(packages_of ecosystem)" openssl python3-venv golang-go ;;
-    clients-sample) echo "${build[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
+    clients-sample) echo "${tests[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
     clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
-    tiering-sample) echo "${build[@]}" kcat openssl libfaketime ;;
+    tiering-sample) echo "${tests[@]}" kcat openssl libfaketime ;;
     tiering) echo "$(packages_of tiering-sample)" default-jdk-headless maven ;;
-    upgrade) echo "${build[@]}" git kcat python3-venv ;;
-    lint) echo "${build[@]}" git clang-tidy-22 shellcheck python3-venv golang-go nodejs npm ;;
-    dashboard) echo "${build[@]}" chromium ;;
-    faults) echo "${build[@]}" gcc kcat iproute2 openssl ;;
-    fuzz) echo "${build[@]}" clang-19 libclang-rt-19-dev ;;
-    compat) echo "${build[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
-    compare) echo "${build[@]}" default-jdk-headless maven gnuplot-nox kcat wrk ;;
-    profile) echo "${build[@]}" linux-perf ;;
+    upgrade) echo "${tests[@]}" git kcat python3-venv ;;
+    lint) echo "${tests[@]}" git clang-tidy-22 shellcheck python3-venv golang-go nodejs npm ;;
+    dashboard) echo "${tests[@]}" chromium ;;
+    faults) echo "${tests[@]}" gcc kcat iproute2 openssl ;;
+    fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;
+    compat) echo "${tests[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
+    compare) echo "${tests[@]}" default-jdk-headless maven gnuplot-nox kcat wrk ;;
+    profile) echo "${tests[@]}" linux-perf ;;
     format) echo clang-format ;;
     *) echo "unknown job: $1 (see the head of $0)" >&2; return 2 ;;
   esac
