@@ -140,10 +140,8 @@ void store_checker::before_put(const std::string& key, const bytes& content) {
   if (auto old = content_of(objects_, key); old && *old != content.view() && !key.ends_with(".snapshot"))
     wrong(key + " is overwritten with other bytes");
   auto folder = partition_folder_of(key);
-  if (!partitions_.contains(folder) && !is_deleted(key)) { // a late put for a topic that a disaster has taken
-    inherited_.insert(key);
+  if (!partitions_.contains(folder)) // a late put for a topic that a disaster has taken
     return;
-  }
   if (!is_own(key) || !tier::sequence_of_head(folder, key) || is_deleted(key) || key <= partitions_[folder].head)
     return;
   if (auto followed = follow_head(partitions_[folder], key, content.view()); !followed)
@@ -176,8 +174,9 @@ std::set<std::string> store_checker::unreferenced() const {
     }
   std::set<std::string> keys;
   for (const auto& [key, content] : objects_)
-    if (auto folder = partition_folder_of(key);
-        is_own(key) && !folder.empty() && !needed.contains(key) && !copies_.contains(folder))
+    if (auto folder = partition_folder_of(key); is_own(key) && !folder.empty()
+                                                && (partitions_.contains(folder) || is_deleted(key))
+                                                && !needed.contains(key) && !copies_.contains(folder))
       keys.insert(key);
   return keys;
 }

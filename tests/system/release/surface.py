@@ -159,6 +159,17 @@ def services(brokers, commands):
     yield from commands(("link promote old", "link delete old"))
 
 
+def late_metrics(brokers):
+    """The groups' metrics need a first sample, and the balancer's need a first round after each election."""
+    seen = set()
+
+    def has_all():
+        seen.update(line for one in brokers.members for line in routes(one, ["/metrics"]))
+        return {"metric troupe_group_info has the label group", "metric troupe_balancer_state is a gauge"} <= seen
+    process.wait_until(has_all, 60, "the metrics of the groups and the balancer", step_s=0.5)
+    return seen
+
+
 def running_cluster(release):
     """Exit codes, JSON keys, routes, metrics and Kafka APIs of three nodes: healthy, with one down, and stopped."""
     folder = process.workdir("surface")
@@ -201,8 +212,7 @@ def running_cluster(release):
             with source:
                 source.command("produce", source.create_topic("shipments"), input=b"one\n")
                 yield from services(brokers, commands)
-            process.wait_until(lambda: "metric troupe_group_info has the label group" in {line for one in brokers.members
-                               for line in routes(one, ["/metrics"])}, 60, "a sample of the groups", step_s=0.5)
+            yield from late_metrics(brokers)
         consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:
