@@ -64,18 +64,6 @@ std::string advice_while_paused(const metadata_image& image) {
                             : "start them, or drain those that will not return";
 }
 
-/// Where the planner advises adding a broker, one that is drained and empty would do as well.
-std::string with_undrain_advice(std::string obstacle, const metadata_image& image, const std::set<node_id>& holders) {
-  std::string spare;
-  image.for_each_broker([&](const broker& b) {
-    if (spare.empty() && b.drained && !b.fenced && !b.is_sick() && !holders.contains(b.node))
-      spare = std::to_string(b.node.value());
-  });
-  if (auto at = obstacle.find("add a broker"); at != std::string::npos && !spare.empty())
-    obstacle.insert(at, "run `troupe cluster undrain " + spare + "` to use that empty broker, or ");
-  return obstacle;
-}
-
 } // namespace
 
 balancer_options balancer_options::of(const broker_settings& node, const metadata_image& image) {
@@ -274,6 +262,8 @@ cluster_load balancer::load_of(const round& now, std::vector<topic_partition>& n
   now.image.for_each_broker([&](const broker& b) {
     if (!b.fenced)
       nodes.insert(b.node);
+    if (!cluster.spare && b.drained && !b.fenced && !b.is_sick() && !now.holders.contains(b.node))
+      cluster.spare = b.node;
   });
   for (auto node : nodes) {
     const auto* b = now.image.find_broker(node);
@@ -347,7 +337,7 @@ void balancer::plan(round& now) {
     reason_ = brokers_text(now.away) + " are away at the same time; " + advice_while_paused(now.image);
   } else if (!planned.obstacle.empty()) {
     state_ = blocked;
-    reason_ = with_undrain_advice(std::move(planned.obstacle), now.image, now.holders);
+    reason_ = std::move(planned.obstacle);
   } else {
     state_ = !planned.moves.empty() || queued_ > 0 ? moving : now.waits_for.empty() ? balanced : waiting;
     reason_ = state_ == waiting ? now.waits_for : "";

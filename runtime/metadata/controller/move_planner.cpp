@@ -174,6 +174,13 @@ private:
       plan_.obstacle = std::move(obstacle);
   }
 
+  std::string advice_to_grow() const {
+    if (!cluster_.spare)
+      return "add a broker";
+    return "run `troupe cluster undrain " + std::to_string(cluster_.spare->value())
+           + "` to use that empty broker, or add a broker";
+  }
+
   // --- the goals ---
 
   void evacuate(move_cause cause) {
@@ -186,7 +193,8 @@ private:
           stuck += replace_leaving(partition, cause) ? 0U : 1U;
       if (stuck > 0)
         note(std::to_string(stuck) + (stuck == 1 ? " replica" : " replicas") + " cannot move off " + name_of(from)
-             + ": every other broker has the partition already, is unavailable or lacks disk space; add a broker");
+             + ": every other broker has the partition already, is unavailable or lacks disk space; "
+             + advice_to_grow());
     }
   }
 
@@ -230,8 +238,9 @@ private:
       }
       if (is_over())
         note("the disks of " + name_of(from) + " are more than " + std::to_string(limits_.disk_percent_max)
-             + (bytes_[from] == 0 ? "% full even without its replicas; free some space"
-                                  : "% full, and no other broker can take its data; add a broker or free some space"));
+             + (bytes_[from] == 0
+                    ? "% full even without its replicas; free some space"
+                    : "% full, and no other broker can take its data; " + advice_to_grow() + " or free some space"));
     }
   }
 

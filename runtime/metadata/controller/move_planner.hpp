@@ -49,6 +49,7 @@ struct cluster_load {
   std::vector<planned_broker> broker_loads;
   std::vector<spread_partition> partitions;
   std::vector<planned_partition> partition_loads;
+  std::optional<node_id> spare = {}; ///< a healthy broker that is drained and empty: it would do as well as a new one
 };
 
 struct plan_limits {

@@ -127,6 +127,20 @@ CAF_TEST(it says why a lost broker cannot be replaced and goes on once it can) {
   CAF_CHECK_EQUAL(cluster.replicas_on(4), 3);
 }
 
+CAF_TEST(it offers a broker that is drained and empty in place of a new one) {
+  balanced_cluster cluster{4};
+  cluster.set("broker.replace.after.ms", "5000");
+  CAF_REQUIRE(cluster.drain(4) == errc::none);
+  cluster.create("t", 3, 3);
+  cluster.fence(3);
+  CAF_REQUIRE(cluster.settle());
+  CAF_CHECK(says(cluster.status().reason,
+                 "lacks disk space; run `troupe cluster undrain 4` to use that empty broker, or add a broker"));
+  cluster.fence(4);
+  CAF_REQUIRE(cluster.settle());
+  CAF_CHECK(says(cluster.status().reason, "lacks disk space; add a broker"));
+}
+
 CAF_TEST(a partition without a leader is named and does not pause the next repair) {
   balanced_cluster cluster{5};
   cluster.set("broker.replace.after.ms", "5000");
