@@ -4,6 +4,7 @@
 #include "actors/controller/quorum_report.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/controller/balancer.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -21,7 +22,8 @@ constexpr std::size_t snapshot_after_bytes = limits::mib;
 constexpr auto election_interval = std::chrono::milliseconds{1'000};
 /// At a time, so that no proposal grows without bound and other decisions get their turn.
 constexpr std::size_t elections_max = 1'000;
-/// How often the active controller measures its own delay, and looks again at links and at brokers that it spared.
+/// How often the active controller measures its own delay, and looks again at connections and at brokers that it
+/// spared.
 constexpr std::int64_t pulse_interval_ms = 100;
 /// Less is the ordinary jitter of timers.
 constexpr std::int64_t stall_min_ms = 20;
@@ -93,7 +95,7 @@ void controller_state::restore(const raft_snapshot& message) {
 
 void controller_state::replay(const raft_committed& message) {
   core_->features().set_voters(message.voters);
-  core_->links().set_voters(message.voters);
+  core_->network().set_voters(message.voters);
   for (auto& entry : message.entries)
     if (!failed_)
       replay(entry);
@@ -210,7 +212,7 @@ void controller_state::on_process_ended(const process_ended& message) {
 
 /// Who fell silent with the leader of before: its time began then, not when this node began to lead.
 void controller_state::on_heard(const node_heard& message) {
-  core_->links().set_connected(message.node, message.connected);
+  core_->network().set_connected(message.node, message.connected);
   if (message.connected) {
     core_->features().connected(message.node, message.features);
     silent_since_ms_.erase(message.node);
@@ -233,7 +235,7 @@ void controller_state::on_heard(const node_heard& message) {
 void controller_state::on_watch_due() {
   decide_what_is_due();
   if (leading_ && now_ms() >= pulse_due_ms_) {
-    check_links();
+    check_network();
     pulse_due_ms_ = now_ms() + pulse_interval_ms;
   }
   arm_watch();
@@ -260,7 +262,7 @@ void controller_state::decide_what_is_due() {
     decide_unasked(command);
 }
 
-void controller_state::check_links() {
+void controller_state::check_network() {
   for (auto& report : core_->network_faults_due(now_ms())) {
     const auto* known = core_->image()->find_broker(report.node);
     if (report.recovered)
@@ -269,7 +271,7 @@ void controller_state::check_links() {
       spdlog::warn("controller: broker {} steps aside: {}", report.node.value(), metadata::sickness_text(report.what));
     decide_unasked(report);
   }
-  if (auto voter = core_->links().successor_due(*core_->image(), now_ms())) {
+  if (auto voter = core_->network().successor_due(*core_->image(), now_ms())) {
     spdlog::warn("controller: node {} reaches more brokers than this node: transferring quorum leadership",
                  voter->value());
     self_->send(settings_.raft, hand_over_quorum{*voter});

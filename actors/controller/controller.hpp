@@ -56,7 +56,7 @@ private:
   void take_snapshot_if_due();
   void decide_what_is_due();
   void discount_stall();
-  void check_links();
+  void check_network();
   void decide_unasked(const metadata::command& what);
   void propose_unasked(const std::vector<metadata::record>& records);
   void balance();

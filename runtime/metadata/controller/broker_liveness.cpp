@@ -1,21 +1,26 @@
-// Whether a broker that is silent is fenced, and whether one that is back is unfenced. Fencing moves leaders and
-// shrinks ISRs, which adds load. So it waits where it would not help, and a broker that keeps dropping out stays out
-// longer.
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/broker_liveness.hpp"
+
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 
 namespace troupe::metadata {
 
+namespace {
+
+/// How long a stopping broker stays in Metadata, so that transactional producers hear NOT_COORDINATOR from it.
+/// librdkafka 2.10 and later block in send_offsets_to_transaction if their cached group coordinator vanishes instead.
+constexpr std::int64_t coordinator_linger_ms = 1'000;
+
 /// Whether a replicated partition is below min.insync.replicas without the broker, and could use it.
-bool controller_core::is_needed(const broker& known) const {
+bool is_needed(const metadata_image& image, const controller_config& config, const broker& known) {
   auto needed = false;
-  tentative_->for_each_topic([&](const topic& t) {
+  image.for_each_topic([&](const topic& t) {
     if (needed)
       return;
-    auto rules = rules_of(t);
+    auto rules = config.defaults.rules_of(t, image);
     needed = std::ranges::any_of(t.partitions, [&](const partition& p) {
       if (p.replicas.size() == 1 || !contains(known.fenced ? p.replicas : p.isr, known.node))
         return false;
@@ -25,48 +30,95 @@ bool controller_core::is_needed(const broker& known) const {
   return needed;
 }
 
-silence_verdict controller_core::judge_silence(const broker& known, std::int64_t now_ms) const {
-  if (watch_.is_dead(known.node, known.epoch))
+} // namespace
+
+bool others_serve(const metadata_image& image, const broker& known, bool with_room) {
+  auto found = false;
+  image.for_each_broker([&](const broker& b) {
+    found |= b.node != known.node && !b.fenced && !b.shutting_down && !(with_room && b.full);
+  });
+  return found;
+}
+
+void broker_liveness::restore(const metadata_image& committed) {
+  registered_at_.clear();
+  shutdowns_.clear();
+  committed.for_each_broker([&](const broker& b) {
+    registered_at_[b.node] = committed.version();
+    if (b.shutting_down)
+      shutdowns_[b.node] = {committed.version()};
+  });
+}
+
+void broker_liveness::replay(const record& committed, metadata_version version) {
+  if (auto* registered = std::get_if<register_broker_record>(&committed)) {
+    registered_at_[registered->node] = version;
+    shutdowns_.erase(registered->node);
+  } else if (auto* stops = std::get_if<shut_down_broker_record>(&committed)) {
+    shutdowns_[stops->node] = {version};
+  } else if (auto* forgotten = std::get_if<unregister_broker_record>(&committed)) {
+    registered_at_.erase(forgotten->node);
+    shutdowns_.erase(forgotten->node);
+    sessions_.forget(forgotten->node);
+  }
+}
+
+silence_verdict broker_liveness::judge_silence(const metadata_image& image, const controller_config& config,
+                                               const broker& known, std::int64_t now_ms) const {
+  if (sessions_.is_dead(known.node, known.epoch))
     return silence_verdict::dead;
-  if (known.node == config_.self && known.incarnation == config_.own_incarnation)
+  if (known.node == config.self && known.incarnation == config.own_incarnation)
     return silence_verdict::own_broker;
-  auto may_wait = watch_.may_wait_for(known, now_ms);
-  auto is_connected = known.node != config_.self && links_.is_connected(known.node);
-  if ((may_wait || is_connected) && !watch_.hears_others(*tentative_, known.node, now_ms))
+  auto may_wait = sessions_.may_wait_for(known, now_ms);
+  auto is_connected = known.node != config.self && network_.is_connected(known.node);
+  if ((may_wait || is_connected) && !sessions_.hears_others(image, known.node, now_ms))
     return silence_verdict::last_broker;
-  if (may_wait && is_connected && is_needed(known))
+  if (may_wait && is_connected && is_needed(image, config, known))
     return silence_verdict::needed;
-  if (may_wait && links_.has_better_controller(*tentative_, known.node))
+  if (may_wait && network_.has_better_controller(image, known.node))
     return silence_verdict::controller_cut_off;
   return silence_verdict::silent;
 }
 
-std::vector<silent_broker> controller_core::silent_brokers(std::int64_t now_ms) const {
+std::vector<silent_broker> broker_liveness::silent_brokers(const metadata_image& image, const controller_config& config,
+                                                           std::int64_t now_ms) const {
   std::vector<silent_broker> all;
-  for (const auto* b : watch_.silent(*tentative_, now_ms))
-    all.push_back({b->node, b->epoch, judge_silence(*b, now_ms)});
+  for (const auto* b : sessions_.silent(image, now_ms))
+    all.push_back({b->node, b->epoch, judge_silence(image, config, *b, now_ms)});
   return all;
 }
 
-std::vector<command> controller_core::due(std::int64_t now_ms) const {
-  std::vector<command> commands;
-  for (const auto& one : silent_brokers(now_ms))
-    if (leads_to_fencing(one.verdict))
-      commands.push_back(fence_broker{one.node, one.epoch});
-  return commands;
+bool broker_liveness::is_held_back(const metadata_image& image, const controller_config& config, const broker& known,
+                                   std::int64_t now_ms) const {
+  return sessions_.is_flapping(known.node, now_ms) && others_serve(image, known) && !is_needed(image, config, known);
 }
 
-bool controller_core::is_held_back(const broker& known) const {
-  return watch_.is_flapping(known.node, now_ms_) && others_serve(known) && !is_needed(known);
+bool broker_liveness::is_caught_up(const metadata_image& committed, const broker& known,
+                                   metadata_version version) const {
+  auto* registered = committed.find_broker(known.node);
+  auto at = registered_at_.find(known.node);
+  return registered && registered->epoch == known.epoch && at != registered_at_.end() && version >= at->second;
 }
 
-decision controller_core::on(const report_links& what) {
-  links_.take(what);
-  return {{}, fencing_reply{}};
-}
-
-std::vector<report_sickness> controller_core::network_faults_due(std::int64_t now_ms) {
-  return links_.review(*tentative_, watch_, now_ms);
+/// So that nobody asks it any more for what it led. Who lives and takes no metadata holds it up no longer than a dead
+/// one.
+bool broker_liveness::everybody_knows_shutdown(const metadata_image& image, const controller_config& config,
+                                               const broker& known, std::int64_t now_ms) {
+  auto found = shutdowns_.find(known.node);
+  if (found == shutdowns_.end())
+    return false;
+  auto& of = found->second;
+  if (of.waits_until_ms == 0)
+    of.waits_until_ms = now_ms + config.session_timeout_ms;
+  auto asked_at_ms = of.waits_until_ms - config.session_timeout_ms;
+  auto lingers = now_ms < asked_at_ms + coordinator_linger_ms && image.find_topic(offsets_topic_name)
+                 && image.find_topic(transaction_topic_name) && others_serve(image, known);
+  auto all = !lingers;
+  image.for_each_broker([&](const broker& b) {
+    auto has = sessions_.version_of(b.node, b.epoch);
+    all = all && (b.fenced || (has && *has >= of.since));
+  });
+  return all || now_ms >= of.waits_until_ms;
 }
 
 } // namespace troupe::metadata

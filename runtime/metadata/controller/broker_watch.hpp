@@ -17,6 +17,24 @@
 
 namespace troupe::metadata {
 
+/// What follows from an expired session. Only the first two lead to fencing.
+enum class silence_verdict : std::uint8_t {
+  dead,
+  silent,
+  own_broker,         ///< it runs in the controller's process
+  last_broker,        ///< no other broker is heard either
+  needed,             ///< it is still connected, and partitions would fall below min.insync.replicas
+  controller_cut_off, ///< another voter reaches it, and is about to take over
+};
+
+constexpr bool leads_to_fencing(silence_verdict verdict) { return verdict <= silence_verdict::silent; }
+
+struct silent_broker {
+  node_id node;
+  broker_epoch epoch;
+  silence_verdict verdict;
+};
+
 class broker_watch {
 public:
   /// Timeouts adapt, and flapping is damped, only if `timeout_max_ms` is the larger one.

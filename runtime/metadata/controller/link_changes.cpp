@@ -1,5 +1,7 @@
 // What operators do with cluster links.
+#include "runtime/base/limits.hpp"
 #include "runtime/metadata/controller/link_control.hpp"
+#include "runtime/metadata/controller/topic_control.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/metadata/topic_traits.hpp"
@@ -77,7 +79,7 @@ error link_control::alter(const alter_link& what) {
       return {errc::invalid_request, what.settings.source + " is cluster " + what.source.cluster_id + ", but link "
                                          + link.name + " copies cluster " + link.source.cluster_id};
     link.settings = what.settings;
-    draft({link_record{std::move(link)}});
+    add({link_record{std::move(link)}});
     return {};
   case link_action::remove:
     return remove(link, what.deletes_mirrors);
@@ -86,7 +88,7 @@ error link_control::alter(const alter_link& what) {
       if (auto wrong = restart(link, one, what.now); wrong != errc::none)
         return wrong;
     if (!what.restarts.empty() && std::exchange(link.is_promoted, false))
-      draft({link_record{std::move(link)}});
+      add({link_record{std::move(link)}});
     return {};
   default:
     return change_topics(what, std::move(link));
@@ -100,7 +102,7 @@ error link_control::create(const alter_link& what) {
     return {errc::policy_violation, "a cluster can have at most " + std::to_string(links_max) + " links"};
   if (auto wrong = check_settings(image(), what); wrong != errc::none)
     return wrong;
-  draft({link_record{{what.name, what.settings, what.source}}});
+  add({link_record{{what.name, what.settings, what.source}}});
   return {};
 }
 
@@ -114,11 +116,11 @@ error link_control::remove(const cluster_link& link, bool deletes_mirrors) {
     } else if (!deletes_mirrors) {
       return {errc::invalid_request, "topic " + t->name + " is still a mirror of link " + link.name
                                          + ": promote the mirrors, fail over, or delete them with the link"};
-    } else if (auto wrong = core_.delete_one(*t, "with link " + link.name, into_); wrong != errc::none) {
+    } else if (auto wrong = topic_control{into()}.delete_one(*t, "with link " + link.name); wrong != errc::none) {
       return wrong;
     }
   }
-  draft(std::move(records));
+  add(std::move(records));
   return {};
 }
 
@@ -152,7 +154,7 @@ error link_control::change_topics(const alter_link& what, cluster_link link) {
   link.is_paused = what.action == link_action::pause;
   link.is_promoted |= what.action == link_action::promote || what.action == link_action::failover;
   if (link != *image().find_link(link.name))
-    draft({link_record{std::move(link)}});
+    add({link_record{std::move(link)}});
   return {};
 }
 
@@ -244,7 +246,7 @@ error link_control::restart(const cluster_link& link, const mirror_restart& what
     progress = {.cuts = progress.cuts, .caught_up_at = timestamp_ms{0}, .own_end = at}; // at an unknown time
     progress.add_cut(cut_for_operator(at, epoch, now));
   });
-  draft({topic_mirror_record{t->id, std::move(mirror)}});
+  add({topic_mirror_record{t->id, std::move(mirror)}});
   return {};
 }
 

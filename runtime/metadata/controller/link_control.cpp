@@ -1,52 +1,23 @@
 #include "runtime/metadata/controller/link_control.hpp"
 
+#include "runtime/metadata/controller/topic_control.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/restored_origin.hpp"
 
 namespace troupe::metadata {
 
-namespace {
-
-error check_link_level(const metadata_image& image) {
-  if (image.level() >= metadata_level::release_0_3)
-    return {};
-  return {errc::unsupported_version, "cluster links need metadata.version 9: " + std::string{finalize_upgrade_hint}};
-}
-
-} // namespace
-
-decision controller_core::on(const alter_link& what) {
-  decision made;
-  auto before = tentative_;
-  auto wrong = check_link_level(*before);
-  if (wrong == errc::none)
-    wrong = link_control{*this, made}.alter(what);
-  if (wrong != errc::none || what.validate_only) {
-    tentative_ = before;
-    made = {};
-  }
-  made.answer = link_reply{std::move(wrong)};
-  return made;
-}
-
-decision controller_core::on(const sync_link& what) {
-  decision made;
-  auto answer = link_control{*this, made}.sync(what);
-  made.answer = std::move(answer);
-  return made;
-}
-
-decision controller_core::on(const commit_mirrors& what) {
-  decision made{{}, link_reply{}};
-  link_control{*this, made}.commit(what);
-  return made;
+link_reply link_control::decide(const alter_link& what) {
+  if (image().level() < metadata_level::release_0_3)
+    return {
+        {errc::unsupported_version, "cluster links need metadata.version 9: " + std::string{finalize_upgrade_hint}}};
+  return {into().all_or_nothing([&] { return alter(what); })};
 }
 
 error link_control::create_mirror(const new_topic& wanted, topic_mirror mirror) {
-  auto created = core_.create_one(wanted, false, into_);
+  auto created = topic_control{into()}.create_one(wanted);
   if (created.what == errc::none)
-    draft({topic_mirror_record{created.id, std::move(mirror)}});
+    add({topic_mirror_record{created.id, std::move(mirror)}});
   return created.what;
 }
 
@@ -57,7 +28,8 @@ error link_control::copy_again(const topic& t, topic_mirror mirror, const mirror
   for (const auto& [key, value] : t.configs)
     if (key != restored_from_key)
       wanted.configs.push_back({key, value});
-  if (auto wrong = core_.delete_one(t, "to copy it again through link " + mirror.link, into_); wrong != errc::none)
+  if (auto wrong = topic_control{into()}.delete_one(t, "to copy it again through link " + mirror.link);
+      wrong != errc::none)
     return {wrong.code, "topic " + t.name + " would have to be deleted and copied again, but " + wrong.detail
                             + ": restart the nodes without that setting, or leave the topic out with --topics"};
   if (auto wrong = create_mirror(wanted, std::move(mirror)); wrong != errc::none)
@@ -77,7 +49,7 @@ error link_control::copy_again(const topic& t, topic_mirror mirror, const mirror
     progress.add_cut({std::max(end, offset{0}), leader_epoch{0}, now});
     records.emplace_back(mirror_progress_record{fresh, partition_id{static_cast<std::int32_t>(i)}, progress});
   }
-  draft(std::move(records));
+  add(std::move(records));
   return {};
 }
 
@@ -88,7 +60,7 @@ log_cut link_control::cut_for_operator(offset at, leader_epoch epoch, timestamp_
 void link_control::set_state(const topic& t, mirror_state state) {
   auto mirror = *t.mirror;
   mirror.state = state;
-  draft({topic_mirror_record{t.id, std::move(mirror)}});
+  add({topic_mirror_record{t.id, std::move(mirror)}});
 }
 
 void link_control::begin_epochs(const topic& t, const progress_change& change, bool marks_loss) {
@@ -106,11 +78,11 @@ void link_control::begin_epochs(const topic& t, const progress_change& change, b
     }
     records.push_back(to_record(t.id, i, std::move(after)));
   }
-  draft(std::move(records));
+  add(std::move(records));
 }
 
 bool link_control::can_truncate(const topic& t) const {
-  return metadata::can_truncate(t, core_.config_.defaults.resolve(t.configs, image().overrides_of(core_.config_.self)));
+  return metadata::can_truncate(t, config().defaults.resolve(t.configs, image().overrides_of(config().self)));
 }
 
 } // namespace troupe::metadata

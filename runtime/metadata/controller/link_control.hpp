@@ -1,24 +1,25 @@
-// The controller's decisions on cluster links. One object makes one decision.
+// The controller's decisions on cluster links.
 #pragma once
 
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/draft.hpp"
+
+#include <functional>
 
 namespace troupe::metadata {
 
-class link_control {
+class link_control : public subject_control {
 public:
-  link_control(controller_core& core, decision& into) : core_(core), into_(into) {}
+  using subject_control::subject_control;
 
-  // link_changes.cpp: what operators ask for. After an error, the caller discards what was drafted.
-  error alter(const alter_link& what);
-
-  // link_sync.cpp: what brokers report.
-  link_reply sync(const sync_link& what);
-  void commit(const commit_mirrors& what);
+  link_reply decide(const alter_link& what);
+  link_reply decide(const sync_link& what);
+  link_reply decide(const commit_mirrors& what);
 
 private:
   using progress_change = std::function<void(mirror_progress&, partition_id, leader_epoch next)>;
 
+  // link_changes.cpp: what operators ask for
+  error alter(const alter_link& what);
   error create(const alter_link& what);
   error remove(const cluster_link& link, bool deletes_mirrors);
   result<std::vector<topic_ptr>> select(const alter_link& what) const;
@@ -28,6 +29,7 @@ private:
   error repair(const topic& t, timestamp_ms now);
   error restart(const cluster_link& link, const mirror_restart& what, timestamp_ms now);
 
+  // link_sync.cpp: what brokers report
   error sync_topic(const cluster_link& link, const sync_link::topic& wanted);
   error sync_configs(const cluster_link& link, const topic& t, const sync_link::topic& wanted);
   void sync_acls(cluster_link link, const std::vector<acl_binding>& wanted);
@@ -39,12 +41,7 @@ private:
   void set_state(const topic& t, mirror_state state);
   /// Starts a new leader epoch in every partition, which fences what is in flight.
   void begin_epochs(const topic& t, const progress_change& change = {}, bool marks_loss = false);
-  const metadata_image& image() const { return *core_.tentative_; }
   bool can_truncate(const topic& t) const;
-  void draft(std::vector<record> records) { core_.draft(into_, std::move(records)); }
-
-  controller_core& core_;
-  decision& into_;
 };
 
 } // namespace troupe::metadata

@@ -1,5 +1,7 @@
 // What the brokers of a cluster link report: the source's topics, configs and ACLs, and the progress of partitions.
+#include "runtime/metadata/controller/config_control.hpp"
 #include "runtime/metadata/controller/link_control.hpp"
+#include "runtime/metadata/controller/topic_control.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_traits.hpp"
@@ -20,7 +22,7 @@ std::vector<std::string> keys_to_manage(const cluster_link& link, const sync_lin
 
 } // namespace
 
-link_reply link_control::sync(const sync_link& what) {
+link_reply link_control::decide(const sync_link& what) {
   const auto* known = image().find_link(what.name);
   if (!known || known->source.cluster_id != what.source_cluster_id)
     return {{errc::not_found, "the cluster link was deleted"}};
@@ -63,7 +65,7 @@ error link_control::sync_topic(const cluster_link& link, const sync_link::topic&
   if (t->mirror->link != link.name || t->mirror->source_topic != wanted.source_topic || !is_copying(link, *t))
     return {};
   if (wanted.partitions > std::ssize(t->partitions))
-    if (auto wrong = core_.extend_one({wanted.name, wanted.partitions, {}}, into_); wrong != errc::none)
+    if (auto wrong = topic_control{into()}.extend_one({wanted.name, wanted.partitions, {}}); wrong != errc::none)
       return wrong;
   return sync_configs(link, *t, wanted);
 }
@@ -78,9 +80,9 @@ error link_control::sync_configs(const cluster_link& link, const topic& t, const
   for (const auto& key : t.mirror->managed_configs)
     if (follows_config(link.settings, key) && std::ranges::count(mirror.managed_configs, key) == 0)
       change.changes.push_back({key, config_operation::remove, {}});
-  auto wrong = core_.alter_topic(change, into_);
+  auto wrong = config_control{into()}.alter_topic(change);
   if (wrong == errc::none && mirror != *t.mirror)
-    draft({topic_mirror_record{t.id, std::move(mirror)}});
+    add({topic_mirror_record{t.id, std::move(mirror)}});
   return wrong;
 }
 
@@ -103,10 +105,10 @@ void link_control::sync_acls(cluster_link link, const std::vector<acl_binding>& 
     return;
   link.acls.assign(own.begin(), own.end());
   records.emplace_back(link_record{std::move(link)});
-  draft(std::move(records));
+  add(std::move(records));
 }
 
-void link_control::commit(const commit_mirrors& what) {
+link_reply link_control::decide(const commit_mirrors& what) {
   std::vector<record> records;
   std::set<topic_partition> changed;
   for (const auto& [id, partition, epoch, progress] : what.commits) {
@@ -116,8 +118,8 @@ void link_control::commit(const commit_mirrors& what) {
       continue;
     records.emplace_back(mirror_progress_record{id, partition, progress});
   }
-  if (!records.empty())
-    draft(std::move(records));
+  add(std::move(records));
+  return {};
 }
 
 } // namespace troupe::metadata

@@ -5,14 +5,14 @@
 //          --online---> a new leader epoch, in which the leader has forgotten what the replica had fetched
 //
 // A broker repeats a report until its metadata show the result, so each one may come late or twice.
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/partition_control.hpp"
 #include "runtime/metadata/node_list.hpp"
 
 namespace troupe::metadata {
 
-void controller_core::report_one(node_id node, const report_replicas::item& replica, change_round& round) {
-  make_room(round, {replica.topic, replica.partition});
-  const auto* t = tentative_->find_topic(replica.topic);
+void partition_control::report_one(node_id node, const report_replicas::item& replica, change_round& round) {
+  round.make_room({replica.topic, replica.partition});
+  const auto* t = image().find_topic(replica.topic);
   const auto* known = t ? t->find_partition(replica.partition) : nullptr;
   if (!known || !contains(known->replicas, node)
       || contains(known->offline, node) == (replica.state == replica_state::offline))
@@ -23,31 +23,29 @@ void controller_core::report_one(node_id node, const report_replicas::item& repl
   else if (replica.state == replica_state::online)
     std::erase(marked.offline, node);
   if (marked.offline != known->offline)
-    round.changes.push_back(offline_replicas_record{replica.topic, replica.partition, marked.offline});
+    round.changes().push_back(offline_replicas_record{replica.topic, replica.partition, marked.offline});
   auto rules = rules_of(*t);
-  partition_change change{marked, rules, round.standing};
+  partition_change change{marked, rules, round.standing()};
   if (replica.state == replica_state::online)
     change.begin_epoch();
   else
     change.leave(node, replica.state == replica_state::lost);
   if (auto after = std::move(change).finish())
-    append_change(round.changes, replica.topic, static_cast<std::size_t>(replica.partition.value()), marked,
+    append_change(round.changes(), replica.topic, static_cast<std::size_t>(replica.partition.value()), marked,
                   std::move(*after));
 }
 
-decision controller_core::on(const report_replicas& what) {
-  decision made;
+fencing_reply partition_control::decide(const report_replicas& what) {
   auto wrong = check_broker(what.node, what.epoch);
-  if (wrong.code == errc::none && tentative_->level() < metadata_level::release_0_3)
+  if (wrong.code == errc::none && image().level() < metadata_level::release_0_3)
     wrong = {errc::unsupported_version, "offline replicas require metadata.version 9"};
-  change_round round{made, broker_standing{*tentative_}};
+  change_round round{into()};
   if (wrong.code == errc::none)
     for (const auto& replica : what.replicas)
       if (replica.state <= replica_state::online)
         report_one(what.node, replica, round);
-  finish(round);
-  made.answer = fencing_reply{std::move(wrong)};
-  return made;
+  round.finish();
+  return {std::move(wrong)};
 }
 
 } // namespace troupe::metadata

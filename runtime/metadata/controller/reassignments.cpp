@@ -1,6 +1,6 @@
 // Reassignment of replicas (KIP-455): the new replicas join, and when all that are to stay are in sync, the
 // old ones leave.
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/balance_control.hpp"
 #include "runtime/metadata/controller/placement.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
@@ -10,16 +10,16 @@
 
 namespace troupe::metadata {
 
-error controller_core::check_target(const std::vector<node_id>& target, const partition& known,
+error balance_control::check_target(const std::vector<node_id>& target, const partition& known,
                                     bool may_change_factor) const {
   if (target.empty())
     return {errc::invalid_replica_assignment, "a partition needs at least one replica"};
   std::set<node_id> named;
   for (auto node : target) {
     auto name = "broker " + std::to_string(node.value());
-    if (!tentative_->find_broker(node))
+    if (!image().find_broker(node))
       return {errc::invalid_replica_assignment, "there is no " + name};
-    if (tentative_->find_broker(node)->drained && !contains(known.replicas, node))
+    if (image().find_broker(node)->drained && !contains(known.replicas, node))
       return drained_error(node);
     if (!named.insert(node).second)
       return {errc::invalid_replica_assignment, name + " is named twice"};
@@ -32,11 +32,11 @@ error controller_core::check_target(const std::vector<node_id>& target, const pa
   return {};
 }
 
-error controller_core::reassign_one(const alter_reassignments::item& wanted, bool may_change_factor,
+error balance_control::reassign_one(const alter_reassignments::item& wanted, bool may_change_factor,
                                     std::optional<move_cause> cause, change_round& round) {
-  if (auto* t = tentative_->find_topic(wanted.partition.topic))
-    make_room(round, {t->id, wanted.partition.partition});
-  auto* t = tentative_->find_topic(wanted.partition.topic);
+  if (auto* t = image().find_topic(wanted.partition.topic))
+    round.make_room({t->id, wanted.partition.partition});
+  auto* t = image().find_topic(wanted.partition.topic);
   auto* before = t ? t->find_partition(wanted.partition.partition) : nullptr;
   if (!before)
     return {errc::unknown_topic_or_partition, {}};
@@ -44,7 +44,7 @@ error controller_core::reassign_one(const alter_reassignments::item& wanted, boo
     if (auto wrong = check_target(*wanted.replicas, *before, may_change_factor); wrong.code != errc::none)
       return wrong;
   auto rules = rules_of(*t);
-  partition_change change{*before, rules, round.standing};
+  partition_change change{*before, rules, round.standing()};
   auto begun = wanted.replicas ? change.reassign(*wanted.replicas) : change.cancel_reassignment();
   if (!begun)
     return std::move(begun).error();
@@ -57,37 +57,32 @@ error controller_core::reassign_one(const alter_reassignments::item& wanted, boo
     cause_before = before->cause;
   }
   if (after)
-    round.changes.push_back(
+    round.changes().push_back(
         to_record(t->id, static_cast<std::size_t>(wanted.partition.partition.value()), std::move(*after)));
-  if (tentative_->level() >= metadata_level::release_0_3
+  if (image().level() >= metadata_level::release_0_3
       && (placement.pinned != before->pinned || placement.cause != cause_before))
-    round.changes.push_back(placement);
+    round.changes().push_back(placement);
   return {};
 }
 
-alter_reassignments_reply controller_core::reassign(const alter_reassignments& what, std::optional<move_cause> cause,
-                                                    decision& into) {
+alter_reassignments_reply balance_control::reassign(const alter_reassignments& what, std::optional<move_cause> cause) {
   alter_reassignments_reply answer;
-  change_round round{into, broker_standing{*tentative_}};
+  change_round round{into()};
   for (auto& wanted : what.partitions)
     answer.partitions.push_back({wanted.partition, reassign_one(wanted, what.may_change_factor, cause, round)});
-  finish(round);
+  round.finish();
   return answer;
 }
 
-decision controller_core::on(const alter_reassignments& what) {
-  decision made;
-  balancer_.defer(now_ms_);
-  made.answer = reassign(what, std::nullopt, made);
-  return made;
+alter_reassignments_reply balance_control::decide(const alter_reassignments& what) {
+  balancer_.defer(now_ms());
+  return reassign(what, std::nullopt);
 }
 
-decision controller_core::on(const move_replicas& what) {
-  decision made;
+alter_reassignments_reply balance_control::decide(const move_replicas& what) {
   if (what.cause == move_cause::manual)
-    balancer_.defer(now_ms_);
-  made.answer = reassign(what.what, what.cause, made);
-  return made;
+    balancer_.defer(now_ms());
+  return reassign(what.what, what.cause);
 }
 
 std::vector<reassignment> ongoing_reassignments(const metadata_image& image,

@@ -1,5 +1,5 @@
-// The controller's decisions on ACLs, users and quotas.
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/security_control.hpp"
+
 #include "runtime/metadata/security_image.hpp"
 
 namespace troupe::metadata {
@@ -54,26 +54,23 @@ error check_security_level(const metadata_image& image) {
           "users, ACLs and quotas require metadata.version 8: " + std::string{finalize_upgrade_hint}};
 }
 
-decision controller_core::on(const alter_security& what) {
-  for (auto& refused : {check_security_level(*tentative_), exceeded_security_limit(tentative_->security(), what)})
+alter_security_reply security_control::decide(const alter_security& what) {
+  for (auto& refused : {check_security_level(image()), exceeded_security_limit(image().security(), what)})
     if (refused != errc::none)
-      return {{}, alter_security_reply{refused}};
+      return {refused};
   alter_security_reply answer;
-  auto records = security_records(tentative_->security(), what, answer);
+  auto records = security_records(image().security(), what, answer);
   if (records.size() > security_changes_max)
-    return {{},
-            alter_security_reply{{errc::policy_violation,
-                                  "a request can make at most " + std::to_string(security_changes_max) + " changes"}}};
-  decision made{{}, std::move(answer)};
-  draft(made, std::move(records));
-  return made;
+    return {
+        {errc::policy_violation, "a request can make at most " + std::to_string(security_changes_max) + " changes"}};
+  add(std::move(records));
+  return answer;
 }
 
-// Only once in a cluster's life, so that a deleted user or an old password never comes back.
-void controller_core::bootstrap_users(decision& into) {
-  const auto& credentials = config_.bootstrap_credentials;
-  if (!credentials.empty() && !tentative_->security().had_users() && check_security_level(*tentative_) == errc::none)
-    draft(into, std::vector<record>(credentials.begin(), credentials.end()));
+void security_control::bootstrap_users() {
+  const auto& credentials = config().bootstrap_credentials;
+  if (!credentials.empty() && !image().security().had_users() && check_security_level(image()) == errc::none)
+    add(std::vector<record>(credentials.begin(), credentials.end()));
 }
 
 } // namespace troupe::metadata

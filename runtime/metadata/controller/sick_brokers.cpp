@@ -1,6 +1,6 @@
 // What the controller does about brokers that are alive but sick. They are not fenced for it: a partition without
 // another in-sync replica is still served by them, and their retention still frees space.
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/broker_control.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 
@@ -36,35 +36,31 @@ bool is_too_sick_for_isr(const metadata_image& image, const broker& which, const
   return !is_needed && steps_aside(image, which);
 }
 
-decision controller_core::on(const report_sickness& what) {
-  decision made;
+fencing_reply broker_control::decide(const report_sickness& what) {
   auto wrong = check_broker(what.node, what.epoch);
-  if (wrong.code == errc::none && tentative_->level() < metadata_level::release_0_3)
+  if (wrong.code == errc::none && image().level() < metadata_level::release_0_3)
     wrong = {errc::unsupported_version, "reporting a sick broker needs metadata.version 9"};
-  made.answer = fencing_reply{wrong};
   if (wrong.code != errc::none)
-    return made;
-  auto before = tentative_->find_broker(what.node)->sickness;
+    return {std::move(wrong)};
+  auto before = image().find_broker(what.node)->sickness;
   auto after = sickness_after(before, what);
   if (after != before)
-    draft(made, {broker_sickness_record{what.node, what.epoch, after}});
+    add({broker_sickness_record{what.node, what.epoch, after}});
   // If all disks are slow or full, the other brokers report that before this one repeats its report.
   if (!before && (after.cause == sickness_cause::slow_disk || after.cause == sickness_cause::full_disk))
-    return made;
-  broker_standing standing{*tentative_};
+    return {};
+  broker_standing standing{image()};
   if (standing.is_healthy(what.node))
-    return made;
-  auto changes = change_partitions(
-      *tentative_, standing, [this](const topic& t) { return rules_of(t); },
+    return {};
+  add_changes(
+      {}, standing,
       [&](const partition& p) { return (p.isr.size() > 1 || !p.elr.empty()) && contains(p.isr, what.node); },
       [&](partition_change& change) {
         change.step_aside(what.node);
         if (after.cause == sickness_cause::network)
           change.yield_to_eligible(what.node);
       });
-  if (!changes.empty())
-    draft(made, std::move(changes));
-  return made;
+  return {};
 }
 
 } // namespace troupe::metadata

@@ -103,7 +103,7 @@ CAF_TEST(a new controller keeps a broker sick while its link is down) {
 }
 
 CAF_TEST(a broker that misses only the controller is fenced and then gets a controller that it reaches) {
-  core.links().set_voters(nodes({1, 2, 3}));
+  core.network().set_voters(nodes({1, 2, 3}));
   set_link(1, 4, false);
   CAF_CHECK_EQUAL(time_to_fence(4, {1, 2, 3}), 1'500);
   pass(2'000, {1, 2, 3});
@@ -114,7 +114,7 @@ CAF_TEST(a broker that misses only the controller is fenced and then gets a cont
 }
 
 CAF_TEST(a controller that misses several brokers hands the quorum over instead of fencing them) {
-  core.links().set_voters(nodes({1, 2, 3}));
+  core.network().set_voters(nodes({1, 2, 3}));
   set_link(1, 3, false);
   set_link(1, 4, false);
   pass(3'000, {1, 2});

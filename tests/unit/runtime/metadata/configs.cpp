@@ -1,6 +1,7 @@
 #define CAF_SUITE configs
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/metadata/controller/balancer.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
 
 using namespace troupe;

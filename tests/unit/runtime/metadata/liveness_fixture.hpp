@@ -32,7 +32,7 @@ public:
       }
       for (const auto& what : core.network_faults_due(now_ms))
         run<fencing_reply>(what);
-      if (auto voter = core.links().successor_due(image(), now_ms))
+      if (auto voter = core.network().successor_due(image(), now_ms))
         successors.push_back(*voter);
     }
   }
@@ -68,7 +68,7 @@ public:
           report.connected.push_back(node_id{other});
       if (node == self_)
         continue;
-      core.links().set_connected(node_id{node}, !cuts_.contains({node, self_}));
+      core.network().set_connected(node_id{node}, !cuts_.contains({node, self_}));
       run<fencing_reply>(report);
     }
   }

@@ -1,7 +1,7 @@
-// The commands that concern the object store. Commits are fenced by the leader epoch, and elections are in the same
-// log, so a new leader knows every commit of its predecessors.
+#include "runtime/metadata/controller/tier_control.hpp"
+
 #include "runtime/metadata/configs/tier_config.hpp"
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/topic_control.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 
 namespace troupe::metadata {
@@ -95,28 +95,26 @@ std::vector<record> restored_records(const restore_topic& what, const topic& cre
 
 } // namespace
 
-void controller_core::draw_store_writer(decision& into) {
-  if (tentative_->level() >= metadata_level::release_0_4)
-    draft(into, {store_writer_record{writer_token{static_cast<std::uint32_t>(1 + random_.below(UINT32_MAX))}}});
+void tier_control::draw_store_writer() {
+  if (image().level() >= metadata_level::release_0_4)
+    add({store_writer_record{writer_token{static_cast<std::uint32_t>(1 + into().random().below(UINT32_MAX))}}});
 }
 
-decision controller_core::on(const commit_tiers& what) {
-  decision made;
+fencing_reply tier_control::decide(const commit_tiers& what) {
   auto wrong = check_broker(what.node, what.epoch);
   if (wrong.code == errc::none)
-    wrong = check_tier_level(*tentative_);
-  made.answer = fencing_reply{wrong};
+    wrong = check_tier_level(image());
   if (wrong.code != errc::none)
-    return made;
+    return {std::move(wrong)};
   std::vector<record> records;
   std::set<topic_partition> changed;
   std::map<topic_partition, leader_epoch> adopted;
   for (const auto& commit : what.commits) {
-    const auto* known = tentative_->find_partition({commit.topic, commit.partition});
+    const auto* known = image().find_partition({commit.topic, commit.partition});
     if (!known || known->leader != what.node || known->leader_epoch != commit.leader_epoch)
       continue;
     auto next = after_commit(*known->tier, commit);
-    if (known->tier->is_tiered() && !next.is_tiered() && !allows_disabling(*tentative_->find_topic(commit.topic)))
+    if (known->tier->is_tiered() && !next.is_tiered() && !allows_disabling(*image().find_topic(commit.topic)))
       continue;
     if (next == *known->tier || !changed.insert({commit.topic, commit.partition}).second)
       continue;
@@ -125,40 +123,38 @@ decision controller_core::on(const commit_tiers& what) {
     records.push_back(tier_record{commit.topic, commit.partition, std::move(next)});
   }
   if (!adopted.empty())
-    std::ranges::move(epochs_after_adoption(*tentative_, adopted), std::back_inserter(records));
+    std::ranges::move(epochs_after_adoption(image(), adopted), std::back_inserter(records));
   for (const auto& id : what.purged)
-    if (tentative_->retired_topics().find(id))
+    if (image().retired_topics().find(id))
       records.push_back(retired_topic_record{id, std::nullopt});
-  if (!records.empty())
-    draft(made, std::move(records));
-  return made;
+  add(std::move(records));
+  return {};
 }
 
-decision controller_core::on(const restore_topic& what) {
-  decision made;
-  auto before = tentative_;
-  created_topic answer{what.topic.name, check_tier_level(*tentative_), {}, -1, -1, {}};
-  if (answer.what == errc::none && !config_.defaults.node().set.contains("object.store"))
+create_topics_reply tier_control::decide(const restore_topic& what) {
+  created_topic answer{what.topic.name, check_tier_level(image()), {}, -1, -1, {}};
+  if (answer.what == errc::none && !config().defaults.node().set.contains("object.store"))
     answer.what = {errc::invalid_config, "the controller has no object store; set object_store on every node"};
   if (answer.what == errc::none)
-    answer = create_one(what.topic, false, made);
-  auto created = tentative_->share_topic(answer.id);
-  if (created) {
-    auto options = config_.defaults.resolve(created->configs, tentative_->overrides_of(config_.self), created->name);
-    answer.what = check_restored(what, *created, options);
-  }
-  if (answer.what != errc::none || what.validate_only) {
-    tentative_ = before;
-    made.records.clear();
+    answer.what = into().all_or_nothing([&] { return restore(what, answer); });
+  if (answer.what != errc::none || what.validate_only)
     answer.id = {};
-  } else {
-    auto records = restored_records(what, *created);
-    if (what.next_producer_id > tentative_->next_producer_id())
-      records.push_back(producer_ids_record{what.next_producer_id});
-    draft(made, std::move(records));
-  }
-  made.answer = create_topics_reply{{std::move(answer)}};
-  return made;
+  return {{std::move(answer)}};
+}
+
+error tier_control::restore(const restore_topic& what, created_topic& answer) {
+  answer = topic_control{into()}.create_one(what.topic);
+  auto created = image().share_topic(answer.id);
+  if (!created)
+    return answer.what;
+  auto options = config().defaults.resolve(created->configs, image().overrides_of(config().self), created->name);
+  if (auto wrong = check_restored(what, *created, options); wrong != errc::none)
+    return wrong;
+  auto records = restored_records(what, *created);
+  if (what.next_producer_id > image().next_producer_id())
+    records.emplace_back(producer_ids_record{what.next_producer_id});
+  add(std::move(records));
+  return {};
 }
 
 } // namespace troupe::metadata

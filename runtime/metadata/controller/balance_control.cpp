@@ -1,6 +1,6 @@
-// The commands that concern the balancer: drains, pins, load reports and the progress of moves.
+#include "runtime/metadata/controller/balance_control.hpp"
+
 #include "runtime/base/limits.hpp"
-#include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/node_list.hpp"
 
 #include <algorithm>
@@ -70,55 +70,45 @@ error add_pins(const metadata_image& image, const std::vector<named_partition>& 
 
 } // namespace
 
-decision controller_core::on(const alter_placement& what) {
-  error wrong;
-  if (tentative_->level() < metadata_level::release_0_3)
-    wrong = {errc::invalid_request,
-             "drains and pins require metadata.version 9: " + std::string{finalize_upgrade_hint}};
+alter_placement_reply balance_control::decide(const alter_placement& what) {
+  return {into().all_or_nothing([&] { return change_placement(what); })};
+}
+
+error balance_control::change_placement(const alter_placement& what) {
+  if (image().level() < metadata_level::release_0_3)
+    return {errc::invalid_request, "drains and pins require metadata.version 9: " + std::string{finalize_upgrade_hint}};
   std::vector<record> records;
   for (auto is_set : {false, true}) {
-    if (wrong.code == errc::none)
-      wrong = add_drains(*tentative_, is_set ? what.drain : what.undrain, is_set, records);
-    if (wrong.code == errc::none)
-      wrong = add_pins(*tentative_, is_set ? what.pin : what.unpin, is_set, records);
+    if (auto wrong = add_drains(image(), is_set ? what.drain : what.undrain, is_set, records); wrong != errc::none)
+      return wrong;
+    if (auto wrong = add_pins(image(), is_set ? what.pin : what.unpin, is_set, records); wrong != errc::none)
+      return wrong;
   }
-  decision made;
-  auto before = tentative_;
-  if (wrong.code == errc::none && !records.empty())
-    draft(made, std::move(records));
+  add(std::move(records));
   for (auto node : std::set(what.drain.begin(), what.drain.end()))
-    if (wrong.code == errc::none && !before->find_broker(node)->drained)
-      wrong = check_drain(*tentative_, node);
-  if (wrong.code != errc::none || what.validate_only) {
-    tentative_ = before;
-    made.records.clear();
-  }
-  made.answer = alter_placement_reply{std::move(wrong)};
-  return made;
+    if (!into().base().find_broker(node)->drained)
+      if (auto wrong = check_drain(image(), node); wrong != errc::none)
+        return wrong;
+  return {};
 }
 
-decision controller_core::on(const report_load& what) {
+fencing_reply balance_control::decide(const report_load& what) {
   auto wrong = check_broker(what.node, what.epoch);
   if (wrong.code == errc::none)
-    balancer_.take(what, now_ms_);
-  return {{}, fencing_reply{std::move(wrong)}};
+    balancer_.take(what, now_ms());
+  return {std::move(wrong)};
 }
 
-decision controller_core::on(const describe_moves&) { return {{}, describe_moves_reply{moves(now_ms_)}}; }
-
-move_status controller_core::moves(std::int64_t now_ms) {
-  return balancer_.describe(*tentative_, balancer_options::of(config_.defaults.node(), *tentative_), now_ms);
+describe_moves_reply balance_control::decide(const describe_moves&) {
+  return {balancer_.describe(image(), balancer_options::of(config().defaults.node(), image()), now_ms())};
 }
 
-balancing_decision controller_core::balance(std::int64_t now_ms) {
-  auto step = balancer_.advance(tentative_, balancer_options::of(config_.defaults.node(), *tentative_), now_ms);
-  decision made;
-  if (!step.records.empty())
-    draft(made, std::move(step.records));
+std::vector<std::string> balance_control::advance() {
+  auto step = balancer_.advance(into().image(), balancer_options::of(config().defaults.node(), image()), now_ms());
+  add(std::move(step.records));
   for (const auto& moves : step.moves)
-    reassign(moves.what, moves.cause, made);
-  pending_ += made.records.empty() ? 0 : 1;
-  return {std::move(made.records), std::move(step.news)};
+    reassign(moves.what, moves.cause);
+  return std::move(step.news);
 }
 
 } // namespace troupe::metadata

@@ -1,4 +1,4 @@
-#include "runtime/metadata/controller/link_watch.hpp"
+#include "runtime/metadata/controller/network_watch.hpp"
 
 #include "runtime/metadata/partition_queries.hpp"
 
@@ -10,7 +10,7 @@ namespace troupe::metadata {
 namespace {
 
 constexpr std::int64_t blame_repeat_ms = 1'000;
-/// How long a broker's links must be up before it is healthy again. It doubles with each relapse.
+/// How long a broker's connections must be up before it is healthy again. It doubles with each relapse.
 constexpr std::int64_t probation_first_ms = 5'000;
 constexpr std::int64_t probation_max_ms = 20'000;
 constexpr std::int64_t relapse_within_ms = 60'000;
@@ -20,7 +20,7 @@ constexpr std::int64_t hand_over_interval_ms = 10'000;
 
 bool has_network_fault(const broker& b) { return b.sickness.cause == sickness_cause::network; }
 
-/// Its links do not matter while it is out of the way.
+/// Its connections do not matter while it is out of the way.
 bool steps_aside_anyway(const metadata_image& image, const broker& b) {
   return !has_network_fault(b) && steps_aside(image, b);
 }
@@ -37,7 +37,7 @@ std::map<node_id, std::int64_t> count_isr_memberships(const metadata_image& imag
 
 } // namespace
 
-void link_watch::set_connected(node_id node, bool connected) {
+void network_watch::set_connected(node_id node, bool connected) {
   if (connected) {
     peers_[self_].insert(node);
   } else if (node != self_) {
@@ -46,30 +46,30 @@ void link_watch::set_connected(node_id node, bool connected) {
   }
 }
 
-void link_watch::take(const report_links& report) {
+void network_watch::take(const report_links& report) {
   if (reaches(self_, report.node))
     peers_[report.node] = {report.connected.begin(), report.connected.end()};
 }
 
-void link_watch::arm() {
+void network_watch::arm() {
   broken_.clear();
   cut_off_.clear();
   blames_.clear();
   hand_over_ms_.reset();
 }
 
-bool link_watch::reaches(node_id from, node_id to) const {
+bool network_watch::reaches(node_id from, node_id to) const {
   auto found = peers_.find(from);
   return found != peers_.end() && found->second.contains(to);
 }
 
 /// A node that has not reported misses nothing.
-bool link_watch::misses(node_id from, node_id to) const { return peers_.contains(from) && !reaches(from, to); }
+bool network_watch::misses(node_id from, node_id to) const { return peers_.contains(from) && !reaches(from, to); }
 
 // --- brokers ---
 
 /// A broker that this node does not reach is left to its session timeout.
-void link_watch::find_broken(const metadata_image& image, std::int64_t now_ms) {
+void network_watch::find_broken(const metadata_image& image, std::int64_t now_ms) {
   auto before = std::exchange(broken_, {});
   auto cut_off_before = std::exchange(cut_off_, {});
   std::vector<node_id> serving;
@@ -86,10 +86,11 @@ void link_watch::find_broken(const metadata_image& image, std::int64_t now_ms) {
   });
 }
 
-/// Few brokers such that every broken link ends at one of them. It takes the one with the most broken links first. On a
-/// tie it keeps an earlier choice, then takes the one that fewer partitions depend on, and spares the controller's own.
-std::set<node_id> link_watch::culprits(const metadata_image& image) const {
-  std::vector<link> open;
+/// Few brokers such that every broken connection ends at one of them. It takes the one with the most broken connections
+/// first. On a tie it keeps an earlier choice, then takes the one that fewer partitions depend on, and spares the
+/// controller's own.
+std::set<node_id> network_watch::culprits(const metadata_image& image) const {
+  std::vector<connection> open;
   for (const auto& [ends, since_ms] : broken_)
     if (!steps_aside_anyway(image, *image.find_broker(ends.first))
         && !steps_aside_anyway(image, *image.find_broker(ends.second)))
@@ -110,15 +111,15 @@ std::set<node_id> link_watch::culprits(const metadata_image& image) const {
     }
     auto worst = std::ranges::max_element(degrees, {}, rank)->first;
     chosen.insert(worst);
-    std::erase_if(open, [worst](const link& ends) { return ends.first == worst || ends.second == worst; });
+    std::erase_if(open, [worst](const connection& ends) { return ends.first == worst || ends.second == worst; });
   }
   return chosen;
 }
 
-/// A link counts once both ends have kept sending heartbeats for a session timeout without it. So a broker that has
-/// frozen, or has just come back, gets no other broker blamed.
-std::optional<sickness> link_watch::confirmed_fault(const broker& of, const broker_watch& sessions,
-                                                    std::int64_t now_ms) const {
+/// A connection counts once both ends have kept sending heartbeats for a session timeout without it. So a broker that
+/// has frozen, or has just come back, gets no other broker blamed.
+std::optional<sickness> network_watch::confirmed_fault(const broker& of, const broker_watch& sessions,
+                                                       std::int64_t now_ms) const {
   if (auto found = cut_off_.find(of.node); found != cut_off_.end()) {
     if (now_ms - found->second < sessions.timeout_ms(of.node, now_ms))
       return std::nullopt;
@@ -143,7 +144,7 @@ std::optional<sickness> link_watch::confirmed_fault(const broker& of, const brok
                   (several ? "no connection with brokers " : "no connection with broker ") + missed};
 }
 
-std::optional<report_sickness> link_watch::on_fault(const broker& of, sickness what, std::int64_t now_ms) {
+std::optional<report_sickness> network_watch::on_fault(const broker& of, sickness what, std::int64_t now_ms) {
   auto& state = blames_[of.node];
   if (state.reported_ms && now_ms - *state.reported_ms < blame_repeat_ms)
     return std::nullopt;
@@ -154,7 +155,7 @@ std::optional<report_sickness> link_watch::on_fault(const broker& of, sickness w
   return report_sickness{of.node, of.epoch, std::move(what)};
 }
 
-std::optional<report_sickness> link_watch::on_clear(const broker& of, std::int64_t now_ms) {
+std::optional<report_sickness> network_watch::on_clear(const broker& of, std::int64_t now_ms) {
   auto& state = blames_[of.node];
   state.probation_ms = std::max(state.probation_ms, probation_first_ms);
   state.clear_since_ms = state.clear_since_ms.value_or(now_ms);
@@ -165,8 +166,8 @@ std::optional<report_sickness> link_watch::on_clear(const broker& of, std::int64
   return report_sickness{of.node, of.epoch, {sickness_cause::network}, true};
 }
 
-std::vector<report_sickness> link_watch::review(const metadata_image& image, const broker_watch& sessions,
-                                                std::int64_t now_ms) {
+std::vector<report_sickness> network_watch::review(const metadata_image& image, const broker_watch& sessions,
+                                                   std::int64_t now_ms) {
   std::vector<report_sickness> reports;
   if (image.level() < metadata_level::release_0_3)
     return reports;
@@ -189,7 +190,7 @@ std::vector<report_sickness> link_watch::review(const metadata_image& image, con
   return reports;
 }
 
-bool link_watch::is_undecided(const metadata_image& image, node_id one, node_id other) const {
+bool network_watch::is_undecided(const metadata_image& image, node_id one, node_id other) const {
   auto is_open = [&](node_id node) {
     const auto* b = image.find_broker(node);
     return b && !b->is_sick() && !b->fenced;
@@ -201,7 +202,7 @@ bool link_watch::is_undecided(const metadata_image& image, node_id one, node_id 
 
 /// Where this node misses a single broker among several, that broker is as likely to be at fault, and is fenced,
 /// which is the quickest remedy. Once it is marked as sick, another controller can keep its metadata current.
-std::optional<node_id> link_watch::better_controller(const metadata_image& image) const {
+std::optional<node_id> network_watch::better_controller(const metadata_image& image) const {
   auto brokers_of = [&](node_id node) {
     int count = 0;
     image.for_each_broker([&](const broker& b) { count += b.node == node || reaches(node, b.node); });
@@ -230,12 +231,12 @@ std::optional<node_id> link_watch::better_controller(const metadata_image& image
   return best;
 }
 
-bool link_watch::has_better_controller(const metadata_image& image, node_id broker) const {
+bool network_watch::has_better_controller(const metadata_image& image, node_id broker) const {
   auto voter = better_controller(image);
   return voter && !is_connected(broker) && reaches(*voter, broker);
 }
 
-std::optional<node_id> link_watch::successor_due(const metadata_image& image, std::int64_t now_ms) {
+std::optional<node_id> network_watch::successor_due(const metadata_image& image, std::int64_t now_ms) {
   auto voter = better_controller(image);
   hand_over_ms_ = voter ? std::optional{hand_over_ms_.value_or(now_ms + hand_over_after_ms)} : std::nullopt;
   if (!voter || now_ms < *hand_over_ms_ || (handed_over_ms_ && now_ms - *handed_over_ms_ < hand_over_interval_ms))

@@ -1,6 +1,5 @@
-// The commands that concern the states of partitions: in-sync sets (KIP-841, KIP-903), elections (KIP-460)
-// and what follows from changed options.
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/partition_control.hpp"
+
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 
@@ -24,7 +23,7 @@ std::string epoch_difference(std::int32_t asked, std::int32_t present) {
 
 } // namespace
 
-error controller_core::check_in_sync_set(const alter_partition::item& wanted, const partition& known) const {
+error partition_control::check_in_sync_set(const alter_partition::item& wanted, const partition& known) const {
   auto isr = nodes_of(wanted.isr);
   if (!contains(isr, known.leader))
     return {errc::invalid_request, "the ISR must include the leader"};
@@ -34,7 +33,7 @@ error controller_core::check_in_sync_set(const alter_partition::item& wanted, co
       return {errc::invalid_request, name + " is not a replica"};
     if (std::count(isr.begin(), isr.end(), member.node) > 1)
       return {errc::invalid_request, name + " is named twice"};
-    auto* b = tentative_->find_broker(member.node);
+    auto* b = image().find_broker(member.node);
     auto is_new = !contains(known.isr, member.node);
     if (is_new && (!b || b->fenced || b->shutting_down))
       return {errc::ineligible_replica, name + (b && !b->fenced ? " is shutting down" : " is fenced")};
@@ -45,14 +44,14 @@ error controller_core::check_in_sync_set(const alter_partition::item& wanted, co
   }
   // The leader may be the one to step aside, and its followers must then still be able to take over.
   for (auto node : without(known.isr, isr))
-    if (links_.is_undecided(*tentative_, known.leader, node))
+    if (network_.is_undecided(image(), known.leader, node))
       return {errc::ineligible_replica,
               "broker " + std::to_string(node.value()) + " is alive, but not connected with the leader"};
   return {};
 }
 
-error controller_core::check_alteration(const alter_partition::item& wanted, const partition& known,
-                                        node_id leader) const {
+error partition_control::check_alteration(const alter_partition::item& wanted, const partition& known,
+                                          node_id leader) const {
   if (wanted.leader_epoch != known.leader_epoch)
     return {wanted.leader_epoch < known.leader_epoch ? errc::fenced_leader_epoch : errc::unknown_leader_epoch,
             epoch_difference(wanted.leader_epoch.value(), known.leader_epoch.value())};
@@ -64,13 +63,13 @@ error controller_core::check_alteration(const alter_partition::item& wanted, con
   return check_in_sync_set(wanted, known);
 }
 
-alter_partition_reply::item controller_core::alter_one(const alter_partition::item& wanted, node_id leader,
-                                                       change_round& round) {
+alter_partition_reply::item partition_control::alter_one(const alter_partition::item& wanted, node_id leader,
+                                                         change_round& round) {
   alter_partition_reply::item answer;
   answer.topic = wanted.topic;
   answer.partition = wanted.partition;
-  make_room(round, {wanted.topic, wanted.partition});
-  auto* t = tentative_->find_topic(wanted.topic);
+  round.make_room({wanted.topic, wanted.partition});
+  auto* t = image().find_topic(wanted.topic);
   auto* known = t ? t->find_partition(wanted.partition) : nullptr;
   if (!known) {
     answer.what = {t ? errc::unknown_topic_or_partition : errc::unknown_topic_id,
@@ -82,11 +81,11 @@ alter_partition_reply::item controller_core::alter_one(const alter_partition::it
     return answer;
   auto rules = rules_of(*t);
   auto holds = *known;
-  partition_change change{*known, rules, round.standing};
+  partition_change change{*known, rules, round.standing()};
   change.set_isr(nodes_of(wanted.isr));
   if (auto after = std::move(change).finish()) {
     holds = *after;
-    round.changes.push_back(
+    round.changes().push_back(
         to_record(wanted.topic, static_cast<std::size_t>(wanted.partition.value()), std::move(*after)));
   }
   answer.isr = holds.isr;
@@ -98,39 +97,24 @@ alter_partition_reply::item controller_core::alter_one(const alter_partition::it
   return answer;
 }
 
-decision controller_core::on(const alter_partition& what) {
-  decision made;
+alter_partition_reply partition_control::decide(const alter_partition& what) {
   alter_partition_reply answer;
   answer.what = check_broker(what.leader, what.epoch);
-  change_round round{made, broker_standing{*tentative_}};
+  change_round round{into()};
   if (answer.what.code == errc::none)
     for (auto& wanted : what.partitions)
       answer.partitions.push_back(alter_one(wanted, what.leader, round));
-  finish(round);
-  made.answer = std::move(answer);
-  return made;
+  round.finish();
+  return answer;
 }
 
-void controller_core::finish(change_round& round) {
-  if (!round.changes.empty())
-    draft(round.into, std::exchange(round.changes, {}));
-  round.changed.clear();
-}
-
-/// A second change of the same partition needs to see the first one.
-void controller_core::make_room(change_round& round, const topic_partition& tp) {
-  if (round.changed.contains(tp))
-    finish(round);
-  round.changed.insert(tp);
-}
-
-error controller_core::elect_one(const topic& t, std::size_t number, election_kind kind, change_round& round) {
+error partition_control::elect_one(const topic& t, std::size_t number, election_kind kind, change_round& round) {
   auto& before = t.partitions[number];
   auto is_preferred = kind == election_kind::preferred;
   if (is_preferred ? before.leader == before.replicas.front() : before.leader != no_leader)
     return {errc::election_not_needed, {}};
   auto rules = rules_of(t);
-  partition_change change{before, rules, round.standing};
+  partition_change change{before, rules, round.standing()};
   if (is_preferred)
     change.elect_preferred();
   else
@@ -139,14 +123,14 @@ error controller_core::elect_one(const topic& t, std::size_t number, election_ki
   auto is_elected = after && (is_preferred ? after->leader == after->replicas.front() : after->leader != no_leader);
   if (!is_elected)
     return {is_preferred ? errc::preferred_leader_not_available : errc::eligible_leaders_not_available, {}};
-  round.changes.push_back(to_record(t.id, number, std::move(*after)));
+  round.changes().push_back(to_record(t.id, number, std::move(*after)));
   return {};
 }
 
 /// Those that have what was asked for already are not named (KIP-460).
-elect_leaders_reply controller_core::elect_all(election_kind kind, change_round& round) {
+elect_leaders_reply partition_control::elect_all(election_kind kind, change_round& round) {
   elect_leaders_reply answer;
-  tentative_->for_each_topic([&](const topic& t) {
+  image().for_each_topic([&](const topic& t) {
     for (std::size_t i = 0; i < t.partitions.size(); ++i) {
       auto what = elect_one(t, i, kind, round);
       if (what.code != errc::election_not_needed)
@@ -156,10 +140,9 @@ elect_leaders_reply controller_core::elect_all(election_kind kind, change_round&
   return answer;
 }
 
-decision controller_core::on(const elect_leaders& what) {
-  decision made;
+elect_leaders_reply partition_control::decide(const elect_leaders& what) {
   elect_leaders_reply answer;
-  change_round round{made, broker_standing{*tentative_}};
+  change_round round{into()};
   if (what.kind != election_kind::preferred && what.kind != election_kind::unclean) {
     answer.what = {errc::invalid_request, "unknown election type " + std::to_string(static_cast<int>(what.kind))
                                               + ": 0 is preferred, 1 is unclean"};
@@ -167,29 +150,17 @@ decision controller_core::on(const elect_leaders& what) {
     answer = elect_all(what.kind, round);
   } else {
     for (auto& wanted : *what.partitions) {
-      if (auto* t = tentative_->find_topic(wanted.topic))
-        make_room(round, {t->id, wanted.partition});
-      auto* t = tentative_->find_topic(wanted.topic);
+      if (auto* t = image().find_topic(wanted.topic))
+        round.make_room({t->id, wanted.partition});
+      auto* t = image().find_topic(wanted.topic);
       auto known = t && t->find_partition(wanted.partition);
       answer.partitions.push_back(
           {wanted, known ? elect_one(*t, static_cast<std::size_t>(wanted.partition.value()), what.kind, round)
                          : error{errc::unknown_topic_or_partition, {}}});
     }
   }
-  finish(round);
-  made.answer = std::move(answer);
-  return made;
-}
-
-/// A smaller min.insync.replicas lets the high watermark go on without the eligible replicas; and where
-/// unclean elections are allowed now, nobody need wait any longer.
-void controller_core::settle_after_options(decision& into) {
-  auto changes = change_partitions(
-      *tentative_, broker_standing{*tentative_}, [this](const topic& t) { return rules_of(t); },
-      [](const partition& p) { return p.leader == no_leader || !p.elr.empty() || !p.last_known_elr.empty(); },
-      [](partition_change&) {});
-  if (!changes.empty())
-    draft(into, std::move(changes));
+  round.finish();
+  return answer;
 }
 
 std::vector<named_partition> preferred_leaders_due(const metadata_image& image,

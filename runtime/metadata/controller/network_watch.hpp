@@ -1,7 +1,7 @@
 // Which nodes are connected with each other, and which broker must step aside where two that are alive are not. Nothing
 // of this is in the metadata log but the outcome. Time is a monotonic clock's, in milliseconds.
 //
-// A link is broken in both directions or in none, because a node closes a connection on which it receives nothing.
+// A connection is broken in both directions or in none, because a node closes one on which it receives nothing.
 #pragma once
 
 #include "runtime/metadata/commands.hpp"
@@ -15,9 +15,9 @@
 
 namespace troupe::metadata {
 
-class link_watch {
+class network_watch {
 public:
-  explicit link_watch(node_id self) : self_(self), peers_{{self, {}}} {}
+  explicit network_watch(node_id self) : self_(self), peers_{{self, {}}} {}
 
   /// A connection of this node came or went.
   void set_connected(node_id node, bool connected);
@@ -30,7 +30,7 @@ public:
 
   /// Call it several times a second. Returns the reports that make brokers sick or healthy again.
   std::vector<report_sickness> review(const metadata_image& image, const broker_watch& sessions, std::int64_t now_ms);
-  /// Whether the link between two brokers is down, and it is still open which of them steps aside.
+  /// Whether the connection between two brokers is down, and it is still open which of them steps aside.
   bool is_undecided(const metadata_image& image, node_id one, node_id other) const;
 
   /// Whether the broker is connected with a voter that would be a better active controller.
@@ -39,8 +39,8 @@ public:
   std::optional<node_id> successor_due(const metadata_image& image, std::int64_t now_ms);
 
 private:
-  using link = std::pair<node_id, node_id>; ///< the lower id first
-  using link_times = std::map<link, std::int64_t>;
+  using connection = std::pair<node_id, node_id>; ///< the lower id first
+  using connection_times = std::map<connection, std::int64_t>;
   /// Of a broker that is or was blamed.
   struct blame {
     std::optional<std::int64_t> reported_ms;
@@ -61,11 +61,14 @@ private:
   node_id self_;
   std::map<node_id, std::set<node_id>> peers_; ///< of this node, and as its connected peers have reported theirs
   std::vector<node_id> voters_;
-  link_times broken_;                       ///< between unfenced brokers: since when
+  connection_times broken_;                 ///< between unfenced brokers: since when
   std::map<node_id, std::int64_t> cut_off_; ///< fenced brokers that only other nodes reach: since when
   std::map<node_id, blame> blames_;
   std::optional<std::int64_t> hand_over_ms_; ///< while there is a better controller
   std::optional<std::int64_t> handed_over_ms_;
 };
+
+/// Its name in release 0.3.0.
+using link_watch = network_watch;
 
 } // namespace troupe::metadata

@@ -1,11 +1,10 @@
-// The commands that concern topics. The checks and their order are Kafka's; what is wrong with one topic does
-// not touch the others of its request.
+#include "runtime/metadata/controller/topic_control.hpp"
+
 #include "runtime/base/cluster_lineage.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
-#include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/controller/placement.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/link_queries.hpp"
@@ -181,7 +180,7 @@ error deletion_disabled() { return {errc::policy_violation, "topic deletion is d
 
 } // namespace
 
-created_topic controller_core::create_one(const new_topic& wanted, bool repeated, decision& into) {
+created_topic topic_control::create_one(const new_topic& wanted, bool repeated) {
   created_topic made;
   made.name = wanted.name;
   auto refuse = [&made](error why) {
@@ -192,86 +191,78 @@ created_topic controller_core::create_one(const new_topic& wanted, bool repeated
     return refuse(std::move(wrong));
   if (repeated)
     return refuse({errc::invalid_request, "the request names the topic " + wanted.name + " more than once"});
-  if (tentative_->find_topic(wanted.name))
+  if (image().find_topic(wanted.name))
     return refuse({errc::topic_already_exists, wanted.name});
-  if (auto* other = tentative_->find_lookalike(wanted.name))
+  if (auto* other = image().find_lookalike(wanted.name))
     return refuse(lookalike_error(wanted.name, other->name));
-  auto placed = wanted.assignments.empty() ? automatic_assignment(*tentative_, wanted, config_, random_)
-                                           : manual_assignment(*tentative_, wanted);
+  auto placed = wanted.assignments.empty() ? automatic_assignment(image(), wanted, config(), into().random())
+                                           : manual_assignment(image(), wanted);
   if (!placed)
     return refuse(std::move(placed).error());
-  auto overrides = check_configs(wanted, hints_left_ > 0);
+  auto overrides = check_configs(wanted, into().gives_hints());
   if (!overrides) {
-    count_hint(overrides.error());
+    into().count_hint(overrides.error());
     return refuse(std::move(overrides).error());
   }
-  if (config_.defaults.is_registry_topic(wanted.name))
+  if (config().defaults.is_registry_topic(wanted.name))
     if (auto problem = schemas_topic_problem(placed->size(), *overrides); !problem.empty())
       return refuse({errc::policy_violation, std::move(problem)});
-  if (auto allowed = check_config_level(*overrides, tentative_->level()); !allowed)
+  if (auto allowed = check_config_level(*overrides, image().level()); !allowed)
     return refuse(std::move(allowed).error());
-  if (auto allowed =
-          check_tiering(wanted.name, {}, *overrides, config_.defaults, tentative_->overrides_of(config_.self));
+  if (auto allowed = check_tiering(wanted.name, {}, *overrides, config().defaults, image().overrides_of(config().self));
       !allowed)
     return refuse(std::move(allowed).error());
   made.id = random_topic_id();
   made.partitions = static_cast<std::int32_t>(placed->size());
   made.replication_factor = static_cast<std::int16_t>(placed->front().size());
-  made.configs = config_.defaults.describe(*overrides, made.replication_factor, tentative_->overrides_of(config_.self),
-                                           wanted.name);
+  made.configs =
+      config().defaults.describe(*overrides, made.replication_factor, image().overrides_of(config().self), wanted.name);
   // The broker that forwarded the request refuses a reply with a name that it does not know.
-  std::erase_if(made.configs, [&](auto& one) { return level_of_config(one.option->name) > tentative_->level(); });
+  std::erase_if(made.configs, [&](auto& one) { return level_of_config(one.option->name) > image().level(); });
   std::vector<record> records{topic_record{wanted.name, made.id}};
   for (auto& [key, value] : *overrides)
     records.push_back(topic_config_record{made.id, key, value});
-  add_partitions(*tentative_, made.id, 0, *placed, !wanted.assignments.empty(), records);
+  add_partitions(image(), made.id, 0, *placed, !wanted.assignments.empty(), records);
   if (traits_of(wanted.name).gives_out_ids)
-    inherit_epoch_gaps(*tentative_, records);
-  draft(into, std::move(records));
+    inherit_epoch_gaps(image(), records);
+  add(std::move(records));
   return made;
 }
 
-decision controller_core::on(const create_topics& what) {
-  decision made;
+create_topics_reply topic_control::decide(const create_topics& what) {
   create_topics_reply answer;
   auto repeated = repeated_names(what.topics, [](auto& t) { return t.name; });
-  auto before = tentative_;
   for (auto& wanted : what.topics)
-    answer.topics.push_back(create_one(wanted, repeated.contains(wanted.name), made));
-  if (what.validate_only) {
-    tentative_ = before;
-    made.records.clear();
+    answer.topics.push_back(create_one(wanted, repeated.contains(wanted.name)));
+  if (what.validate_only)
     for (auto& t : answer.topics)
       t.id = {};
-  }
-  made.answer = std::move(answer);
-  return made;
+  return answer;
 }
 
-error controller_core::delete_one(const topic& t, const std::string& cause, decision& into) {
-  if (!config_.defaults.allows_topic_deletion())
+error topic_control::delete_one(const topic& t, const std::string& cause) {
+  if (!config().defaults.allows_topic_deletion())
     return deletion_disabled();
-  if (config_.defaults.is_registry_topic(t.name))
+  if (config().defaults.is_registry_topic(t.name))
     return {errc::policy_violation, "_schemas cannot be deleted while schema_registry_listener is set"};
-  into.deletions.push_back("topic " + t.name + " (id " + t.id.to_string() + ", " + std::to_string(t.partitions.size())
-                           + " partition(s)) " + cause);
-  draft(into, {remove_topic_record{t.id}});
+  into().note_deletion("topic " + t.name + " (id " + t.id.to_string() + ", " + std::to_string(t.partitions.size())
+                       + " partition(s)) " + cause);
+  add({remove_topic_record{t.id}});
   return {};
 }
 
-decision controller_core::on(const delete_topics& what) {
-  decision made;
+delete_topics_reply topic_control::decide(const delete_topics& what) {
   delete_topics_reply answer;
   auto key = [this](const topic_reference& t) {
-    auto* known = t.id.is_zero() ? tentative_->find_topic(t.name) : tentative_->find_topic(t.id);
+    auto* known = t.id.is_zero() ? image().find_topic(t.name) : image().find_topic(t.id);
     return known ? known->id.to_string() : "name " + t.name + t.id.to_string();
   };
   auto repeated = repeated_names(what.topics, key);
   for (auto& wanted : what.topics) {
     auto by_id = !wanted.id.is_zero();
-    auto* known = by_id ? tentative_->find_topic(wanted.id) : tentative_->find_topic(wanted.name);
+    auto* known = by_id ? image().find_topic(wanted.id) : image().find_topic(wanted.name);
     auto& item = answer.topics.emplace_back(deleted_topic{wanted.name, wanted.id, {}});
-    if (!config_.defaults.allows_topic_deletion()) // as in Kafka, also for a topic that does not exist
+    if (!config().defaults.allows_topic_deletion()) // as in Kafka, also for a topic that does not exist
       item.what = deletion_disabled();
     else if (by_id != wanted.name.empty())
       item.what = {errc::invalid_request, "specify a topic by either its name or its id"};
@@ -282,70 +273,62 @@ decision controller_core::on(const delete_topics& what) {
                    by_id ? wanted.id.to_string() : wanted.name.substr(0, limits::topic_name_max_bytes)};
     else {
       item = {known->name, known->id, {}};
-      item.what = delete_one(*known, "by DeleteTopics", made);
+      item.what = delete_one(*known, "by DeleteTopics");
     }
   }
-  made.answer = std::move(answer);
-  return made;
+  return answer;
 }
 
-error controller_core::extend_one(const more_partitions& wanted, decision& into) {
-  auto* known = tentative_->find_topic(wanted.topic);
+error topic_control::extend_one(const more_partitions& wanted) {
+  auto* known = image().find_topic(wanted.topic);
   if (!known)
     return {errc::unknown_topic_or_partition, wanted.topic.substr(0, limits::topic_name_max_bytes)};
   auto present = static_cast<std::int32_t>(known->partitions.size());
   if (is_internal_topic(wanted.topic))
     return {errc::invalid_partitions, "The partition count of an internal topic cannot change: groups and transactions "
                                       "would lose their state"};
-  if (config_.defaults.is_registry_topic(wanted.topic))
+  if (config().defaults.is_registry_topic(wanted.topic))
     return {errc::invalid_partitions, "_schemas cannot get more partitions while schema_registry_listener is set"};
   if (wanted.total <= present)
     return {errc::invalid_partitions, "Topic already has " + std::to_string(present) + " partition(s), and "
                                           + std::to_string(wanted.total) + " were requested"};
   auto added = wanted.total - present;
-  if (auto wrong = check_partition_count(*tentative_, added, wanted.total); wrong.code != errc::none)
+  if (auto wrong = check_partition_count(image(), added, wanted.total); wrong.code != errc::none)
     return wrong;
   auto& first = known->partitions.front();
   auto factor = first.replicas.size() - first.removing.size(); // as many as it has when it is done
   placed_replicas placed;
   if (!wanted.assignments) {
-    auto chosen = place(*tentative_, added, static_cast<std::int32_t>(factor), random_);
+    auto chosen = place(image(), added, static_cast<std::int32_t>(factor), into().random());
     if (!chosen)
       return std::move(chosen).error();
     placed = std::move(*chosen);
   } else if (wanted.assignments->size() != static_cast<std::size_t>(added)) {
     return {errc::invalid_replica_assignment, std::to_string(added) + " partitions are to be added, and "
                                                   + std::to_string(wanted.assignments->size()) + " are assigned"};
-  } else if (auto wrong = check_assignments(*tentative_, *wanted.assignments, factor); wrong.code != errc::none) {
+  } else if (auto wrong = check_assignments(image(), *wanted.assignments, factor); wrong.code != errc::none) {
     return wrong;
   } else {
     placed = *wanted.assignments;
   }
   std::vector<record> records;
-  add_partitions(*tentative_, known->id, static_cast<std::size_t>(present), placed, wanted.assignments.has_value(),
+  add_partitions(image(), known->id, static_cast<std::size_t>(present), placed, wanted.assignments.has_value(),
                  records);
-  draft(into, std::move(records));
+  add(std::move(records));
   return {};
 }
 
-decision controller_core::on(const create_partitions& what) {
-  decision made;
+create_partitions_reply topic_control::decide(const create_partitions& what) {
   create_partitions_reply answer;
   auto repeated = repeated_names(what.topics, [](auto& t) { return t.topic; });
-  auto before = tentative_;
   for (auto& wanted : what.topics)
     if (repeated.contains(wanted.topic))
       answer.topics.push_back({wanted.topic, {errc::invalid_request, "the request names the topic more than once"}});
-    else if (const auto* known = tentative_->find_topic(wanted.topic); known && known->is_mirror())
+    else if (const auto* known = image().find_topic(wanted.topic); known && known->is_mirror())
       answer.topics.push_back({wanted.topic, read_only_error(known->name, known->mirror->link)});
     else
-      answer.topics.push_back({wanted.topic, extend_one(wanted, made)});
-  if (what.validate_only) {
-    tentative_ = before;
-    made.records.clear();
-  }
-  made.answer = std::move(answer);
-  return made;
+      answer.topics.push_back({wanted.topic, extend_one(wanted)});
+  return answer;
 }
 
 } // namespace troupe::metadata

@@ -1,11 +1,11 @@
-// The commands that concern options (KIP-133, KIP-226, KIP-339). What is wrong with one topic or broker does
-// not touch the others of its request; of one topic or broker, all changes are made or none.
+#include "runtime/metadata/controller/config_control.hpp"
+
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
-#include "runtime/metadata/controller/controller_core.hpp"
+#include "runtime/metadata/controller/balancer.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -175,69 +175,68 @@ error check_managed_configs(const metadata_image& image, const altered_resource&
 
 } // namespace
 
-error controller_core::alter_topic(const altered_resource& wanted, decision& into) {
+error config_control::alter_topic(const altered_resource& wanted) {
   if (auto wrong = check_topic_name(wanted.name); wrong.code != errc::none)
     return wrong;
-  auto* known = tentative_->find_topic(wanted.name);
+  auto* known = image().find_topic(wanted.name);
   if (!known)
     return {errc::unknown_topic_or_partition, wanted.name};
   auto factor = known->partitions.front().replication_factor();
   option_owner owner{known->configs,
-                     config_.defaults.describe(known->configs, factor, tentative_->overrides_of(config_.self)),
-                     find_topic_option, unknown_topic_option, hints_left_ > 0};
+                     config().defaults.describe(known->configs, factor, image().overrides_of(config().self)),
+                     find_topic_option, unknown_topic_option, into().gives_hints()};
   auto after = changed(owner, wanted);
   if (!after)
     return std::move(after).error();
-  if (auto valid = validate_topic_options(*after, hints_left_ > 0); !valid)
+  if (auto valid = validate_topic_options(*after, into().gives_hints()); !valid)
     return std::move(valid).error();
   // 0.3.0 accepted it on _schemas, where it has no effect now.
   if (auto allowed = check_write_caching(wanted.name, *after);
       !allowed && check_write_caching(wanted.name, known->configs))
     return std::move(allowed).error();
-  if (config_.defaults.is_registry_topic(wanted.name))
+  if (config().defaults.is_registry_topic(wanted.name))
     if (auto problem = schemas_topic_problem(1, *after); !problem.empty())
       return {errc::policy_violation, std::move(problem)};
-  if (auto storable = check_config_level(*after, tentative_->level()); !storable)
+  if (auto storable = check_config_level(*after, image().level()); !storable)
     return std::move(storable).error();
   if (auto allowed =
-          check_tiering(wanted.name, known->configs, *after, config_.defaults, tentative_->overrides_of(config_.self));
+          check_tiering(wanted.name, known->configs, *after, config().defaults, image().overrides_of(config().self));
       !allowed)
     return std::move(allowed).error();
   std::vector<record> records;
   for_each_difference(known->configs, *after, [&](auto& key, auto value) {
     records.push_back(topic_config_record{known->id, key, std::move(value)});
   });
-  if (!records.empty())
-    draft(into, std::move(records));
+  add(std::move(records));
   return {};
 }
 
-error controller_core::alter_group(const altered_resource& wanted, decision& into) {
-  if (tentative_->level() < metadata_level::large_batches)
+error config_control::alter_group(const altered_resource& wanted) {
+  if (image().level() < metadata_level::large_batches)
     return {errc::invalid_request, "group configs require metadata.version 8: " + std::string{finalize_upgrade_hint}};
-  auto effective = describe_group_configs(*tentative_, wanted.name, config_.defaults.node());
+  auto effective = describe_group_configs(image(), wanted.name, config().defaults.node());
   if (!effective)
     return std::move(effective).error();
-  option_owner owner{group_overrides(*tentative_, wanted.name), std::move(*effective), find_group_option,
-                     unknown_group_option, hints_left_ > 0};
+  option_owner owner{group_overrides(image(), wanted.name), std::move(*effective), find_group_option,
+                     unknown_group_option, into().gives_hints()};
   auto after = changed(owner, wanted);
   if (!after)
     return std::move(after).error();
-  if (auto valid = validate_group_configs(*after, config_.defaults.node()); !valid)
+  if (auto valid = validate_group_configs(*after, config().defaults.node()); !valid)
     return std::move(valid).error();
   for_each_difference(owner.current, *after, [&](auto& key, auto value) {
-    draft(into, {group_config_record{wanted.name, key, std::move(value)}});
+    add({group_config_record{wanted.name, key, std::move(value)}});
   });
   return {};
 }
 
-error controller_core::alter_client_metrics(const altered_resource& wanted, decision& into) {
-  if (tentative_->level() < metadata_level::large_batches)
+error config_control::alter_client_metrics(const altered_resource& wanted) {
+  if (image().level() < metadata_level::large_batches)
     return {errc::invalid_request, "client metrics require metadata.version 8: " + std::string{finalize_upgrade_hint}};
-  auto effective = describe_client_metrics(*tentative_, wanted.name);
+  auto effective = describe_client_metrics(image(), wanted.name);
   if (!effective)
     return std::move(effective).error();
-  const auto* known = tentative_->client_metrics().find(wanted.name);
+  const auto* known = image().client_metrics().find(wanted.name);
   const option_owner owner{known ? *known : config_overrides{}, std::move(*effective), find_client_metrics_option,
                            unknown_client_metrics_option, false};
   auto after = changed(owner, wanted);
@@ -245,20 +244,20 @@ error controller_core::alter_client_metrics(const altered_resource& wanted, deci
     return std::move(valid).error();
   if (*after == owner.current)
     return {};
-  if (!known && tentative_->client_metrics().size() >= client_metrics_subscriptions_max)
+  if (!known && image().client_metrics().size() >= client_metrics_subscriptions_max)
     return {errc::policy_violation, "a cluster can have at most " + std::to_string(client_metrics_subscriptions_max)
                                         + " client metrics subscriptions"};
-  draft(into, {client_metrics_record{wanted.name, {after->begin(), after->end()}}});
+  add({client_metrics_record{wanted.name, {after->begin(), after->end()}}});
   return {};
 }
 
-error controller_core::alter_broker(const altered_resource& wanted, decision& into) {
-  auto node = broker_of(*tentative_, wanted.name);
+error config_control::alter_broker(const altered_resource& wanted) {
+  auto node = broker_of(image(), wanted.name);
   if (!node)
     return std::move(node).error();
-  option_owner owner{tentative_->broker_configs(*node),
-                     describe_broker(config_.defaults.node(), tentative_->overrides_of(*node)), broker_option_of,
-                     unknown_broker_option, hints_left_ > 0};
+  option_owner owner{image().broker_configs(*node),
+                     describe_broker(config().defaults.node(), image().overrides_of(*node)), broker_option_of,
+                     unknown_broker_option, into().gives_hints()};
   auto after = changed(owner, wanted);
   if (!after)
     return std::move(after).error();
@@ -267,30 +266,30 @@ error controller_core::alter_broker(const altered_resource& wanted, decision& in
   for_each_difference(owner.current, *after, [&](auto& key, auto value) {
     if (wrong.code == errc::none)
       wrong = check_broker_change(*node, key, value);
-    if (wrong.code == errc::none && value && config_.check_broker_config)
-      wrong = config_.check_broker_config(key, *value);
+    if (wrong.code == errc::none && value && config().check_broker_config)
+      wrong = config().check_broker_config(key, *value);
     records.push_back(broker_config_record{*node, key, std::move(value)});
   });
-  if (auto storable = check_config_level(*after, tentative_->level()); wrong.code == errc::none && !storable)
+  if (auto storable = check_config_level(*after, image().level()); wrong.code == errc::none && !storable)
     return std::move(storable).error();
   if (wrong.code == errc::none && refuses_every_address(*after))
     return {errc::invalid_config,
             "max.connections.per.ip can be 0 only together with max.connections.per.ip.overrides"};
-  if (wrong.code == errc::none && !records.empty())
-    draft(into, std::move(records));
+  if (wrong.code == errc::none)
+    add(std::move(records));
   return wrong;
 }
 
-error controller_core::alter_actor(const altered_resource& wanted, decision& into) {
-  if (tentative_->level() < metadata_level::large_batches)
+error config_control::alter_actor(const altered_resource& wanted) {
+  if (image().level() < metadata_level::large_batches)
     return {errc::invalid_request, "actors require metadata.version 8: " + std::string{finalize_upgrade_hint}};
-  auto& actors = tentative_->actors();
+  auto& actors = image().actors();
   auto known = actors.find(wanted.name);
   option_owner owner{known == actors.end() ? config_overrides{} : known->second,
                      {},
                      find_actor_option,
                      unknown_actor_option,
-                     hints_left_ > 0};
+                     into().gives_hints()};
   auto after = changed(owner, wanted);
   if (!after)
     return std::move(after).error();
@@ -302,56 +301,54 @@ error controller_core::alter_actor(const altered_resource& wanted, decision& int
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
     after = to_configs(*actor);
     for (const auto& [key, value] : *after)
-      if (tentative_->level() < metadata_level::release_0_3 && !is_actor_option_of_0_2(key))
+      if (image().level() < metadata_level::release_0_3 && !is_actor_option_of_0_2(key))
         return {errc::invalid_config, key + " requires metadata.version 9: " + std::string{finalize_upgrade_hint}};
   }
   if (*after != owner.current)
-    draft(into, {actor_record{wanted.name, {after->begin(), after->end()}}});
+    add({actor_record{wanted.name, {after->begin(), after->end()}}});
   return {};
 }
 
-error controller_core::alter_one(const altered_resource& wanted, decision& into) {
+error config_control::alter_one(const altered_resource& wanted) {
   switch (wanted.kind) {
   case resource_kind::client_metrics:
-    return alter_client_metrics(wanted, into);
+    return alter_client_metrics(wanted);
   case resource_kind::group:
-    return alter_group(wanted, into);
+    return alter_group(wanted);
   case resource_kind::topic:
-    if (auto wrong = check_managed_configs(*tentative_, wanted); wrong.code != errc::none)
+    if (auto wrong = check_managed_configs(image(), wanted); wrong.code != errc::none)
       return wrong;
-    return alter_topic(wanted, into);
+    return alter_topic(wanted);
   case resource_kind::broker:
-    return alter_broker(wanted, into);
+    return alter_broker(wanted);
   case resource_kind::actor:
-    return alter_actor(wanted, into);
+    return alter_actor(wanted);
   }
   return {errc::invalid_request,
           "resource type " + std::to_string(static_cast<int>(wanted.kind))
               + " is not supported: use topic (2), broker (4), client metrics (16) or group (32)"};
 }
 
-decision controller_core::on(const alter_configs& what) {
-  decision made;
+alter_configs_reply config_control::decide(const alter_configs& what) {
   alter_configs_reply answer;
   std::map<std::pair<resource_kind, std::string>, int> counts;
   for (auto& wanted : what.resources)
     ++counts[{wanted.kind, wanted.name}];
-  auto before = tentative_;
   for (auto& wanted : what.resources) {
     auto wrong = counts[{wanted.kind, wanted.name}] > 1
                      ? error{errc::invalid_request, "the request names the resource more than once"}
-                     : alter_one(wanted, made);
-    count_hint(wrong);
+                     : alter_one(wanted);
+    into().count_hint(wrong);
     answer.resources.push_back({wanted.kind, wanted.name, std::move(wrong)});
   }
-  if (!made.records.empty())
-    settle_after_options(made);
-  if (what.validate_only) {
-    tentative_ = before;
-    made.records.clear();
-  }
-  made.answer = std::move(answer);
-  return made;
+  // A smaller min.insync.replicas lets the high watermark go on without the eligible replicas; and where unclean
+  // elections are allowed now, nobody need wait any longer.
+  if (!into().empty())
+    add_changes(
+        {}, broker_standing{image()},
+        [](const partition& p) { return p.leader == no_leader || !p.elr.empty() || !p.last_known_elr.empty(); },
+        [](partition_change&) {});
+  return answer;
 }
 
 } // namespace troupe::metadata

@@ -1,0 +1,29 @@
+// The commands that concern the states of partitions: in-sync sets (KIP-841, KIP-903), elections (KIP-460) and
+// offline replicas.
+#pragma once
+
+#include "runtime/metadata/controller/draft.hpp"
+#include "runtime/metadata/controller/network_watch.hpp"
+
+namespace troupe::metadata {
+
+class partition_control : public subject_control {
+public:
+  partition_control(draft& into, const network_watch& network) : subject_control(into), network_(network) {}
+
+  alter_partition_reply decide(const alter_partition& what);
+  elect_leaders_reply decide(const elect_leaders& what);
+  fencing_reply decide(const report_replicas& what);
+
+private:
+  error check_in_sync_set(const alter_partition::item& wanted, const partition& known) const;
+  error check_alteration(const alter_partition::item& wanted, const partition& known, node_id leader) const;
+  alter_partition_reply::item alter_one(const alter_partition::item& wanted, node_id leader, change_round& round);
+  error elect_one(const topic& t, std::size_t number, election_kind kind, change_round& round);
+  elect_leaders_reply elect_all(election_kind kind, change_round& round);
+  void report_one(node_id node, const report_replicas::item& replica, change_round& round);
+
+  const network_watch& network_;
+};
+
+} // namespace troupe::metadata

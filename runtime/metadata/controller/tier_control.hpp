@@ -1,0 +1,23 @@
+// The commands that concern the object store. Commits are fenced by the leader epoch, and elections are in the same
+// log, so a new leader knows every commit of its predecessors.
+#pragma once
+
+#include "runtime/metadata/controller/draft.hpp"
+
+namespace troupe::metadata {
+
+class tier_control : public subject_control {
+public:
+  using subject_control::subject_control;
+
+  fencing_reply decide(const commit_tiers& what);
+  create_topics_reply decide(const restore_topic& what);
+
+  /// Replaces metadata_image::store_writer(), if metadata.version allows.
+  void draw_store_writer();
+
+private:
+  error restore(const restore_topic& what, created_topic& answer);
+};
+
+} // namespace troupe::metadata
