@@ -4,7 +4,7 @@
 #include "actors/interface/own_thread.hpp"
 #include "actors/kafka/handlers/producer_ids.hpp"
 #include "actors/kafka/share/share_sessions.hpp"
-#include "actors/partition/cached_topics.hpp"
+#include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/share/share_manager.hpp"
 #include "actors/supervision/stable_address.hpp"
 #include "actors/supervision/supervisor.hpp"

@@ -13,7 +13,7 @@
 #include "actors/coordinator/transaction/transaction_coordinator.hpp"
 #include "actors/kafka/server/kafka_listener.hpp"
 #include "actors/mirror/link_environment.hpp"
-#include "actors/partition/partition_manager.hpp"
+#include "actors/partition/manager/partition_manager.hpp"
 #include "actors/share/share_metrics.hpp"
 #include "actors/storage/log_scanner.hpp"
 #include "actors/supervision/child_spec.hpp"

@@ -2,7 +2,7 @@
 // Each extra directory has a supervisor of its own, which ends with the first of them that fails.
 #pragma once
 
-#include "actors/partition/replica_directories.hpp"
+#include "actors/partition/manager/replica_directories.hpp"
 #include "actors/storage/reader_keeper.hpp"
 
 namespace troupe {

@@ -7,7 +7,7 @@
 #include "actors/node/node_registry.hpp"
 #include "actors/node/node_scan.hpp"
 #include "actors/node/node_wiring.hpp"
-#include "actors/partition/cached_topics.hpp"
+#include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/storage/disk.hpp"
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader.hpp"

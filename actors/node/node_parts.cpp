@@ -5,7 +5,7 @@
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_tier.hpp"
-#include "actors/partition/cached_topics.hpp"
+#include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/registry/gateway.hpp"
 #include "actors/storage/disk_scheduler.hpp"
 #include "actors/tier/tier_service.hpp"

@@ -7,7 +7,7 @@
 #include "actors/interface/peer_messages.hpp"
 #include "actors/node/certificate_expiries.hpp"
 #include "actors/node/descriptor_budget.hpp"
-#include "actors/partition/partition_manager.hpp"
+#include "actors/partition/manager/partition_manager.hpp"
 #include "actors/remote/link.hpp"
 #include "actors/security/node_security.hpp"
 #include "actors/storage/storage_metrics.hpp"

@@ -1,7 +1,7 @@
 #include "actors/node/node_registry.hpp"
 
 #include "actors/node/node_listeners.hpp"
-#include "actors/partition/schema_verifier.hpp"
+#include "actors/partition/features/schemas/schema_verifier.hpp"
 #include "actors/registry/router.hpp"
 #include "actors/registry_listener/registry_listener.hpp"
 #include "actors/supervision/tree.hpp"

@@ -1,7 +1,7 @@
 #include "actors/partition/partition.hpp"
 
-#include "actors/partition/cached_topics.hpp"
-#include "actors/partition/late_answer.hpp"
+#include "actors/partition/features/caching/cached_topics.hpp"
+#include "actors/partition/follower/late_answer.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -2,17 +2,17 @@
 // require, and routes each message to the component that handles it (docs/design/replication.md).
 #pragma once
 
-#include "actors/partition/append_forwarder.hpp"
-#include "actors/partition/consumer_reads.hpp"
-#include "actors/partition/follower_role.hpp"
-#include "actors/partition/leader_role.hpp"
-#include "actors/partition/local_replica.hpp"
-#include "actors/partition/log_truncation.hpp"
-#include "actors/partition/offset_lookup.hpp"
+#include "actors/partition/features/tiering/partition_tier.hpp"
+#include "actors/partition/follower/append_forwarder.hpp"
+#include "actors/partition/follower/follower_role.hpp"
+#include "actors/partition/leader/leader_role.hpp"
+#include "actors/partition/log/local_replica.hpp"
+#include "actors/partition/log/log_truncation.hpp"
 #include "actors/partition/partition_context.hpp"
-#include "actors/partition/partition_tier.hpp"
-#include "actors/partition/segment_repair.hpp"
-#include "actors/partition/transaction_rescan.hpp"
+#include "actors/partition/reads/consumer_reads.hpp"
+#include "actors/partition/reads/offset_lookup.hpp"
+#include "actors/partition/repair/segment_repair.hpp"
+#include "actors/partition/repair/transaction_rescan.hpp"
 #include "runtime/record/validator.hpp"
 
 #include <memory>

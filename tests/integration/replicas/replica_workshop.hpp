@@ -3,7 +3,7 @@
 // at once.
 #pragma once
 
-#include "actors/partition/partition_manager.hpp"
+#include "actors/partition/manager/partition_manager.hpp"
 #include "actors/simulated/simulated_peers.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"

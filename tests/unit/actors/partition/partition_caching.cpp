@@ -1,7 +1,7 @@
 #define CAF_SUITE partition_caching
 #include "caf/test/dsl.hpp"
 
-#include "actors/partition/cached_topics.hpp"
+#include "actors/partition/features/caching/cached_topics.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 #include "tests/unit/actors/partition/partition_workshop.hpp"
 

@@ -1,7 +1,7 @@
 #define CAF_SUITE partition_manager
 #include "caf/test/dsl.hpp"
 
-#include "actors/partition/partition_manager.hpp"
+#include "actors/partition/manager/partition_manager.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 #include "tests/unit/actors/partition/partition_workshop.hpp"
 

@@ -1,0 +1,154 @@
+#include "actors/partition/features/tiering/partition_tier.hpp"
+
+#include "actors/partition/features/tiering/backup_loader.hpp"
+#include "actors/partition/features/tiering/leader_uploads.hpp"
+
+namespace troupe {
+
+using metadata::tier_kind;
+
+partition_tier::partition_tier(const partition_context& context, local_replica& replica, log_truncation& truncation)
+    : context_(context), replica_(replica), truncation_(truncation) {}
+
+partition_tier::~partition_tier() = default;
+
+bool partition_tier::has_diverged() const { return !tier::continues(replica_.log(), context_.tier()); }
+
+void partition_tier::start_uploads() {
+  const auto& environment = context_.environment;
+  if (!uploads_ && environment.tier && *environment.allows_tiering
+      && (context_.role.state.tier || context_.wanted_tier() != tier_kind::none))
+    uploads_ = std::make_unique<leader_uploads>(context_, replica_, std::exchange(has_paused_, false));
+}
+
+/// A log that continues at the end of the store needs the manifest for the transactions that are open there.
+bool partition_tier::must_wait() {
+  if (!uploads_)
+    return false;
+  uploads_->advance();
+  const auto& archiver = uploads_->archiver();
+  return !archiver.may_lead() || (context_.tier().is_tiered() && has_diverged() && !archiver.has_tried_manifest());
+}
+
+partition_tier::readiness partition_tier::prepare_to_lead() {
+  const auto& tier = context_.tier();
+  const auto& log = replica_.log();
+  if (!context_.role.state.tier)
+    return readiness::ready;
+  start_uploads();
+  is_waiting_ = must_wait();
+  if (is_waiting_)
+    return readiness::loading;
+  if (tier.kind != tier_kind::backup ? has_diverged() : !tier.has_records() && log.log_end() < tier.end) {
+    resume_from_store();
+    return readiness::truncating;
+  }
+  if (replaces_log_ || (!has_loaded_ && backup_loader::is_needed(context_, replica_)))
+    return load_backup();
+  if (tier.is_tiered() && tier.has_records() && log.log_start() > tier.end)
+    context_.log_event(partition_event::tier_failed,
+                       "the local log starts at offset " + std::to_string(log.log_start().value())
+                           + ", above the tiered end " + std::to_string(tier.end.value())
+                           + "; the records between are lost unless the object store has a newer head");
+  trust_store();
+  return readiness::ready;
+}
+
+void partition_tier::resume_from_store() {
+  const auto& tier = context_.tier();
+  context_.log_event(partition_event::resumed_from_store,
+                     "the local log lacks records of the object store; continuing at offset "
+                         + std::to_string(tier.end.value()));
+  auto origin = storage::log_origin::after(tier.last_epoch, tier.end);
+  if (auto listed = replica_.remote().known; listed && tier.has_records())
+    for (const auto& [producer, epoch, first, commits] : listed->unfinished)
+      origin.transactions.append({.base = first,
+                                  .last = first,
+                                  .epoch = tier.last_epoch,
+                                  .max_timestamp = no_timestamp,
+                                  .producer = producer,
+                                  .producer_epoch = epoch,
+                                  .part = storage::transaction_part::records});
+  replica_.set_high_watermark(tier.end);
+  truncation_.begin_with(tier.end, std::move(origin));
+}
+
+partition_tier::readiness partition_tier::load_backup() {
+  const auto& tier = context_.tier();
+  const auto& log = replica_.log();
+  auto is_misplaced = log.log_end() < tier.start || (log.log_start() == log.log_end() && log.log_end() != tier.start);
+  if (!tier.is_tiered() && (std::exchange(replaces_log_, false) || is_misplaced)) {
+    replica_.set_high_watermark(tier.start);
+    truncation_.begin(tier.start, true);
+    return readiness::truncating;
+  }
+  if (uploads_)
+    uploads_->set_reports(false);
+  loader_ = std::make_unique<backup_loader>(context_, replica_);
+  return readiness::loading;
+}
+
+/// What has been uploaded was committed.
+void partition_tier::trust_store() {
+  if (!has_diverged())
+    replica_.set_high_watermark(
+        std::max(replica_.high_watermark(), std::min(context_.tier().end, replica_.accepted_end())));
+}
+
+bool partition_tier::has_loaded() {
+  if (is_waiting_)
+    return !must_wait();
+  if (uploads_ && loader_)
+    uploads_->advance();
+  if (!loader_ || !loader_->advance())
+    return false;
+  replaces_log_ = loader_->replaces_log();
+  has_loaded_ = true;
+  loader_.reset();
+  if (uploads_)
+    uploads_->set_reports(true);
+  return true;
+}
+
+bool partition_tier::begins_pause() { return has_paused_ = uploads_ && uploads_->archiver().wants_pause(); }
+
+void partition_tier::resign() {
+  loader_.reset();
+  uploads_.reset();
+  is_waiting_ = has_loaded_ = replaces_log_ = false;
+}
+
+void partition_tier::review(bool leads) {
+  replica_.follow_tier(leads);
+  if (!leads)
+    return;
+  if (!context_.environment.tier && context_.is_tiered() && !std::exchange(has_warned_, true))
+    context_.log_event(partition_event::tier_failed,
+                       "the topic is tiered, but this broker has no object_store; nothing is uploaded or removed");
+  start_uploads();
+  if (!uploads_)
+    return;
+  uploads_->begin_leading();
+  uploads_->advance();
+}
+
+void partition_tier::check_retention() {
+  if (uploads_)
+    uploads_->check_retention();
+}
+
+void partition_tier::delete_records(const delete_records_request& request) {
+  if (uploads_)
+    uploads_->delete_records(request);
+  else
+    context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::io_error});
+}
+
+void partition_tier::on_read(fetch_reply& reply) {
+  if (uploads_ && reply.tag.part == static_cast<std::uint32_t>(own_read::upload))
+    uploads_->on_read(reply);
+  else if (loader_ && reply.tag.part == static_cast<std::uint32_t>(own_read::backup))
+    loader_->on_read(reply);
+}
+
+} // namespace troupe

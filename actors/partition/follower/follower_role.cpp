@@ -1,0 +1,226 @@
+#include "actors/partition/follower/follower_role.hpp"
+
+#include "actors/partition/log/replicated_batches.hpp"
+#include "runtime/base/compact_bytes.hpp"
+#include "runtime/storage/log/batch_facts.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+namespace {
+
+replication::follower_start follower_start_of(const partition_context& context, const local_replica& replica,
+                                              std::uint64_t last_round) {
+  replication::follower_start start;
+  start.partition = context.name;
+  start.self = context.environment.self;
+  start.broker_epoch = context.role.self_epoch;
+  start.epoch = context.role.state.leader_epoch;
+  start.log_start = replica.log().log_start();
+  start.log_end = replica.log().log_end();
+  start.durable_end = replica.accepted_end();
+  start.last_epoch = replica.log().last_record_epoch();
+  start.high_watermark = replica.high_watermark();
+  // Also above what an earlier actor of this partition has used. Another process has another broker epoch.
+  start.first_round = std::max(last_round + 1, static_cast<std::uint64_t>(context.now_ns()));
+  start.connected = context.is_connected(context.role.state.leader);
+  start.seed = start.first_round;
+  start.discards_log = replica.may_miss_markers();
+  return start;
+}
+
+} // namespace
+
+follower_role::follower_role(const partition_context& context, local_replica& replica, log_truncation& truncation,
+                             consumer_reads& reads, std::uint64_t last_round)
+    : context_(context), replica_(replica), truncation_(truncation), reads_(reads),
+      core_(follower_start_of(context, replica, last_round)) {
+  replica_.settle(replica_.high_watermark());
+  if (is_moved_here())
+    core_.hold(context_.environment.quotas->moves.free_at_ms());
+  carry_out(core_.begin(context_.now_ms()));
+}
+
+std::uint64_t follower_role::resign() {
+  replica_.set_high_watermark(core_.high_watermark());
+  reads_.wake_all(); // they ask again, whoever answers then
+  return core_.round();
+}
+
+void follower_role::on_alarm() { carry_out(core_.tick(context_.now_ms())); }
+
+// It stays throttled no longer than the new options require.
+void follower_role::options_changed() {
+  auto until_ms =
+      context_.throttles_follower() ? context_.environment.quotas->follower.free_at_ms() : context_.now_ms();
+  if (is_moved_here())
+    until_ms = std::max(until_ms, context_.environment.quotas->moves.free_at_ms());
+  carry_out(core_.release(until_ms, context_.now_ms()));
+}
+
+void follower_role::on_answer(const replica_answered& message) {
+  auto& answer = message.answer;
+  auto is_notice = answer.code == replication::replica_code::ask_again;
+  replication::epoch_end own;
+  if (answer.code == replication::replica_code::diverged) {
+    auto found = log().end_in_history(answer.diverging.epoch);
+    own = {found.epoch, found.end};
+  }
+  if (!is_notice && !core_.expects(answer)) {
+    carry_out(core_.answered(answer, {}, own, context_.now_ms()));
+    return;
+  }
+  if (answer.code == replication::replica_code::none || answer.code == replication::replica_code::marks) {
+    leader_high_watermark_ = answer.high_watermark;
+    context_.counters->leader_high_watermark.set(answer.high_watermark.value());
+  }
+  auto in_sync = std::ranges::count(context_.role.state.isr, context_.environment.self) > 0;
+  if (answer.batches > 0 && !context_.environment.cache->unflushed().admits_follower(in_sync)) {
+    // Every partition has a fetch in flight, so only dropping responses bounds the memory. The core backs off.
+    // It still takes the log start offset, which may be what frees the disk.
+    auto dropped = answer;
+    for (auto code : {replication::replica_code::marks, replication::replica_code::failed}) {
+      dropped.code = code;
+      carry_out(core_.answered(dropped, {}, {}, context_.now_ms()));
+    }
+    return;
+  }
+  if (answer.code == replication::replica_code::offset_out_of_range && !message.body.empty()) {
+    on_origin(message);
+    return;
+  }
+  auto batches = split_replicated(compacted(message.body), answer.batches);
+  if (!batches) {
+    carry_out(core_.unreadable(answer, context_.now_ms()));
+    return;
+  }
+  take_rest_of_empty(*batches, log().log_end());
+  auto extents = extents_of(*batches);
+  if (!extents.empty() && is_moved_here())
+    pay_for_move(extents.back().last + 1, answer.high_watermark, message.body.size());
+  if (!extents.empty() && !is_up_to_date(extents.back().last + 1, answer.high_watermark)
+      && context_.throttles_follower()) {
+    auto& quota = context_.environment.quotas->follower;
+    quota.pay(message.body.size(), context_.now_ns());
+    core_.hold(std::max(quota.free_at_ms(), is_moved_here() ? context_.environment.quotas->moves.free_at_ms() : 0));
+  }
+  carry_out(core_.answered(answer, extents, own, context_.now_ms()), *batches);
+  if (!extents.empty() && core_.state() == replication::follower_state::storing && replica_.caches())
+    on_durable(replica_.accepted_end());
+}
+
+void follower_role::on_origin(const replica_answered& message) {
+  auto origin = storage::decode_origin(message.body.view());
+  if (!origin) {
+    carry_out(core_.unreadable(message.answer, context_.now_ms()));
+    return;
+  }
+  origin_ = std::move(*origin);
+  carry_out(core_.answered(message.answer, {}, {}, context_.now_ms()));
+  origin_.reset();
+}
+
+/// The last response of a move delays only the next moves.
+void follower_role::pay_for_move(offset end, offset high_watermark, std::size_t size_bytes) {
+  auto backlog_bytes = backlog_.backlog_bytes(log().log_end(), end, high_watermark, size_bytes);
+  auto& quota = context_.environment.quotas->moves;
+  quota.pay(backlog_bytes, context_.now_ns());
+  if (backlog_bytes > 0 && !is_up_to_date(end, high_watermark))
+    core_.hold(quota.free_at_ms());
+}
+
+/// Whether it is in sync, or is about to be: it has what is committed.
+bool follower_role::is_up_to_date(offset end, offset high_watermark) const {
+  auto& isr = context_.role.state.isr;
+  return end >= high_watermark || std::find(isr.begin(), isr.end(), context_.environment.self) != isr.end();
+}
+
+void follower_role::carry_out(replication::follower_effects effects, std::span<storage::tail_batch> batches) {
+  using kind = replication::follower_effect::kind;
+  for (auto& effect : effects)
+    switch (effect.what) {
+    case kind::fetch:
+      fetched_ms_ = context_.now_ms();
+      context_.send_to_replica(context_.role.state.leader, core_.fetch());
+      break;
+    case kind::append:
+      append_replicated(batches);
+      break;
+    case kind::high_watermark:
+      replica_.set_high_watermark(effect.at);
+      replica_.settle(effect.at);
+      reads_.wake_all();
+      replica_.flush_if_due();
+      replica_.publish_metrics();
+      break;
+    case kind::log_start:
+      // It goes there when it may: nothing above the high watermark is removed.
+      if (!truncation_.active() && replica_.delete_before(std::min(effect.at, replica_.high_watermark())))
+        replica_.delete_if_due();
+      break;
+    case kind::truncate:
+      begin_cut(effect.at, false);
+      break;
+    case kind::begin_at:
+      begin_cut(effect.at, true);
+      break;
+    case kind::discard:
+      context_.log_event(partition_event::copy_restarted,
+                         fmt::format("restarting the copy from broker {}, which may have compacted the log differently",
+                                     context_.role.state.leader.value()));
+      truncation_.begin(effect.at, false);
+      break;
+    case kind::ask_again_at:
+      timer_.cancel(); // of this follower there is one alarm
+      timer_.set(core_.wake_at_ms());
+      break;
+    case kind::loses_committed:
+      spdlog::critical(
+          "partition {}: log diverges from the leader of epoch {}; committed records from offset {} on are lost",
+          context_.label(), context_.role.state.leader_epoch.value(), effect.at.value());
+      break;
+    case kind::refused_answer:
+      context_.log_event(partition_event::invalid_response,
+                         fmt::format("invalid fetch response from broker {}: {}", context_.role.state.leader.value(),
+                                     core_.complaint()));
+      break;
+    }
+}
+
+void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
+  auto now = context_.wall();
+  replica_.copied_from(context_.role.state.leader);
+  for (auto& batch : batches)
+    if (batch.facts.epoch < core_.epoch()) // an earlier leader may have committed it long ago
+      replica_.append_exposed(std::move(batch.data), batch.facts, now, std::nullopt);
+    else if (batch.facts.end() > leader_high_watermark_)
+      replica_.append(std::move(batch.data), batch.facts, now);
+    else // committed without this replica: its age for write caching counts from then
+      replica_.append_exposed(std::move(batch.data), batch.facts, now, caught_up_ms_);
+  if (log().log_end() >= leader_high_watermark_)
+    caught_up_ms_ = fetched_ms_;
+  replica_.write_out();
+  if (log().goes_straight())
+    replica_.flush_if_due();
+  replica_.touch();
+  replica_.publish_metrics();
+}
+
+// The core asks for nothing else meanwhile, and roles wait.
+void follower_role::begin_cut(offset at, bool anew) {
+  // Truncating unacknowledged records is routine after a failover. A loss of committed ones has been logged already.
+  context_.log_event(anew ? partition_event::truncated_fully : partition_event::truncated,
+                     fmt::format("{} offset {} (log end offset {}) to match the leader of epoch {}",
+                                 anew ? "truncating fully and starting at" : "truncating to", at.value(),
+                                 log().log_end().value(), context_.role.state.leader_epoch.value()));
+  if (anew && origin_)
+    truncation_.begin_with(at, std::move(*origin_));
+  else
+    truncation_.begin(at, anew);
+}
+
+} // namespace troupe

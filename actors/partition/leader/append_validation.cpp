@@ -1,0 +1,144 @@
+#include "actors/partition/leader/append_validation.hpp"
+
+#include "runtime/base/check.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/metadata/metadata_version.hpp"
+#include "runtime/metadata/topic_name.hpp"
+#include "runtime/record/recompress.hpp"
+#include "runtime/record/validator.hpp"
+
+namespace troupe {
+
+namespace {
+
+std::string_view reason(errc code) {
+  return code == errc::invalid_record ? "the record has no key, which a compacted topic needs" : sentence(code);
+}
+
+/// What the topic wants all batches to be compressed with; nothing: what their producers chose.
+std::optional<record::compression> compression_of(const metadata::topic_options& topic) {
+  switch (topic.compression) {
+  case metadata::compression_option::producer:
+    break;
+  case metadata::compression_option::uncompressed:
+    return record::compression::none;
+  case metadata::compression_option::gzip:
+    return record::compression::gzip;
+  case metadata::compression_option::snappy:
+    return record::compression::snappy;
+  case metadata::compression_option::lz4:
+    return record::compression::lz4;
+  case metadata::compression_option::zstd:
+    return record::compression::zstd;
+  }
+  return std::nullopt;
+}
+
+std::optional<int> level_of(const metadata::topic_options& topic, record::compression codec) {
+  switch (codec) {
+  case record::compression::gzip:
+    return topic.gzip_level;
+  case record::compression::lz4:
+    return topic.lz4_level;
+  case record::compression::zstd:
+    return topic.zstd_level;
+  default:
+    return std::nullopt;
+  }
+}
+
+/// The limits that hold whatever max.message.bytes says.
+struct batch_limits {
+  std::size_t stored_bytes;
+  std::size_t decompressed_bytes;
+};
+
+batch_limits batch_limits_of(const partition_environment& environment) {
+  if (*environment.large_batches)
+    return {limits::large_batch_max_bytes, limits::decompressed_large_batch_max_bytes};
+  return {limits::batch_max_bytes, limits::decompressed_batch_max_bytes};
+}
+
+/// Ends the error message for a batch beyond those limits.
+std::string explain(const batch_limits& most) {
+  auto text = "; a batch may have " + std::to_string(most.stored_bytes) + " bytes and decompress to "
+              + std::to_string(most.decompressed_bytes);
+  if (most.stored_bytes < limits::large_batch_max_bytes)
+    text += " at this cluster's metadata.version: " + std::string{metadata::finalize_upgrade_hint};
+  return text;
+}
+
+record::validation_rules rules_of(const metadata::topic_options& topic, const append_request& request,
+                                  timestamp_ms now) {
+  record::validation_rules rules;
+  rules.max_message_bytes = static_cast<std::size_t>(topic.max_message_bytes);
+  rules.timestamps = topic.message_timestamp_type == metadata::timestamp_type::log_append_time
+                         ? record::timestamp_type::log_append_time
+                         : record::timestamp_type::create_time;
+  rules.now = now;
+  rules.timestamp_before_max_ms = topic.message_timestamp_before_max_ms;
+  rules.timestamp_after_max_ms = topic.message_timestamp_after_max_ms;
+  rules.compacted = topic.cleanup_compact;
+  rules.zstd_allowed = request.zstd_allowed;
+  rules.warrant = request.warrant;
+  rules.needs_sequence = !request.from_coordinator;
+  return rules;
+}
+
+// What counts for max.message.bytes is what the producer sent, and again what is kept.
+errc recompress_for_topic(const partition_context& context, bytes& batch, record::compression to, append_reply& reply) {
+  auto view = record::batch_view::parse(batch.view());
+  CHECK(view.has_value(), "a batch that was validated can be read");
+  record::decompression_budget budget;
+  auto most = batch_limits_of(context.environment);
+  auto packed = record::recompress(*view, to, level_of(context.options, to), budget, most.stored_bytes);
+  if (!packed) {
+    reply.message = packed.error().message();
+    if (packed.error() == errc::too_large)
+      reply.message += explain(most);
+    return packed.error().code;
+  }
+  if (packed->size() > static_cast<std::size_t>(context.options.max_message_bytes)) {
+    reply.message = std::to_string(packed->size()) + " bytes with the topic's compression.type where "
+                    + std::to_string(context.options.max_message_bytes) + " are allowed";
+    return errc::too_large;
+  }
+  batch = std::move(*packed);
+  return errc::none;
+}
+
+} // namespace
+
+errc validate_append(const partition_context& context, std::uint64_t segment_bytes, append_request& request,
+                     append_reply& reply) {
+  if (context.environment.schemas && !request.from_coordinator && context.topic_name == metadata::schemas_topic_name) {
+    reply.message = "only the schema registry writes to _schemas while schema_registry_listener is set";
+    return errc::invalid_topic;
+  }
+  auto rules = rules_of(context.options, request, context.wall());
+  auto most = batch_limits_of(context.environment);
+  auto topic_allows = request.batch.size() <= rules.max_message_bytes;
+  rules.max_message_bytes = std::min(rules.max_message_bytes, most.stored_bytes);
+  record::decompression_budget budget{most.decompressed_bytes};
+  std::vector<record::record_error> refused;
+  auto valid = record::validate_batch(request.batch.view(), rules, budget, &refused);
+  if (!valid) {
+    reply.message = valid.error().message();
+    if (valid.error() == errc::too_large && topic_allows)
+      reply.message += explain(most);
+    for (auto& record : refused)
+      reply.refused.push_back({record.index, std::string{reason(record.code)}});
+    return valid.error().code;
+  }
+  record::settle_timestamps(request.batch, *valid, rules.timestamps);
+  if (auto wanted = compression_of(context.options); wanted && *wanted != valid->compression)
+    if (auto code = recompress_for_topic(context, request.batch, *wanted, reply); code != errc::none)
+      return code;
+  if (request.batch.size() > segment_bytes)
+    return errc::batch_beyond_segment;
+  if (rules.timestamps == record::timestamp_type::log_append_time)
+    reply.log_append_time = valid->max_timestamp;
+  return errc::none;
+}
+
+} // namespace troupe

@@ -1,0 +1,68 @@
+#include "actors/partition/leader/follower_feed.hpp"
+
+#include "actors/partition/log/replica_read.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+catch_up_window& follower_feed::way_to(node_id follower) const {
+  auto is_slow =
+      context_.throttles(context_.options.follower_throttled_replicas, follower) || context_.throttles_move(follower);
+  return is_slow ? *context_.environment.catching_up_slowly : *context_.environment.catching_up;
+}
+
+// What is in memory goes out uncopied; what is not comes from the reader, by way of an actor that sends it on.
+void follower_feed::send(const replication::follower_answer& answer) {
+  replication::replica_records message;
+  message.partition = context_.name;
+  message.epoch = answer.epoch;
+  message.round = answer.round;
+  message.code = answer.code;
+  message.high_watermark = core_.high_watermark();
+  message.log_start = log().log_start();
+  message.diverging = answer.diverging;
+  std::vector<bytes> records;
+  if (answer.code == replication::replica_code::offset_out_of_range && context_.tier().is_tiered()) {
+    records = {storage::encode_origin(log().origin())}; // the follower has to know the producers of what it skips
+    message.size_bytes = static_cast<std::uint32_t>(records.front().size());
+  }
+  auto is_behind = core_.may_hold(answer.to);
+  auto pays = is_behind && context_.throttles_leader();
+  if (answer.until > answer.from) {
+    auto max_bytes = is_behind ? replication::catch_up_max_bytes : replication::records_max_bytes;
+    auto plan = log().read(answer.from, answer.until, max_bytes, true);
+    std::shared_ptr<catch_up_window::charge> charge;
+    if (plan && (is_behind || plan->segment || plan->size_bytes > max_bytes))
+      on_their_way_[answer.to] = charge = way_to(answer.to).open_charge(answer.to);
+    if (is_behind && plan)
+      charge->window = way_to(answer.to).take(answer.to, plan->segment ? max_bytes : plan->size_bytes);
+    if (!plan) {
+      spdlog::error("partition {}: failed to read the log for a follower: {}", context_.label(),
+                    plan.error().message());
+      message.code = replication::replica_code::failed;
+    } else if (charge && *charge->allowance <= 0) {
+      on_their_way_.erase(answer.to);
+      message.code = replication::replica_code::failed; // the follower backs off and retries
+    } else if (plan->segment) {
+      context_.self->spawn(charged_replica_read, context_.environment, std::move(*plan->segment), answer.to, message,
+                           pays, partition_internal{context_.self}, context_.label(), charge);
+      return;
+    } else {
+      if (charge) {
+        charge->spent_bytes = static_cast<std::int64_t>(plan->size_bytes);
+        *charge->allowance -= charge->spent_bytes;
+      }
+      records = std::move(plan->batches);
+      message.batches = static_cast<std::uint32_t>(records.size());
+      message.size_bytes = static_cast<std::uint32_t>(plan->size_bytes);
+      if (pays)
+        context_.environment.quotas->leader.pay(plan->size_bytes, context_.now_ns());
+    }
+  }
+  context_.self->send(context_.environment.gate,
+                      peer_send{answer.to, peer_service::replication, replication::encode(message), std::move(records),
+                                context_.name, answer.code == replication::replica_code::marks});
+}
+
+} // namespace troupe

@@ -1,0 +1,101 @@
+// One leadership of a partition. Feeds the leader core with appends, follower fetches and metadata, and carries out its
+// effects. Its state ends with the leadership.
+#pragma once
+
+#include "actors/partition/features/mirror/mirror_appends.hpp"
+#include "actors/partition/features/schemas/schema_verifier.hpp"
+#include "actors/partition/leader/follower_feed.hpp"
+#include "actors/partition/leader/leader_appends.hpp"
+#include "actors/partition/leader/transaction_verifier.hpp"
+#include "actors/partition/log/local_replica.hpp"
+#include "actors/partition/reads/consumer_reads.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
+#include "runtime/replication/leader_core.hpp"
+
+#include <vector>
+
+namespace troupe {
+
+class leader_role {
+public:
+  /// Starts the epoch of `context.role` and tells the followers to fetch. `resumes`: an earlier actor of this partition
+  /// may have left an ISR proposal in flight.
+  leader_role(const partition_context& context, local_replica& replica, consumer_reads& reads, bool resumes);
+  leader_role(const leader_role&) = delete;
+  leader_role& operator=(const leader_role&) = delete;
+
+  /// The last call. Answers all waiting requests, except the appends that were never admitted, which it returns.
+  [[nodiscard]] std::vector<append_request> resign();
+  const replication::leader_core& core() const { return core_; }
+  void publish_metrics();
+
+  // --- clients ---
+
+  void append(append_request& request);
+  void append_mirrored(mirror_request& request);
+  void on_verified(const transaction_reply& reply) {
+    verifier_.on_reply(reply, [this](append_request& request) { append_admitted(request); });
+  }
+  /// Refuses the held writes of the partition's coordinator: its successor loads only what is in the log by now.
+  void fence_coordinator();
+  void expire_verifications() { verifier_.expire(); }
+  void fetch(const fetch_request& request) { reads_.fetch_as_leader(request, core_); }
+  void forget_client(const caf::actor_addr& client) { reads_.forget(client, &core_); }
+  void delete_records(const delete_records_request& request);
+
+  // --- the local log ---
+
+  /// Hands new batches to the journal and to the followers.
+  void write_out();
+  void on_durable(offset end);
+  void log_start_moved();
+  void give_up_deletions(errc why);
+
+  // --- followers and the controller ---
+
+  void on_fetch(const replication::replica_fetch& fetch);
+  /// Tells the local log and the followers how far compaction may remove the markers of expired producers.
+  void share_replicated_end();
+  void on_connection(const replica_connection& message);
+  void on_proposal(const isr_answered& message);
+  void on_alarm();
+  /// The context has new metadata for the same leadership.
+  void metadata_changed();
+  void options_changed();
+
+private:
+  struct deletion {
+    offset before;
+    request_tag tag;
+    partition_admin_client reply_to;
+  };
+
+  void carry_out(replication::effects effects);
+  void append_held();
+  void append_checked(append_request& request);
+  void append_admitted(append_request& request);
+  void on_appended();
+  void answer_deletions();
+  void answer_replica(const replication::follower_answer& answer);
+  void look_for_room(node_id follower);
+  void call_followers();
+  void propose();
+  void show_followers() const;
+  const storage::partition_log& log() const { return replica_.log(); }
+
+  const partition_context& context_;
+  local_replica& replica_;
+  consumer_reads& reads_;
+  replication::leader_core core_;
+  leader_appends appends_{context_, replica_, core_};
+  mirror_appends mirror_{context_, replica_, core_};
+  transaction_verifier verifier_{context_, replica_, appends_};
+  schema_verifier schemas_{context_, appends_, [this](append_request& request) { append_checked(request); }};
+  follower_feed feed_{context_, replica_, core_};
+  deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
+  std::vector<append_request> held_; ///< until enough replicas are in sync, or it seems that there will not be
+  offset shared_end_ = no_offset;    ///< what the followers were last told by share_replicated_end()
+  std::vector<deletion> deletions_;  ///< not durable yet on all replicas that may lead
+};
+
+} // namespace troupe

@@ -1,0 +1,129 @@
+#include "actors/partition/log/log_truncation.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe {
+
+void log_truncation::begin(offset at, bool whole_log) { start({at, whole_log}); }
+
+void log_truncation::begin_with(offset at, storage::log_origin origin) { start({at, true, std::move(origin)}); }
+
+void log_truncation::start(cutting cut) {
+  cutting_ = std::move(cut);
+  context_.counters->truncation_steps.add_alone();
+  repair_.cancel();
+  advance(); // the first step always waits for a response
+}
+
+// A log with a record of the cut's epoch was truncated before it got that record. No cut is made below what has been
+// uploaded, so one that would discard records of the object store was made from outdated metadata.
+bool log_truncation::apply_cuts() {
+  auto at = log().log_end();
+  auto last_epoch = log().last_record_epoch();
+  const auto& tier = context_.tier();
+  for (const auto& cut : context_.role.state.mirror->cuts)
+    if (last_epoch != no_leader_epoch && last_epoch < cut.epoch && (tier.end <= cut.at || tier.last_epoch >= cut.epoch))
+      at = std::min(at, cut.at);
+  if (at == log().log_end())
+    return false;
+  context_.log_event(partition_event::truncated, fmt::format("discarding offsets {} to {} for a cluster link",
+                                                             at.value(), log().log_end().value() - 1));
+  if (log().transactions().is_used() && at > log().log_start() && at < replica_.high_watermark())
+    replica_.doubt_transactions();
+  replica_.set_high_watermark(std::min(at, replica_.high_watermark()));
+  replica_.settle(replica_.high_watermark());
+  begin(at, at < log().log_start());
+  return true;
+}
+
+// The metadata that say so are of this life, and removing it began a new leader epoch, in which nothing counts of what
+// it had said it has: whenever it is made a replica again, it may begin with nothing. Without a leader, this log
+// may be the last copy. Batches that wait for a full journal are abandoned: only this removal may make room for them.
+void log_truncation::empty_former_replica() {
+  auto is_empty = log().log_start() == log().log_end();
+  if (context_.is_replica() || !context_.role.has_leader || cutting_ || log().flush_outstanding()
+      || (is_empty && is_clean()))
+    return;
+  if (!is_empty)
+    context_.log_event(partition_event::replica_removed,
+                       fmt::format("this broker is no longer a replica; deleting the local log up to offset {}",
+                                   log().log_end().value()));
+  replica_.set_high_watermark(log().log_start());
+  replica_.abandon_writes();
+  begin(log().log_start(), false);
+}
+
+/// Whether segments end, or are empty, where the log starts.
+bool log_truncation::is_clean() const { return log().flushed_end() == log().log_start() && log().size_bytes() == 0; }
+
+/// The journal first: a crash after that finds no more than what lies below in segments, or all of them; and where the
+/// log has to begin anew, if nothing is left of it.
+log_truncation::progress log_truncation::advance() {
+  auto& cut = *cutting_;
+  if (cut.where == cutting::step::waits) {
+    replica_.sync();
+    if (log().flush_outstanding() || log().durable_end() < log().log_end())
+      return progress::running;
+    auto end = cut.at;
+    if (!cut.anew) {
+      cut.at = std::max(cut.at, log().log_start()); // which may have moved while this waited
+      replica_.forget_deletions();                  // it is told of them again by whoever leads
+      cut.order = replica_.truncate(cut.at);
+      end = cut.order ? cut.at : log().log_end();
+    }
+    cut.where = cutting::step::in_journal;
+    cut.journal_end = end;
+    context_.self->send(context_.environment.disk, journal_append{context_.name, end, end, {}, context_.self});
+  } else if (cut.where == cutting::step::in_journal && cut.anew) {
+    cut.where = cutting::step::in_segments;
+    replica_.begin_at(cut.at, std::move(cut.origin));
+  } else if (cut.where == cutting::step::in_journal && cut.order) {
+    cut.where = cutting::step::in_segments;
+    context_.self->send(context_.environment.flusher, cut_order{std::move(*cut.order), context_.self});
+  } else if (cut.where == cutting::step::in_journal || cut.anew) {
+    return finish();
+  }
+  return progress::running;
+}
+
+log_truncation::progress log_truncation::on_flushed(const flush_done& message) {
+  return message.outcome || cutting_->where == cutting::step::waits ? advance() : fail(message.outcome.error());
+}
+
+log_truncation::progress log_truncation::on_cut(const cut_done& message) {
+  replica_.on_truncated(message);
+  return message.outcome ? finish() : fail(message.outcome.error());
+}
+
+void log_truncation::defer(flush_now how) {
+  if (!deferred_flush_ || !how.spares_unsettled)
+    deferred_flush_ = how;
+}
+
+log_truncation::progress log_truncation::fail(const error& why) const {
+  spdlog::critical("partition {}: failed to truncate the log: {}", context_.label(), why.message());
+  return progress::failed;
+}
+
+/// Of a log of which nothing is left, what lies below its start goes as well: the start itself, which may have been in
+/// a batch that was cut off, is durable then. Leaders still compare the epoch of what was there.
+log_truncation::progress log_truncation::finish() {
+  if (!cutting_->anew && log().log_end() == log().log_start() && !is_clean()) {
+    auto origin = context_.is_tiered() ? log().origin()
+                                       : storage::log_origin::after(log().last_record_epoch(), log().log_start());
+    cutting_ = cutting{log().log_start(), true, std::move(origin)};
+    return advance();
+  }
+  if (cutting_->anew) // what it never had has not expired here
+    context_.counters->log_start.set(replica_.log_start().value());
+  cutting_.reset();
+  context_.counters->truncation_steps.add_alone();
+  if (auto how = std::exchange(deferred_flush_, std::nullopt))
+    context_.self->send(context_.self, *how);
+  return progress::finished;
+}
+
+} // namespace troupe

@@ -1,0 +1,70 @@
+// Truncates the local log durably: waits for the flusher, records the new end in the journal, then shortens the
+// segments. While it is active, every response of the journal and the flusher belongs to it.
+#pragma once
+
+#include "actors/partition/log/local_replica.hpp"
+#include "actors/partition/repair/segment_repair.hpp"
+
+#include <optional>
+
+namespace troupe {
+
+class log_truncation {
+public:
+  /// After `failed`, memory and disk disagree: the actor must stop and be reloaded from disk.
+  enum class progress { running, finished, failed };
+
+  log_truncation(const partition_context& context, local_replica& replica, segment_repair& repair)
+      : context_(context), replica_(replica), repair_(repair) {}
+
+  bool active() const { return cutting_.has_value(); }
+  /// Whether it is active, and earlier writes have to finish first.
+  bool awaits_log() const { return cutting_ && cutting_->where == cutting::step::waits; }
+
+  /// Removes the records from `at` on. With `whole_log`, removes all: the log then starts and ends at `at`.
+  void begin(offset at, bool whole_log);
+  /// Removes all records. The log then starts at `at`, with what its earlier records had left behind.
+  void begin_with(offset at, storage::log_origin origin);
+  /// Begins to remove the records that a failback, a repair or a promotion has discarded. False if there are none.
+  bool apply_cuts();
+  /// Begins to remove all records if this node is no longer a replica, the partition has a leader, and no flush is in
+  /// flight.
+  void empty_former_replica();
+
+  // Only while active():
+  /// Whether that response is for a batch that was written before the truncation could withdraw it.
+  bool is_outdated(const journal_durable& message) const {
+    return !awaits_log() && message.end != cutting_->journal_end;
+  }
+  [[nodiscard]] progress on_durable() { return advance(); }
+  [[nodiscard]] progress on_flushed(const flush_done& message);
+  [[nodiscard]] progress on_cut(const cut_done& message);
+  /// The request is sent to the actor again when the truncation has finished.
+  void defer(flush_now how);
+
+private:
+  /// What is to go from the end of the log, step by step.
+  struct cutting {
+    offset at;
+    bool anew = false;               ///< all goes: the log begins and ends at `at`
+    storage::log_origin origin = {}; ///< then: what is known of the records before
+    enum class step { waits, in_journal, in_segments } where = step::waits;
+    std::optional<storage::segment_cut> order = {}; ///< for the flusher, once the journal has it
+    offset journal_end = {};
+  };
+
+  void start(cutting cut);
+  progress advance();
+  progress finish();
+  progress fail(const error& why) const;
+  bool is_clean() const;
+  const storage::partition_log& log() const { return replica_.log(); }
+
+  const partition_context& context_;
+  local_replica& replica_;
+  segment_repair& repair_;
+  std::optional<cutting> cutting_;
+  std::optional<flush_now> deferred_flush_;
+};
+
+} // namespace troupe
