@@ -11,6 +11,7 @@
 #include "actors/remote/link.hpp"
 #include "actors/security/node_security.hpp"
 #include "actors/storage/storage_metrics.hpp"
+#include "actors/tier/tier_service.hpp"
 #include "config/node_options.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/storage/compaction/compaction_run.hpp"

@@ -1,9 +1,9 @@
 #include "actors/partition/partition.hpp"
 
-#include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/partition/follower/late_answer.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <spdlog/fmt/fmt.h>
@@ -21,10 +21,9 @@ void partition_state::start(partition_environment environment, partition_start f
   context_.counters = std::move(from.counters);
   context_.connected = std::move(from.connected);
   resumes_ = from.revived;
-  const auto& cached = context_.environment.cached;
-  lost_cache_ = !from.revived && cached && cached->was_left_unsynced(from.name.topic);
   auto begins_at = from.recovered.begins_at;
   replica_.open(std::move(from.recovered));
+  features_.start(parts(), from.revived);
   if (from.revived) // the leader may already count what this log has
     replica_.copied_from(from.role.state.leader);
   clear_leader_metrics(); // an earlier actor may have crashed as the leader
@@ -37,25 +36,26 @@ void partition_state::start(partition_environment environment, partition_start f
 
 // The leader's epoch tells roles apart; what changes within one is for the leader.
 void partition_state::play(const partition_role& role) {
-  if (truncation_.active()) {
+  if (!has_log()) {
     next_role_ = role;
     return;
   }
   if (role.state.leader_epoch < context_.role.state.leader_epoch)
     return;
-  auto goes_on = (leader_ || follower_ || tier_.is_loading()) && is_same_part(role);
+  auto goes_on = current() != state::idle && is_same_part(role);
   if (!goes_on) {
     leave_role();
     replica_.sync(); // another replica may have failed
   }
   context_.role = role;
+  features_.join_wanted(parts());
   context_.counters->moved_away.set(context_.is_replica() ? 0 : 1);
   replica_.assignment_changed();
-  report_lost_cache();
+  features_.each(&partition_feature::on_assignment, !goes_on);
   if (goes_on) {
     if (leader_)
       leader_->metadata_changed();
-  } else if (truncation_.apply_cuts()) {
+  } else if (!has_log()) {
     next_role_ = role;
   } else if (role.state.leader == context_.environment.self) {
     prepare_to_lead();
@@ -63,43 +63,38 @@ void partition_state::play(const partition_role& role) {
     follower_.emplace(context_, replica_, truncation_, reads_, rounds_);
   }
   truncation_.empty_former_replica();
-  review_tier();
+  review_features();
+}
+
+partition_state::state partition_state::current() const {
+  if (truncation_.active())
+    return truncation_.awaits_log() ? state::draining : state::truncating;
+  if (leader_)
+    return state::leading;
+  if (follower_)
+    return state::following;
+  return is_preparing_ ? state::preparing : state::idle;
 }
 
 void partition_state::prepare_to_lead() {
-  auto readiness = tier_.prepare_to_lead();
-  if (readiness == partition_tier::readiness::ready)
-    lead();
-  else if (readiness == partition_tier::readiness::truncating)
+  auto is_delayed = features_.any(&partition_feature::delays_leadership);
+  is_preparing_ = is_delayed && has_log();
+  if (!is_delayed)
+    leader_.emplace(context_, replica_, reads_, features_, std::exchange(resumes_, false));
+  else if (!is_preparing_)
     next_role_ = context_.role;
 }
 
-void partition_state::lead() { leader_.emplace(context_, replica_, reads_, std::exchange(resumes_, false)); }
-
-void partition_state::review_tier() {
-  if (truncation_.active())
-    return;
-  auto pauses = leader_ && tier_.begins_pause();
-  if (pauses) {
+void partition_state::review_features() {
+  if (current() == state::leading && features_.any(&partition_feature::wants_to_prepare, true)) {
     leave_role();
     resumes_ = true;
-  }
-  if (pauses || tier_.has_loaded())
     prepare_to_lead();
-  if (!truncation_.active())
-    tier_.review(leader_.has_value());
-}
-
-void partition_state::report_lost_cache() {
-  const auto& state = context_.role.state;
-  if (!lost_cache_ || std::ranges::count(state.isr, context_.environment.self) == 0)
-    return;
-  lost_cache_ = false;
-  if (state.leader == context_.environment.self && state.leader_epoch > leader_epoch{0})
-    context_.log_event(partition_event::led_unsynced,
-                       fmt::format("leading after an unclean stop with write.caching; acknowledged records from offset "
-                                   "{} on may be lost",
-                                   log().log_end().value()));
+  } else if (current() == state::preparing && features_.any(&partition_feature::wants_to_prepare, false)) {
+    prepare_to_lead();
+  }
+  if (has_log())
+    features_.each(&partition_feature::review, leader_.has_value());
 }
 
 bool partition_state::is_same_part(const partition_role& role) const {
@@ -110,7 +105,9 @@ bool partition_state::is_same_part(const partition_role& role) const {
 void partition_state::leave_role() {
   replica_.set_replicated_end(offset{0});
   forwarder_.give_up();
-  tier_.resign();
+  std::vector<append_request> held_by_features;
+  features_.each(&partition_feature::resign, held_by_features);
+  is_preparing_ = false;
   if (follower_) {
     rounds_ = follower_->resign();
     follower_.reset();
@@ -118,6 +115,7 @@ void partition_state::leave_role() {
   if (!leader_)
     return;
   auto held = leader_->resign();
+  std::ranges::move(held_by_features, std::back_inserter(held));
   leader_.reset();
   forwarder_.leadership_ended();
   clear_leader_metrics();
@@ -132,12 +130,14 @@ void partition_state::clear_leader_metrics() const {
 
 void partition_state::change(const options_changed& message) {
   context_.options = message.options;
+  features_.join_wanted(parts());
   replica_.options_changed();
+  features_.each(&partition_feature::on_options);
   if (leader_)
     leader_->options_changed();
   if (follower_)
     follower_->options_changed();
-  review_tier();
+  review_features();
 }
 
 void partition_state::on_down(const caf::down_msg& down) {
@@ -162,9 +162,9 @@ void partition_state::stop(const caf::error& reason) {
 // --- clients ---
 
 void partition_state::append(append_request& request) {
-  if (!context_.options.mirror_link.empty()) {
-    refuse_on_mirror(context_, request);
-  } else if (leader_) {
+  if (features_.any(&partition_feature::refuses_append, request))
+    return;
+  if (leader_) {
     leader_->append(request);
   } else if (follower_ && forwarder_.may_pass_on(request)) {
     forwarder_.pass_on(request);
@@ -179,35 +179,20 @@ void partition_state::append(append_request& request) {
   }
 }
 
-void partition_state::append_mirrored(mirror_request& request) {
-  if (!leader_)
-    return context_.self->send(request.reply_to, mirror_reply{context_.name, request.round, errc::not_leader});
-  auto start = std::min(request.write.start, replica_.high_watermark());
-  if (request.epoch == context_.role.state.leader_epoch && start > replica_.log_start()) {
-    if (context_.is_tiered())
-      tier_.delete_records({{}, start, {}});
-    else if (replica_.delete_before(start))
-      replica_.delete_if_due();
-  }
-  leader_->append_mirrored(request);
-}
-
 void partition_state::fetch(const fetch_request& request) {
   if (leader_)
     leader_->fetch(request);
   else
-    reads_.fetch_as_follower(request, follower_ && !truncation_.active());
+    reads_.fetch_as_follower(request, current() == state::following);
 }
 
 void partition_state::delete_records(const delete_records_request& request) {
-  if (!context_.options.mirror_link.empty())
-    context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::policy_violation});
-  else if (leader_ && context_.is_tiered())
-    tier_.delete_records(request);
-  else if (leader_)
-    leader_->delete_records(request);
-  else
+  if (features_.any(&partition_feature::refuses_deletion, request))
+    return;
+  if (!leader_)
     context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::not_leader});
+  else if (!features_.any(&partition_feature::takes_deletion, request))
+    leader_->delete_records(request);
 }
 
 void partition_state::tell_size(const partition_size_request& request) {
@@ -309,25 +294,30 @@ void partition_state::on_proposal(const isr_answered& message) {
 // --- storage: an active truncation takes every response for its own, so no other order is sent meanwhile ---
 
 void partition_state::durable(const journal_durable& message) {
-  if (!truncation_.active() || truncation_.awaits_log())
+  const auto now = current();
+  if (now != state::truncating)
     replica_.mark_durable(message.end);
-  if (truncation_.active()) {
+  switch (now) {
+  case state::draining:
+  case state::truncating:
     if (!truncation_.is_outdated(message))
       on_truncation(truncation_.on_durable());
     return;
-  }
-  if (leader_) {
+  case state::leading:
     leader_->on_durable(replica_.accepted_end());
-  } else {
-    if (follower_)
-      follower_->on_durable(replica_.accepted_end());
+    break;
+  case state::following:
+    follower_->on_durable(replica_.accepted_end());
+    [[fallthrough]];
+  case state::idle:
+  case state::preparing:
     replica_.publish_metrics();
   }
   write_out();
   replica_.flush_if_due();
   truncation_.empty_former_replica();
-  if (tier_.is_loading())
-    review_tier();
+  if (now == state::preparing)
+    review_features();
 }
 
 void partition_state::flushed(flush_done& message) {
@@ -352,14 +342,14 @@ void partition_state::flushed(flush_done& message) {
     else if (!follower_) // whose leader has deleted them
       replica_.forget_deletions();
   }
-  if (truncation_.active()) {
+  if (!has_log()) {
     on_truncation(truncation_.on_flushed(message));
     return;
   }
   repair_.advance();
   replica_.continue_flushing(message.outcome.has_value(), leader_.has_value());
   truncation_.empty_former_replica();
-  review_tier();
+  review_features();
 }
 
 void partition_state::on_truncation(log_truncation::progress progress) {
@@ -368,8 +358,7 @@ void partition_state::on_truncation(log_truncation::progress progress) {
   if (progress != log_truncation::progress::finished)
     return;
   rescan_.cancel();
-  if (context_.role.state.mirror)
-    rescan_.start_after_cut();
+  features_.each(&partition_feature::on_truncated);
   account_for_memory();
   auto next = std::exchange(next_role_, std::nullopt);
   if (next && !is_same_part(*next)) {
@@ -385,77 +374,46 @@ void partition_state::on_truncation(log_truncation::progress progress) {
 
 // A truncation may wait for a full journal, which in turn waits for this flush or for retention.
 void partition_state::flush_wanted(flush_now how) {
-  if (truncation_.active())
+  if (!has_log())
     truncation_.defer(how);
-  if (!truncation_.active() || truncation_.awaits_log())
+  if (current() != state::truncating)
     replica_.flush(how);
 }
 
 void partition_state::keep_house(const housekeep& message) {
   replica_.schedule_housekeeping(message);
-  replica_.review_caching();
-  if (truncation_.awaits_log()) {
-    replica_.follow_tier(false);
+  features_.each(&partition_feature::on_housekeeping, message);
+  switch (current()) {
+  case state::draining:
+    features_.each(&partition_feature::review, false);
     replica_.run_housekeeping(false);
-  }
-  if (truncation_.active())
     return;
-  if (leader_) {
+  case state::truncating:
+    return;
+  case state::leading:
     leader_->expire_verifications();
     leader_->share_replicated_end();
+    break;
+  case state::idle:
+  case state::preparing:
+  case state::following:
+    break;
   }
   rescan_.advance();
   repair_.advance();
-  if (message.expire)
-    tier_.check_retention();
-  review_tier();
+  review_features();
   replica_.run_housekeeping(leader_.has_value());
   account_for_memory();
 }
 
 void partition_state::on_compacted(segment_compacted& message) {
   replica_.on_compacted(message);
-  if (!truncation_.active())
+  if (has_log())
     replica_.replace_compacted();
 }
 
-void partition_state::on_rot(const rot_found& message) {
-  repair_.on_corruption(message);
-  verify_if_due();
-}
-
-void partition_state::on_scan(const scan_step& step) {
-  repair_.on_scan(step);
-  verify_if_due();
-}
-
-void partition_state::on_checked(const check_done& message) {
-  repair_.on_checked(message);
-  verify_if_due();
-}
-
-void partition_state::on_repair(const repair_answered& message) {
-  repair_.on_response(message);
-  verify_if_due();
-}
-
-void partition_state::on_patch(const patch_done& message) {
-  repair_.on_patch(message);
-  verify_if_due();
-}
-
-void partition_state::on_late_repair(const repair_late& message) {
-  repair_.on_timeout(message);
-  verify_if_due();
-}
-
-void partition_state::verify_if_due() {
-  if (!truncation_.active())
-    repair_.advance();
-}
-
 void partition_state::on_rescanned(const fetch_reply& reply) {
-  if (!truncation_.active())
+  if (has_log())
     rescan_.on_read(reply);
 }
 
@@ -464,9 +422,9 @@ void partition_state::on_own_read(fetch_reply& reply) {
     on_rescanned(reply);
     return;
   }
-  tier_.on_read(reply);
-  if (tier_.is_loading())
-    review_tier();
+  features_.each(&partition_feature::on_read, reply);
+  if (current() == state::preparing)
+    review_features();
 }
 
 void partition_state::give_back(const give_back_memory& message) {

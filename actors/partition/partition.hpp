@@ -2,13 +2,13 @@
 // require, and routes each message to the component that handles it (docs/design/replication.md).
 #pragma once
 
-#include "actors/partition/features/tiering/partition_tier.hpp"
 #include "actors/partition/follower/append_forwarder.hpp"
 #include "actors/partition/follower/follower_role.hpp"
 #include "actors/partition/leader/leader_role.hpp"
 #include "actors/partition/log/local_replica.hpp"
 #include "actors/partition/log/log_truncation.hpp"
 #include "actors/partition/partition_context.hpp"
+#include "actors/partition/partition_feature.hpp"
 #include "actors/partition/reads/consumer_reads.hpp"
 #include "actors/partition/reads/offset_lookup.hpp"
 #include "actors/partition/repair/segment_repair.hpp"
@@ -43,7 +43,7 @@ public:
   void start(partition_environment environment, partition_start from);
 
   void append(append_request& request);
-  void append_mirrored(mirror_request& request);
+  void append_mirrored(mirror_request& request) { features_.deliver(parts(), request); }
   void fetch(const fetch_request& request);
   void list_offset(const list_offset_request& request) { lookup().list_offset(request); }
   void epoch_end(const epoch_end_request& request) {
@@ -69,13 +69,13 @@ public:
   void on_connection(const replica_connection& message);
   void on_proposal(const isr_answered& message);
   void on_cut(const cut_done& message) { on_truncation(truncation_.on_cut(message)); }
-  void on_rot(const rot_found& message);
-  void on_repair_fetch(const repair_asked& message) { repair_.serve(message, truncation_.active()); }
-  void on_repair(const repair_answered& message);
-  void on_patch(const patch_done& message);
-  void on_late_repair(const repair_late& message);
-  void on_scan(const scan_step& step);
-  void on_checked(const check_done& message);
+  void on_rot(const rot_found& message) { tell_repair(&segment_repair::on_corruption, message); }
+  void on_repair_fetch(const repair_asked& message) { repair_.serve(message); }
+  void on_repair(const repair_answered& message) { tell_repair(&segment_repair::on_response, message); }
+  void on_patch(const patch_done& message) { tell_repair(&segment_repair::on_patch, message); }
+  void on_late_repair(const repair_late& message) { tell_repair(&segment_repair::on_timeout, message); }
+  void on_scan(const scan_step& step) { tell_repair(&segment_repair::on_scan, step); }
+  void on_checked(const check_done& message) { tell_repair(&segment_repair::on_checked, message); }
   void on_compacted(segment_compacted& message);
   void on_late_append(const late_append_asked& message);
   void on_late_answer(const replication::late_appended& answer) { forwarder_.on_response(answer); }
@@ -89,15 +89,31 @@ public:
   void stop(const caf::error& reason);
 
 private:
+  enum class state : std::uint8_t {
+    idle,      ///< the partition has no leader, or this node has no peers to follow
+    preparing, ///< elected, but a feature delays the leadership
+    leading,
+    following,
+    // A follower keeps its role during these two, and a new role waits for their end.
+    draining,   ///< a truncation waits for the earlier writes, which may need flushes and retention to make room
+    truncating, ///< it has the journal and the flusher to itself
+  };
+
+  state current() const;
+  /// False while a truncation has it.
+  bool has_log() const { return current() < state::draining; }
+  partition_parts parts() { return {context_, replica_, truncation_, rescan_, leader_, features_}; }
   bool is_same_part(const partition_role& role) const;
   void prepare_to_lead();
-  void lead();
-  void review_tier();
+  void review_features();
   void leave_role();
-  void report_lost_cache();
   void on_truncation(log_truncation::progress progress);
+  template <class Message>
+  void tell_repair(void (segment_repair::*handler)(const Message&), const Message& message) {
+    (repair_.*handler)(message);
+    repair_.advance();
+  }
   void write_out();
-  void verify_if_due();
   void account_for_memory();
   void clear_leader_metrics() const;
   offset_lookup lookup() const { return {context_, replica_, leader_ ? &leader_->core() : nullptr}; }
@@ -111,7 +127,7 @@ private:
   log_truncation truncation_{context_, replica_, repair_};
   append_forwarder forwarder_{context_};
   transaction_rescan rescan_{context_, replica_};
-  partition_tier tier_{context_, replica_, truncation_};
+  partition_features features_; ///< they also reach the leader
   /// At most one role is set, and none while the partition has no leader.
   std::optional<leader_role> leader_;
   std::optional<follower_role> follower_;
@@ -119,7 +135,7 @@ private:
   std::optional<partition_role> next_role_; ///< once the log has been cut
   std::uint64_t rounds_ = 0;                ///< of fetches, in all roles
   bool resumes_ = false;                    ///< who led before in this life may have left proposals
-  bool lost_cache_ = false;                 ///< in an unclean stop, and it has not been in the ISR since
+  bool is_preparing_ = false;
 };
 
 partition_internal::behavior_type partition(partition_internal::stateful_pointer<partition_state> self,

@@ -8,9 +8,8 @@
 #include "actors/partition/replication_quota.hpp"
 #include "actors/storage/cache_budget.hpp"
 #include "actors/storage/disk_messages.hpp"
-#include "actors/tier/tier_service.hpp"
 #include "runtime/base/clock.hpp"
-#include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/tier_state.hpp"
 #include "runtime/metrics/corruption_table.hpp"
 #include "runtime/metrics/partition_table.hpp"
 #include "runtime/storage/fs/watched_disk.hpp"
@@ -27,6 +26,7 @@ namespace troupe {
 
 class cached_topics;
 class schema_id_source;
+struct tier_service;
 
 /// What a partition needs of its node.
 struct partition_environment {
@@ -88,9 +88,13 @@ struct partition_context {
   bool is_replica() const { return std::ranges::count(role.state.replicas, environment.self) > 0; }
   bool expires_markers() const { return options.cleanup_compact && *environment.expires_markers; }
   const metadata::tier_state& tier() const { return *role.state.tier; }
-  metadata::tier_kind wanted_tier() const { return metadata::wanted_tier(options, topic_name, tier().kind); }
+  metadata::tier_kind wanted_tier() const;
   /// Whether the metadata decide where the log starts, or are about to.
   bool is_tiered() const { return options.remote_storage || tier().is_tiered(); }
+  /// Whether replicas may acknowledge records that a crash would lose.
+  bool acknowledges_unsynced() const { return options.write_caching; }
+  /// Empty, unless only a coordinator may append to this topic.
+  std::string_view why_reserved() const;
   bool is_disk_filling() const { return environment.watched && environment.watched->is_filling(); }
   bool is_connected(node_id node) const { return std::ranges::count(connected, node) > 0; }
 
@@ -111,6 +115,9 @@ struct partition_context {
                peer_send{to, peer_service::replication, replication::encode(message), std::move(batches)});
   }
 };
+
+/// `options` with what the topic says in its place.
+storage::log_options log_options_of(const metadata::topic_options& topic, storage::log_options options);
 
 /// The request_tag::part of the reads whose replies come back to the partition.
 enum class own_read : std::uint8_t { transactions, upload, backup };

@@ -109,7 +109,7 @@ void follower_role::on_answer(const replica_answered& message) {
     core_.hold(std::max(quota.free_at_ms(), is_moved_here() ? context_.environment.quotas->moves.free_at_ms() : 0));
   }
   carry_out(core_.answered(answer, extents, own, context_.now_ms()), *batches);
-  if (!extents.empty() && core_.state() == replication::follower_state::storing && replica_.caches())
+  if (!extents.empty() && core_.state() == replication::follower_state::storing && replica_.defers_syncs())
     on_durable(replica_.accepted_end());
 }
 
@@ -199,7 +199,7 @@ void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
       replica_.append_exposed(std::move(batch.data), batch.facts, now, std::nullopt);
     else if (batch.facts.end() > leader_high_watermark_)
       replica_.append(std::move(batch.data), batch.facts, now);
-    else // committed without this replica: its age for write caching counts from then
+    else // committed without this replica: its age for a deferred sync counts from then
       replica_.append_exposed(std::move(batch.data), batch.facts, now, caught_up_ms_);
   if (log().log_end() >= leader_high_watermark_)
     caught_up_ms_ = fetched_ms_;

@@ -2,7 +2,7 @@
 // answer: the partition takes it for any client.
 #pragma once
 
-#include "actors/partition/partition.hpp"
+#include "actors/partition/partition_context.hpp"
 
 namespace troupe {
 

@@ -3,7 +3,6 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/metadata_version.hpp"
-#include "runtime/metadata/topic_name.hpp"
 #include "runtime/record/recompress.hpp"
 #include "runtime/record/validator.hpp"
 
@@ -111,8 +110,8 @@ errc recompress_for_topic(const partition_context& context, bytes& batch, record
 
 errc validate_append(const partition_context& context, std::uint64_t segment_bytes, append_request& request,
                      append_reply& reply) {
-  if (context.environment.schemas && !request.from_coordinator && context.topic_name == metadata::schemas_topic_name) {
-    reply.message = "only the schema registry writes to _schemas while schema_registry_listener is set";
+  if (auto why = context.why_reserved(); !why.empty() && !request.from_coordinator) {
+    reply.message = why;
     return errc::invalid_topic;
   }
   auto rules = rules_of(context.options, request, context.wall());

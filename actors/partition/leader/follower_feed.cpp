@@ -23,7 +23,7 @@ void follower_feed::send(const replication::follower_answer& answer) {
   message.log_start = log().log_start();
   message.diverging = answer.diverging;
   std::vector<bytes> records;
-  if (answer.code == replication::replica_code::offset_out_of_range && context_.tier().is_tiered()) {
+  if (answer.code == replication::replica_code::offset_out_of_range && replica_.whole() && replica_.whole()->remote()) {
     records = {storage::encode_origin(log().origin())}; // the follower has to know the producers of what it skips
     message.size_bytes = static_cast<std::uint32_t>(records.front().size());
   }

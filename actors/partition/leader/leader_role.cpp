@@ -60,8 +60,10 @@ replication::leader_start leader_start_of(const partition_context& context, cons
 
 } // namespace
 
-leader_role::leader_role(const partition_context& context, local_replica& replica, consumer_reads& reads, bool resumes)
-    : context_(context), replica_(replica), reads_(reads), core_(leader_start_of(context, replica, resumes)) {
+leader_role::leader_role(const partition_context& context, local_replica& replica, consumer_reads& reads,
+                         partition_features& features, bool resumes)
+    : context_(context), replica_(replica), reads_(reads), features_(features),
+      core_(leader_start_of(context, replica, resumes)) {
   replica_.set_high_watermark(core_.high_watermark());
   replica_.start_epoch(core_.epoch());
   replica_.settle(context_.is_replicated() ? core_.high_watermark() : no_limit);
@@ -74,7 +76,6 @@ std::vector<append_request> leader_role::resign() {
   give_up_deletions(errc::not_leader);
   replica_.stop_leading();
   verifier_.resign(held_);
-  schemas_.resign(held_);
   return std::exchange(held_, {});
 }
 
@@ -86,7 +87,7 @@ void leader_role::carry_out(replication::effects effects) {
       replica_.set_high_watermark(effect.at);
       if (context_.is_replicated())
         replica_.settle(effect.at);
-      mirror_.on_high_watermark();
+      features_.each(&partition_feature::on_high_watermark);
       break;
     case kind::produce_done:
       appends_.complete(effect.who, effect.code);
@@ -101,7 +102,7 @@ void leader_role::carry_out(replication::effects effects) {
       propose();
       break;
     case kind::lost_records:
-      if (context_.options.write_caching) // expected after an unclean stop, which the follower logs
+      if (context_.acknowledges_unsynced()) // expected after an unclean stop, which the follower logs
         break;
       if (std::ranges::count(context_.role.state.adding, node_id{static_cast<std::int32_t>(effect.who)}) > 0)
         break; // it has restarted its copy
@@ -136,63 +137,12 @@ void leader_role::show_followers() const {
 
 // --- clients ---
 
-void leader_role::append(append_request& request) {
-  if (schemas_.is_needed())
-    schemas_.submit(request);
-  else
-    append_checked(request);
-}
-
-void leader_role::append_checked(append_request& request) {
-  if (acks_of(request) == replication::required_acks::all && (core_.may_admit_soon() || !held_.empty())) {
-    held_.push_back(std::move(request));
-    append_held(); // in the order in which they came
-    return;
-  }
-  append_admitted(request);
-}
-
-void leader_role::append_admitted(append_request& request) {
-  if (!verifier_.admit(request))
-    return;
-  auto outcome = appends_.append(request);
-  if (!outcome.appended) {
-    carry_out(outcome.effects);
-    return;
-  }
-  on_appended();
-}
-
-void leader_role::append_mirrored(mirror_request& request) {
-  if (mirror_.append(request))
-    on_appended();
-}
-
 void leader_role::on_appended() {
   write_out();
   if (log().goes_straight())
     replica_.flush_if_due();
-  if (replica_.caches())
+  if (replica_.defers_syncs())
     on_durable(replica_.accepted_end());
-}
-
-void leader_role::fence_coordinator() {
-  std::vector<append_request> waiting;
-  verifier_.resign(waiting);
-  std::ranges::move(std::exchange(held_, {}), std::back_inserter(waiting));
-  for (auto& request : waiting)
-    if (request.from_coordinator && !marker_in(request))
-      appends_.refuse_unverified(request, {errc::not_coordinator, {}});
-    else
-      append_checked(request);
-}
-
-/// After whatever may have changed who is in sync.
-void leader_role::append_held() {
-  if (core_.may_admit_soon())
-    return;
-  for (auto& request : std::exchange(held_, {}))
-    append_checked(request);
 }
 
 void leader_role::delete_records(const delete_records_request& request) {

@@ -2,12 +2,11 @@
 // effects. Its state ends with the leadership.
 #pragma once
 
-#include "actors/partition/features/mirror/mirror_appends.hpp"
-#include "actors/partition/features/schemas/schema_verifier.hpp"
 #include "actors/partition/leader/follower_feed.hpp"
 #include "actors/partition/leader/leader_appends.hpp"
 #include "actors/partition/leader/transaction_verifier.hpp"
 #include "actors/partition/log/local_replica.hpp"
+#include "actors/partition/partition_feature.hpp"
 #include "actors/partition/reads/consumer_reads.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/replication/leader_core.hpp"
@@ -16,26 +15,35 @@
 
 namespace troupe {
 
+/// What an append may have to wait for, in order.
+enum class admission_stage : std::uint8_t {
+  features,    ///< partition_feature::takes_append()
+  replicas,    ///< with acks=all: enough in-sync replicas, if they are expected soon
+  transaction, ///< the coordinator's confirmation, if the batch opens a transaction
+};
+
 class leader_role {
 public:
   /// Starts the epoch of `context.role` and tells the followers to fetch. `resumes`: an earlier actor of this partition
   /// may have left an ISR proposal in flight.
-  leader_role(const partition_context& context, local_replica& replica, consumer_reads& reads, bool resumes);
+  leader_role(const partition_context& context, local_replica& replica, consumer_reads& reads,
+              partition_features& features, bool resumes);
   leader_role(const leader_role&) = delete;
   leader_role& operator=(const leader_role&) = delete;
 
   /// The last call. Answers all waiting requests, except the appends that were never admitted, which it returns.
   [[nodiscard]] std::vector<append_request> resign();
   const replication::leader_core& core() const { return core_; }
+  replication::leader_core& core() { return core_; }
+  leader_appends& appends() { return appends_; }
   void publish_metrics();
 
   // --- clients ---
 
-  void append(append_request& request);
-  void append_mirrored(mirror_request& request);
-  void on_verified(const transaction_reply& reply) {
-    verifier_.on_reply(reply, [this](append_request& request) { append_admitted(request); });
-  }
+  void append(append_request& request) { admit(request, admission_stage::features); }
+  /// Takes the request through the stages from `from` on, and appends it. `verified`: see transaction_verifier.
+  void admit(append_request& request, admission_stage from, coordinator::producer_identity verified = {});
+  void on_verified(const transaction_reply& reply);
   /// Refuses the held writes of the partition's coordinator: its successor loads only what is in the log by now.
   void fence_coordinator();
   void expire_verifications() { verifier_.expire(); }
@@ -45,6 +53,8 @@ public:
 
   // --- the local log ---
 
+  /// After batches were added to the log and to the core.
+  void on_appended();
   /// Hands new batches to the journal and to the followers.
   void write_out();
   void on_durable(offset end);
@@ -72,9 +82,6 @@ private:
 
   void carry_out(replication::effects effects);
   void append_held();
-  void append_checked(append_request& request);
-  void append_admitted(append_request& request);
-  void on_appended();
   void answer_deletions();
   void answer_replica(const replication::follower_answer& answer);
   void look_for_room(node_id follower);
@@ -86,11 +93,10 @@ private:
   const partition_context& context_;
   local_replica& replica_;
   consumer_reads& reads_;
+  partition_features& features_;
   replication::leader_core core_;
   leader_appends appends_{context_, replica_, core_};
-  mirror_appends mirror_{context_, replica_, core_};
   transaction_verifier verifier_{context_, replica_, appends_};
-  schema_verifier schemas_{context_, appends_, [this](append_request& request) { append_checked(request); }};
   follower_feed feed_{context_, replica_, core_};
   deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
   std::vector<append_request> held_; ///< until enough replicas are in sync, or it seems that there will not be

@@ -1,7 +1,5 @@
 #include "actors/partition/log/local_replica.hpp"
 
-#include "actors/partition/features/caching/cached_topics.hpp"
-
 #include <algorithm>
 
 #include <spdlog/spdlog.h>
@@ -14,44 +12,12 @@ namespace {
 constexpr std::uint64_t follower_cache_bytes = 4 * limits::mib;
 /// What a batch in memory costs beyond its size: its entry in the tail, and the headers of its request and allocation.
 constexpr std::uint64_t batch_overhead_bytes = 256;
-/// Disk space is freed by whole segments.
-constexpr std::uint64_t tiered_segment_max_bytes = 256 * limits::mib;
-constexpr std::int64_t eviction_pause_ms = 600;
-
-std::uint64_t unsigned_size(std::int64_t value) { return static_cast<std::uint64_t>(std::max<std::int64_t>(value, 0)); }
 
 } // namespace
 
-storage::log_options log_options_of(const metadata::topic_options& topic, storage::log_options options) {
-  options.segment_bytes = unsigned_size(topic.segment_bytes);
-  // What is written to is not compacted: a record that has to be soon enough needs a new segment behind it.
-  options.segment_ms =
-      topic.cleanup_compact ? std::min(topic.segment_ms, topic.max_compaction_lag_ms) : topic.segment_ms;
-  options.segment_jitter_ms = topic.segment_jitter_ms;
-  // Without "delete" in cleanup.policy nothing expires.
-  options.retention_ms = topic.cleanup_delete ? topic.retention_ms : -1;
-  options.retention_bytes = topic.cleanup_delete ? topic.retention_bytes : -1;
-  if (topic.remote_storage) {
-    options.retention_ms = topic.cleanup_delete ? topic.local_retention_ms : -1;
-    options.retention_bytes = topic.cleanup_delete ? topic.local_retention_bytes : -1;
-    auto local_bytes = options.retention_bytes < 0 ? UINT64_MAX : unsigned_size(options.retention_bytes);
-    options.segment_bytes = std::min(options.segment_bytes,
-                                     std::clamp<std::uint64_t>(local_bytes / 4, limits::mib, tiered_segment_max_bytes));
-  }
-  options.compacts = topic.cleanup_compact;
-  options.dirty_ratio_min = topic.min_cleanable_dirty_ratio;
-  options.compaction_lag_min_ms = topic.min_compaction_lag_ms;
-  options.compaction_lag_max_ms = topic.max_compaction_lag_ms;
-  options.delete_retention_ms = topic.delete_retention_ms;
-  options.index_interval_bytes = unsigned_size(topic.index_interval_bytes);
-  if (topic.producer_id_expiration_ms)
-    options.producer_expiration_ms = *topic.producer_id_expiration_ms;
-  return options;
-}
-
 // Acknowledged records must outlive the actor. Its successor starts when the journal has written them.
 local_replica::~local_replica() {
-  if (write_cache_)
+  if (deferred_)
     for (auto& order : log_->unhanded(accepted_end()))
       caf::anon_send(context_.environment.disk,
                      journal_append{context_.name, order.base, order.end, std::move(order.batch), {}});
@@ -67,15 +33,11 @@ void local_replica::open(storage::recovered_partition recovered) {
   log_->settle(high_watermark_);
   is_new_ = log_->log_start() == log_->log_end();
   unflushed_.emplace(context_.environment.cache->unflushed(), context_.self->address());
-  if (context_.environment.cached) // of an earlier actor, whose records are durable by now
-    context_.environment.cached->release(context_.name);
-  review_caching();
 }
 
 void local_replica::options_changed() {
   log_->options(log_options_of(context_.options, context_.environment.log));
   sync(); // the limits may be lower
-  review_caching();
 }
 
 void local_replica::attach() {
@@ -102,66 +64,11 @@ bool local_replica::may_miss_markers() const {
          && !is_among(state.elr) && source_ != state.leader && log_->log_start() < log_->log_end();
 }
 
-// --- the whole log ---
-
-offset local_replica::log_start() const {
-  const auto& tier = context_.tier();
-  if (tier.kind == metadata::tier_kind::none)
-    return std::max(tier.start, log_->log_start());
-  return tier.is_tiered() ? tier.start : log_->log_start();
-}
-
 storage::epoch_end local_replica::end_offset_for(leader_epoch epoch) const {
-  auto found = knows_remote_epochs() && epoch < manifest_->epochs.back().epoch
-                   ? storage::epoch_cache{manifest_->epochs}.end_offset_for(epoch, context_.tier().end)
-                   : log_->end_offset_for(epoch);
+  auto found = whole_ ? whole_->end_offset_for(epoch) : log_->end_offset_for(epoch);
   if (found.end != no_offset)
     found.end = std::max(found.end, log_start());
   return found;
-}
-
-leader_epoch local_replica::epoch_at(offset at) const {
-  if (at < log_->log_start() && knows_remote_epochs())
-    return storage::epoch_cache{manifest_->epochs}.epoch_at(at);
-  return log_->epoch_at(at);
-}
-
-offset local_replica::removable_end() const {
-  if (!context_.is_tiered())
-    return high_watermark_;
-  const auto& service = context_.environment.tier;
-  auto is_uploaded = context_.tier().is_tiered() && service && service->resources->is_store_shared && !doubts_store_;
-  return std::min(high_watermark_, is_uploaded ? context_.tier().end : log_start());
-}
-
-bool local_replica::evict_uploaded(offset end) {
-  if (!context_.tier().is_tiered() || end > removable_end() || !delete_before(end))
-    return false;
-  delete_if_due();
-  return true;
-}
-
-bool local_replica::awaits_upload_for_space() const {
-  auto oldest = context_.is_disk_filling() ? log_->segment_at(log_->log_start()) : std::nullopt;
-  return oldest && context_.tier().is_tiered() && oldest->end > context_.tier().end
-         && oldest->size_bytes >= std::min<std::uint64_t>(limits::mib, log_->options().segment_bytes / 2);
-}
-
-void local_replica::follow_tier(bool leads) {
-  if (!context_.role.state.tier)
-    return;
-  if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
-    if (auto oldest = log_->segment_at(log_->log_start()); oldest && evict_uploaded(oldest->end))
-      evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
-  if (log_->segment_count() == 1 && awaits_upload_for_space()) // or steady writes would keep its end above the upload
-    seal(log_->segments().front().name());
-  if (log_start() > log_->log_start() && delete_before(std::min(log_start(), high_watermark_)) && !flush_failed_)
-    delete_if_due();
-  if (context_.tier().is_tiered() && std::exchange(tiered_end_, context_.tier().end) < context_.tier().end) {
-    retention_ = retention_ == retention_check::idle ? retention_check::due : retention_;
-    expire_if_due(leads);
-  }
-  publish_metrics();
 }
 
 // --- the journal and the flusher ---
@@ -169,8 +76,8 @@ void local_replica::follow_tier(bool leads) {
 void local_replica::append_exposed(bytes&& batch, const storage::batch_facts& facts, timestamp_ms now,
                                    std::optional<std::int64_t> exposed_ms) {
   context_.counters->appended_at_ms.set(now.value());
-  if (caches()) {
-    auto is_sync_due = write_cache_->add(facts, batch.size(), exposed_ms);
+  if (defers_syncs()) {
+    auto is_sync_due = deferred_->add(facts, batch.size(), exposed_ms);
     log_->append_cached(std::move(batch), facts, now);
     if (is_sync_due)
       request_sync();
@@ -182,12 +89,12 @@ void local_replica::append_exposed(bytes&& batch, const storage::batch_facts& fa
 
 void local_replica::mark_durable(offset end) {
   log_->mark_durable(end);
-  if (!write_cache_)
+  if (!deferred_)
     return;
-  write_cache_->synced(end);
+  deferred_->synced(end);
   delete_if_due(); // it may have waited for this
-  if (!caches() && write_cache_->window().empty())
-    write_cache_.reset();
+  if (!defers_syncs() && deferred_->window().empty())
+    deferred_.reset();
 }
 
 void local_replica::abandon_writes() {
@@ -204,7 +111,7 @@ void local_replica::write_out() {
 }
 
 void local_replica::flush_if_due() {
-  if (write_cache_ && unflushed_->must_flush()) {
+  if (deferred_ && unflushed_->must_flush()) {
     request_sync();
     write_out();
   }
@@ -247,20 +154,20 @@ void local_replica::continue_flushing(bool last_succeeded, bool leads) {
   flush_if_due();
 }
 
-// --- write caching ---
+// --- deferred syncs ---
 
 offset local_replica::accepted_end() const {
-  auto cached_end = write_cache_ ? write_cache_->window().accepted_end() : std::nullopt;
+  auto cached_end = deferred_ ? deferred_->window().accepted_end() : std::nullopt;
   return cached_end.value_or(log_->durable_end());
 }
 
 void local_replica::request_sync() {
   log_->request_sync();
-  write_cache_->sync_requested();
+  deferred_->sync_requested();
 }
 
 void local_replica::sync() {
-  if (!write_cache_ || write_cache_->window().empty())
+  if (!deferred_ || deferred_->window().empty())
     return;
   request_sync();
   write_out();
@@ -268,17 +175,13 @@ void local_replica::sync() {
     flush_if_due();
 }
 
-void local_replica::review_caching() {
-  if (write_cache::acquire(context_)) {
-    if (!write_cache_)
-      write_cache_ = std::make_unique<write_cache>(context_, [this] { sync(); });
-    write_cache_->open(*log_);
-  } else if (write_cache_) {
-    write_cache_->close();
-    sync();
-    if (write_cache_->window().empty())
-      write_cache_.reset();
-  }
+void local_replica::stop_deferring() {
+  if (!deferred_)
+    return;
+  deferred_->close();
+  sync();
+  if (deferred_->window().empty())
+    deferred_.reset();
 }
 
 // --- retention, deletion and compaction ---
@@ -291,20 +194,18 @@ result<void> local_replica::delete_before(offset before) {
 }
 
 std::string_view local_replica::deletion_cause() const {
-  if (context_.is_tiered())
-    return log_start() > log_->log_start() ? "retention or DeleteRecords" : "they remain in the object store";
+  if (whole_ && whole_->outlasts_local())
+    return whole_->deletion_cause();
   if (retention_ == retention_check::removing)
     return "retention";
   if (context_.role.state.leader != context_.environment.self)
     return "the leader has deleted them";
-  return context_.options.mirror_link.empty() ? "DeleteRecords" : "the link's source has deleted them";
+  return deleter_;
 }
 
 void local_replica::schedule_housekeeping(const housekeep& message) {
   if (message.expire)
     log_->expire_producers(context_.wall());
-  if (context_.options.remote_storage)
-    log_->seal_expired(context_.wall());
   if (retention_ == retention_check::failed || (message.expire && retention_ != retention_check::flushing))
     retention_ = retention_check::due;
 }
@@ -314,6 +215,12 @@ void local_replica::run_housekeeping(bool leads) {
   delete_if_due();
   compact_if_due();
   flush_if_due();
+}
+
+void local_replica::check_retention(bool leads) {
+  if (retention_ == retention_check::idle)
+    retention_ = retention_check::due;
+  expire_if_due(leads);
 }
 
 void local_replica::expire_if_due(bool leads) {
@@ -330,7 +237,7 @@ void local_replica::expire_if_due(bool leads) {
     if (log_->flush_outstanding())
       return;
   }
-  auto order = log_->expire(now, removable_end());
+  auto order = log_->expire(now, whole_ ? whole_->removable_end() : high_watermark_);
   retention_ = order ? retention_check::removing : retention_check::idle;
   send_order(std::move(order));
 }
@@ -372,8 +279,8 @@ std::uint64_t local_replica::cache_footprint() const {
 }
 
 void local_replica::evict(std::int64_t size_bytes) {
-  auto kept = unsigned_size(static_cast<std::int64_t>(cache_footprint()) - size_bytes);
-  while (cache_footprint() > kept)
+  auto kept = std::max<std::int64_t>(static_cast<std::int64_t>(cache_footprint()) - size_bytes, 0);
+  while (std::cmp_greater(cache_footprint(), kept))
     log_->evict(1); // one batch
 }
 
@@ -408,7 +315,7 @@ void local_replica::publish_metrics() const {
   counters.log_end.set(log_->log_end().value());
   counters.size_bytes.set(static_cast<std::int64_t>(log_->size_bytes()));
   counters.unflushed_bytes.set(static_cast<std::int64_t>(log_->unflushed_bytes()));
-  counters.unsynced_bytes.set(write_cache_ ? write_cache_->window().accepted_bytes() : 0);
+  counters.unsynced_bytes.set(deferred_ ? deferred_->window().accepted_bytes() : 0);
   counters.cached_bytes.set(static_cast<std::int64_t>(log_->cached_bytes()));
   counters.segments.set(static_cast<std::int64_t>(log_->segment_count()));
 }

@@ -2,7 +2,8 @@
 // journal, the flusher and the log cleaner, and accounts for the log's memory.
 #pragma once
 
-#include "actors/partition/features/caching/write_cache.hpp"
+#include "actors/partition/log/deferred_sync.hpp"
+#include "actors/partition/log/whole_log.hpp"
 #include "actors/partition/partition_context.hpp"
 
 #include <memory>
@@ -11,11 +12,10 @@
 
 namespace troupe {
 
-/// `options` with what the topic says in its place.
-storage::log_options log_options_of(const metadata::topic_options& topic, storage::log_options options);
-
 class local_replica {
 public:
+  static constexpr std::string_view delete_records_cause = "DeleteRecords";
+
   explicit local_replica(const partition_context& context) : context_(context) {}
   local_replica(const local_replica&) = delete;
   local_replica& operator=(const local_replica&) = delete;
@@ -29,32 +29,15 @@ public:
   void assignment_changed();
   const storage::partition_log& log() const { return *log_; }
 
-  // --- the whole log, with what only the object store has ---
+  // --- the log as clients see it ---
 
-  /// As clients see it.
-  offset log_start() const;
-  /// Whether a client's read from `from` is one for the object store.
-  bool is_remote(offset from) const { return from >= log_start() && from < log_->log_start(); }
-  tier::remote_log remote() const { return {context_.role.state.tier, manifest_}; }
-  /// The manifest of the current tier state, or null. Without it, epochs below the local log are unknown.
-  void set_manifest(tier::manifest_ptr committed) { manifest_ = std::move(committed); }
-  /// While the store lacks what it should have, the local records stay.
-  void doubt_store(bool doubts) { doubts_store_ = doubts; }
-  bool knows_remote_epochs() const { return manifest_ && !manifest_->epochs.empty() && context_.tier().is_tiered(); }
-  /// False if the epoch ended below the local log, and the manifest that says where is not loaded.
-  bool knows_end_of(leader_epoch epoch) const {
-    auto last_remote = log_->log_start() - 1;
-    return !is_remote(last_remote) || knows_remote_epochs() || epoch < leader_epoch{0}
-           || epoch >= log_->epoch_at(last_remote);
-  }
+  /// Null if that is the local log.
+  const whole_log* whole() const { return whole_; }
+  void set_whole(const whole_log* whole) { whole_ = whole; }
+  offset log_start() const { return whole_ ? whole_->start() : log_->log_start(); }
+  bool knows_end_of(leader_epoch epoch) const { return !whole_ || whole_->knows_end_of(epoch); }
   storage::epoch_end end_offset_for(leader_epoch epoch) const;
-  leader_epoch epoch_at(offset at) const;
-  /// Removes what the metadata say is deleted, and uploaded segments while the disk is filling.
-  void follow_tier(bool leads);
-  /// Starts to remove the local records below `end`. False unless the object store has them all.
-  bool evict_uploaded(offset end);
-  /// The disk is filling, and the oldest segment is worth removing but not wholly uploaded.
-  bool awaits_upload_for_space() const;
+  leader_epoch epoch_at(offset at) const { return whole_ ? whole_->epoch_at(at) : log_->epoch_at(at); }
 
   // --- replication ---
 
@@ -80,7 +63,7 @@ public:
 
   /// In memory only, until write_out().
   void append(bytes&& batch, const storage::batch_facts& facts, timestamp_ms now) {
-    append_exposed(std::move(batch), facts, now, caches() ? std::optional{context_.now_ms()} : std::nullopt);
+    append_exposed(std::move(batch), facts, now, defers_syncs() ? std::optional{context_.now_ms()} : std::nullopt);
   }
   /// For a batch that may have been acknowledged without this replica, at the earliest at `exposed_ms`.
   void append_exposed(bytes&& batch, const storage::batch_facts& facts, timestamp_ms now,
@@ -93,33 +76,40 @@ public:
   void set_room(bool available) { has_room_ = available; }
   void flush_if_due();
   void seal(storage::segment_name segment) { log_->seal(segment); }
+  void seal_expired() { log_->seal_expired(context_.wall()); }
   void flush(flush_now how);
   void on_flushed(const flush_done& message);
+  bool has_flush_failed() const { return flush_failed_; }
   /// Whether the last order to the flusher was to move the log start offset.
   bool ordered_deletion() const { return ordered_deletion_; }
   /// Gives the flusher its next order, after on_flushed().
   void continue_flushing(bool last_succeeded, bool leads);
 
-  // --- write caching ---
+  // --- deferred syncs ---
 
-  bool caches() const { return write_cache_ && write_cache_->is_open(); }
-  /// What this replica may acknowledge: the durable records, and those that write caching has accepted.
+  bool defers_syncs() const { return deferred_ && deferred_->is_open(); }
+  /// What this replica may acknowledge: the durable records, and those whose sync is deferred.
   offset accepted_end() const;
   /// Starts to make all records durable.
   void sync();
-  /// Starts or ends write caching, as the topic and the node allow.
-  void review_caching();
+  /// The replica keeps it until stop_deferring(), and afterwards until its batches are durable.
+  std::unique_ptr<deferred_sync>& deferred() { return deferred_; }
+  void stop_deferring();
 
   // --- retention, deletion and compaction ---
 
   /// Notes what is due. Sends nothing, so it is safe during a truncation.
   void schedule_housekeeping(const housekeep& message);
   void run_housekeeping(bool leads);
+  /// Outside the schedule, because more may be removable.
+  void check_retention(bool leads);
   /// Takes effect with delete_if_due(). errc::offset_out_of_range above the high watermark.
   result<void> delete_before(offset before);
   void delete_if_due() { send_order(log_->next_deletion(high_watermark_)); }
   /// Why the outstanding order moves the log start offset, for the node's log.
   std::string_view deletion_cause() const;
+  /// The deletion_cause() of what a leader deletes on request. `cause` is a literal.
+  void name_deleter(std::string_view cause) { deleter_ = cause; }
   void forget_deletions() { log_->forget_deletions(); }
   void on_compacted(segment_compacted& message);
   void replace_compacted() { send_order(log_->next_replacement()); }
@@ -144,18 +134,15 @@ private:
   void request_sync();
   void send_order(std::optional<storage::flush_request> order);
   void expire_if_due(bool leads);
-  offset removable_end() const;
   void compact_if_due();
   void account_for_unflushed();
   std::uint64_t cache_footprint() const;
 
   const partition_context& context_;
   std::optional<storage::partition_log> log_;
-  std::unique_ptr<write_cache> write_cache_;
-  tier::manifest_ptr manifest_;
-  bool doubts_store_ = false;
-  offset tiered_end_;            ///< at the last follow_tier()
-  std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before another segment goes
+  const whole_log* whole_ = nullptr;
+  std::unique_ptr<deferred_sync> deferred_;
+  std::string_view deleter_ = delete_records_cause;
   offset high_watermark_;
   offset replicated_end_;
   node_id source_ = metadata::no_leader; ///< of the last replicated batch, if this process knows it

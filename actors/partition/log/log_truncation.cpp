@@ -14,29 +14,8 @@ void log_truncation::begin_with(offset at, storage::log_origin origin) { start({
 void log_truncation::start(cutting cut) {
   cutting_ = std::move(cut);
   context_.counters->truncation_steps.add_alone();
-  repair_.cancel();
+  repair_.suspend();
   advance(); // the first step always waits for a response
-}
-
-// A log with a record of the cut's epoch was truncated before it got that record. No cut is made below what has been
-// uploaded, so one that would discard records of the object store was made from outdated metadata.
-bool log_truncation::apply_cuts() {
-  auto at = log().log_end();
-  auto last_epoch = log().last_record_epoch();
-  const auto& tier = context_.tier();
-  for (const auto& cut : context_.role.state.mirror->cuts)
-    if (last_epoch != no_leader_epoch && last_epoch < cut.epoch && (tier.end <= cut.at || tier.last_epoch >= cut.epoch))
-      at = std::min(at, cut.at);
-  if (at == log().log_end())
-    return false;
-  context_.log_event(partition_event::truncated, fmt::format("discarding offsets {} to {} for a cluster link",
-                                                             at.value(), log().log_end().value() - 1));
-  if (log().transactions().is_used() && at > log().log_start() && at < replica_.high_watermark())
-    replica_.doubt_transactions();
-  replica_.set_high_watermark(std::min(at, replica_.high_watermark()));
-  replica_.settle(replica_.high_watermark());
-  begin(at, at < log().log_start());
-  return true;
 }
 
 // The metadata that say so are of this life, and removing it began a new leader epoch, in which nothing counts of what
@@ -112,14 +91,17 @@ log_truncation::progress log_truncation::fail(const error& why) const {
 /// a batch that was cut off, is durable then. Leaders still compare the epoch of what was there.
 log_truncation::progress log_truncation::finish() {
   if (!cutting_->anew && log().log_end() == log().log_start() && !is_clean()) {
-    auto origin = context_.is_tiered() ? log().origin()
-                                       : storage::log_origin::after(log().last_record_epoch(), log().log_start());
+    const auto* whole = replica_.whole();
+    auto origin = whole && whole->outlasts_local()
+                      ? log().origin()
+                      : storage::log_origin::after(log().last_record_epoch(), log().log_start());
     cutting_ = cutting{log().log_start(), true, std::move(origin)};
     return advance();
   }
   if (cutting_->anew) // what it never had has not expired here
     context_.counters->log_start.set(replica_.log_start().value());
   cutting_.reset();
+  repair_.resume();
   context_.counters->truncation_steps.add_alone();
   if (auto how = std::exchange(deferred_flush_, std::nullopt))
     context_.self->send(context_.self, *how);

@@ -25,8 +25,6 @@ public:
   void begin(offset at, bool whole_log);
   /// Removes all records. The log then starts at `at`, with what its earlier records had left behind.
   void begin_with(offset at, storage::log_origin origin);
-  /// Begins to remove the records that a failback, a repair or a promotion has discarded. False if there are none.
-  bool apply_cuts();
   /// Begins to remove all records if this node is no longer a replica, the partition has a leader, and no flush is in
   /// flight.
   void empty_former_replica();

@@ -2,7 +2,7 @@
 // reads and writes in between.
 #pragma once
 
-#include "actors/partition/partition.hpp"
+#include "actors/partition/partition_context.hpp"
 
 #include <variant>
 

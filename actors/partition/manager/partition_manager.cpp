@@ -1,6 +1,5 @@
 #include "actors/partition/manager/partition_manager.hpp"
 
-#include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/supervision/tree.hpp"
 
 #include <algorithm>
@@ -54,13 +53,9 @@ void partition_manager_state::update(const metadata_update& update) {
   auto before = std::exchange(next_.image, update.image);
   *settings_.environment.large_batches = update.image->level() >= metadata::metadata_level::large_batches;
   *settings_.environment.expires_markers = update.image->level() >= metadata::metadata_level::release_0_3;
-  *settings_.environment.allows_tiering = update.image->level() >= metadata::metadata_level::release_0_3;
-  if (const auto& tier = settings_.environment.tier)
-    tier->resources->writer = update.image->store_writer();
   if (!plays_ || update.delta->everything || update.delta->broker_configs)
     set_quotas();
-  find_cached_topics(update,
-                     !plays_ || update.delta->everything || update.delta->broker_configs || update.delta->cluster);
+  update_features(update);
   directories_.update(update, !plays_ || update.delta->everything);
   if (!std::exchange(plays_, true) || update.delta->everything)
     take_whole_image(*update.image, before.get());
@@ -173,8 +168,7 @@ void partition_manager_state::tell_former_replica(const metadata::topic& topic, 
 metadata::topic_options partition_manager_state::options_of(const metadata::topic& topic) const {
   auto options =
       settings_.defaults.resolve(topic.configs, next_.image->overrides_of(settings_.environment.self), topic.name);
-  if (topic.is_mirror())
-    options.mirror_link = topic.mirror->link;
+  add_feature_options(topic, options);
   return options;
 }
 
@@ -222,8 +216,7 @@ void partition_manager_state::supervise(const metadata::topic& topic, partition_
 
 void partition_manager_state::remove_topic(const metadata::topic& topic) {
   settings_.table->remove(topic.id);
-  if (settings_.environment.cached)
-    settings_.environment.cached->forget(topic.id);
+  forget_in_features(topic.id);
   auto leaves = std::make_shared<departure>();
   std::size_t local = 0;
   for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
@@ -291,7 +284,7 @@ bool partition_manager_state::any_disk_is_full() const {
 
 void partition_manager_state::tick() {
   settings_.environment.events->flush();
-  store_cached_topics();
+  tick_features();
   auto now = settings_.environment.clock->monotonic_ns();
   auto expire = (now - last_expiry_ns_) / ns_per_ms >= settings_.retention_check_interval_ms || any_disk_is_full();
   if (expire)
@@ -358,8 +351,7 @@ void partition_manager_state::restart(partition_recalled& message) {
     stop(caf::exit_reason::unhandled_exception);
     return;
   }
-  if (const auto& cached = settings_.environment.cached;
-      message.lost_some && cached && cached->is_held(message.partition)) {
+  if (message.lost_some && had_unsynced_records(message.partition)) {
     spdlog::critical("partition_manager: partition {}-{} cannot restart: the full journal lost its cached records",
                      topic->name, message.partition.partition.value());
     stop(caf::exit_reason::unhandled_exception);

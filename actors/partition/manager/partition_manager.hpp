@@ -57,8 +57,15 @@ public:
 
 private:
   void set_quotas();
+  // In features/partition_manager_features.cpp:
+  void update_features(const metadata_update& update);
+  void tick_features() { store_cached_topics(); }
+  void forget_in_features(const topic_id& topic);
+  static void add_feature_options(const metadata::topic& topic, metadata::topic_options& options);
+  bool had_unsynced_records(const topic_partition& name) const;
   void find_cached_topics(const metadata_update& update, bool everything);
   void store_cached_topics();
+
   bool any_disk_is_full() const;
   void take_whole_image(const metadata::metadata_image& image, const metadata::metadata_image* before);
   void take_topic(const metadata::topic& topic, bool options_changed, const std::vector<partition_id>* only = nullptr);

@@ -26,7 +26,7 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
   reply.log_start = replica_.log_start();
   reply.last_stable = replica_.last_stable();
   if (reply.code == errc::none && request.from >= reply.log_start && !replica_.knows_end_of(request.last_epoch))
-    reply.code = leader ? errc::offset_not_available : errc::not_leader; // only leaders load the manifest
+    reply.code = leader ? errc::offset_not_available : errc::not_leader; // only a leader will learn it
   if (reply.code != errc::none) {
     context_.self->send(request.reply_to, std::move(reply));
     return;
@@ -71,21 +71,9 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
 }
 
 void consumer_reads::fetch_below_local(const fetch_request& request, fetch_reply reply) {
-  const auto& service = context_.environment.tier;
-  if (!replica_.is_remote(request.from)) {
-    reply.code = errc::offset_out_of_range;
-  } else if (request.from >= context_.tier().end) { // the metadata here lag behind the leader's
-    reply.code = errc::offset_not_available;
-  } else if (!service) {
-    reply.code = errc::io_error;
-    reply.message = "the records are in the object store, but this broker has no object_store";
-  } else {
-    context_.self->send(service->reader,
-                        remote_read_order{context_.name, replica_.remote(), log().log_start(), request,
-                                          std::move(reply), true, request.is_counted ? context_.counters : nullptr,
-                                          context_.self});
-    return;
-  }
+  if (const auto* whole = replica_.whole(); whole && request.from >= reply.log_start)
+    return whole->fetch_remote(request, std::move(reply));
+  reply.code = errc::offset_out_of_range;
   context_.self->send(request.reply_to, std::move(reply));
 }
 

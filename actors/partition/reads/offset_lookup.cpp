@@ -10,31 +10,6 @@
 
 namespace troupe {
 
-namespace {
-
-/// Takes two replies to one search for the largest timestamp, and passes on the one that wins.
-partition_client::behavior_type later_record(partition_client::pointer self, const partition_client& reply_to) {
-  return {
-      [](const append_reply&) {},
-      [](const fetch_reply&) {},
-      [](const fetch_wakeup&) {},
-      [self, reply_to, first = std::optional<list_offset_reply>{}](const list_offset_reply& reply) mutable {
-        if (!first) {
-          first = reply;
-          return;
-        }
-        auto rank = [](const list_offset_reply& one) {
-          return std::tuple{one.code != errc::none, one.timestamp, -one.found.value()};
-        };
-        self->send(reply_to, rank(*first) >= rank(reply) ? *first : reply);
-        self->quit();
-      },
-      [](const epoch_end_reply&) {},
-  };
-}
-
-} // namespace
-
 errc offset_lookup::check_epoch(leader_epoch asked) const {
   return leader_ ? check_leader_epoch(asked, leader_->epoch()) : errc::not_leader;
 }
@@ -48,7 +23,7 @@ void offset_lookup::list_offset(const list_offset_request& request) {
     return;
   }
   reply.epoch = leader_->epoch();
-  const auto& tier = context_.tier();
+  const auto remote = replica_.whole() ? replica_.whole()->remote() : std::nullopt;
   switch (request.timestamp) {
   case list_offset::latest:
     // An earlier leader may have said more (KIP-207).
@@ -63,13 +38,13 @@ void offset_lookup::list_offset(const list_offset_request& request) {
     locate(std::max(replica_.log_start(), log().log_start()), reply);
     break;
   case list_offset::latest_tiered:
-    reply.found = tier.is_tiered() && tier.has_records() ? tier.end - 1 : no_offset;
-    reply.epoch = reply.found == no_offset ? no_leader_epoch : tier.last_epoch;
+    reply.found = remote && remote->start < remote->end ? remote->end - 1 : no_offset;
+    reply.epoch = remote && reply.found != no_offset ? remote->last_epoch : no_leader_epoch;
     break;
   case list_offset::earliest_pending_upload:
     reply.epoch = no_leader_epoch;
-    if (tier.is_tiered())
-      locate(tier.end, reply);
+    if (remote)
+      locate(remote->end, reply);
     break;
   case list_offset::max_timestamp:
     find_max_timestamp_anywhere(request);
@@ -86,36 +61,16 @@ void offset_lookup::locate(offset at, list_offset_reply& reply) const {
   reply.epoch = at < log().log_end() ? replica_.epoch_at(at) : leader_->epoch();
 }
 
-/// Whether the object store must be searched for a record that is at least that young.
-bool offset_lookup::may_be_remote(timestamp_ms timestamp) const {
-  return replica_.log_start() < log().log_start() && context_.tier().has_records()
-         && timestamp <= context_.tier().max_timestamp;
-}
-
-template <class Order>
-void offset_lookup::ask_store(Order order, request_tag tag, const partition_client& reply_to) {
-  if (const auto& service = context_.environment.tier)
-    context_.self->send(service->reader, std::move(order));
-  else
-    answer(reply_to, {tag, errc::io_error});
-}
-
 void offset_lookup::find_time_anywhere(const list_offset_request& request) {
   const search_missed local{request.tag, timestamp_ms{request.timestamp}, log().log_start(), request.reply_to,
                             replica_.readable_end(request.read_committed)};
-  if (may_be_remote(local.timestamp))
-    ask_store(remote_search_order{replica_.remote(), local, context_.self}, request.tag, request.reply_to);
-  else
+  if (const auto* whole = replica_.whole(); !whole || !whole->search_remote(local))
     search_locally(local);
 }
 
 void offset_lookup::find_max_timestamp_anywhere(list_offset_request request) {
-  auto local = log().max_timestamp(replica_.readable_end(request.read_committed), replica_.accepted_end()).known;
-  if (may_be_remote(local ? local->timestamp : no_timestamp)) {
-    request.reply_to = context_.self->spawn(later_record, request.reply_to);
-    ask_store(remote_max_timestamp_order{replica_.remote(), request.tag, request.reply_to}, request.tag,
-              request.reply_to);
-  }
+  if (const auto* whole = replica_.whole())
+    request.reply_to = whole->search_remote_max_timestamp(request);
   find_max_timestamp(request);
 }
 
@@ -204,13 +159,8 @@ void offset_lookup::find_max_timestamp(const max_timestamp_known& message) {
 }
 
 void offset_lookup::search_missed_on(const search_missed& message) {
-  if (!replica_.is_remote(message.next) || message.next >= context_.tier().end) {
+  if (const auto* whole = replica_.whole(); !whole || !whole->resume_remote_search(message))
     search_locally(message);
-    return;
-  }
-  auto local = message; // the local log has lost records to the store meanwhile
-  local.next = log().log_start();
-  ask_store(remote_search_order{replica_.remote(), local, context_.self}, message.tag, message.reply_to);
 }
 
 void offset_lookup::search_locally(const search_missed& message) {

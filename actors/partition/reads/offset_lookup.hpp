@@ -22,9 +22,6 @@ public:
 private:
   errc check_epoch(leader_epoch asked) const;
   void locate(offset at, list_offset_reply& reply) const;
-  bool may_be_remote(timestamp_ms timestamp) const;
-  template <class Order>
-  void ask_store(Order order, request_tag tag, const partition_client& reply_to);
   void find_time_anywhere(const list_offset_request& request);
   void find_max_timestamp_anywhere(list_offset_request request);
   void search_locally(const search_missed& message);

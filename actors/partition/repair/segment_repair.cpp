@@ -45,14 +45,15 @@ void segment_repair::on_replica_connected() {
     verifier_->retry_soon();
 }
 
-void segment_repair::cancel() {
+void segment_repair::suspend() {
+  is_suspended_ = true;
   core_.forget();
   if (verifier_)
     verifier_->invalidate();
 }
 
 void segment_repair::advance() {
-  if (!verifier_ || !core_.is_idle())
+  if (is_suspended_ || !verifier_ || !core_.is_idle())
     return;
   if (auto check = verifier_->next(context_.now_ms()))
     context_.self->send(context_.environment.reader, check_order{std::move(*check), context_.self});
@@ -158,7 +159,7 @@ void segment_repair::ask_for_lost(const replication::repair_core::question& ques
 void segment_repair::finish() {
   if (has_patched_)
     verifier().recheck(rot_.from - 1, rot_.end + 1);
-  else if (verifier().holds(rot_) && replica_.evict_uploaded(rot_.end))
+  else if (verifier().holds(rot_) && replica_.whole() && replica_.whole()->evict_local(rot_.end))
     spdlog::warn("partition {}: removing the local records below offset {}; the object store has them",
                  context_.label(), rot_.end.value());
   else if (std::exchange(last_unrepaired_, rot_.end) != rot_.end && verifier().holds(rot_))
@@ -175,14 +176,14 @@ void segment_repair::on_timeout(const repair_late& message) {
 }
 
 /// Another replica asks. Any one may answer: who asked compares epochs.
-void segment_repair::serve(const repair_asked& message, bool truncating) const {
+void segment_repair::serve(const repair_asked& message) const {
   auto& fetch = message.fetch;
   replication::repair_records answer{context_.name, fetch.epoch, fetch.round, replication::replica_code::none, 0, 0};
   std::vector<bytes> records;
   auto from = std::max(fetch.from, log().log_start());
   auto end = std::min(fetch.end, replica_.accepted_end());
-  auto plan = from < end && !truncating ? log().read(from, end, fetch.max_bytes, true)
-                                        : result<storage::read_plan>{storage::read_plan{}};
+  auto plan = from < end && !is_suspended_ ? log().read(from, end, fetch.max_bytes, true)
+                                           : result<storage::read_plan>{storage::read_plan{}};
   if (plan && plan->segment) {
     context_.self->spawn(replica_read, context_.environment, std::move(*plan->segment), message.from, answer, false,
                          partition_internal{context_.self}, context_.label());

@@ -22,16 +22,18 @@ public:
   void on_flush_failure(const error& why);
   void on_scan(const scan_step& step);
   void on_replica_connected();
-  /// Orders the next check, if one is due. Not during a truncation.
+  /// Orders the next check, if one is due.
   void advance();
 
   void on_checked(const check_done& message);
   void on_response(const repair_answered& message);
   void on_timeout(const repair_late& message);
   void on_patch(const patch_done& message);
-  void cancel();
+  /// For a truncation: cancels the current work, and starts and serves nothing until resume().
+  void suspend();
+  void resume() { is_suspended_ = false; }
 
-  void serve(const repair_asked& message, bool truncating) const;
+  void serve(const repair_asked& message) const;
 
 private:
   storage::log_verifier& verifier();
@@ -48,6 +50,7 @@ private:
   std::unique_ptr<storage::log_verifier> verifier_; ///< null until it is needed
   std::uint64_t scan_round_ = 0;
   scan_client scanner_;
+  bool is_suspended_ = false;
   bool is_listed_ = false; ///< in the node's corruption table
   replication::repair_core core_;
   storage::segment_rot rot_;           ///< which is being repaired

@@ -1,8 +1,11 @@
 #include "actors/partition/features/caching/write_cache.hpp"
 
 #include "actors/partition/features/caching/cached_topics.hpp"
+#include "actors/partition/log/local_replica.hpp"
 
 #include <utility>
+
+#include <spdlog/fmt/fmt.h>
 
 namespace troupe {
 
@@ -52,6 +55,36 @@ bool write_cache::is_sync_due() {
     return true;
   timer_.set(due_ms);
   return false;
+}
+
+bool caching_feature::take_over(const partition_context& context, bool revived) {
+  const auto& topics = context.environment.cached;
+  if (!topics)
+    return false;
+  topics->release(context.name); // the permit of an earlier actor, whose records are durable by now
+  return !revived && topics->was_left_unsynced(context.name.topic);
+}
+
+void caching_feature::on_options() {
+  auto& replica = parts_.replica;
+  if (!write_cache::acquire(parts_.context))
+    return replica.stop_deferring();
+  if (!replica.deferred())
+    replica.deferred() = std::make_unique<write_cache>(parts_.context, [&replica] { replica.sync(); });
+  replica.deferred()->open(replica.log());
+}
+
+void caching_feature::on_assignment(bool /*is_new_role*/) {
+  const auto& context = parts_.context;
+  const auto& state = context.role.state;
+  if (!lost_cache_ || std::ranges::count(state.isr, context.environment.self) == 0)
+    return;
+  lost_cache_ = false;
+  if (state.leader == context.environment.self && state.leader_epoch > leader_epoch{0})
+    context.log_event(partition_event::led_unsynced,
+                      fmt::format("leading after an unclean stop with write.caching; acknowledged records from offset "
+                                  "{} on may be lost",
+                                  parts_.replica.log().log_end().value()));
 }
 
 } // namespace troupe

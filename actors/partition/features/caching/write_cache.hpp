@@ -2,16 +2,16 @@
 // while the replica caches, and afterwards until those batches are durable.
 #pragma once
 
-#include "actors/partition/partition_context.hpp"
+#include "actors/partition/log/deferred_sync.hpp"
+#include "actors/partition/partition_feature.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
-#include "runtime/storage/log/sync_window.hpp"
 
 #include <functional>
 #include <optional>
 
 namespace troupe {
 
-class write_cache {
+class write_cache final : public deferred_sync {
 public:
   /// Whether the replica may cache now. If so, it has the permit that a write_cache then owns.
   static bool acquire(const partition_context& context);
@@ -20,28 +20,35 @@ public:
   write_cache(const partition_context& context, std::function<void()> sync);
   write_cache(const write_cache&) = delete;
   write_cache& operator=(const write_cache&) = delete;
-  ~write_cache();
+  ~write_cache() override;
 
-  /// Starts or continues to take batches, with the topic's current limits.
-  void open(const storage::partition_log& log);
-  void close() { is_open_ = false; }
-  bool is_open() const { return is_open_; }
-
-  /// Returns whether a sync is due at once. For `exposed_ms`, see storage::sync_window.
-  [[nodiscard]] bool add(const storage::batch_facts& facts, std::size_t size_bytes,
-                         std::optional<std::int64_t> exposed_ms);
-  void sync_requested() { window_.sync_requested(); }
-  void synced(offset end) { window_.synced(end); }
-  const storage::sync_window& window() const { return window_; }
+  void open(const storage::partition_log& log) override;
+  bool add(const storage::batch_facts& facts, std::size_t size_bytes, std::optional<std::int64_t> exposed_ms) override;
 
 private:
   /// Sets the timer unless it is.
   bool is_sync_due();
 
   const partition_context& context_;
-  storage::sync_window window_{{}};
   deadline_timer timer_;
-  bool is_open_ = false;
+};
+
+/// Gives the replica a write_cache while the topic and the node allow one.
+class caching_feature final : public partition_feature {
+public:
+  static bool is_wanted(const partition_context& context) { return context.options.write_caching; }
+  /// For every new actor. Returns whether an unclean stop may have lost cached records of this replica.
+  static bool take_over(const partition_context& context, bool revived);
+  using partition_feature::partition_feature;
+
+  void note_lost_cache() { lost_cache_ = true; }
+
+  void on_assignment(bool is_new_role) override;
+  void on_options() override;
+  void on_housekeeping(const housekeep& /*message*/) override { on_options(); }
+
+private:
+  bool lost_cache_ = false; ///< and the replica has not been in the ISR since
 };
 
 } // namespace troupe

@@ -11,8 +11,7 @@ namespace {
 /// A failover aborts what is open. But a mirror that was loaded from the object store may only lack the marker.
 bool was_committed(const local_replica& replica, producer_id producer) {
   const auto* open = replica.log().transactions().find_open(producer);
-  auto listed = replica.remote().known;
-  return open != nullptr && listed && listed->outcome_of(producer, open->first).value_or(false);
+  return open != nullptr && replica.whole() != nullptr && replica.whole()->has_committed(producer, open->first);
 }
 
 } // namespace

@@ -28,8 +28,8 @@ bool backup_loader::is_needed(const partition_context& context, const local_repl
          && !log.transactions().gap() && std::ranges::any_of(log.transactions().open(), began_in_store);
 }
 
-backup_loader::backup_loader(const partition_context& context, local_replica& replica)
-    : context_(context), replica_(replica), phase_(phase::copying), verified_end_(context.tier().start),
+backup_loader::backup_loader(const partition_context& context, local_replica& replica, const tiered_log& whole)
+    : context_(context), replica_(replica), whole_(whole), phase_(phase::copying), verified_end_(context.tier().start),
       round_(static_cast<std::uint64_t>(context.now_ns())) {
   const auto& tier = context_.tier();
   if (tier::continues(log(), tier)) {
@@ -54,7 +54,7 @@ bool backup_loader::advance() {
   const auto end = context_.tier().end;
   if (is_reading_ || log().durable_end() < log().log_end())
     return false;
-  if (phase_ == phase::comparing && replica_.remote().known)
+  if (phase_ == phase::comparing && whole_.stored().known)
     compare();
   if (phase_ == phase::done || phase_ == phase::verified || !is_needed(context_, replica_))
     return true;
@@ -76,7 +76,7 @@ bool backup_loader::advance() {
 /// The backup may lack tombstones for the keys in a log that ends below its compacted part.
 void backup_loader::compare() {
   const auto& tier = context_.tier();
-  const auto listed = replica_.remote().known;
+  const auto listed = whole_.stored().known;
   auto last = std::min(log().log_end(), tier.end) - 1;
   auto is_prefix = storage::epoch_cache{listed->epochs}.epoch_at(last) == log().epoch_at(last);
   if (!is_prefix && log().last_record_epoch() > tier.last_epoch)
@@ -92,9 +92,9 @@ void backup_loader::request(offset from, std::uint32_t max_bytes) {
   fetch_reply reply;
   reply.tag = tag;
   is_reading_ = true;
-  context_.self->send(context_.environment.tier->reader,
-                      remote_read_order{context_.name, replica_.remote(), context_.tier().end, std::move(read),
-                                        std::move(reply), false});
+  context_.self->send(
+      context_.environment.tier->reader,
+      remote_read_order{context_.name, whole_.stored(), context_.tier().end, std::move(read), std::move(reply), false});
 }
 
 void backup_loader::on_read(fetch_reply& reply) {
@@ -146,7 +146,7 @@ void backup_loader::append(const std::vector<bytes>& slices) {
 }
 
 std::optional<bool> backup_loader::outcome_of(producer_id producer, offset first) const {
-  auto listed = replica_.remote().known;
+  auto listed = whole_.stored().known;
   return listed ? listed->outcome_of(producer, first) : std::nullopt;
 }
 

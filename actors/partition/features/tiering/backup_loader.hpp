@@ -3,7 +3,7 @@
 // begins afterwards, and followers copy from it as usual.
 #pragma once
 
-#include "actors/partition/log/local_replica.hpp"
+#include "actors/partition/features/tiering/tiered_log.hpp"
 
 namespace troupe {
 
@@ -11,7 +11,7 @@ class backup_loader {
 public:
   static bool is_needed(const partition_context& context, const local_replica& replica);
 
-  backup_loader(const partition_context& context, local_replica& replica);
+  backup_loader(const partition_context& context, local_replica& replica, const tiered_log& whole);
   backup_loader(const backup_loader&) = delete;
   backup_loader& operator=(const backup_loader&) = delete;
   ~backup_loader();
@@ -38,6 +38,7 @@ private:
 
   const partition_context& context_;
   local_replica& replica_;
+  const tiered_log& whole_;
   phase phase_;
   offset verified_end_;
   std::uint64_t round_;

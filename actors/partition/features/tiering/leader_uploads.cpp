@@ -22,8 +22,9 @@ struct leader_uploads::reservation {
   memory::byte_semaphore::permit permit;
 };
 
-leader_uploads::leader_uploads(const partition_context& context, local_replica& replica, bool has_paused)
-    : context_(context), replica_(replica), service_(*context.environment.tier),
+leader_uploads::leader_uploads(const partition_context& context, local_replica& replica, tiered_log& whole,
+                               bool has_paused)
+    : context_(context), replica_(replica), whole_(whole), service_(*context.environment.tier),
       store_(*service_.resources->store, context.self->address(), [this] { advance(); }),
       ports_{store_, *context.environment.clock, service_.resources->options, *service_.resources->board},
       archiver_(ports_,
@@ -36,8 +37,8 @@ leader_uploads::~leader_uploads() {
   for (const auto& one : deletions_)
     caf::anon_send(one.reply_to, delete_records_reply{one.tag, errc::not_leader});
   ports_.board.erase(context_.name);
-  replica_.set_manifest(nullptr);
-  replica_.doubt_store(false);
+  whole_.set_manifest(nullptr);
+  whole_.doubt_store(false);
 }
 
 tier::archiver_goal leader_uploads::goal() const {
@@ -50,7 +51,7 @@ tier::archiver_goal leader_uploads::goal() const {
   wanted.stable_end = std::min(replica_.last_stable(), replica_.log().durable_end());
   for (const auto& one : deletions_)
     wanted.start = std::max(wanted.start, one.before);
-  wanted.is_urgent = replica_.awaits_upload_for_space();
+  wanted.is_urgent = whole_.awaits_upload_for_space();
   const auto& shared = *service_.resources;
   wanted.is_held = !shared.may_upload;
   wanted.is_eager = metadata::traits_of(context_.topic_name).is_backed_up_first;
@@ -64,8 +65,8 @@ tier::archiver_goal leader_uploads::goal() const {
 void leader_uploads::advance() {
   answer_deletions();
   archiver_.advance(context_.role.state.tier, goal());
-  replica_.set_manifest(archiver_.is_manifest_lost() ? nullptr : archiver_.known_manifest());
-  replica_.doubt_store(archiver_.is_manifest_lost());
+  whole_.set_manifest(archiver_.is_manifest_lost() ? nullptr : archiver_.known_manifest());
+  whole_.doubt_store(archiver_.is_manifest_lost());
   timer_.set(archiver_.due_ms());
   if (reports_)
     publish_report();

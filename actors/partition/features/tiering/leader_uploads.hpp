@@ -1,7 +1,7 @@
 // A leadership's use of the object store. Connects a tier::archiver to the local log, the broker and the clients.
 #pragma once
 
-#include "actors/partition/log/local_replica.hpp"
+#include "actors/partition/features/tiering/tiered_log.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/tier/actor_store.hpp"
 #include "runtime/tier/archiver.hpp"
@@ -11,7 +11,7 @@ namespace troupe {
 class leader_uploads {
 public:
   /// The node has an object store. `has_paused`: see tier::archiver_start.
-  leader_uploads(const partition_context& context, local_replica& replica, bool has_paused);
+  leader_uploads(const partition_context& context, local_replica& replica, tiered_log& whole, bool has_paused);
   leader_uploads(const leader_uploads&) = delete;
   leader_uploads& operator=(const leader_uploads&) = delete;
   ~leader_uploads();
@@ -39,6 +39,7 @@ private:
 
   const partition_context& context_;
   local_replica& replica_;
+  tiered_log& whole_;
   const tier_service& service_;
   actor_store store_;
   tier::tier_ports ports_;

@@ -7,8 +7,12 @@ namespace troupe {
 
 using metadata::tier_kind;
 
-partition_tier::partition_tier(const partition_context& context, local_replica& replica, log_truncation& truncation)
-    : context_(context), replica_(replica), truncation_(truncation) {}
+bool partition_tier::is_wanted(const partition_context& context) {
+  return context.role.state.tier || context.is_tiered()
+         || (context.environment.tier && context.wanted_tier() != tier_kind::none);
+}
+
+partition_tier::partition_tier(const partition_parts& parts) : partition_feature(parts) {}
 
 partition_tier::~partition_tier() = default;
 
@@ -18,7 +22,7 @@ void partition_tier::start_uploads() {
   const auto& environment = context_.environment;
   if (!uploads_ && environment.tier && *environment.allows_tiering
       && (context_.role.state.tier || context_.wanted_tier() != tier_kind::none))
-    uploads_ = std::make_unique<leader_uploads>(context_, replica_, std::exchange(has_paused_, false));
+    uploads_ = std::make_unique<leader_uploads>(context_, replica_, whole_, std::exchange(has_paused_, false));
 }
 
 /// A log that continues at the end of the store needs the manifest for the transactions that are open there.
@@ -30,28 +34,30 @@ bool partition_tier::must_wait() {
   return !archiver.may_lead() || (context_.tier().is_tiered() && has_diverged() && !archiver.has_tried_manifest());
 }
 
-partition_tier::readiness partition_tier::prepare_to_lead() {
+bool partition_tier::delays_leadership() {
   const auto& tier = context_.tier();
   const auto& log = replica_.log();
   if (!context_.role.state.tier)
-    return readiness::ready;
+    return false;
   start_uploads();
   is_waiting_ = must_wait();
   if (is_waiting_)
-    return readiness::loading;
+    return true;
   if (tier.kind != tier_kind::backup ? has_diverged() : !tier.has_records() && log.log_end() < tier.end) {
     resume_from_store();
-    return readiness::truncating;
+    return true;
   }
-  if (replaces_log_ || (!has_loaded_ && backup_loader::is_needed(context_, replica_)))
-    return load_backup();
+  if (replaces_log_ || (!has_loaded_ && backup_loader::is_needed(context_, replica_))) {
+    load_backup();
+    return true;
+  }
   if (tier.is_tiered() && tier.has_records() && log.log_start() > tier.end)
     context_.log_event(partition_event::tier_failed,
                        "the local log starts at offset " + std::to_string(log.log_start().value())
                            + ", above the tiered end " + std::to_string(tier.end.value())
                            + "; the records between are lost unless the object store has a newer head");
   trust_store();
-  return readiness::ready;
+  return false;
 }
 
 void partition_tier::resume_from_store() {
@@ -60,7 +66,7 @@ void partition_tier::resume_from_store() {
                      "the local log lacks records of the object store; continuing at offset "
                          + std::to_string(tier.end.value()));
   auto origin = storage::log_origin::after(tier.last_epoch, tier.end);
-  if (auto listed = replica_.remote().known; listed && tier.has_records())
+  if (auto listed = whole_.stored().known; listed && tier.has_records())
     for (const auto& [producer, epoch, first, commits] : listed->unfinished)
       origin.transactions.append({.base = first,
                                   .last = first,
@@ -73,19 +79,18 @@ void partition_tier::resume_from_store() {
   truncation_.begin_with(tier.end, std::move(origin));
 }
 
-partition_tier::readiness partition_tier::load_backup() {
+void partition_tier::load_backup() {
   const auto& tier = context_.tier();
   const auto& log = replica_.log();
   auto is_misplaced = log.log_end() < tier.start || (log.log_start() == log.log_end() && log.log_end() != tier.start);
   if (!tier.is_tiered() && (std::exchange(replaces_log_, false) || is_misplaced)) {
     replica_.set_high_watermark(tier.start);
     truncation_.begin(tier.start, true);
-    return readiness::truncating;
+    return;
   }
   if (uploads_)
     uploads_->set_reports(false);
-  loader_ = std::make_unique<backup_loader>(context_, replica_);
-  return readiness::loading;
+  loader_ = std::make_unique<backup_loader>(context_, replica_, whole_);
 }
 
 /// What has been uploaded was committed.
@@ -112,14 +117,14 @@ bool partition_tier::has_loaded() {
 
 bool partition_tier::begins_pause() { return has_paused_ = uploads_ && uploads_->archiver().wants_pause(); }
 
-void partition_tier::resign() {
+void partition_tier::resign(std::vector<append_request>& /*held*/) {
   loader_.reset();
   uploads_.reset();
   is_waiting_ = has_loaded_ = replaces_log_ = false;
 }
 
 void partition_tier::review(bool leads) {
-  replica_.follow_tier(leads);
+  whole_.trim_local(leads);
   if (!leads)
     return;
   if (!context_.environment.tier && context_.is_tiered() && !std::exchange(has_warned_, true))
@@ -132,16 +137,21 @@ void partition_tier::review(bool leads) {
   uploads_->advance();
 }
 
-void partition_tier::check_retention() {
-  if (uploads_)
+void partition_tier::on_housekeeping(const housekeep& message) {
+  if (context_.options.remote_storage)
+    replica_.seal_expired();
+  if (message.expire && uploads_ && !truncation_.active())
     uploads_->check_retention();
 }
 
-void partition_tier::delete_records(const delete_records_request& request) {
+bool partition_tier::takes_deletion(const delete_records_request& request) {
+  if (!context_.is_tiered())
+    return false;
   if (uploads_)
     uploads_->delete_records(request);
   else
     context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::io_error});
+  return true;
 }
 
 void partition_tier::on_read(fetch_reply& reply) {

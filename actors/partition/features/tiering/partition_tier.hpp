@@ -2,51 +2,45 @@
 // over a log that lacks what it has, and then uploads.
 #pragma once
 
-#include "actors/partition/log/local_replica.hpp"
+#include "actors/partition/features/tiering/tiered_log.hpp"
 #include "actors/partition/log/log_truncation.hpp"
+#include "actors/partition/partition_feature.hpp"
 
 namespace troupe {
 
 class backup_loader;
 class leader_uploads;
 
-class partition_tier {
+class partition_tier final : public partition_feature {
 public:
-  enum class readiness : std::uint8_t {
-    ready,
-    truncating, ///< call prepare_to_lead() again when the truncation has finished
-    loading,    ///< it waits for the store: call prepare_to_lead() again after has_loaded()
-  };
+  static bool is_wanted(const partition_context& context);
 
-  partition_tier(const partition_context& context, local_replica& replica, log_truncation& truncation);
-  ~partition_tier();
+  explicit partition_tier(const partition_parts& parts);
+  ~partition_tier() override;
 
-  [[nodiscard]] readiness prepare_to_lead();
-  bool is_loading() const { return loader_ != nullptr || is_waiting_; }
-  /// Continues loading. True when that has just ended.
-  [[nodiscard]] bool has_loaded();
-  /// Whether the leader must resign and prepare again, to adopt a newer head.
-  [[nodiscard]] bool begins_pause();
-  void resign();
-
-  /// After a change of the metadata, the options or the segments, and now and then. Not during a truncation.
-  void review(bool leads);
-  void check_retention();
-  /// For the leader of a partition with partition_context::is_tiered().
-  void delete_records(const delete_records_request& request);
-  void on_read(fetch_reply& reply);
+  bool delays_leadership() override;
+  /// A leader pauses to adopt a newer head. Otherwise this continues loading, and is true when that has just ended.
+  bool wants_to_prepare(bool leads) override { return leads ? begins_pause() : has_loaded(); }
+  void resign(std::vector<append_request>& held) override;
+  void on_housekeeping(const housekeep& message) override;
+  void review(bool leads) override;
+  void on_read(fetch_reply& reply) override;
+  bool takes_deletion(const delete_records_request& request) override;
 
 private:
+  bool has_loaded();
+  bool begins_pause();
   bool has_diverged() const;
   bool must_wait();
   void start_uploads();
   void resume_from_store();
-  readiness load_backup();
+  void load_backup();
   void trust_store();
 
-  const partition_context& context_;
-  local_replica& replica_;
-  log_truncation& truncation_;
+  const partition_context& context_ = parts_.context;
+  local_replica& replica_ = parts_.replica;
+  log_truncation& truncation_ = parts_.truncation;
+  tiered_log whole_{context_, replica_};
   std::unique_ptr<backup_loader> loader_;
   std::unique_ptr<leader_uploads> uploads_;
   bool has_warned_ = false;

@@ -1,11 +1,34 @@
-// The partition manager's part in write caching: it records the topics that use it before their replicas may.
+// The partition manager's part in the features. It records the topics that use write caching before their replicas may.
 #include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/partition/manager/partition_manager.hpp"
 #include "actors/scheduler/blocking_section.hpp"
+#include "actors/tier/tier_service.hpp"
 
 #include <spdlog/spdlog.h>
 
 namespace troupe {
+
+void partition_manager_state::update_features(const metadata_update& update) {
+  *settings_.environment.allows_tiering = update.image->level() >= metadata::metadata_level::release_0_3;
+  if (const auto& tier = settings_.environment.tier)
+    tier->resources->writer = update.image->store_writer();
+  find_cached_topics(update,
+                     !plays_ || update.delta->everything || update.delta->broker_configs || update.delta->cluster);
+}
+
+void partition_manager_state::forget_in_features(const topic_id& topic) {
+  if (settings_.environment.cached)
+    settings_.environment.cached->forget(topic);
+}
+
+void partition_manager_state::add_feature_options(const metadata::topic& topic, metadata::topic_options& options) {
+  if (topic.is_mirror())
+    options.mirror_link = topic.mirror->link;
+}
+
+bool partition_manager_state::had_unsynced_records(const topic_partition& name) const {
+  return settings_.environment.cached && settings_.environment.cached->is_held(name);
+}
 
 void partition_manager_state::find_cached_topics(const metadata_update& update, bool everything) {
   const auto& image = *update.image;

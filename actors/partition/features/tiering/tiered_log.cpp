@@ -1,0 +1,176 @@
+#include "actors/partition/features/tiering/tiered_log.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe {
+
+namespace {
+
+constexpr std::int64_t eviction_pause_ms = 600;
+
+/// Takes two replies to one search for the largest timestamp, and passes on the one that wins.
+partition_client::behavior_type later_record(partition_client::pointer self, const partition_client& reply_to) {
+  return {
+      [](const append_reply&) {},
+      [](const fetch_reply&) {},
+      [](const fetch_wakeup&) {},
+      [self, reply_to, first = std::optional<list_offset_reply>{}](const list_offset_reply& reply) mutable {
+        if (!first) {
+          first = reply;
+          return;
+        }
+        auto rank = [](const list_offset_reply& one) {
+          return std::tuple{one.code != errc::none, one.timestamp, -one.found.value()};
+        };
+        self->send(reply_to, rank(*first) >= rank(reply) ? *first : reply);
+        self->quit();
+      },
+      [](const epoch_end_reply&) {},
+  };
+}
+
+} // namespace
+
+tiered_log::tiered_log(const partition_context& context, local_replica& replica)
+    : context_(context), replica_(replica) {
+  replica_.set_whole(this);
+}
+
+// --- offsets and epochs ---
+
+offset tiered_log::start() const {
+  const auto& tier = context_.tier();
+  if (tier.kind == metadata::tier_kind::none)
+    return std::max(tier.start, local().log_start());
+  return tier.is_tiered() ? tier.start : local().log_start();
+}
+
+std::optional<whole_log::remote_range> tiered_log::remote() const {
+  const auto& tier = context_.tier();
+  return tier.is_tiered() ? std::optional{remote_range{tier.start, tier.end, tier.last_epoch}} : std::nullopt;
+}
+
+bool tiered_log::knows_end_of(leader_epoch epoch) const {
+  auto last_remote = local().log_start() - 1;
+  return !is_remote(last_remote) || knows_remote_epochs() || epoch < leader_epoch{0}
+         || epoch >= local().epoch_at(last_remote);
+}
+
+storage::epoch_end tiered_log::end_offset_for(leader_epoch epoch) const {
+  if (knows_remote_epochs() && epoch < manifest_->epochs.back().epoch)
+    return storage::epoch_cache{manifest_->epochs}.end_offset_for(epoch, context_.tier().end);
+  return local().end_offset_for(epoch);
+}
+
+leader_epoch tiered_log::epoch_at(offset at) const {
+  if (at < local().log_start() && knows_remote_epochs())
+    return storage::epoch_cache{manifest_->epochs}.epoch_at(at);
+  return local().epoch_at(at);
+}
+
+bool tiered_log::has_committed(producer_id producer, offset first) const {
+  return manifest_ && manifest_->outcome_of(producer, first).value_or(false);
+}
+
+// --- removing local records ---
+
+offset tiered_log::removable_end() const {
+  auto high_watermark = replica_.high_watermark();
+  if (!context_.is_tiered())
+    return high_watermark;
+  const auto& service = context_.environment.tier;
+  auto is_uploaded = context_.tier().is_tiered() && service && service->resources->is_store_shared && !doubts_store_;
+  return std::min(high_watermark, is_uploaded ? context_.tier().end : start());
+}
+
+std::string_view tiered_log::deletion_cause() const {
+  return start() > local().log_start() ? "retention or DeleteRecords" : "they remain in the object store";
+}
+
+bool tiered_log::evict_local(offset end) const {
+  if (!context_.tier().is_tiered() || end > removable_end() || !replica_.delete_before(end))
+    return false;
+  replica_.delete_if_due();
+  return true;
+}
+
+bool tiered_log::awaits_upload_for_space() const {
+  auto oldest = context_.is_disk_filling() ? local().segment_at(local().log_start()) : std::nullopt;
+  return oldest && context_.tier().is_tiered() && oldest->end > context_.tier().end
+         && oldest->size_bytes >= std::min<std::uint64_t>(limits::mib, local().options().segment_bytes / 2);
+}
+
+void tiered_log::trim_local(bool leads) {
+  if (!context_.role.state.tier)
+    return;
+  if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
+    if (auto oldest = local().segment_at(local().log_start()); oldest && evict_local(oldest->end))
+      evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
+  if (local().segment_count() == 1 && awaits_upload_for_space()) // or steady writes would keep its end above the upload
+    replica_.seal(local().segments().front().name());
+  if (start() > local().log_start() && replica_.delete_before(std::min(start(), replica_.high_watermark()))
+      && !replica_.has_flush_failed())
+    replica_.delete_if_due();
+  if (context_.tier().is_tiered() && std::exchange(tiered_end_, context_.tier().end) < context_.tier().end)
+    replica_.check_retention(leads);
+  replica_.publish_metrics();
+}
+
+// --- reading the store ---
+
+void tiered_log::fetch_remote(const fetch_request& request, fetch_reply reply) const {
+  const auto& service = context_.environment.tier;
+  if (request.from >= context_.tier().end) { // the metadata here lag behind the leader's
+    reply.code = errc::offset_not_available;
+  } else if (!service) {
+    reply.code = errc::io_error;
+    reply.message = "the records are in the object store, but this broker has no object_store";
+  } else {
+    context_.self->send(service->reader,
+                        remote_read_order{context_.name, stored(), local().log_start(), request, std::move(reply), true,
+                                          request.is_counted ? context_.counters : nullptr, context_.self});
+    return;
+  }
+  context_.self->send(request.reply_to, std::move(reply));
+}
+
+/// Whether the object store must be searched for a record that is at least that young.
+bool tiered_log::may_be_remote(timestamp_ms timestamp) const {
+  return start() < local().log_start() && context_.tier().has_records() && timestamp <= context_.tier().max_timestamp;
+}
+
+template <class Order>
+void tiered_log::ask_store(Order order, request_tag tag, const partition_client& reply_to) const {
+  if (const auto& service = context_.environment.tier)
+    context_.self->send(service->reader, std::move(order));
+  else
+    context_.self->send(reply_to, list_offset_reply{tag, errc::io_error});
+}
+
+bool tiered_log::search_remote(const search_missed& search) const {
+  if (!may_be_remote(search.timestamp))
+    return false;
+  ask_store(remote_search_order{stored(), search, context_.self}, search.tag, search.reply_to);
+  return true;
+}
+
+bool tiered_log::resume_remote_search(const search_missed& search) const {
+  if (!is_remote(search.next) || search.next >= context_.tier().end)
+    return false;
+  auto rest = search; // the local log has lost records to the store meanwhile
+  rest.next = local().log_start();
+  ask_store(remote_search_order{stored(), rest, context_.self}, search.tag, search.reply_to);
+  return true;
+}
+
+partition_client tiered_log::search_remote_max_timestamp(const list_offset_request& request) const {
+  auto known = local().max_timestamp(replica_.readable_end(request.read_committed), replica_.accepted_end()).known;
+  if (!may_be_remote(known ? known->timestamp : no_timestamp))
+    return request.reply_to;
+  const partition_client both = context_.self->spawn(later_record, request.reply_to);
+  ask_store(remote_max_timestamp_order{stored(), request.tag, both}, request.tag, both);
+  return both;
+}
+
+} // namespace troupe

@@ -1,0 +1,59 @@
+// The whole log of a partition that uses the object store: the local log, and below it what only the store has. It
+// also removes the local records that the store has made unnecessary.
+#pragma once
+
+#include "actors/partition/log/local_replica.hpp"
+#include "actors/tier/tier_service.hpp"
+
+namespace troupe {
+
+class tiered_log final : public whole_log {
+public:
+  /// `replica` uses it from now on, until it is destroyed.
+  tiered_log(const partition_context& context, local_replica& replica);
+  tiered_log(const tiered_log&) = delete;
+  tiered_log& operator=(const tiered_log&) = delete;
+  ~tiered_log() override { replica_.set_whole(nullptr); }
+
+  offset start() const override;
+  std::optional<remote_range> remote() const override;
+  bool outlasts_local() const override { return context_.is_tiered(); }
+  offset removable_end() const override;
+  bool evict_local(offset end) const override;
+  std::string_view deletion_cause() const override;
+  bool knows_end_of(leader_epoch epoch) const override;
+  storage::epoch_end end_offset_for(leader_epoch epoch) const override;
+  leader_epoch epoch_at(offset at) const override;
+  bool has_committed(producer_id producer, offset first) const override;
+  void fetch_remote(const fetch_request& request, fetch_reply reply) const override;
+  bool search_remote(const search_missed& search) const override;
+  bool resume_remote_search(const search_missed& search) const override;
+  partition_client search_remote_max_timestamp(const list_offset_request& request) const override;
+
+  tier::remote_log stored() const { return {context_.role.state.tier, manifest_}; }
+  /// The manifest of the current tier state, or null. Without it, epochs below the local log are unknown.
+  void set_manifest(tier::manifest_ptr committed) { manifest_ = std::move(committed); }
+  /// While the store lacks what it should have, the local records stay.
+  void doubt_store(bool doubts) { doubts_store_ = doubts; }
+  /// Removes what the metadata say is deleted, and uploaded segments while the disk is filling.
+  void trim_local(bool leads);
+  /// The disk is filling, and the oldest segment is worth removing but not wholly uploaded.
+  bool awaits_upload_for_space() const;
+
+private:
+  bool is_remote(offset at) const { return at >= start() && at < local().log_start(); }
+  bool knows_remote_epochs() const { return manifest_ && !manifest_->epochs.empty() && context_.tier().is_tiered(); }
+  bool may_be_remote(timestamp_ms timestamp) const;
+  template <class Order>
+  void ask_store(Order order, request_tag tag, const partition_client& reply_to) const;
+  const storage::partition_log& local() const { return replica_.log(); }
+
+  const partition_context& context_;
+  local_replica& replica_;
+  tier::manifest_ptr manifest_;
+  bool doubts_store_ = false;
+  offset tiered_end_;            ///< at the last trim_local()
+  std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before another segment goes
+};
+
+} // namespace troupe
