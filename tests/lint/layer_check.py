@@ -10,7 +10,8 @@ import re
 import sys
 import tempfile
 
-from rooms import HEADER_ONLY, OPT_IN, OUTSIDE, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of
+from rooms import (FEATURE_HEADERS, FEATURE_WORDS, FEATURES, HEADER_ONLY, OPT_IN, OUTSIDE, PARTITION, PLAIN_PATHS, ROOMS,
+                   SERVER_ONLY, USERS, allowed, may_link, room_of)
 from runtime_rules import plain_structs, violations
 
 SOURCES = (".cpp", ".hpp")
@@ -117,6 +118,29 @@ def check_includes(root, declared):
     return problems
 
 
+def feature_of(path):
+    """The folder below FEATURES that has the file, or None."""
+    match = re.match(FEATURES + r"/(\w+)/", path)
+    return match and match.group(1)
+
+
+def check_features(root):
+    problems = []
+    for path in (path for path in files(root, SOURCES) if inside(path, [PARTITION])):
+        text, found = read(root, path), {}
+        if inside(path, PLAIN_PATHS):
+            for match in re.finditer(FEATURE_WORDS, text, re.I):
+                found[line_of(text, match.start())] = f"the partition's core names a feature: '{match.group()}'"
+        for match in INCLUDE.finditer(text):
+            header, line = match.group(2), line_of(text, match.start())
+            if not inside(path, [FEATURES]) and header.startswith(FEATURE_HEADERS):
+                found[line] = f"the partition's core includes a feature: {header}"
+            elif feature_of(path) and feature_of(header) not in (None, feature_of(path)):
+                found[line] = f"one feature includes another: {header}"
+        problems += [f"{path}:{line}: {what}; use partition_feature" for line, what in sorted(found.items())]
+    return problems
+
+
 def check_runtime_rules(root):
     texts = {path: read(root, path) for path in files(root, SOURCES) if not inside(path, USERS)}
     plain = plain_structs(texts.values())
@@ -135,7 +159,7 @@ def check(root):
             for other in others:
                 if other not in ROOMS or not may_link(room, other):
                     problems.append(f"{path}: {room} may not depend on {other}")
-    return problems + check_includes(root, declared) + check_public(root) + check_runtime_rules(root)
+    return problems + check_includes(root, declared) + check_public(root) + check_features(root) + check_runtime_rules(root)
 
 
 def plant(root, path, text):
@@ -156,6 +180,10 @@ GOOD = {
     "runtime/wire/CMakeLists.txt": "troupe_library(runtime/wire SOURCES a.cpp DEPENDS runtime/base runtime/record LINK x)\n",
     "actors/kafka/a.hpp": '#include "caf/all.hpp"\n#include "runtime/wire/a.hpp"\n',
     "actors/partition/a.hpp": '#include <caf/all.hpp>\n',
+    "runtime/tier/a.hpp": "",
+    "actors/partition/reads/a.hpp": "case list_offset::latest_tiered: // at the frontier\n",
+    "actors/partition/features/tiering/a.hpp": '#include "actors/partition/reads/a.hpp"\n#include "runtime/tier/a.hpp"\n',
+    "actors/partition/features/a.cpp": '#include "actors/partition/features/tiering/a.hpp"\n',
     "actors/node/a.hpp": '#include "actors/kafka/a.hpp"\n#include "actors/partition/a.hpp"\n',
     "actors/client/producer_actor.hpp": "struct tick {\n  int round = 0; // of caf::actor\n};\nstruct retired {\n  caf::actor proxy;\n};\n",
     "actors/client/a.cpp": "self->delayed_send(self, f(1, 2), tick{1});\nif (cluster.run_until)\n  cluster.run_until(done);\n",
@@ -179,6 +207,11 @@ BAD = {
     "siblings": ("actors/kafka/b.cpp", '#include "actors/partition/a.hpp"\n'),
     "a handler and a log": ("actors/kafka/b.cpp", '#include "runtime/storage/a.hpp"\n'),
     "a partition and the wire": ("actors/partition/b.cpp", '#include "runtime/wire/a.hpp"\n'),
+    "a feature in the leader": ("actors/partition/leader/b.cpp", '#include "actors/partition/features/tiering/a.hpp"\n'),
+    "a feature in the manager": ("actors/partition/manager/b.cpp", '#include "actors/partition/features/tiering/a.hpp"\n'),
+    "a feature's module in the partition": ("actors/partition/b.hpp", '#include "runtime/tier/a.hpp"\n'),
+    "a feature's name in the log": ("actors/partition/log/b.cpp", "if (context_.is_tiered())\n"),
+    "a feature in another": ("actors/partition/features/mirror/b.cpp", '#include "actors/partition/features/tiering/a.hpp"\n'),
     "an actor in a command": ("cli/b.cpp", '#include "actors/kafka/a.hpp"\n'),
     "a header that is not one of the allowed": ("cli/b.cpp", '#include "actors/client/producer_actor.hpp"\n'),
     "tests from a room": ("runtime/base/b.cpp", '#include "tests/unit/runtime/wire/a.hpp"\n'),

@@ -133,6 +133,15 @@ OPT_IN = {
 HEADER_ONLY = {("runtime/metadata", "config/node_options.hpp"), ("actors/interface", "runtime/mirror/local_log.hpp"),
                ("actors/partition", "runtime/mirror/local_log.hpp")}
 
+# Optional features stay out of the core of actors/partition: see partition_feature.hpp. Only files in FEATURES may include a
+# feature's headers, and no feature's folder includes another's.
+PARTITION = "actors/partition"
+FEATURES = PARTITION + "/features"
+FEATURE_HEADERS = (FEATURES + "/", "actors/tier/", "runtime/mirror/", "runtime/registry/", "runtime/tier/")
+# The paths of a produce and a fetch do not even name one. latest_tiered is a constant of Kafka's ListOffsets.
+PLAIN_PATHS = [f"{PARTITION}/{name}" for name in ("follower", "leader", "log", "partition.cpp", "reads", "repair")]
+FEATURE_WORDS = r"(?<![a-z])(?<!latest_)tier|mirror|schema|write.cach|cached_topics"
+
 # These use the rooms; no room uses them.
 USERS = ["tests", "examples"]
 
