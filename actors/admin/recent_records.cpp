@@ -1,5 +1,6 @@
 #include "actors/admin/recent_records.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/record_view.hpp"
 
@@ -42,16 +43,6 @@ bool is_text(std::string_view data) {
   return true;
 }
 
-std::string hex(std::string_view data, std::size_t max_bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string out;
-  for (auto c : data.substr(0, max_bytes / 4)) {
-    out += digits[static_cast<unsigned char>(c) >> 4];
-    out += digits[static_cast<unsigned char>(c) & 15];
-  }
-  return out;
-}
-
 /// null, or what it is as text, or as hexadecimal digits, with its whole size.
 json to_json(const std::optional<shown_bytes>& data) {
   if (!data)
@@ -63,7 +54,7 @@ json to_json(const std::optional<shown_bytes>& data) {
   if (is_text(content))
     out["text"] = content;
   else
-    out["hex"] = hex(content, data->max_bytes);
+    out["hex"] = strings::hex(content.substr(0, data->max_bytes / 4));
   if (const auto& decoding = data->decoding; decoding && !decoding->error.empty())
     out["decode_error"] = decoding->error;
   else if (decoding)

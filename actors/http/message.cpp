@@ -1,5 +1,7 @@
 #include "actors/http/message.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -95,10 +97,8 @@ std::string http_request::media_type() const {
 }
 
 std::uint64_t http_request::number(const std::string& name, std::uint64_t otherwise, std::uint64_t max) const {
-  auto found = text(name);
-  std::uint64_t value = 0;
-  auto [end, wrong] = std::from_chars(found.data(), found.data() + found.size(), value);
-  return found.empty() || wrong != std::errc{} || end != found.data() + found.size() ? otherwise : std::min(value, max);
+  auto value = strings::to_number<std::uint64_t>(text(name));
+  return value ? std::min(*value, max) : otherwise;
 }
 
 std::string_view http_request::text(const std::string& name) const {
@@ -141,10 +141,6 @@ std::string response_head(const http_response& response, body_framing framing, b
   return out + "\r\n";
 }
 
-std::string lower_case(std::string_view text) {
-  std::string out{text};
-  std::transform(out.begin(), out.end(), out.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; });
-  return out;
-}
+std::string lower_case(std::string_view text) { return strings::lower(text); }
 
 } // namespace troupe::http

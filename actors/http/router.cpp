@@ -1,5 +1,7 @@
 #include "actors/http/router.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
 
 namespace troupe::http {
@@ -21,10 +23,7 @@ std::optional<path_parameters> match_path(std::string_view pattern, const http_r
 }
 
 std::string allow_header(const std::set<std::string>& methods) {
-  std::string list;
-  for (const auto& method : methods)
-    list.append(list.empty() ? "" : ", ").append(method).append(method == "GET" ? ", HEAD" : "");
-  return list;
+  return strings::join(methods, ", ", [](const auto& method) { return method == "GET" ? "GET, HEAD" : method; });
 }
 
 } // namespace troupe::http

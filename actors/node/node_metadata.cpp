@@ -10,6 +10,7 @@
 #include "actors/node/peer_directory.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <spdlog/spdlog.h>
@@ -100,9 +101,7 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
 }
 
 void log_awaited_nodes(const node_parts& parts) {
-  std::string voters;
-  for (auto& voter : parts.options.voters)
-    voters += (voters.empty() ? "" : ", ") + std::to_string(voter.node_id);
+  auto voters = strings::join(parts.options.voters, ", ", [](const auto& voter) { return voter.node_id; });
   if (voters.empty())
     spdlog::info("node: not ready yet: waiting for a node of the cluster to join");
   else if (parts.watch.cluster->get().empty() && voters == std::to_string(parts.options.node_id))

@@ -1,5 +1,6 @@
 #include "actors/remote/link_security.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/net/key_store.hpp"
 #include "runtime/wire/error_code.hpp"
@@ -59,9 +60,7 @@ void sasl_login::start(result<std::string> token, std::int64_t now_ns) {
   const std::string mechanism{name(settings_.mechanism)};
   ask<wire::sasl_handshake_response>(
       wire::sasl_handshake_request{mechanism}, [this, mechanism, first = *first](const auto& response) {
-        std::string enabled;
-        for (const auto& one : response.mechanisms)
-          enabled += (enabled.empty() ? "" : ", ") + one;
+        auto enabled = strings::join(response.mechanisms, ", ");
         if (response.error_code == 0)
           send_token(first);
         else if (response.error_code == wire::number(wire::error_code::illegal_sasl_state))

@@ -4,9 +4,9 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <future>
 #include <memory>
@@ -178,10 +178,8 @@ int bench_latency(const bench_arguments& arguments, const streams& to, admin_cli
 /// For an option that is a number: neither a word nor one without a bound.
 CLI::Validator between(double low, double high) {
   return CLI::Validator{[low, high](std::string& text) {
-                          double value = 0;
-                          auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-                          auto is_number = problem == std::errc{} && end == text.data() + text.size();
-                          return is_number && value >= low && value <= high
+                          auto value = strings::to_number<double>(text);
+                          return value && *value >= low && *value <= high
                                      ? std::string{}
                                      : "'" + text + "' is not a number from " + CLI::detail::to_string(low) + " to "
                                            + CLI::detail::to_string(high);

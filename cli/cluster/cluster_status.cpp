@@ -4,6 +4,7 @@
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 #include "config/text/quantity.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <algorithm>
 
@@ -26,9 +27,8 @@ std::string size_text(std::int64_t bytes) { return bytes_for_people(static_cast<
 
 /// "2 partitions have no leader: a/0, a/1"
 std::string tally_sentence(const partition_tally& tally, const std::string& one, const std::string& several) {
-  auto text = counted(tally.count, "partition") + (tally.count == 1 ? one : several) + ": ";
-  for (std::size_t i = 0; i < tally.examples.size(); ++i)
-    text += (i == 0 ? "" : ", ") + tally.examples[i];
+  auto text = counted(tally.count, "partition") + (tally.count == 1 ? one : several) + ": "
+              + strings::join(tally.examples, ", ");
   return static_cast<std::size_t>(tally.count) > tally.examples.size() ? text + ", ..." : text;
 }
 

@@ -5,6 +5,7 @@
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <algorithm>
 
@@ -13,10 +14,7 @@ namespace troupe::command {
 namespace {
 
 std::string names_of(const std::vector<quorum_member>& members) {
-  std::string text;
-  for (auto& member : members)
-    text += (text.empty() ? "" : ", ") + std::to_string(member.id);
-  return text.empty() ? "none" : text;
+  return members.empty() ? "none" : strings::join(members, ", ", &quorum_member::id);
 }
 
 std::string quorum_text(const cluster_view& view) {
@@ -31,9 +29,7 @@ std::string quorum_text(const cluster_view& view) {
 std::string tally_text(const partition_tally& tally) {
   if (tally.count == 0)
     return "none";
-  auto text = with_commas(static_cast<std::uint64_t>(tally.count)) + ": ";
-  for (std::size_t i = 0; i < tally.examples.size(); ++i)
-    text += (i == 0 ? "" : ", ") + tally.examples[i];
+  auto text = with_commas(static_cast<std::uint64_t>(tally.count)) + ": " + strings::join(tally.examples, ", ");
   return static_cast<std::size_t>(tally.count) > tally.examples.size() ? text + ", ..." : text;
 }
 

@@ -5,6 +5,7 @@
 #include "cli/consume/record_format.hpp"
 #include "config/node/data_directories.hpp"
 #include "config/text/quantity.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/directories/catalog.hpp"
 #include "runtime/record/compression.hpp"
@@ -37,9 +38,7 @@ std::vector<std::string> chosen_directories(const log_arguments& arguments, cons
   auto known = storage::read_file(storage::posix_file_system(), directories::catalog_path(chosen.front()), limits::gib)
                    .and_then(directories::decode_catalog)
                    .value_or(directories::catalog{});
-  std::string all;
-  for (const auto& entry : known)
-    all += (all.empty() ? "" : ",") + entry.path;
+  auto all = strings::join(known, ",", [](const auto& entry) { return entry.path; });
   if (known.size() > chosen.size())
     to.err << "This node has more data directories; to read all of them, give " << printable(all) << '\n';
   return chosen;

@@ -1,13 +1,13 @@
 #include "cli/produce/input_format.hpp"
 
 #include "runtime/base/input_file.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/text.hpp"
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
@@ -101,8 +101,7 @@ void normalize_fields(nlohmann::json& object, std::vector<std::string>& warnings
     if (std::ranges::find(known, field.key()) == known.end())
       others.push_back(field.key());
   for (const auto& name : others) {
-    auto lower = name;
-    std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    auto lower = strings::lower(name);
     if (std::ranges::find(known, lower) != known.end() && !object.contains(lower))
       object[lower] = std::move(object[name]);
     else

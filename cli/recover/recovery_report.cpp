@@ -2,6 +2,7 @@
 
 #include "cli/common/node_list_text.hpp"
 #include "cli/common/text_table.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -68,9 +69,7 @@ json risk_as_json(const recovery::partition_at_risk& one) {
 }
 
 std::string deletions_text(const replica_changes& changes) {
-  std::string directories;
-  for (const auto& one : changes.directories)
-    directories += (directories.empty() ? "" : ",") + printable(one);
+  auto directories = strings::join(changes.directories, ",", printable);
   auto advice = "To keep a copy, save " + directories
                 + " first. `troupe log dump DIR --topic-partition=ID --records`\n"
                   "prints a partition's records from it, and the newest ones with --journal.\n";

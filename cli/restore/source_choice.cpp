@@ -2,6 +2,7 @@
 
 #include "cli/common/moment.hpp"
 #include "cli/restore/topic_planning.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/writer_watch.hpp"
 
@@ -33,10 +34,8 @@ result<void> check_single_writer(const backup_reader& reader, const std::string&
 
 std::string clusters_text(std::vector<stored_cluster> clusters) {
   std::ranges::sort(clusters, std::greater{}, &stored_cluster::snapshot_at);
-  std::string text;
-  for (const auto& one : clusters)
-    text += (text.empty() ? "" : ", ") + one.id + " (snapshot of " + utc_text(one.snapshot_at) + ")";
-  return text;
+  return strings::join(clusters, ", ",
+                       [](const auto& one) { return one.id + " (snapshot of " + utc_text(one.snapshot_at) + ")"; });
 }
 
 } // namespace

@@ -3,10 +3,10 @@
 #include "cli/common/json.hpp"
 #include "config/text/text.hpp"
 #include "runtime/base/input_file.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/schema/limits.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <re2/re2.h>
 
@@ -81,9 +81,8 @@ result<subject_choice> parse_subject_choice(std::string_view text) {
   if (suffix == "latest") {
     choice = {std::string{text.substr(0, at)}, schema_client::latest_version};
   } else if (!suffix.empty() && suffix.find_first_not_of("-0123456789") == suffix.npos) {
-    std::int32_t number = 0;
-    auto [end, problem] = std::from_chars(suffix.data(), suffix.data() + suffix.size(), number);
-    if (problem != std::errc{} || end != suffix.data() + suffix.size() || number < 1)
+    auto number = strings::to_number<std::int32_t>(suffix).value_or(0);
+    if (number < 1)
       return fail(errc::invalid_argument, "'" + suffix + "' is not a version: use a number from 1, or latest");
     choice = {std::string{text.substr(0, at)}, number};
   }

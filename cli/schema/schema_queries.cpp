@@ -2,6 +2,7 @@
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/schema/schema_actions.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
 #include <ostream>
@@ -88,9 +89,8 @@ void print_versions(const std::vector<listed_version>& listed, bool is_json, std
                       {"deleted", is_deleted}});
       continue;
     }
-    std::string references;
-    for (const auto& reference : one.source.references)
-      references += (references.empty() ? "" : ", ") + reference.subject + '@' + std::to_string(reference.version);
+    auto references = strings::join(one.source.references, ", ",
+                                    [](const auto& to) { return to.subject + '@' + std::to_string(to.version); });
     table.row({one.subject, std::to_string(one.version) + (is_deleted ? " (deleted)" : ""), std::to_string(one.id),
                std::string{schema::name(one.source.type)}, references.empty() ? "-" : references});
   }

@@ -3,11 +3,11 @@
 #include "cli/common/outcome.hpp"
 #include "cli/tier/parallel.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/framing.hpp"
 #include "runtime/tier/history.hpp"
 
-#include <charconv>
 #include <future>
 #include <set>
 
@@ -48,8 +48,7 @@ result<void> try_each_parallel(std::size_t count, const std::function<result<voi
 
 void add_partition_folders(stored_topic& to, const std::string& cluster, const std::vector<std::string>& names) {
   for (const auto& name : names) {
-    std::int32_t number = -1;
-    std::from_chars(name.data(), name.data() + name.size(), number);
+    auto number = strings::to_number<std::int32_t>(name).value_or(-1);
     if (number < 0 || number >= limits::partitions_per_topic_max || std::to_string(number) != name)
       continue;
     auto index = static_cast<std::size_t>(number);

@@ -6,6 +6,7 @@
 #include "cli/common/text_table.hpp"
 #include "cli/topology/actor_call_command.hpp"
 #include "cli/topology/actor_recovery_command.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/topology/actor_status.hpp"
 
 #include <ostream>
@@ -57,9 +58,8 @@ std::string status_cell(const json& value) {
 }
 
 std::string column_title(std::string key) {
-  for (auto& letter : key)
-    letter = letter == '_' ? '-' : static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
-  return key;
+  std::ranges::replace(key, '_', '-');
+  return strings::upper(key);
 }
 
 /// The members of each object, up to last_error.

@@ -4,6 +4,7 @@
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
@@ -34,8 +35,7 @@ void print_transactions(const transaction_arguments& arguments, const streams& t
     }
     std::vector<std::string> heading, cells;
     for (const auto& field : row.items()) {
-      for (auto& c : heading.emplace_back(field.key()))
-        c = c == '_' ? '-' : static_cast<char>(std::toupper(c));
+      std::ranges::replace(heading.emplace_back(strings::upper(field.key())), '_', '-');
       std::string cell;
       for (const auto& part : field.value()) // a scalar yields itself, null nothing
         cell += (cell.empty() ? "" : " ") + (part.is_string() ? part.get<std::string>() : part.dump());

@@ -2,16 +2,12 @@
 
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/net/address.hpp"
 
 namespace troupe::config {
 
 namespace {
-
-void capitalize(std::string& text) {
-  for (auto& c : text)
-    c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-}
 
 void inherit(std::string& value, const std::string& fallback) {
   if (value.empty())
@@ -44,7 +40,7 @@ listener_options with_node_defaults(listener_options listener, const node_option
     inherit(listener.ssl_key_file, of_peers ? node.tls_key_file : node.ssl_key_file);
   }
   for (auto* word : {&listener.name, &listener.protocol, &listener.ssl_client_auth})
-    capitalize(*word);
+    *word = strings::upper(*word);
   return listener;
 }
 

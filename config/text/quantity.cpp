@@ -1,9 +1,9 @@
 #include "config/text/quantity.hpp"
 
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <array>
-#include <charconv>
 #include <span>
 
 namespace troupe::config {
@@ -105,11 +105,7 @@ std::string format_quantity(std::int64_t value, std::span<const unit> units) {
 std::optional<std::int64_t> parse_integer(std::string_view text) {
   if (text.starts_with('+'))
     text.remove_prefix(1);
-  std::int64_t value = 0;
-  auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (problem != std::errc{} || end != text.data() + text.size() || text.empty())
-    return std::nullopt;
-  return value;
+  return strings::to_number<std::int64_t>(text);
 }
 
 std::optional<std::int32_t> number_at_end(std::string_view name) {

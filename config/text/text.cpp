@@ -1,17 +1,22 @@
 #include "config/text/text.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
 
 #include <fnmatch.h>
 
 namespace troupe::config {
 
-std::string lower_case(std::string_view text) {
-  std::string lower{text};
-  for (auto& c : lower)
-    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return lower;
+std::string_view trim(std::string_view text) { return strings::trim(text, " \t\r"); }
+
+std::vector<std::string_view> split_trimmed(std::string_view text, char separator) {
+  auto parts = strings::split(text, separator);
+  std::ranges::transform(parts, parts.begin(), trim);
+  return parts;
 }
+
+std::string lower_case(std::string_view text) { return strings::lower(text); }
 
 std::string_view unquoted(std::string_view text) {
   text = trim(text);

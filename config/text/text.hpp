@@ -8,25 +8,10 @@
 
 namespace troupe::config {
 
-inline std::string_view trim(std::string_view text) {
-  auto is_blank = [](char c) { return c == ' ' || c == '\t' || c == '\r'; };
-  while (!text.empty() && is_blank(text.front()))
-    text.remove_prefix(1);
-  while (!text.empty() && is_blank(text.back()))
-    text.remove_suffix(1);
-  return text;
-}
+std::string_view trim(std::string_view text);
 
 /// Empty parts are kept.
-inline std::vector<std::string_view> split_trimmed(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  for (auto end = text.find(separator); end != text.npos; end = text.find(separator)) {
-    parts.push_back(trim(text.substr(0, end)));
-    text.remove_prefix(end + 1);
-  }
-  parts.push_back(trim(text));
-  return parts;
-}
+std::vector<std::string_view> split_trimmed(std::string_view text, char separator);
 
 std::string lower_case(std::string_view text);
 

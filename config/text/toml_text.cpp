@@ -3,6 +3,7 @@
 #include "config/text/text.hpp"
 #include "config/text/toml_limits.hpp"
 #include "runtime/base/secrets.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -18,14 +19,8 @@ constexpr std::size_t unreadable_lines_max = 20;
 constexpr std::size_t reparsed_max_bytes = 2'000'000;
 
 std::vector<std::string> split_lines(std::string_view text) {
-  std::vector<std::string> lines;
-  while (true) {
-    auto end = text.find('\n');
-    lines.emplace_back(text.substr(0, end));
-    if (end == std::string_view::npos)
-      return lines;
-    text.remove_prefix(end + 1);
-  }
+  auto lines = strings::split(text, '\n');
+  return {lines.begin(), lines.end()};
 }
 
 std::string join_lines(const std::vector<std::string>& lines) {

@@ -1,8 +1,7 @@
 #include "runtime/directories/catalog.hpp"
 
 #include "runtime/base/crc32c.hpp"
-
-#include <charconv>
+#include "runtime/base/strings.hpp"
 
 namespace troupe::directories {
 
@@ -21,12 +20,8 @@ std::string_view take_until(std::string_view& text, char separator) {
 
 template <class T>
 std::optional<T> take_number(std::string_view& line) {
-  auto word = take_until(line, ' ');
-  T value{};
-  auto [stop, failure] = std::from_chars(word.data(), word.data() + word.size(), value);
-  if (failure != std::errc{} || stop != word.data() + word.size() || value < 0)
-    return std::nullopt;
-  return value;
+  auto value = strings::to_number<T>(take_until(line, ' '));
+  return value >= 0 ? value : std::nullopt;
 }
 
 bool add_line(catalog& entries, std::string_view line) {

@@ -1,10 +1,10 @@
 #include "runtime/net/address.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <array>
-#include <charconv>
 
 #include <arpa/inet.h>
-#include <strings.h>
 
 namespace troupe::net {
 
@@ -22,10 +22,8 @@ std::optional<address> parse_address(std::string_view text) {
   if (colon == std::string_view::npos)
     return std::nullopt;
   auto host = text.substr(0, colon);
-  auto digits = text.substr(colon + 1);
-  std::uint16_t port = 0;
-  auto [end, problem] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (problem != std::errc{} || end != digits.data() + digits.size())
+  auto port = strings::to_number<std::uint16_t>(text.substr(colon + 1));
+  if (!port)
     return std::nullopt;
   if (host.starts_with('[') && host.ends_with(']'))
     host = host.substr(1, host.size() - 2);
@@ -33,7 +31,7 @@ std::optional<address> parse_address(std::string_view text) {
     return std::nullopt;
   if (host.empty() || host.find_first_of(" /,[]") != std::string_view::npos)
     return std::nullopt;
-  return address{std::string{host}, port};
+  return address{std::string{host}, *port};
 }
 
 std::optional<std::vector<address>> parse_addresses(std::string_view text) {
@@ -59,8 +57,7 @@ std::string written_address(std::string_view host, std::uint16_t port) {
 bool is_unspecified(std::string_view host) { return host.empty() || host == "0.0.0.0" || host == "::"; }
 
 bool is_loopback(std::string_view host) {
-  constexpr std::string_view local = "localhost";
-  if ((host.size() == local.size() && ::strncasecmp(host.data(), local.data(), local.size()) == 0) || host == "::1")
+  if (strings::equal_ignoring_case(host, "localhost") || host == "::1")
     return true;
   // A name such as 127.example.org is not an address.
   return host.starts_with("127.") && host.find_first_not_of("0123456789.") == std::string_view::npos;

@@ -1,5 +1,6 @@
 #include "runtime/net/subject.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
@@ -38,12 +39,9 @@ std::string dotted_number_of(const ASN1_OBJECT* attribute) {
 }
 
 std::string der_in_hex(const ASN1_STRING* value) {
-  constexpr std::string_view digits = "0123456789abcdef";
   unsigned char* der = nullptr;
   auto size = i2d_ASN1_PRINTABLE(value, &der);
-  std::string text = "#";
-  for (int i = 0; i < size; ++i)
-    text.append({digits[der[i] >> 4], digits[der[i] & 15]});
+  auto text = '#' + strings::hex({reinterpret_cast<const char*>(der), static_cast<std::size_t>(std::max(size, 0))});
   OPENSSL_free(der);
   return text;
 }
@@ -105,10 +103,8 @@ std::string java_name(const X509_NAME* subject) {
       components.push_back(java_attribute(entry));
     previous = X509_NAME_ENTRY_set(entry);
   }
-  std::string text;
-  for (auto one = components.rbegin(); one != components.rend(); ++one)
-    text.append(text.empty() ? "" : ",").append(*one);
-  return text;
+  std::ranges::reverse(components);
+  return strings::join(components, ",");
 }
 
 std::string openssl_name(const X509_NAME* subject) {

@@ -1,5 +1,6 @@
 #include "runtime/object_store/open_store.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/net/address.hpp"
 #include "runtime/object_store/blocking_store.hpp"
@@ -28,10 +29,8 @@ result<void> check_choice(const std::string& option, const std::string& value,
                           std::initializer_list<std::string_view> choices) {
   if (std::ranges::find(choices, value) != choices.end())
     return {};
-  std::string listed;
-  for (auto choice : choices)
-    listed.append(listed.empty() ? "" : ", ").append(choice);
-  return fail(errc::invalid_argument, option + " is '" + printable(value) + "': use one of " + listed);
+  return fail(errc::invalid_argument,
+              option + " is '" + printable(value) + "': use one of " + strings::join(choices, ", "));
 }
 
 result<void> check_server(const store_settings& settings) {

@@ -1,9 +1,8 @@
 #include "runtime/object_store/store_url.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/net/address.hpp"
 #include "runtime/object_store/object_store_checks.hpp"
-
-#include <cctype>
 
 namespace troupe::objects {
 
@@ -55,8 +54,7 @@ result<std::variant<directory_url, bucket_url>> parse_store_url(std::string_view
 result<endpoint_url> parse_endpoint(std::string_view url) {
   auto invalid = invalid_url("object_store_endpoint", url,
                              "use https://HOST[:PORT] or http://HOST[:PORT], without a bucket, path or credentials");
-  std::string text{without_trailing_slashes(url)};
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::tolower(c); });
+  auto text = strings::lower(without_trailing_slashes(url));
   std::string scheme = text.starts_with("https://") ? "https" : "http";
   if (!text.starts_with(scheme + "://"))
     return invalid;

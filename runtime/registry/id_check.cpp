@@ -1,4 +1,5 @@
 // The internal route by which a broker asks whether a schema belongs to a topic: the request, and its handler.
+#include "runtime/base/strings.hpp"
 #include "runtime/registry/id_validator.hpp"
 #include "runtime/registry/schema_loader.hpp"
 #include "runtime/schema/framing.hpp"
@@ -40,14 +41,15 @@ request claim_request(std::string_view topic, const schema_claim& claim) {
 route_result check_id(route_call& call) {
   if (!call.rules.is_internal)
     return refuse(api_code::no_route, "This route is only for brokers");
-  auto id = parse_integer(call.selector);
+  auto id = strings::to_number<std::int32_t>(call.selector);
   const auto* found =
       id ? call.state.find_id(*id) : call.state.find_guid(parse_digest(call.selector).value_or(digest{}));
   const std::string field{call.argument("field")};
   auto label = "the " + field + "'s schema " + (id ? "id " : "GUID ") + std::string{call.selector};
   if (!found)
     return check_response(label + " is not in the schema registry");
-  auto strategy = static_cast<subject_strategy>(parse_integer(call.argument("strategy")).value_or(0));
+  auto strategy =
+      static_cast<subject_strategy>(strings::to_number<std::int32_t>(call.argument("strategy")).value_or(0));
   auto suffix = field;
   if (strategy != subject_strategy::topic_name) {
     auto parsed = schema_loader{call.state}.load(*found);

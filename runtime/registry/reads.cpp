@@ -1,4 +1,5 @@
 // The GET routes for subjects, versions and ids.
+#include "runtime/base/strings.hpp"
 #include "runtime/registry/schema_loader.hpp"
 
 namespace troupe::registry {
@@ -7,7 +8,7 @@ namespace {
 
 /// The text in the `format` that the request asks for, or as it is stored if that does not apply or it does not parse.
 std::string formatted_text(const route_call& call, const stored_version& version) {
-  if (is_word(call.argument("format"), "serialized") && version.content->type == "PROTOBUF")
+  if (strings::equal_ignoring_case(call.argument("format"), "serialized") && version.content->type == "PROTOBUF")
     if (auto parsed = schema_loader{call.state}.load(version))
       return (*parsed)->serialized();
   return version.content->text;
@@ -39,7 +40,7 @@ outcome<const stored_version*> visible_schema(const route_call& call, const stor
 }
 
 outcome<const stored_version*> schema_with_id(const route_call& call) {
-  auto id = parse_integer(call.selector);
+  auto id = strings::to_number<std::int32_t>(call.selector);
   return visible_schema(call, id ? call.state.find_id(*id) : nullptr);
 }
 

@@ -1,4 +1,5 @@
 // The routes that take a schema: register, import, look up, and test compatibility.
+#include "runtime/base/strings.hpp"
 #include "runtime/registry/submission.hpp"
 
 namespace troupe::registry {
@@ -198,7 +199,8 @@ route_result test_compatibility(route_call& call) {
     auto version = call.selected_version(false);
     if (version)
       return problems_with(*call.state.effective_config(call.subject).level, *sent, {*version}, loader);
-    if (version.error().code == api_code::no_subject && parse_integer(call.selector).value_or(-1) == -1)
+    if (version.error().code == api_code::no_subject
+        && strings::to_number<std::int32_t>(call.selector).value_or(-1) == -1)
       return {}; // it would be the first version
     return refuse(std::move(version));
   };

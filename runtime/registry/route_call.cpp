@@ -1,10 +1,10 @@
 #include "runtime/registry/route_call.hpp"
 
 #include "runtime/base/limits.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 namespace troupe::registry {
 
@@ -38,17 +38,6 @@ std::string label_of(std::string_view subject, std::int32_t version) {
   return "version " + std::to_string(version) + " of subject " + cited(subject);
 }
 
-bool is_word(std::string_view text, std::string_view word) {
-  auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
-  return std::ranges::equal(text, word, {}, lower, lower);
-}
-
-std::optional<std::int32_t> parse_integer(std::string_view text) {
-  std::int32_t value = 0;
-  auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return problem == std::errc{} && end == text.data() + text.size() ? std::optional{value} : std::nullopt;
-}
-
 outcome<std::string> unqualified(std::string_view subject) {
   if (subject.starts_with(":.:") || subject.starts_with(":*:"))
     subject.remove_prefix(3);
@@ -79,10 +68,11 @@ std::string_view route_call::argument(const std::string& name) const {
   return found == what.query.end() ? std::string_view{} : found->second;
 }
 
-bool route_call::flag(const std::string& name) const { return is_word(argument(name), "true"); }
+bool route_call::flag(const std::string& name) const { return strings::equal_ignoring_case(argument(name), "true"); }
 
 page route_call::paging() const {
-  return {parse_integer(argument("offset")).value_or(0), parse_integer(argument("limit")).value_or(-1)};
+  return {strings::to_number<std::int32_t>(argument("offset")).value_or(0),
+          strings::to_number<std::int32_t>(argument("limit")).value_or(-1)};
 }
 
 outcome<json> route_call::body() const {
@@ -113,7 +103,8 @@ outcome<void> route_call::require_writable() const {
 }
 
 outcome<const stored_version*> route_call::selected_version(bool with_deleted) const {
-  auto number = is_word(selector, "latest") ? -1 : parse_integer(selector).value_or(0);
+  auto number =
+      strings::equal_ignoring_case(selector, "latest") ? -1 : strings::to_number<std::int32_t>(selector).value_or(0);
   if (number == 0 || number < -1)
     return refuse(api_code::invalid_version,
                   "Version " + cited(selector) + " is not valid: use a number from 1 to 2147483647, or 'latest'");

@@ -27,9 +27,6 @@ tl::unexpected<api_error> refuse(outcome<T>&& other) {
 std::string cited(std::string_view text);
 /// "version 2 of subject 'orders-value'"
 std::string label_of(std::string_view subject, std::int32_t version);
-/// In any letter case.
-bool is_word(std::string_view text, std::string_view word);
-std::optional<std::int32_t> parse_integer(std::string_view text);
 /// Without the qualifier of the default context. Error: invalid_subject for another context.
 outcome<std::string> unqualified(std::string_view subject);
 

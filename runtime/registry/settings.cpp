@@ -1,4 +1,5 @@
 // The routes below /config and /mode, for one subject or for all.
+#include "runtime/base/strings.hpp"
 #include "runtime/registry/route_call.hpp"
 
 namespace troupe::registry {
@@ -87,7 +88,7 @@ route_result set_mode(route_call& call) {
     return refuse(std::move(body));
   constexpr std::array modes{read_write_mode, read_only_mode, read_only_override_mode, import_mode};
   auto wanted = take_string(*body, "mode").value_or("").value_or("");
-  const auto* mode = std::ranges::find_if(modes, [&](auto one) { return is_word(one, wanted); });
+  const auto* mode = std::ranges::find_if(modes, [&](auto one) { return strings::equal_ignoring_case(one, wanted); });
   if (mode == modes.end())
     return refuse(api_code::invalid_mode,
                   "Invalid mode: set \"mode\" to READWRITE, READONLY, READONLY_OVERRIDE or IMPORT");

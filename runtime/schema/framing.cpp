@@ -1,5 +1,7 @@
 #include "runtime/schema/framing.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <charconv>
 
 namespace troupe::schema {
@@ -11,13 +13,11 @@ bool dash_precedes(std::size_t byte) noexcept { return byte == 4 || byte == 6 ||
 } // namespace
 
 std::string guid_text(std::string_view guid) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
   for (std::size_t i = 0; i < guid.size(); ++i) {
-    auto byte = static_cast<unsigned char>(guid[i]);
     if (dash_precedes(i))
       text += '-';
-    text += {digits[byte >> 4], digits[byte & 15]};
+    text += strings::hex(guid.substr(i, 1));
   }
   return text;
 }

@@ -1,12 +1,12 @@
 #include "runtime/schema_client/record_filter.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/schema/avro/logical.hpp"
 #include "runtime/schema/limits.hpp"
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <nlohmann/json.hpp>
 
 namespace troupe::schema_client {
@@ -24,24 +24,12 @@ constexpr std::array<std::pair<std::string_view, relation>, 7> relation_spelling
                                                                                    {"<", relation::less},
                                                                                    {">", relation::greater}}};
 
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
-
 /// Removes a first part `root` from the path.
 bool take_root(std::string_view& path, std::string_view root) {
   if (path.substr(0, path.find('.')) != root)
     return false;
   path.remove_prefix(std::min(root.size() + 1, path.size()));
   return true;
-}
-
-template <class Number>
-std::optional<Number> whole_text_as(std::string_view text) {
-  Number number{};
-  auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return problem == std::errc{} && end == text.data() + text.size() ? std::optional{number} : std::nullopt;
 }
 
 /// By JSON's grammar, so that a postcode such as 01234 is text.
@@ -56,7 +44,7 @@ std::partial_ordering compare_numbers(const std::string& a, const std::string& b
     auto magnitude = a.size() == b.size() ? a <=> b : a.size() <=> b.size();
     return a.starts_with('-') ? 0 <=> magnitude : magnitude;
   }
-  return whole_text_as<double>(a).value_or(0) <=> whole_text_as<double>(b).value_or(0);
+  return strings::to_number<double>(a).value_or(0) <=> strings::to_number<double>(b).value_or(0);
 }
 
 /// Timestamps with a time zone compare as instants, whatever their offsets and their digits after the point.
@@ -110,7 +98,7 @@ bool any_field_is_related(const nlohmann::json& node, std::string_view path, con
   };
   if (node.is_array()) {
     auto first = path.substr(0, path.find('.'));
-    if (auto index = whole_text_as<std::size_t>(first))
+    if (auto index = strings::to_number<std::size_t>(first))
       return *index < node.size() && descend(node[*index], first.size() + 1);
     return std::any_of(node.begin(), node.end(), [&](const nlohmann::json& element) { return descend(element, 0); });
   }
@@ -142,7 +130,7 @@ result<field_condition> field_condition::parse(std::string_view text) {
   auto at = std::min(text.find_first_of("=!<>"), text.size());
   const auto* spelling =
       std::ranges::find_if(relation_spellings, [&](auto& one) { return text.substr(at).starts_with(one.first); });
-  auto path = without_blanks(text.substr(0, at));
+  auto path = strings::trim(text.substr(0, at), " \t");
   if (spelling == relation_spellings.end() || path.empty())
     return refuse("write a field, one of = != < <= > >=, and a value, such as customer.country=DE");
   if (path.starts_with('.')) // as in jq
@@ -152,7 +140,7 @@ result<field_condition> field_condition::parse(std::string_view text) {
   field_condition made{.wanted = spelling->second};
   made.is_on_key = !take_root(path, "value") && take_root(path, "key");
   made.path = path;
-  auto literal = without_blanks(text.substr(at + spelling->first.size()));
+  auto literal = strings::trim(text.substr(at + spelling->first.size()), " \t");
   made.is_quoted = literal.size() >= 2 && literal.front() == literal.back() && literal.find_first_of("\"'") == 0;
   if (!made.is_quoted && literal.find_first_of("=<>~") == 0)
     return refuse("the operators are = != < <= > >=; quote a value that starts with such a character");

@@ -1,5 +1,6 @@
 #include "runtime/schema_client/transport.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/http_client.hpp"
 #include "runtime/security/text.hpp"
@@ -54,10 +55,9 @@ result<endpoint> http_endpoint(const std::string& url, const http_settings& sett
 result<std::vector<endpoint>> http_endpoints(const http_settings& settings) {
   std::vector<endpoint> endpoints;
   for (auto field : security::split_fields(settings.urls, ',')) {
-    auto first = field.find_first_not_of(" \t\r\n");
-    if (first == std::string_view::npos)
+    std::string url{strings::trim(field)};
+    if (url.empty())
       continue;
-    std::string url{field.substr(first, field.find_last_not_of(" \t\r\n") + 1 - first)};
     auto one = http_endpoint(url.find("://") == std::string::npos ? "http://" + url : url, settings);
     if (!one)
       return fail(std::move(one));

@@ -1,9 +1,9 @@
 #include "runtime/security/certificates.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/net/address.hpp"
 #include "runtime/security/openssl_handles.hpp"
 
-#include <charconv>
 #include <memory>
 
 #include <openssl/bio.h>
@@ -122,9 +122,7 @@ std::string node_uri(node_id node) { return std::string{uri_begin} + std::to_str
 std::optional<node_id> node_of_uri(std::string_view uri) {
   if (!uri.starts_with(uri_begin))
     return std::nullopt;
-  auto digits = uri.substr(uri_begin.size());
-  std::int32_t number = -1;
-  std::from_chars(digits.data(), digits.data() + digits.size(), number);
+  auto number = strings::to_number<std::int32_t>(uri.substr(uri_begin.size())).value_or(-1);
   node_id node{number};
   return number >= 0 && uri == node_uri(node) ? std::optional{node} : std::nullopt;
 }

@@ -1,8 +1,8 @@
 #include "runtime/security/principal_mapper.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
-#include <cctype>
 #include <clocale>
 #include <cwctype>
 
@@ -26,13 +26,8 @@ std::string rewrite_of(const std::string& replacement) {
   return rewrite;
 }
 
-std::string with_ascii_case(std::string text, const std::string& letter_case) {
-  if (!letter_case.empty())
-    for (auto& c : text) {
-      auto byte = static_cast<unsigned char>(c);
-      c = static_cast<char>(letter_case == "L" ? std::tolower(byte) : std::toupper(byte));
-    }
-  return text;
+std::string with_ascii_case(const std::string& text, const std::string& letter_case) {
+  return letter_case.empty() ? text : letter_case == "L" ? strings::lower(text) : strings::upper(text);
 }
 
 void append_utf8(std::string& text, std::uint32_t code_point) {

@@ -2,8 +2,7 @@
 
 #include "runtime/security/text.hpp"
 
-#include <cctype>
-
+#include "runtime/base/strings.hpp"
 #include "runtime/security/json_fields.hpp"
 #include <re2/re2.h>
 
@@ -11,12 +10,7 @@ namespace troupe::security {
 
 namespace {
 
-constexpr std::string_view property_blanks = " \t\f\r";
-
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(property_blanks), text.size()));
-  return text.substr(0, text.find_last_not_of(property_blanks) + 1);
-}
+std::string_view without_blanks(std::string_view text) { return strings::trim(text, " \t\f\r"); }
 
 std::string unescape_java(std::string_view text) {
   static const RE2 utf16_units{R"(((?:\\u[[:xdigit:]]{4})+))", RE2::Latin1};
@@ -57,9 +51,7 @@ property_map parse_properties(std::string_view text) {
     auto value = without_blanks(std::string_view{line}.substr(key.size()));
     if (value.starts_with('=') || value.starts_with(':'))
       value = without_blanks(value.substr(1));
-    for (auto& c : key)
-      c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    found[key] = {unescape_java(value), std::string{value}, number};
+    found[strings::lower(key)] = {unescape_java(value), std::string{value}, number};
   }
   return found;
 }

@@ -1,24 +1,18 @@
 #include "runtime/security/text.hpp"
 
 #include "runtime/base/input_file.hpp"
-
-#include <cctype>
+#include "runtime/base/strings.hpp"
 
 namespace troupe::security {
 
 std::vector<std::string_view> split_fields(std::string_view text, char separator) {
-  std::vector<std::string_view> fields;
-  for (std::size_t begin = 0; begin <= text.size(); begin += fields.back().size() + 1)
-    fields.push_back(text.substr(begin, text.find(separator, begin) - begin));
-  return fields;
+  return strings::split(text, separator);
 }
 
 bool is_same_name(std::string_view a, std::string_view b) {
   auto folded = [](std::string_view text) {
-    std::string letters;
-    for (auto c : text)
-      if (c != '-' && c != '_')
-        letters += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    auto letters = strings::lower(text);
+    std::erase_if(letters, [](char c) { return c == '-' || c == '_'; });
     return letters;
   };
   return folded(a) == folded(b);

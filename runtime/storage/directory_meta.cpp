@@ -1,8 +1,9 @@
 // The meta file of a data directory: short lines for people, the last one a checksum over those before it.
 #include "runtime/base/crc32c.hpp"
+#include "runtime/base/cursor.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/storage/data_directory.hpp"
 
-#include <charconv>
 #include <map>
 
 namespace troupe::storage {
@@ -16,32 +17,16 @@ constexpr std::string_view leveled_format = "2 metadata.version=";
 constexpr std::size_t meta_max_bytes = 64 * limits::kib;
 
 std::string meta_checksum_line(std::string_view lines) {
-  constexpr char digits[] = "0123456789abcdef";
-  auto checksum = crc32c(lines);
-  std::string text = "checksum ";
-  for (int shift = 28; shift >= 0; shift -= 4)
-    text += digits[(checksum >> shift) & 15];
-  return text + "\n";
-}
-
-template <class T>
-std::optional<T> meta_number(std::string_view text) {
-  T value{};
-  auto [stop, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (failure != std::errc{} || stop != text.data() + text.size())
-    return std::nullopt;
-  return value;
+  char checksum[4];
+  store_be(checksum, crc32c(lines));
+  return "checksum " + strings::hex({checksum, sizeof checksum}) + "\n";
 }
 
 std::map<std::string_view, std::string_view> meta_fields(std::string_view lines) {
   std::map<std::string_view, std::string_view> fields;
-  while (!lines.empty()) {
-    auto line = lines.substr(0, lines.find('\n'));
-    lines.remove_prefix(std::min(lines.size(), line.size() + 1));
-    auto space = line.find(' ');
-    if (space != std::string_view::npos)
+  for (auto line : strings::split(lines, '\n'))
+    if (auto space = line.find(' '); space != std::string_view::npos)
       fields[line.substr(0, space)] = line.substr(space + 1);
-  }
   return fields;
 }
 
@@ -68,18 +53,18 @@ result<directory_meta> decode_meta(std::string_view file) {
   if (last == std::string_view::npos || file.substr(last) != meta_checksum_line(file.substr(0, last)))
     return fail(errc::corrupt, "checksum mismatch");
   auto fields = meta_fields(file.substr(meta_title.size(), last - meta_title.size()));
-  auto format = meta_number<std::uint32_t>(fields["format"]);
+  auto format = strings::to_number<std::uint32_t>(fields["format"]);
   std::int16_t level = 0;
   if (fields["format"].starts_with(leveled_format))
-    level = meta_number<std::int16_t>(fields["format"].substr(leveled_format.size())).value_or(0);
+    level = strings::to_number<std::int16_t>(fields["format"].substr(leveled_format.size())).value_or(0);
   if (format != meta_format && level <= 0)
     return fail(errc::wrong_format, "the directory has format " + std::string{fields["format"]}
                                         + ", this program knows " + std::to_string(meta_format));
-  auto node = meta_number<std::int32_t>(fields["node"]);
+  auto node = strings::to_number<std::int32_t>(fields["node"]);
   auto id = topic_id::parse(fields["directory"]);
   if (!node || !id)
     return fail(errc::corrupt, "invalid content");
-  auto epoch = meta_number<std::int64_t>(fields["epoch"]).value_or(0); // files of before have none
+  auto epoch = strings::to_number<std::int64_t>(fields["epoch"]).value_or(0); // files of before have none
   return directory_meta{std::string{fields["cluster"]}, node_id{*node}, id->bytes, epoch, level,
                         fields["role"] == "extra"};
 }

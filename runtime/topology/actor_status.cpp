@@ -1,5 +1,7 @@
 #include "runtime/topology/actor_status.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
 #include <set>
 
@@ -134,12 +136,9 @@ nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
       last_error = status.last_error;
   }
   nodes.erase("");
-  std::string state;
-  for (auto& one : states)
-    state += (state.empty() ? "" : ",") + one;
   return {{"name", actor.name},
           {"type", actor.type},
-          {"state", state},
+          {"state", strings::join(states, ",")},
           {"nodes", nodes},
           {"lag", lags ? json(total_lag) : json()},
           {"restarts", restarts},

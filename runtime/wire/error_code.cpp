@@ -1,8 +1,8 @@
 #include "runtime/wire/error_code.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/wire/error_pairs.hpp"
 
 #include <array>
-#include <cctype>
 #include <string_view>
 
 namespace troupe::wire {
@@ -41,12 +41,7 @@ const error_code_entry* find_error_code(error_code code) noexcept {
 
 std::string name(error_code code) {
   auto* entry = find_error_code(code);
-  if (!entry)
-    return "ERROR_" + std::to_string(number(code));
-  std::string text{entry->name};
-  for (auto& c : text)
-    c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return text;
+  return entry ? strings::upper(entry->name) : "ERROR_" + std::to_string(number(code));
 }
 
 bool is_retriable(error_code code) noexcept {

@@ -1,8 +1,7 @@
 #include "actors/admin/console/api.hpp"
 
 #include "actors/admin/access_control.hpp"
-
-#include <cctype>
+#include "runtime/base/strings.hpp"
 
 namespace troupe::admin {
 
@@ -11,9 +10,7 @@ bool api_call::allows(metadata::acl_operation operation, metadata::acl_resource 
 }
 
 bool api_call::matches_filter(std::string_view name) const {
-  auto filter = arguments.text("filter");
-  auto is_same = [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); };
-  return filter.empty() || !std::ranges::search(name, filter, is_same).empty();
+  return strings::lower(name).find(strings::lower(arguments.text("filter"))) != std::string::npos;
 }
 
 route_match find_route(const http_request& request) {

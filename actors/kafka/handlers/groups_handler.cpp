@@ -3,6 +3,7 @@
 #include "actors/kafka/handlers/group_operation.hpp"
 #include "actors/kafka/handlers/transaction_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/coordinator/shard.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -22,15 +23,10 @@ namespace {
 /// From this version on a group that is not there is an error.
 constexpr wire::api_version unknown_group_is_error_since = 6;
 
-bool same_word(std::string_view a, std::string_view b) {
-  auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [&](char x, char y) { return lower(x) == lower(y); });
-}
-
 /// Whether a filter lets it pass; an empty one does with everything.
 bool passes(const std::vector<std::string>& filter, std::string_view word) {
   return filter.empty() || std::any_of(filter.begin(), filter.end(), [&](auto& wanted) {
-           return same_word(metadata::trimmed(wanted), word);
+           return strings::equal_ignoring_case(metadata::trimmed(wanted), word);
          });
 }
 

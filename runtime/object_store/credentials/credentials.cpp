@@ -1,5 +1,6 @@
 #include "runtime/object_store/credentials/credentials.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/json_fields.hpp"
 #include "runtime/security/text.hpp"
@@ -15,11 +16,7 @@ namespace {
 
 using security::is_same_name;
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r";
-  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
-}
+std::string_view trimmed(std::string_view text) { return strings::trim(text, " \t\r"); }
 
 /// Without a comment after it, and without quotes.
 std::string ini_value(std::string_view text) {

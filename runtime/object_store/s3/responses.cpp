@@ -1,9 +1,8 @@
 #include "runtime/object_store/s3/responses.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/object_store/object_store_checks.hpp"
-
-#include <charconv>
 
 #include <pugixml.hpp>
 
@@ -14,12 +13,6 @@ namespace {
 tl::unexpected<error> not_s3() {
   return fail(errc::invalid_config, "the response is not that of an S3 bucket: check object_store_endpoint and "
                                     "object_store_addressing");
-}
-
-std::optional<std::uint64_t> parse_size(std::string_view text) {
-  std::uint64_t size = 0;
-  auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), size);
-  return problem == std::errc{} && end == text.data() + text.size() ? std::optional{size} : std::nullopt;
 }
 
 result<pugi::xml_node> load_root(pugi::xml_document& document, std::string_view xml, const char* name) {
@@ -38,7 +31,8 @@ result<bytes> read_range(const http_outcome& response, byte_range range) {
     return range_ignored();
   auto returned = response.header("content-range");
   auto slash = std::min(returned.find('/'), returned.size());
-  if (auto total = parse_size(std::string_view{returned}.substr(std::min(slash + 1, returned.size()))))
+  if (auto total =
+          strings::to_number<std::uint64_t>(std::string_view{returned}.substr(std::min(slash + 1, returned.size()))))
     if (auto within = check_range("the object", range, *total); !within)
       return fail(std::move(within));
   auto wanted = "bytes " + std::to_string(range.position) + '-' + std::to_string(range.position + range.size_bytes - 1);
@@ -57,7 +51,7 @@ result<listing_page> parse_listing(std::string_view xml) {
     return fail(std::move(root));
   listing_page page;
   for (auto entry : root->children("Contents")) {
-    auto size = parse_size(entry.child_value("Size"));
+    auto size = strings::to_number<std::uint64_t>(entry.child_value("Size"));
     if (!size || !entry.child("Key"))
       return fail(errc::malformed, "the listing has an object without a key or size");
     page.objects.push_back({entry.child_value("Key"), *size});

@@ -2,6 +2,7 @@
 
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/http_client.hpp"
 #include "runtime/security/openssl_handles.hpp"
@@ -13,14 +14,6 @@
 namespace troupe::objects {
 
 namespace {
-
-std::string hex_of(std::string_view data) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (auto byte : data)
-    text += {digits[static_cast<unsigned char>(byte) >> 4], digits[static_cast<unsigned char>(byte) & 15]};
-  return text;
-}
 
 std::string compact_time(std::int64_t now_ms) {
   std::time_t seconds = now_ms / 1'000;
@@ -48,7 +41,9 @@ std::string encode_query(const query_map& query) {
   return text;
 }
 
-std::string sha256_text(std::string_view data) { return hex_of(security::digest(security::scram_hash::sha_256, data)); }
+std::string sha256_text(std::string_view data) {
+  return strings::hex(security::digest(security::scram_hash::sha_256, data));
+}
 
 result<std::string> content_md5(const std::vector<bytes>& content) {
   std::unique_ptr<EVP_MD_CTX, security::freed_by<EVP_MD_CTX_free>> context{EVP_MD_CTX_new()};
@@ -92,7 +87,7 @@ header_map sign(request_head request, const credentials& keys, const std::string
   }
   auto signature = hmac_sha256(key, "AWS4-HMAC-SHA256\n" + time + '\n' + scope + '\n' + sha256_text(canonical));
   headers["authorization"] = "AWS4-HMAC-SHA256 Credential=" + keys.key_id + '/' + scope + ", SignedHeaders=" + names
-                             + ", Signature=" + hex_of(signature);
+                             + ", Signature=" + strings::hex(signature);
   return std::move(headers);
 }
 

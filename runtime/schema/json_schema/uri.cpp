@@ -1,5 +1,7 @@
 #include "runtime/schema/json_schema/uri.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <charconv>
 
 namespace troupe::schema::json_schema {
@@ -32,10 +34,8 @@ std::string without_dot_segments(std::string_view path) {
 
 const json::value* follow_token(const json::value& at, std::string_view token) {
   if (at.is(json::kind::array)) {
-    std::size_t index = 0;
-    auto [end, problem] = std::from_chars(token.data(), token.data() + token.size(), index);
-    auto is_index = problem == std::errc{} && end == token.data() + token.size();
-    return is_index && index < at.items.size() ? &at.items[index] : nullptr;
+    auto index = strings::to_number<std::size_t>(token);
+    return index && *index < at.items.size() ? &at.items[*index] : nullptr;
   }
   std::string key;
   for (std::size_t i = 0; i < token.size(); ++i) {

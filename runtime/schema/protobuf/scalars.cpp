@@ -1,5 +1,6 @@
 #include "runtime/schema/protobuf/scalars.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/schema/json/number.hpp"
 #include "runtime/schema/protobuf/well_known.hpp"
 
@@ -26,12 +27,8 @@ std::optional<json::number> number_in(const json::value& source) {
 template <class Integer>
 std::optional<std::uint64_t> integer_bits(const json::value& source) {
   const auto number = number_in(source);
-  const auto text = number ? number->to_text() : "";
-  Integer integer = 0;
-  auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), integer);
-  if (code != std::errc{} || end != text.data() + text.size())
-    return std::nullopt;
-  return static_cast<std::uint64_t>(integer);
+  const auto integer = strings::to_number<Integer>(number ? number->to_text() : "");
+  return integer ? std::optional{static_cast<std::uint64_t>(*integer)} : std::nullopt;
 }
 
 template <class Real, class Bits>

@@ -2,8 +2,8 @@
 
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
+#include "runtime/base/strings.hpp"
 
-#include <charconv>
 #include <cstring>
 
 namespace troupe::storage {
@@ -39,20 +39,12 @@ bool is_intact_block(std::string_view block, std::uint64_t magic) noexcept {
 } // namespace
 
 std::string journal_file_name(journal_file_number number) {
-  auto digits = std::to_string(number.value());
-  auto zeros = digits.size() < journal_name_digits ? journal_name_digits - digits.size() : 0;
-  return std::string(zeros, '0') + digits + std::string{journal_suffix};
+  return strings::zero_padded(std::to_string(number.value()), journal_name_digits).append(journal_suffix);
 }
 
 std::optional<journal_file_number> parse_journal_file_name(std::string_view name) {
-  if (!name.ends_with(journal_suffix))
-    return std::nullopt;
-  std::uint64_t number = 0;
-  auto digits = name.substr(0, name.size() - journal_suffix.size());
-  auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (parsed.ec != std::errc{} || number == 0 || journal_file_name(journal_file_number{number}) != name)
-    return std::nullopt;
-  return journal_file_number{number};
+  journal_file_number number{strings::to_number<std::uint64_t>(name.substr(0, name.find('.'))).value_or(0)};
+  return number.value() != 0 && journal_file_name(number) == name ? std::optional{number} : std::nullopt;
 }
 
 std::string journal_mark_path(const std::string& directory) { return directory + "/mark"; }

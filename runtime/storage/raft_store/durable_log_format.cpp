@@ -2,8 +2,8 @@
 
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
+#include "runtime/base/strings.hpp"
 
-#include <charconv>
 #include <cstring>
 
 namespace troupe::storage {
@@ -41,20 +41,12 @@ void put_checksum(std::string& content) {
 } // namespace
 
 std::string durable_segment_name(std::uint64_t number) {
-  auto digits = std::to_string(number);
-  auto zeros = digits.size() < durable_name_digits ? durable_name_digits - digits.size() : 0;
-  return std::string(zeros, '0') + digits + std::string{durable_segment_suffix};
+  return strings::zero_padded(std::to_string(number), durable_name_digits).append(durable_segment_suffix);
 }
 
 std::optional<std::uint64_t> parse_durable_segment_name(std::string_view name) {
-  if (!name.ends_with(durable_segment_suffix))
-    return std::nullopt;
-  std::uint64_t number = 0;
-  auto digits = name.substr(0, name.size() - durable_segment_suffix.size());
-  auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (parsed.ec != std::errc{} || number == 0 || durable_segment_name(number) != name)
-    return std::nullopt;
-  return number;
+  auto number = strings::to_number<std::uint64_t>(name.substr(0, name.find('.'))).value_or(0);
+  return number != 0 && durable_segment_name(number) == name ? std::optional{number} : std::nullopt;
 }
 
 void encode(const durable_segment_header& header, char* block) noexcept {

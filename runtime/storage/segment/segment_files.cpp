@@ -1,6 +1,6 @@
 #include "runtime/storage/segment/segment_files.hpp"
 
-#include <charconv>
+#include "runtime/base/strings.hpp"
 
 namespace troupe::storage {
 
@@ -9,18 +9,8 @@ namespace {
 constexpr std::size_t base_offset_digits = 20;
 
 std::string file_stem(segment_name name) {
-  auto digits = std::to_string(name.base.value());
-  auto stem = std::string(base_offset_digits - digits.size(), '0') + digits;
+  auto stem = strings::zero_padded(std::to_string(name.base.value()), base_offset_digits);
   return name.revision == 0 ? stem : stem + "." + std::to_string(name.revision);
-}
-
-/// All of `text` is one number.
-template <class Number>
-std::optional<Number> parse_number(std::string_view text) {
-  Number value = 0;
-  auto* end = text.data() + text.size();
-  auto [stop, failure] = std::from_chars(text.data(), end, value);
-  return failure == std::errc{} && stop == end ? std::optional{value} : std::nullopt;
 }
 
 } // namespace
@@ -53,13 +43,13 @@ std::optional<segment_name> segment_of_file(std::string_view file_name, std::str
   if (file_name.size() < base_offset_digits + suffix.size() || !file_name.ends_with(suffix))
     return std::nullopt;
   file_name.remove_suffix(suffix.size());
-  auto base = parse_number<std::int64_t>(file_name.substr(0, base_offset_digits));
+  auto base = strings::to_number<std::int64_t>(file_name.substr(0, base_offset_digits));
   if (!base || *base < 0)
     return std::nullopt;
   auto rest = file_name.substr(base_offset_digits);
   if (rest.empty())
     return segment_name{offset{*base}};
-  auto revision = rest.front() == '.' ? parse_number<std::uint32_t>(rest.substr(1)) : std::nullopt;
+  auto revision = rest.front() == '.' ? strings::to_number<std::uint32_t>(rest.substr(1)) : std::nullopt;
   if (!revision || *revision == 0 || rest[1] == '0')
     return std::nullopt;
   return segment_name{offset{*base}, *revision};

@@ -1,10 +1,10 @@
 #include "runtime/storage/segment/segment_scan.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/storage/segment/salvaging_source.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 
 namespace troupe::storage {
@@ -16,11 +16,8 @@ constexpr std::size_t scan_chunk_bytes = 4 * limits::mib;
 constexpr std::int64_t cut_max = 100'000;
 
 std::optional<partition_id> parse_partition(std::string_view text) {
-  std::int32_t number = 0;
-  auto [stop, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (failure != std::errc{} || stop != text.data() + text.size() || number < 0)
-    return std::nullopt;
-  return partition_id{number};
+  auto number = strings::to_number<std::int32_t>(text);
+  return number >= 0 ? std::optional{partition_id{*number}} : std::nullopt;
 }
 
 /// What the segments up to here add up to.
