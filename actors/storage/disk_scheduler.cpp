@@ -1,6 +1,6 @@
 #include "actors/storage/disk_scheduler.hpp"
 
-#include "actors/storage/io_threads.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/storage/scheduling/background_window.hpp"
 #include "runtime/storage/scheduling/bypass_policy.hpp"
 

@@ -1,7 +1,7 @@
 // Checks the source's topics, their configs and their first records.
 #include "cli/link/check_steps.hpp"
 #include "cli/link/log_reader.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"

@@ -1,7 +1,7 @@
 // Compares the records of all partitions of a link, several at a time.
 #include "cli/link/log_comparison.hpp"
 #include "cli/link/verify_steps.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 
 #include <mutex>
 

@@ -2,7 +2,7 @@
 
 #include "cli/common/outcome.hpp"
 #include "cli/restore/actor_state.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 
 namespace troupe::command {

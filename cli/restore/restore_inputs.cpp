@@ -8,7 +8,7 @@
 #include "cli/restore/topic_planning.hpp"
 #include "cli/tier/cluster_store.hpp"
 #include "cli/tier/folder_use.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <troupe/security_admin.hpp>

@@ -2,7 +2,7 @@
 
 #include "cli/common/outcome.hpp"
 #include "cli/link/log_reader.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"

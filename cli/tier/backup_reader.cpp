@@ -1,7 +1,7 @@
 #include "cli/tier/backup_reader.hpp"
 
 #include "cli/common/outcome.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/object_store/blocking_store.hpp"

@@ -2,7 +2,7 @@
 
 #include "cli/common/outcome.hpp"
 #include "cli/tier/backup_reader.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/history.hpp"
 

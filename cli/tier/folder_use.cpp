@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/tier_admin.hpp"
 #include "cli/common/outcome.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 
 namespace troupe::command {
 

@@ -1,7 +1,7 @@
 #include "cli/tier/partition_check.hpp"
 
 #include "cli/common/outcome.hpp"
-#include "cli/tier/parallel.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 
 #include <mutex>

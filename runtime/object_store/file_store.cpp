@@ -1,7 +1,7 @@
 #include "runtime/object_store/file_store.hpp"
 
+#include "runtime/base/worker_pool.hpp"
 #include "runtime/object_store/object_directory.hpp"
-#include "runtime/object_store/worker_pool.hpp"
 
 namespace troupe::objects {
 

@@ -2,7 +2,6 @@
 
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/user_connection.hpp"
-#include "actors/interface/threads.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/security/quota.hpp"
@@ -11,8 +10,6 @@ namespace troupe::admin {
 
 namespace {
 
-constexpr std::size_t console_threads_max = 4;
-constexpr std::size_t console_queue_max = 64;
 /// With a write's timeout, less than http_limits::handler_ms: a change does not start after its client was given up.
 constexpr std::chrono::seconds console_queue_timeout{4};
 constexpr admin_client_options console_write_options{.timeout_ms = 8'000};
@@ -52,16 +49,6 @@ std::optional<http_response> check_quota(const console_request& request) {
 
 } // namespace
 
-console_service::~console_service() {
-  {
-    std::lock_guard lock{queue_mutex_};
-    is_stopping_ = true;
-  }
-  queue_changed_.notify_all();
-  for (auto& thread : threads_)
-    thread.join();
-}
-
 void console_service::submit(console_request request) {
   if (!request.environment.console || request.environment.phase->load() != node_phase::ready)
     return request.respond(refusal(503, "this node is starting or stopping"));
@@ -75,34 +62,6 @@ void console_service::submit(console_request request) {
   };
   if (!run(std::move(job)))
     respond(console_overloaded());
-}
-
-bool console_service::run(std::function<void()> job) {
-  std::lock_guard lock{queue_mutex_};
-  if (queue_.size() >= console_queue_max)
-    return false;
-  queue_.push_back(std::move(job));
-  if (threads_.size() < std::min(busy_ + queue_.size(), console_threads_max))
-    threads_.emplace_back([this] { work(); });
-  queue_changed_.notify_one();
-  return true;
-}
-
-void console_service::work() {
-  name_thread("console");
-  std::unique_lock lock{queue_mutex_};
-  while (true) {
-    queue_changed_.wait(lock, [this] { return is_stopping_ || !queue_.empty(); });
-    if (is_stopping_)
-      return;
-    auto job = std::move(queue_.front());
-    queue_.pop_front();
-    ++busy_;
-    lock.unlock();
-    std::exchange(job, nullptr)();
-    lock.lock();
-    --busy_;
-  }
 }
 
 http_response console_service::serve(const console_request& request) {

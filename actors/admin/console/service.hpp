@@ -6,13 +6,12 @@
 #include "actors/admin/http.hpp"
 #include "actors/http/site.hpp"
 #include "actors/interface/broker_view.hpp"
+#include "runtime/base/worker_pool.hpp"
 #include "runtime/security/principal.hpp"
 
 #include <chrono>
-#include <condition_variable>
-#include <deque>
 #include <functional>
-#include <thread>
+#include <mutex>
 
 namespace troupe::admin {
 
@@ -30,32 +29,22 @@ struct console_request {
   std::chrono::steady_clock::time_point received = std::chrono::steady_clock::now();
 };
 
+/// Its destructor drops the queued requests and waits for the running ones.
 class console_service {
 public:
-  console_service() = default;
-  /// Drops the queued requests and waits for the running ones.
-  ~console_service();
-
   void submit(console_request request);
   /// Runs any job that blocks. False if the queue is full.
-  bool run(std::function<void()> job);
+  bool run(std::function<void()> job) { return workers_.post(std::move(job)); }
 
 private:
-  void work();
   http_response serve(const console_request& request);
   /// Shared by all users, and collected at most once a second.
   std::shared_ptr<const cluster_stats> current_stats(const caf::actor& relay);
 
-  std::mutex queue_mutex_;
-  std::condition_variable queue_changed_;
-  std::deque<std::function<void()>> queue_;
-  std::vector<std::thread> threads_;
-  std::size_t busy_ = 0;
-  bool is_stopping_ = false;
-
   std::mutex stats_mutex_;
   std::shared_ptr<const cluster_stats> stats_;
   std::chrono::steady_clock::time_point stats_expiry_;
+  worker_pool workers_{"console", {.threads_max = 4, .waiting_max = 64}}; ///< last, since its jobs use the others
 };
 
 } // namespace troupe::admin

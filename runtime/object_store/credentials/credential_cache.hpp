@@ -2,8 +2,8 @@
 #pragma once
 
 #include "runtime/base/clock.hpp"
+#include "runtime/base/worker_pool.hpp"
 #include "runtime/object_store/credentials/credentials.hpp"
-#include "runtime/object_store/worker_pool.hpp"
 
 #include <mutex>
 

@@ -70,8 +70,10 @@ void s3_client::send(s3_request request, completion<void> done) {
   auto pending = std::make_shared<pending_request>(pending_request{std::move(request), std::move(done), timeout_ms_});
   auto& head = pending->request.head;
   head.headers["host"] = location_.host;
-  if (head.method == "PUT" || head.method == "POST")
-    return hashers_.post([this, pending] { hash_body(pending); });
+  if (head.method == "PUT" || head.method == "POST") {
+    hashers_.post([this, pending] { hash_body(pending); });
+    return;
+  }
   head.headers["x-amz-content-sha256"] = sha256_text("");
   attempt(pending, 0);
 }

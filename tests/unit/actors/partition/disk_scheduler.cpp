@@ -3,7 +3,7 @@
 
 #include "actors/storage/disk_scheduler.hpp"
 #include "actors/storage/flusher.hpp"
-#include "actors/storage/io_threads.hpp"
+#include "runtime/base/io_threads.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 #include "tests/unit/actors/partition/partition_workshop.hpp"

@@ -1,10 +1,10 @@
-#include "actors/storage/io_threads.hpp"
-
-#include "actors/interface/threads.hpp"
+#include "runtime/base/io_threads.hpp"
 
 #include <algorithm>
 #include <system_error>
 #include <utility>
+
+#include <pthread.h>
 
 namespace troupe {
 
@@ -21,7 +21,7 @@ io_threads::~io_threads() {
 void io_threads::run_all(std::size_t count, const std::function<void(std::size_t)>& task) {
   if (count == 0)
     return;
-  grow_to(std::min(count, concurrency) - 1);
+  grow_to(std::clamp<std::size_t>(threads_max_, 1, count) - 1);
   std::unique_lock lock{mutex_};
   task_ = &task;
   count_ = count;
@@ -36,7 +36,7 @@ void io_threads::grow_to(std::size_t count) {
   try {
     while (threads_.size() < count)
       threads_.emplace_back([this] {
-        name_thread("flusher-io");
+        pthread_setname_np(pthread_self(), name_);
         std::unique_lock lock{mutex_};
         while (!is_stopping_) {
           run_tasks(lock);
