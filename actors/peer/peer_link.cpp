@@ -1,6 +1,7 @@
 #include "actors/peer/peer_link.hpp"
 
 #include "actors/peer/peer_scribe.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/clock.hpp"
 
 #include <algorithm>
@@ -148,7 +149,7 @@ void peer_link_state::begin_round() {
 void peer_link_state::dial_later() {
   begin_round();
   auto& timeouts = environment_->timeouts;
-  retry_ms_ = std::clamp(retry_ms_ * 2, timeouts.retry_first_ms, timeouts.retry_last_ms);
+  retry_ms_ = next_backoff(retry_ms_, timeouts.retry_first_ms, timeouts.retry_last_ms);
   auto jitter_ms = static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(retry_ms_ / 2 + 1)));
   self_->delayed_send(self_, milliseconds{retry_ms_ + jitter_ms}, link_retry{++retry_});
 }

@@ -1,6 +1,7 @@
 #include "actors/peer/seed_dialer.hpp"
 
 #include "actors/peer/peer_link.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/clock.hpp"
 
 #include <algorithm>
@@ -96,7 +97,7 @@ void seed_dialer_state::failed(const std::string& why, bool turned_away) {
     return;
   }
   auto& timeouts = environment_->timeouts;
-  retry_ms_ = std::clamp(retry_ms_ * 2, timeouts.retry_first_ms, timeouts.retry_last_ms);
+  retry_ms_ = next_backoff(retry_ms_, timeouts.retry_first_ms, timeouts.retry_last_ms);
   dial_later(retry_ms_ + static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(retry_ms_ / 2 + 1))));
 }
 

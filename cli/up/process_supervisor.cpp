@@ -1,5 +1,6 @@
 #include "cli/up/process_supervisor.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/check.hpp"
 
 #include <algorithm>
@@ -133,11 +134,11 @@ void process_supervisor::start_later(std::size_t process, const std::string& why
   ++attempt.failures;
   if (!it.was_ready && attempt.failures >= attempts_max)
     return give_up(process, why + "; attempt " + std::to_string(attempt.failures), now_ms);
-  attempt.delay_ms = attempt.failures == 1 ? first_delay_ms : std::min(attempt.delay_ms * 2, longest_delay_ms);
+  auto delay_ms = doubled_backoff(attempt.failures - 1, first_delay_ms, longest_delay_ms);
   it.state = process_state::waiting;
-  it.start_due_ms = now_ms + attempt.delay_ms;
+  it.start_due_ms = now_ms + delay_ms;
   ++it.restarts;
-  tell(process, why + "; restarting in " + std::to_string(attempt.delay_ms) + " ms");
+  tell(process, why + "; restarting in " + std::to_string(delay_ms) + " ms");
 }
 
 void process_supervisor::give_up(std::size_t process, const std::string& why, std::int64_t now_ms) {

@@ -118,8 +118,7 @@ public:
 
 private:
   struct attempt {
-    int failures = 0; ///< in a row
-    std::int64_t delay_ms = 0;
+    int failures = 0;      ///< in a row
     bool was_told = false; ///< to stop
     bool was_killed = false;
   };

@@ -1,5 +1,7 @@
 #include "runtime/client/handout_ledger.hpp"
 
+#include "runtime/base/backoff.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -79,7 +81,7 @@ std::optional<std::int64_t> handout_ledger::overdue_at_ms() const noexcept {
 }
 
 std::int64_t handout_ledger::next_backoff_ms() noexcept {
-  backoff_ms_ = backoff_ms_ == 0 ? rules_.backoff_first_ms : std::min(backoff_ms_ * 2, rules_.backoff_max_ms);
+  backoff_ms_ = next_backoff(backoff_ms_, rules_.backoff_first_ms, rules_.backoff_max_ms);
   return backoff_ms_;
 }
 

@@ -1,5 +1,6 @@
 #include "runtime/mirror/partition_mirror.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/list_offset.hpp"
 #include "runtime/mirror/source_epochs.hpp"
 #include "runtime/record/thin_batch.hpp"
@@ -382,7 +383,7 @@ void partition_mirror::on_source_error(std::string problem, std::int64_t now_ms)
 
 void partition_mirror::back_off(std::string problem, std::int64_t now_ms) {
   problem_ = std::move(problem);
-  pause_ms_ = std::clamp(pause_ms_ * 2, retry_pause_min_ms, retry_pause_max_ms);
+  pause_ms_ = next_backoff(pause_ms_, retry_pause_min_ms, retry_pause_max_ms);
   retry_at_ms_ = now_ms + pause_ms_;
 }
 

@@ -1,5 +1,6 @@
 #include "runtime/mirror/source_routes.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/client/broker_errors.hpp"
 
 #include <algorithm>
@@ -44,7 +45,7 @@ bool source_routes::is_due(std::int64_t now_ms) const {
 }
 
 wire::metadata_request source_routes::request(const std::set<std::string>& topics) {
-  pause_ms_ = is_doubted_ ? std::clamp(pause_ms_ * 2, metadata_pause_min_ms, metadata_pause_max_ms) : 0;
+  pause_ms_ = is_doubted_ ? next_backoff(pause_ms_, metadata_pause_min_ms, metadata_pause_max_ms) : 0;
   is_doubted_ = false;
   is_asking_ = true;
   wire::metadata_request request;

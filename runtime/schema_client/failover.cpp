@@ -1,5 +1,6 @@
 #include "runtime/schema_client/failover.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/schema_client/documents.hpp"
@@ -42,7 +43,7 @@ reply<std::string> failover::attempt(const endpoint& server, const request& call
 }
 
 void failover::pause(int round, std::int64_t left_ms) const {
-  auto pause_ms = std::min({first_pause_ms << std::min(round, 8), longest_pause_ms, left_ms});
+  auto pause_ms = doubled_backoff(round, first_pause_ms, std::min(longest_pause_ms, left_ms));
   if (options_.sleep)
     options_.sleep(pause_ms);
   else

@@ -1,5 +1,6 @@
 #include "runtime/share/delivery_window.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/cursor.hpp"
 
 namespace troupe::share {
@@ -9,9 +10,7 @@ namespace {
 std::uint64_t size_of(offset first, offset end) { return static_cast<std::uint64_t>(end.value() - first.value()); }
 
 std::int64_t backoff_ms(std::int16_t deliveries, const metadata::share_config& config) {
-  constexpr int doublings_max = 30;
-  return std::min(config.backoff_ms << std::clamp(deliveries - 1, 0, doublings_max),
-                  std::max(config.backoff_max_ms, config.backoff_ms));
+  return doubled_backoff(deliveries - 1, config.backoff_ms, std::max(config.backoff_max_ms, config.backoff_ms));
 }
 
 } // namespace

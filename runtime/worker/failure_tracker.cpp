@@ -1,5 +1,6 @@
 #include "runtime/worker/failure_tracker.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/restart_backoff.hpp"
 #include "runtime/base/text.hpp"
 
@@ -60,10 +61,7 @@ std::optional<std::int64_t> failure_tracker::failed(const handler_failure& failu
 }
 
 std::int64_t failure_tracker::backoff_ms(std::int64_t in_a_row) const {
-  auto delay_ms = std::max<std::int64_t>(policy_.backoff_ms, 1);
-  for (; in_a_row > 1 && delay_ms < policy_.backoff_max_ms; --in_a_row)
-    delay_ms *= 2;
-  return std::min(delay_ms, policy_.backoff_max_ms);
+  return doubled_backoff(in_a_row - 1, std::max<std::int64_t>(policy_.backoff_ms, 1), policy_.backoff_max_ms);
 }
 
 failed_records failure_tracker::dead_letters(const client::named_partition& input) const {

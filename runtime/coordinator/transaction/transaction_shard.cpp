@@ -1,5 +1,6 @@
 #include "runtime/coordinator/transaction/transaction_shard.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/coordinator/group_settings.hpp"
 #include "runtime/coordinator/transaction/transaction_rules.hpp"
 
@@ -256,7 +257,7 @@ transaction_output transaction_shard::marker_written(marker_attempt attempt, err
   if (code == errc::none || code == errc::invalid_producer_epoch) // the partition is past this transaction
     markers->missing.erase(attempt.index);
   if (markers->in_flight.empty()) {
-    markers->backoff_ms = std::clamp(2 * markers->backoff_ms, marker_backoff_min_ms, marker_backoff_max_ms);
+    markers->backoff_ms = next_backoff(markers->backoff_ms, marker_backoff_min_ms, marker_backoff_max_ms);
     markers->next_round_ms = now.ms + markers->backoff_ms;
     advance(id, now, out);
   }

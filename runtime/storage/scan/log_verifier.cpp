@@ -1,5 +1,7 @@
 #include "runtime/storage/scan/log_verifier.hpp"
 
+#include "runtime/base/backoff.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -186,7 +188,7 @@ void log_verifier::mark_corrupt(const segment_findings& found, std::int64_t now_
     out.found = range;
   if (now_ms >= range.checked_ms + range.backoff_ms) {
     range.checked_ms = now_ms;
-    range.backoff_ms = std::clamp(2 * range.backoff_ms, backoff_min_ms, backoff_max_ms);
+    range.backoff_ms = next_backoff(range.backoff_ms, backoff_min_ms, backoff_max_ms);
     out.to_repair = rot;
   }
   if (corrupt_.size() < ranges_max)
