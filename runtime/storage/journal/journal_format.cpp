@@ -1,6 +1,6 @@
 #include "runtime/storage/journal/journal_format.hpp"
 
-#include "runtime/base/crc32c.hpp"
+#include "runtime/base/checksum_trailer.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/base/strings.hpp"
 
@@ -25,15 +25,8 @@ bool is_possible(const journal_entry_header& header) {
   return false;
 }
 
-/// The last four bytes hold the checksum of all others.
-void finish_block(char* block) noexcept {
-  store_be(block + block_size_bytes - 4, crc32c({block, block_size_bytes - 4}));
-}
-
 bool is_intact_block(std::string_view block, std::uint64_t magic) noexcept {
-  return block.size() >= block_size_bytes && load_be<std::uint64_t>(block.data()) == magic
-         && load_be<std::uint32_t>(block.data() + block_size_bytes - 4)
-                == crc32c(block.substr(0, block_size_bytes - 4));
+  return has_checksum_trailer(block, block_size_bytes) && load_be<std::uint64_t>(block.data()) == magic;
 }
 
 } // namespace
@@ -60,7 +53,7 @@ void encode(const journal_file_header& header, char* block) noexcept {
   std::memcpy(block + 16, header.directory.data(), header.directory.size());
   store_be(block + 32, header.number.value());
   store_be(block + 40, header.size_bytes);
-  finish_block(block);
+  store_checksum_trailer(block, block_size_bytes);
 }
 
 std::optional<journal_file_header> decode_journal_file_header(std::string_view block) noexcept {
@@ -81,7 +74,7 @@ void encode(const journal_mark& mark, char* block) noexcept {
   store_be(block + 16, mark.file.value());
   store_be(block + 24, mark.written_bytes);
   store_be(block + 32, mark.limit_bytes);
-  finish_block(block);
+  store_checksum_trailer(block, block_size_bytes);
 }
 
 std::optional<journal_mark> decode_journal_mark(std::string_view block) noexcept {
@@ -104,12 +97,12 @@ void encode(const journal_group_header& header, char* to) noexcept {
   store_be(to + 44, header.length_bytes);
   store_be(to + 48, header.entry_count);
   store_be(to + 52, header.body_crc);
-  store_be(to + 60, crc32c({to, 60}));
+  store_checksum_trailer(to, journal_group_header_size_bytes);
 }
 
 std::optional<journal_group_header> decode_journal_group_header(std::string_view data) noexcept {
   if (data.size() < journal_group_header_size_bytes || load_be<std::uint32_t>(data.data()) != journal_group_magic
-      || load_be<std::uint32_t>(data.data() + 60) != crc32c(data.substr(0, 60)))
+      || !has_checksum_trailer(data, journal_group_header_size_bytes))
     return std::nullopt;
   auto* from = data.data();
   journal_group_header header;

@@ -1,6 +1,6 @@
 #include "runtime/storage/raft_store/durable_log_format.hpp"
 
-#include "runtime/base/crc32c.hpp"
+#include "runtime/base/checksum_trailer.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/base/strings.hpp"
 
@@ -22,20 +22,13 @@ result<void> check_durable_file(std::string_view content, std::size_t min_size, 
                                 const std::string& path) {
   if (content.size() < min_size || load_be<std::uint64_t>(content.data()) != magic)
     return durable_file_damage(path, 0, "invalid file header");
-  auto body = content.substr(0, content.size() - 4);
-  if (load_be<std::uint32_t>(content.data() + body.size()) != crc32c(body))
+  if (!has_checksum_trailer(content, content.size()))
     return durable_file_damage(path, 0, "the checksum does not match");
   if (auto version = load_be<std::uint16_t>(content.data() + 8); version != durable_format_version)
     return fail(errc::wrong_format, path + " has format " + std::to_string(version)
                                         + ", but this release supports format "
                                         + std::to_string(durable_format_version));
   return {};
-}
-
-void put_checksum(std::string& content) {
-  auto size = content.size();
-  content.resize(size + 4);
-  store_be(content.data() + size, crc32c({content.data(), size}));
 }
 
 } // namespace
@@ -55,12 +48,11 @@ void encode(const durable_segment_header& header, char* block) noexcept {
   store_be(block + 8, header.version);
   store_be(block + 16, header.number);
   store_be(block + 24, header.first_sequence);
-  store_be(block + block_size_bytes - 4, crc32c({block, block_size_bytes - 4}));
+  store_checksum_trailer(block, block_size_bytes);
 }
 
 std::optional<durable_segment_header> decode_durable_segment_header(std::string_view block) noexcept {
-  if (block.size() < block_size_bytes || load_be<std::uint64_t>(block.data()) != durable_segment_magic
-      || load_be<std::uint32_t>(block.data() + block_size_bytes - 4) != crc32c(block.substr(0, block_size_bytes - 4)))
+  if (!has_checksum_trailer(block, block_size_bytes) || load_be<std::uint64_t>(block.data()) != durable_segment_magic)
     return std::nullopt;
   durable_segment_header header;
   header.version = load_be<std::uint16_t>(block.data() + 8);
@@ -80,12 +72,12 @@ void encode(const durable_group_header& header, char* to) noexcept {
   store_be(to + 32, header.length_bytes);
   store_be(to + 36, header.entry_count);
   store_be(to + 40, header.body_crc);
-  store_be(to + 60, crc32c({to, 60}));
+  store_checksum_trailer(to, durable_group_header_size_bytes);
 }
 
 std::optional<durable_group_header> decode_durable_group_header(std::string_view data) noexcept {
-  if (data.size() < durable_group_header_size_bytes || load_be<std::uint32_t>(data.data()) != durable_group_magic
-      || load_be<std::uint32_t>(data.data() + 60) != crc32c(data.substr(0, 60))
+  if (!has_checksum_trailer(data, durable_group_header_size_bytes)
+      || load_be<std::uint32_t>(data.data()) != durable_group_magic
       || load_be<std::uint16_t>(data.data() + 4) != durable_format_version)
     return std::nullopt;
   durable_group_header header;
@@ -109,7 +101,7 @@ std::string encode(const durable_hard_state& state) {
   store_be(content.data() + 24, state.commit);
   store_be(content.data() + 32, state.vote);
   store_be(content.data() + 36, state.disk);
-  put_checksum(content);
+  append_checksum_trailer(content);
   return content;
 }
 
@@ -136,7 +128,7 @@ std::string encode(const durable_snapshot& snapshot) {
   store_be(content.data() + 40, static_cast<std::uint32_t>(snapshot.members.size()));
   content += snapshot.payload.view();
   content += snapshot.members.view();
-  put_checksum(content);
+  append_checksum_trailer(content);
   return content;
 }
 

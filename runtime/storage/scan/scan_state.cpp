@@ -1,6 +1,6 @@
 #include "runtime/storage/scan/scan_state.hpp"
 
-#include "runtime/base/crc32c.hpp"
+#include "runtime/base/checksum_trailer.hpp"
 #include "runtime/base/cursor.hpp"
 
 namespace troupe::storage {
@@ -39,17 +39,15 @@ std::string encode_scan_state(const scan_state& state) {
     write_scan_place(out, *state.partition, state.left);
   for (auto& [partition, range] : state.corrupt)
     write_scan_place(out, partition, range);
-  out.number(crc32c({content.data(), content.size()}));
+  append_checksum_trailer(content);
   return {content.begin(), content.end()};
 }
 
 result<scan_state> decode_scan_state(std::string_view content) {
-  constexpr auto checksum_bytes = sizeof(std::uint32_t);
-  if (content.size() < checksum_bytes)
+  if (content.size() < checksum_trailer_bytes)
     return fail(errc::corrupt, "the file is truncated");
-  auto body = content.substr(0, content.size() - checksum_bytes);
-  read_cursor in{body};
-  if (load_be<std::uint32_t>(content.data() + body.size()) != crc32c(body))
+  read_cursor in{content.substr(0, content.size() - checksum_trailer_bytes)};
+  if (!has_checksum_trailer(content, content.size()))
     return fail(errc::corrupt, "checksum mismatch");
   if (in.number<std::uint32_t>() != scan_state_marker)
     return fail(errc::corrupt, "unknown format");

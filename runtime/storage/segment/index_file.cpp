@@ -1,6 +1,6 @@
 #include "runtime/storage/segment/index_file.hpp"
 
-#include "runtime/base/crc32c.hpp"
+#include "runtime/base/checksum_trailer.hpp"
 #include "runtime/base/cursor.hpp"
 
 #include <algorithm>
@@ -11,7 +11,6 @@ namespace troupe::storage {
 namespace {
 
 constexpr std::uint32_t index_marker = 0x54495801; // "TIX" and the version
-constexpr std::size_t index_checksum_position = index_entry_size_bytes - 4;
 
 bool is_all_zero(std::string_view data) {
   return std::all_of(data.begin(), data.end(), [](char c) { return c == 0; });
@@ -24,8 +23,7 @@ std::optional<index_entry> decode_index_entry(std::string_view raw) {
   entry.base = offset{in.number<std::int64_t>()};
   entry.position = in.number<std::uint64_t>();
   entry.max_timestamp = timestamp_ms{in.number<std::int64_t>()};
-  auto checksum = in.number<std::uint32_t>();
-  if (marker != index_marker || checksum != crc32c(raw.substr(0, index_checksum_position)))
+  if (marker != index_marker || !has_checksum_trailer(raw, index_entry_size_bytes))
     return std::nullopt;
   return entry;
 }
@@ -38,7 +36,7 @@ void encode_index_entry(const index_entry& entry, std::string& out) {
   store_be(raw + 4, entry.base.value());
   store_be(raw + 12, entry.position);
   store_be(raw + 20, entry.max_timestamp.value());
-  store_be(raw + index_checksum_position, crc32c({raw, index_checksum_position}));
+  store_checksum_trailer(raw, sizeof raw);
   out.append(raw, sizeof raw);
 }
 
