@@ -3,7 +3,6 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/text.hpp"
-#include "runtime/security/http_client.hpp"
 
 #include <algorithm>
 
@@ -14,16 +13,11 @@ namespace {
 constexpr long socket_buffer_bytes = 256 * limits::kib;
 constexpr std::size_t error_body_max_bytes = 64 * limits::kib;
 
-/// As in security::http_fetch, only remote HTTPS follows https_proxy.
-bool may_use_proxy(const std::string& url) {
-  constexpr std::string_view https = "https://";
-  return url.starts_with(https) && !security::is_private_url("http://" + url.substr(https.size()));
-}
-
 } // namespace
 
-http_exchange::http_exchange(http_call call, const std::string& ca_file) : call_(std::move(call)) {
-  CHECK(handle_, "libcurl is out of memory");
+http_exchange::http_exchange(http_call call, const std::string& ca_file)
+    : curl_request(call.url), call_(std::move(call)) {
+  CHECK(handle(), "libcurl is out of memory");
   set_connection(ca_file);
   set_request();
   curl_write_callback on_data = [](char* data, std::size_t, std::size_t size, void* self) {
@@ -31,15 +25,11 @@ http_exchange::http_exchange(http_call call, const std::string& ca_file) : call_
   };
   curl_easy_setopt(handle(), CURLOPT_WRITEFUNCTION, on_data);
   curl_easy_setopt(handle(), CURLOPT_WRITEDATA, this);
-  curl_easy_setopt(handle(), CURLOPT_ERRORBUFFER, cause_);
 }
 
 void http_exchange::set_connection(const std::string& ca_file) {
-  curl_easy_setopt(handle(), CURLOPT_URL, call_.url.c_str());
-  curl_easy_setopt(handle(), CURLOPT_PROTOCOLS_STR, "http,https");
   // HTTP/2 would put all transfers on one connection.
   curl_easy_setopt(handle(), CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
-  curl_easy_setopt(handle(), CURLOPT_NOSIGNAL, 1L);
   // Abandoning a transfer must not wait for its name lookup.
   curl_easy_setopt(handle(), CURLOPT_QUICK_EXIT, 1L);
   curl_easy_setopt(handle(), CURLOPT_TCP_KEEPALIVE, 1L);
@@ -49,17 +39,11 @@ void http_exchange::set_connection(const std::string& ca_file) {
   curl_easy_setopt(handle(), CURLOPT_CAPATH, nullptr);
   if (!ca_file.empty())
     curl_easy_setopt(handle(), CURLOPT_CAINFO, ca_file.c_str());
-  if (!may_use_proxy(call_.url))
-    curl_easy_setopt(handle(), CURLOPT_PROXY, "");
 }
 
 void http_exchange::set_request() {
-  auto* lines = curl_slist_append(nullptr, "Expect:"); // waiting for 100 Continue costs a round trip
   for (const auto& [name, value] : call_.headers ? call_.headers() : header_map{})
-    lines = curl_slist_append(lines, std::string{name}.append(": ").append(value).c_str());
-  headers_.reset(lines);
-  curl_easy_setopt(handle(), CURLOPT_HTTPHEADER, lines);
-  curl_easy_setopt(handle(), CURLOPT_USERAGENT, "troupe");
+    add_header(std::string{name}.append(": ").append(value));
   curl_easy_setopt(handle(), CURLOPT_CUSTOMREQUEST, call_.method.c_str());
   if (call_.method != "PUT" && call_.method != "POST")
     return;
@@ -116,14 +100,8 @@ bool http_exchange::receive(std::string_view data) {
   return true;
 }
 
-int http_exchange::status() const {
-  long status = 0;
-  curl_easy_getinfo(handle(), CURLINFO_RESPONSE_CODE, &status);
-  return static_cast<int>(status);
-}
-
 error http_exchange::failure_of(CURLcode code) const {
-  auto cause = printable(cause_[0] != '\0' ? cause_ : curl_easy_strerror(code));
+  auto cause = printable(curl_request::cause(code));
   if (is_too_large_)
     return {errc::too_large, "the response is larger than " + std::to_string(call_.response_max_bytes) + " bytes"};
   if (code == CURLE_PEER_FAILED_VERIFICATION)

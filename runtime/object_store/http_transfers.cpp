@@ -24,8 +24,7 @@ constexpr std::int64_t poll_max_ms = 60'000;
 std::int64_t monotonic_ms() { return system_clock{}.monotonic_ns() / ns_per_ms; }
 
 CURLM* new_multi_handle() {
-  static const auto initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
-  auto* multi = initialized == CURLE_OK ? curl_multi_init() : nullptr;
+  auto* multi = security::initialize_curl() ? curl_multi_init() : nullptr;
   CHECK(multi, "cannot initialize libcurl");
   curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, connections_max);
   return multi;

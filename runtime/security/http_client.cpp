@@ -3,9 +3,7 @@
 #include "runtime/base/secrets.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/net/ip_range.hpp"
-#include "runtime/security/openssl_handles.hpp"
-
-#include <curl/curl.h>
+#include "runtime/security/curl_request.hpp"
 
 namespace troupe::security {
 
@@ -67,14 +65,10 @@ bool is_loopback_url(const std::string& url) {
   return host == "localhost" || host == "[::1]" || net::is_in_range(host, "127.0.0.0/8");
 }
 
-using header_list = std::unique_ptr<curl_slist, freed_by<curl_slist_free_all>>;
-
-/// The result must outlive the transfer.
-header_list set_content(CURL* handle, const http_request& request) {
-  auto* lines = curl_slist_append(nullptr, "Expect:"); // waiting for 100 Continue costs a round trip
+void set_content(curl_request& transfer, const http_request& request) {
+  auto* handle = transfer.handle();
   for (const auto& line : request.header_lines)
-    lines = curl_slist_append(lines, line.c_str());
-  curl_easy_setopt(handle, CURLOPT_HTTPHEADER, lines);
+    transfer.add_header(line);
   if (!request.method.empty())
     curl_easy_setopt(handle, CURLOPT_CUSTOMREQUEST, request.method.c_str());
   auto content = request.body;
@@ -84,7 +78,6 @@ header_list set_content(CURL* handle, const http_request& request) {
     curl_easy_setopt(handle, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(content.size()));
     curl_easy_setopt(handle, CURLOPT_COPYPOSTFIELDS, content.data());
   }
-  return header_list{lines};
 }
 
 error failure_of(CURLcode code, const std::string& cause) {
@@ -109,6 +102,33 @@ result<http_response> follow_redirect(CURL* handle, http_request request, const 
 }
 
 } // namespace
+
+bool initialize_curl() {
+  static const auto code = curl_global_init(CURL_GLOBAL_DEFAULT);
+  return code == CURLE_OK;
+}
+
+curl_request::curl_request(const std::string& url) {
+  curl_easy_setopt(handle(), CURLOPT_URL, url.c_str());
+  curl_easy_setopt(handle(), CURLOPT_PROTOCOLS_STR, "http,https");
+  curl_easy_setopt(handle(), CURLOPT_USERAGENT, "troupe"); // web application firewalls refuse requests without one
+  curl_easy_setopt(handle(), CURLOPT_NOSIGNAL, 1L);
+  curl_easy_setopt(handle(), CURLOPT_ERRORBUFFER, cause_);
+  if (!url.starts_with("https://") || is_loopback_url(url))
+    curl_easy_setopt(handle(), CURLOPT_PROXY, "");
+  add_header("Expect:"); // waiting for 100 Continue costs a round trip
+}
+
+void curl_request::add_header(const std::string& line) {
+  headers_.reset(curl_slist_append(headers_.release(), line.c_str()));
+  curl_easy_setopt(handle(), CURLOPT_HTTPHEADER, headers_.get());
+}
+
+int curl_request::status() const {
+  long status = 0;
+  curl_easy_getinfo(handle(), CURLINFO_RESPONSE_CODE, &status);
+  return static_cast<int>(status);
+}
 
 bool is_private_url(const std::string& url) {
   return url.starts_with("https://") || (url.starts_with("http://") && is_loopback_url(url));
@@ -157,39 +177,28 @@ result<split_url> split_login(const std::string& url) {
 }
 
 result<http_response> http_fetch(const http_request& request) {
-  static const auto initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
-  char cause[CURL_ERROR_SIZE] = {};
-  std::unique_ptr<CURL, freed_by<curl_easy_cleanup>> owner{initialized == CURLE_OK ? curl_easy_init() : nullptr};
-  auto* handle = owner.get();
+  curl_request transfer{request.url};
+  auto* handle = transfer.handle();
   if (!handle)
     return fail(errc::io_error, "cannot initialize libcurl");
   bounded_body body{{}, request.response_max_bytes};
-  curl_easy_setopt(handle, CURLOPT_URL, request.url.c_str());
-  curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");
-  curl_easy_setopt(handle, CURLOPT_USERAGENT, "troupe"); // web application firewalls refuse requests without one
-  curl_easy_setopt(handle, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(handle, CURLOPT_TIMEOUT_MS, static_cast<long>(request.timeout_ms));
-  curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, cause);
   curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, append_body);
   curl_easy_setopt(handle, CURLOPT_WRITEDATA, &body);
-  if (!request.url.starts_with("https://") || is_loopback_url(request.url))
-    curl_easy_setopt(handle, CURLOPT_PROXY, ""); // only remote HTTPS follows https_proxy
   set_tls_options(handle, request.security);
   if (request.allows_cleartext_login || is_private_url(request.url))
     if (auto set = set_credentials(handle, request.security); !set)
       return fail(std::move(set));
-  auto headers = set_content(handle, request);
+  set_content(transfer, request);
   auto code = curl_easy_perform(handle);
   if (body.text.size() > body.max_bytes)
     return fail(errc::too_large, "the response is larger than " + std::to_string(body.max_bytes) + " bytes");
   if (code != CURLE_OK)
-    return tl::unexpected{failure_of(code, cause[0] != '\0' ? cause : curl_easy_strerror(code))};
+    return tl::unexpected{failure_of(code, transfer.cause(code))};
   if (char* target = nullptr;
       request.redirects_max > 0 && curl_easy_getinfo(handle, CURLINFO_REDIRECT_URL, &target) == CURLE_OK && target)
     return follow_redirect(handle, request, target);
-  long status = 0;
-  curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &status);
-  return http_response{static_cast<int>(status), std::move(body.text)};
+  return http_response{transfer.status(), std::move(body.text)};
 }
 
 } // namespace troupe::security
