@@ -2,22 +2,13 @@
 #pragma once
 
 #include "actors/mirror/link_environment.hpp"
+#include "actors/scheduler/posted_job.hpp"
 #include "runtime/wire/metadata.hpp"
 #include <troupe/kafka_request.hpp>
 
 namespace troupe::mirror {
 
-/// To the owner, which calls it.
-struct link_completion {
-  std::function<void()> run;
-};
-
-} // namespace troupe::mirror
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::mirror::link_completion)
-
-namespace troupe::mirror {
-
+/// The owner must run every posted_job.
 class cluster_requests {
 public:
   /// `environment` outlives it. Without set_source(), the requests go to this cluster, unchecked by ACLs.
@@ -46,7 +37,7 @@ public:
           is_rejected_ = true;
         done(std::move(response));
       };
-      caf::anon_send(caf::actor_cast<caf::actor>(owner), link_completion{std::move(run)});
+      caf::anon_send(caf::actor_cast<caf::actor>(owner), posted_job{std::move(run)});
     };
     if (auto opened = open(); !opened)
       post(fail(std::move(opened)));

@@ -25,7 +25,7 @@ public:
     local_.emplace(address(), environment_);
     send(environment_.views, view_subscription{caf::actor_cast<view_subscriber>(this)});
     return {
-        [](link_completion& m) { m.run(); },
+        [](posted_job& m) { m.run(); },
         [this](const view_update& m) { on_image(m.view->image); },
         [this](controller_reply& m) { on_reply(m); },
     };

@@ -30,7 +30,7 @@ public:
     return {
         [this](mirror_reply& m) { carry_out(core_.on_log(m.partition, m.round, m.code, std::move(m.log), now())); },
         [this](const fetch_reply& m) { carry_out(core_.on_read(m.tag.request, m.code, m.batches, now())); },
-        [](link_completion& m) { m.run(); },
+        [](posted_job& m) { m.run(); },
         [this](const view_update& m) { on_view(m.view); },
         [this](const controller_reply&) {
           awaits_controller_ = false;

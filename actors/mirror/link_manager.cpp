@@ -25,7 +25,7 @@ public:
     return {
         [this](const view_update& m) { on_image(m.view->image); },
         [this](controller_request& m) { on_request(std::move(m)); },
-        [](link_completion& m) { m.run(); },
+        [](posted_job& m) { m.run(); },
     };
   }
 

@@ -6,6 +6,7 @@
 #include "actors/interface/mirror_messages.hpp"
 #include "actors/interface/peer_messages.hpp"
 #include "actors/interface/session_messages.hpp"
+#include "actors/scheduler/posted_job.hpp"
 #include "runtime/base/error.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metrics/partition_table.hpp"
@@ -192,11 +193,6 @@ struct options_changed {
 /// Memory is short: give back so much of what is flushed, the oldest first.
 struct give_back_memory {
   std::int64_t size_bytes = 0;
-};
-
-/// Work that another thread hands to an actor, such as the completion of a request to the object store.
-struct posted_job {
-  std::function<void()> run;
 };
 
 /// INTERNAL: everything that partitions are told.
@@ -402,7 +398,6 @@ using partition_manager_actor =
 } // namespace troupe
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::journal_durable)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::posted_job)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::journal_room)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::flush_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_missed)
