@@ -18,13 +18,6 @@ schema_client::schema_source declared_source(const record_type& type) {
   return source;
 }
 
-template <class T>
-reply<T> explained(reply<T> outcome, const std::string& context) {
-  if (!outcome && !outcome.error().is_transient())
-    outcome.error().detail.insert(0, context + ": ");
-  return outcome;
-}
-
 bool writes_latest(const record_type& type) {
   return type.options.writer == writer_schema::latest || (type.schema.empty() && !type.descriptor);
 }
@@ -46,7 +39,7 @@ reply<schema::schema_ptr> codec_session::own_schema(const record_type& type) {
   }
   auto parsed = schemas_.parse(declared_source(type));
   if (!parsed)
-    return explained(std::move(parsed), "the codec's schema is invalid");
+    return schema_client::in_context(std::move(parsed), "the codec's schema is invalid");
   const std::lock_guard lock{mutex_};
   return types_[&type].own = *parsed;
 }
@@ -88,7 +81,7 @@ reply<record_writer_ptr> codec_session::latest_writer(const record_type& type, c
   const auto context = [&] { return "cannot write with the latest version of subject '" + printable(subject) + "'"; };
   auto latest = schemas_.version(subject);
   if (!latest)
-    return fail(explained(std::move(latest), context()));
+    return fail(schema_client::in_context(std::move(latest), context()));
   const auto& found = **latest;
   if (earlier && earlier->schema->id == found.id)
     return earlier;

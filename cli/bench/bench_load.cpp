@@ -2,6 +2,7 @@
 
 #include "cli/common/outcome.hpp"
 #include "cli/consume/record_reader.hpp"
+#include "runtime/base/clock.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/base/random.hpp"
 
@@ -17,7 +18,6 @@ namespace troupe::command {
 namespace {
 
 constexpr std::int64_t ns_per_us = 1000;
-constexpr std::int64_t bench_ns_per_ms = 1'000'000;
 constexpr std::size_t pool_bytes = 1 * limits::mib;
 /// Between two looks at the reports.
 constexpr std::size_t burst_bytes = 256 * limits::kib;
@@ -59,14 +59,13 @@ public:
   bench_producer(admin_client& client, const bench_options& options, std::int64_t start_ns,
                  std::atomic<std::uint64_t>& acknowledged)
       : options_(options), size_bytes_(static_cast<std::size_t>(options.record_size_bytes)),
-        due_(start_ns, options.rate / options.producers),
-        count_from_ns_(start_ns + options.warmup_ms * bench_ns_per_ms),
+        due_(start_ns, options.rate / options.producers), count_from_ns_(start_ns + options.warmup_ms * ns_per_ms),
         pool_(bytes::copy_of(random_text(pool_bytes + size_bytes_))), acknowledged_(acknowledged),
         writer_(client.access(), options.producing, [this](auto& done, auto sent_ns) { count(done, sent_ns); }) {}
 
   bench_result run() {
     ::prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0); // timers must be as exact as the latencies
-    const auto end_ns = count_from_ns_ + options_.duration_ms * bench_ns_per_ms;
+    const auto end_ns = count_from_ns_ + options_.duration_ms * ns_per_ms;
     result<void> polled;
     while (polled && monotonic_ns() < end_ns) {
       auto until = std::min(due_.has_rate() ? due_.count_at(monotonic_ns()) : UINT64_MAX,
@@ -152,14 +151,13 @@ bench_result measure_arrivals(admin_client& client, const bench_options& options
   };
   record_reader reader{client, {.topics = {options.producing.topic}}, count};
   const auto start_ns = monotonic_ns();
-  count_from_ns = start_ns + options.warmup_ms * bench_ns_per_ms;
+  count_from_ns = start_ns + options.warmup_ms * ns_per_ms;
   auto producing = std::async(std::launch::async, produce, start_ns);
   while (reader.has_more() && producing.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
     reader.poll();
   const auto acknowledged = producing.get();
   active_ns = monotonic_ns();
-  while (reader.has_more() && arrived < acknowledged
-         && monotonic_ns() - active_ns < arrival_patience_ms * bench_ns_per_ms)
+  while (reader.has_more() && arrived < acknowledged && monotonic_ns() - active_ns < arrival_patience_ms * ns_per_ms)
     reader.poll();
   if (auto closed = reader.close(); !closed)
     total.problem = sentence_of(closed.error());
@@ -180,8 +178,7 @@ bench_result measure_reading(admin_client& client, const bench_options& options,
   using enum start_point::kind;
   record_reader reader{
       client, {.topics = {options.producing.topic}, .from = {beginning}, .until = {start_point{end}}}, count};
-  for (auto start_ns = monotonic_ns();
-       reader.has_more() && total.duration_ns < options.duration_ms * bench_ns_per_ms;) {
+  for (auto start_ns = monotonic_ns(); reader.has_more() && total.duration_ns < options.duration_ms * ns_per_ms;) {
     reader.poll();
     total.duration_ns = monotonic_ns() - start_ns;
   }

@@ -13,12 +13,6 @@
 
 namespace troupe::command {
 
-namespace {
-
-constexpr std::int64_t ns_per_ms = 1'000'000;
-
-} // namespace
-
 std::int64_t monotonic_ns() noexcept {
   static const system_clock clock;
   return clock.monotonic_ns();

@@ -3,6 +3,7 @@
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/group/group_actions.hpp"
+#include "cli/link/link_groups.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -62,16 +63,6 @@ void show(const group_arguments& arguments, const streams& to, const std::string
     to.out << table.str();
 }
 
-result<admin_client::topic_offsets> start_offsets(admin_client& client, const std::string& group) {
-  return client.share_offsets(group).map([](const admin_client::share_positions& positions) {
-    admin_client::topic_offsets starts;
-    for (const auto& [topic, partitions] : positions)
-      for (const auto& [partition, position] : partitions)
-        starts[topic][partition] = position.start;
-    return starts;
-  });
-}
-
 int reset_group(const group_arguments& arguments, const std::string& group, const start_point& where, const streams& to,
                 admin_client& client) {
   auto found = check_without_members(client, group);
@@ -80,7 +71,7 @@ int reset_group(const group_arguments& arguments, const std::string& group, cons
   auto is_share = found ? found->is_share() : arguments.is_queue;
   if (arguments.is_queue && !is_share)
     return report(to, "group '" + group + "' is not a share group: leave out --queue");
-  auto committed = is_share ? start_offsets(client, group) : client.committed_offsets(group);
+  auto committed = offsets_of_group(client, {group, {}, {}, is_share ? "share" : "classic"});
   if (!committed)
     return report(to, committed.error());
   auto chosen = choose_offsets(client, arguments, *committed, where);

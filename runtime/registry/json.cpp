@@ -1,27 +1,12 @@
 #include "runtime/registry/json.hpp"
 
+#include "runtime/base/input_file.hpp"
+
 #include <algorithm>
 
 namespace troupe::registry {
 
 namespace {
-
-constexpr int nesting_max = 64;
-
-bool is_too_deep(std::string_view text) {
-  int depth = 0;
-  auto is_in_string = false;
-  for (std::size_t i = 0; i < text.size() && depth <= nesting_max; ++i) {
-    auto c = text[i];
-    if (c == '"')
-      is_in_string = !is_in_string;
-    else if (is_in_string)
-      i += c == '\\' ? 1 : 0;
-    else
-      depth += static_cast<int>(c == '{' || c == '[') - static_cast<int>(c == '}' || c == ']');
-  }
-  return depth > nesting_max;
-}
 
 json take_member(json& object, const char* name) {
   auto found = object.find(name);
@@ -39,8 +24,8 @@ tl::unexpected<error> wrong_type(const char* name, const char* wanted) {
 } // namespace
 
 result<json> parse_object(std::string_view text) {
-  if (is_too_deep(text))
-    return fail(errc::malformed, "it is nested more than " + std::to_string(nesting_max) + " levels deep");
+  if (is_json_too_deep(text))
+    return fail(errc::malformed, "it is nested more than " + std::to_string(input_depth_max) + " levels deep");
   try {
     auto value = json::parse(text);
     if (!value.is_object())

@@ -67,10 +67,6 @@ void registry_state::for_each_with_prefix(std::string_view subject_prefix, const
 
 void registry_state::for_each_with_id(std::int32_t id, const visitor& visit) const { visit_equal(by_id_, id, visit); }
 
-void registry_state::for_each_with_guid(const digest& guid, const visitor& visit) const {
-  visit_equal(by_guid_, guid, visit);
-}
-
 void registry_state::for_each_with_search_key(const digest& key, const visitor& visit) const {
   visit_equal(by_search_key_, key, visit);
 }

@@ -27,7 +27,6 @@ public:
   /// Each is in the order of subject and version.
   void for_each_with_prefix(std::string_view subject_prefix, const visitor& visit) const;
   void for_each_with_id(std::int32_t id, const visitor& visit) const;
-  void for_each_with_guid(const digest& guid, const visitor& visit) const;
   void for_each_with_search_key(const digest& key, const visitor& visit) const;
   void for_each_referrer(const stored_version& target, const visitor& visit) const;
 

@@ -18,13 +18,6 @@ reply<T> as_reply(result<T> outcome) {
   return std::move(*outcome);
 }
 
-template <class T>
-reply<T> in_context(reply<T> outcome, const std::string& context) {
-  if (!outcome && !outcome.error().is_transient())
-    outcome.error().detail.insert(0, context + ": ");
-  return outcome;
-}
-
 std::string label_of(const subject_version& named) {
   return "subject '" + printable(named.subject) + "'"
          + (named.version == latest_version ? "" : " version " + std::to_string(named.version));
@@ -114,10 +107,6 @@ reply<known_schema_ptr> schema_cache::version(std::string_view subject, std::int
 
 reply<schema::schema_ptr> schema_cache::parse(const schema_source& source) const {
   return resolution{*this}.parse(source);
-}
-
-bool schema_cache::names_schema(std::string_view data, std::optional<std::string_view> id_header) noexcept {
-  return (id_header && (schema::unframe_guid(*id_header) || schema::unframe(*id_header))) || schema::unframe(data);
 }
 
 reply<written_record> schema_cache::open(std::string_view data, std::optional<std::string_view> id_header) const {

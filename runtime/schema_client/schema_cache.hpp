@@ -11,6 +11,14 @@ namespace troupe::schema_client {
 
 class lookup_cache;
 
+/// Puts `context` in front of the detail of an error that will not pass by itself.
+template <class T>
+reply<T> in_context(reply<T> outcome, const std::string& context) {
+  if (!outcome && !outcome.error().is_transient())
+    outcome.error().detail.insert(0, context + ": ");
+  return outcome;
+}
+
 struct known_schema {
   std::int32_t id = 0; ///< 0 if it was found by a GUID and the registry did not name its id
   schema::schema_ptr parsed;
@@ -61,8 +69,7 @@ public:
   /// Parses a schema that need not be registered, with its references from the registry.
   reply<schema::schema_ptr> parse(const schema_source& source) const;
 
-  /// Whether a key or value names a schema. `id_header` is the record's __key_schema_id or __value_schema_id.
-  static bool names_schema(std::string_view data, std::optional<std::string_view> id_header = {}) noexcept;
+  /// `id_header` is the record's __key_schema_id or __value_schema_id.
   reply<written_record> open(std::string_view data, std::optional<std::string_view> id_header = {}) const;
   reply<decoded_record> decode(std::string_view data, std::optional<std::string_view> id_header = {},
                                const schema::decode_options& options = {}) const;

@@ -1,4 +1,5 @@
 // DescribeLogDirs and AlterReplicaLogDirs (KIP-113).
+#include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/handlers/topic_lookup.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/directories/directory_board.hpp"
@@ -224,28 +225,16 @@ private:
   int checks_ = 0;
 };
 
-template <class Operation, class Request>
-result<operation_ptr> start_log_dirs_operation(const operation_context& context, const wire::request_header& header,
-                                               const bytes& body) {
-  auto request = wire::decode<Request>(body, header.version);
-  if (!request)
-    return fail(std::move(request));
-  auto work = std::make_unique<Operation>();
-  work->start(context, *request);
-  return work;
-}
-
 } // namespace
 
 result<operation_ptr> handle_describe_log_dirs(const operation_context& context, const wire::request_header& header,
                                                const bytes& body) {
-  return start_log_dirs_operation<describe_log_dirs_operation, wire::describe_log_dirs_request>(context, header, body);
+  return begin<describe_log_dirs_operation, wire::describe_log_dirs_request>(context, header, body);
 }
 
 result<operation_ptr> handle_alter_replica_log_dirs(const operation_context& context,
                                                     const wire::request_header& header, const bytes& body) {
-  return start_log_dirs_operation<alter_log_dirs_operation, wire::alter_replica_log_dirs_request>(context, header,
-                                                                                                  body);
+  return begin<alter_log_dirs_operation, wire::alter_replica_log_dirs_request>(context, header, body);
 }
 
 } // namespace troupe::kafka

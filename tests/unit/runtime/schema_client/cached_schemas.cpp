@@ -49,7 +49,6 @@ CAF_TEST(a_header_can_name_the_schema) {
   const schema_cache schemas{client()};
   CHECK_VALUE(schemas.decode("\x08\x07", "\1" + std::string(16, 'g') + "\2\2").value().json, R"({"n":7})");
   CHECK_VALUE(schemas.decode("\x08\x07", schema::frame(1, "\2\2")).value().json, R"({"n":7})");
-  CAF_CHECK(!schema_cache::names_schema("plain", "x") && schema_cache::names_schema("\0\0\0\0\1"s));
   CAF_CHECK(error_of(schemas.decode("plain")).starts_with("invalid_record: it does not start with byte 0"));
   CAF_CHECK(error_of(schemas.decode(schema::frame(1, "\2\2\x08"))).starts_with("invalid_record: schema id 1: A.n: "));
 }
