@@ -2,6 +2,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/routing.hpp"
 #include "runtime/client/consumer_protocol.hpp"
+#include "runtime/client/request_topics.hpp"
 #include "runtime/wire/consumer_group_describe.hpp"
 #include "runtime/wire/delete_groups.hpp"
 #include "runtime/wire/describe_groups.hpp"
@@ -156,12 +157,7 @@ result<client::offset_map> fetch_group_commits(admin_client& admin, const std::s
 result<void> store_group_commits(admin_client& admin, const std::string& group, const client::offset_map& offsets) {
   wire::offset_commit_request request;
   request.group_id = group;
-  for (const auto& [input, position] : offsets) {
-    if (request.topics.empty() || request.topics.back().name != input.topic)
-      request.topics.push_back({input.topic, {}, {}});
-    request.topics.back().partitions.push_back(
-        {input.partition.value(), position.next.value(), position.last_epoch.value(), position.metadata});
-  }
+  client::add_offsets(request.topics, offsets);
   auto take = [](const wire::offset_commit_response& response) { return first_partition_error(response.topics); };
   if (auto known = check_partitions_exist(admin, request.topics); !known)
     return known;

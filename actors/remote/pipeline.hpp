@@ -70,7 +70,6 @@ private:
     std::int64_t written_ns;
   };
 
-  void ask_for_versions();
   result<void> learn_versions(const bytes& body);
   result<void> take(const bytes& frame);
   void write(call_ptr call, std::vector<char>& out, std::int64_t now_ns, std::vector<call_ptr>* unsent = nullptr);

@@ -1,3 +1,4 @@
+#include "runtime/base/strings.hpp"
 #include "runtime/schema/avro/logical.hpp"
 
 #include <chrono>
@@ -19,8 +20,7 @@ std::int64_t ticks_per_second(const node& type) {
 }
 
 std::string padded(std::int64_t number, std::size_t width) {
-  auto digits = std::to_string(number);
-  return std::string(width - digits.size(), '0') + digits;
+  return strings::zero_padded(std::to_string(number), width);
 }
 
 std::optional<std::string> date_text(std::int64_t day) {
