@@ -1,26 +1,19 @@
-"""A cluster of a program that is built on troupe::application, driven through that program's own commands."""
-import json
+"""A cluster of a program that is built on troupe::application, driven through that program's own commands.
 
+The examples/check.py of each release, in tests/system/release/data, uses this class: keep its methods as they are.
+"""
 import cluster
 import process
-from report import check
 
 
 class Application(cluster.Cluster):
     def __init__(self, folder, program, nodes=3):
-        super().__init__(folder, nodes, {"offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 3})
-        self.program = str(program)
-        for member in self.members:
-            member.binary = self.program
+        super().__init__(folder, nodes, {"offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 3}, program=program)
+        self.program = self.binary = str(program)
 
     def command(self, *arguments, lines=None):
         """The lines of its output."""
-        servers = ",".join(member.address for member in self.alive())
-        end = arguments.index("--") if "--" in arguments else len(arguments)
-        done = process.run([self.program, *arguments[:end], "--server", servers, *arguments[end:]], 60,
-                           None if lines is None else "\n".join(lines).encode())
-        check(done.returncode == 0, f"{arguments}: {done.stderr.decode()}")
-        return done.stdout.decode().splitlines()
+        return self.run(*arguments, lines=lines).out.splitlines()
 
     def apply(self, text):
         """The topics and actors of a topology."""
@@ -29,21 +22,21 @@ class Application(cluster.Cluster):
         self.command("apply", path)
 
     def produce(self, topic, pairs):
-        self.command("produce", topic, "-k", ":", lines=[f"{key}:{value}" for key, value in pairs])
+        super().produce(topic, [f"{key}:{value}" for key, value in pairs], "-k", ":")
 
     def ask_actor(self, actor, key, value):
         """The reply."""
         return self.command("actor", "ask", "--timeout", "50s", actor, key, "--", str(value))[0]
 
     def records(self, topic, fields="%k %s"):
-        found = self.command("consume", topic, "-o", "beginning", "-e", "--isolation", "read_committed", "-f", fields + r"\n")
+        found = self.consume(topic, "--isolation", "read_committed", "-f", fields + r"\n").out.splitlines()
         return [tuple(line.split(" ", fields.count(" "))) for line in found]
 
     def await_actor(self, name, what, holds=lambda status: status["state"] == "running" and status["lag"] == 0):
         seen = []
 
         def poll():
-            seen[:] = [json.loads(self.command("actor", "describe", name, "--json")[0])]
+            seen[:] = [self.run("actor", "describe", name, "--json").rows[0]]
             return holds(seen[0])
         try:
             process.wait_until(poll, 60, what, step_s=0.2)

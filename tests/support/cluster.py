@@ -3,21 +3,21 @@ import json
 import pathlib
 import signal
 
+import commands
 import node
 import process
-import wire
 
 
 class Member(node.Node):
     """One of them; started, killed and stopped like a node that is alone."""
     brokers_known = range(1, 100)
+    admin = "off"  # or HOST:PORT
 
     def __init__(self, cluster, name, node_id):
         super().__init__(cluster.folder / name)
         self.cluster, self.name, self.node_id = cluster, name, node_id
         self.port, self.peer_port = cluster.fresh_port(), cluster.fresh_port()
         self.lines = []  # of its own in the file
-        self.admin = "off"  # or HOST:PORT
 
     def argv(self):
         return [self.binary, "node", str(self.cluster.file), "--name", self.name]
@@ -29,12 +29,13 @@ class Member(node.Node):
                           f'data_directory = "{self.data}"', ""])
 
 
-class Cluster:
+class Cluster(commands.Target):
     """Started and stopped by hand or by `with`. Like a broker to whoever only wants an address and topics."""
 
-    def __init__(self, folder, nodes=3, settings=None, data=None, members=None, controllers=0):
+    def __init__(self, folder, nodes=3, settings=None, data=None, members=None, controllers=0, admin=False,
+                 program=None):
         """`data`: a folder for each; `members`: those of another one, which is told nothing; `controllers`: so many are nothing
-        else, and the others are no controllers."""
+        else, and the others are no controllers; `admin`: each has an admin listener; `program`: what they run."""
         self.folder = pathlib.Path(folder)
         self.folder.mkdir(parents=True, exist_ok=True)
         self.settings = dict(settings or {})
@@ -46,6 +47,11 @@ class Cluster:
         self.controllers = [Member(self, f"c{i}", 100 + i) for i in range(1, controllers + 1)]
         for member in [*self.controllers, *(self.members if controllers else [])]:
             member.lines = ['roles = "controller"' if member in self.controllers else 'roles = "broker"']
+        for member in [*self.controllers, *self.members]:
+            if admin:
+                member.admin = f"127.0.0.1:{self.fresh_port()}"
+            if program:
+                member.binary = str(program)
         self.write()
 
     def write(self, members=None):
@@ -76,7 +82,7 @@ class Cluster:
         for member in [*self.controllers, *self.members]:
             member.launch()
         process.wait_until(lambda: all(m.answers() for m in self.members), 20, "first answers of all nodes", step_s=0.01)
-        process.wait_until(lambda: self.brokers() == len(self.members), 20, "all nodes to be known as brokers", step_s=0.01)
+        self.await_brokers(len(self.members))
         return self
 
     def join(self):
@@ -129,6 +135,12 @@ class Cluster:
     def brokers(self):
         answer = self.ask(lambda c: c.metadata([]))
         return len(answer[0]) if answer else 0
+
+    def await_brokers(self, count):
+        process.wait_until(lambda: self.brokers() == count, 30, f"{count} brokers")
+
+    def commit(self, *args, **options):
+        node.commit(self.alive(), *args, **options)
 
     def leaders(self, topic, of=None):
         """Partition -> node id of its leader; -1: none."""

@@ -7,7 +7,6 @@ import time
 import urllib.parse
 
 import cluster
-import group_wire
 import process
 import wire
 from report import check, check_equal
@@ -69,12 +68,3 @@ def produce(broker, topic, texts, partition=0, time_ms=None):
     with broker.connect_leader(topic, partition) as connection:
         connection.await_leadership(topic, partition)
         check_equal(connection.produce(topic, partition, batch)[0], 0, "Produce")
-
-
-def commit(broker, group, topic, offset):
-    """For partition 0, at whichever node is the coordinator."""
-    def is_accepted_by(member):
-        with member.connect() as connection:
-            connection.call(group_wire.FIND_COORDINATOR, 0, wire.string(group))
-            return connection.commit_offset(group, topic, 0, offset) == 0
-    process.wait_until(lambda: any(map(is_accepted_by, getattr(broker, "members", [broker]))), 60, "OffsetCommit", 0.05)

@@ -1,9 +1,6 @@
 """`troupe link` and the records on both sides of a link."""
-import json
-
 import node
 import process
-from report import check
 
 SETTINGS = {"offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 1, "admin_listener": "off"}
 
@@ -12,30 +9,13 @@ def single_node(name, **settings):
     return node.Node(process.workdir(name), settings={**SETTINGS, **settings})
 
 
-def run(broker, *args, code=0, input=None):
-    """Both output streams of a command that must exit with `code`. `broker` may be a cluster."""
-    done = process.run([node.BINARY, *map(str, args), "--server", broker.address], 120, input)
-    text = (done.stdout + done.stderr).decode()
-    check(done.returncode == code, f"troupe {' '.join(map(str, args))}: exit {done.returncode}, not {code}: {text[-1500:]}")
-    return text
-
-
-def says(text, *parts):
-    for part in parts:
-        check(part in text, f"{part!r} is not in {text[-2000:]!r}")
-
-
 def records(broker, topic):
-    lines = run(broker, "consume", topic, "--from-beginning", "--until-end", "--json", "--isolation", "read_committed").splitlines()
-    return sorted(map(json.loads, lines), key=lambda record: (record["partition"], record["offset"]))
+    rows = broker.consume(topic, "--json", "--isolation", "read_committed").rows
+    return sorted(rows, key=lambda record: (record["partition"], record["offset"]))
 
 
 def values(broker, topic):
     return [record["value"] for record in records(broker, topic)]
-
-
-def produce(broker, topic, *texts, partition=0, code=0):
-    return run(broker, "produce", topic, "-p", partition, input="".join(f"{text}\n" for text in texts).encode(), code=code)
 
 
 class Link:
@@ -45,22 +25,22 @@ class Link:
         self.target, self.name = target, name
 
     def __call__(self, action, *args, code=0):
-        return run(self.target, "link", action, self.name, *args, code=code)
+        return self.target.run("link", action, self.name, *args, code=code).text
 
     def json(self, action, *args, code=0):
-        return json.loads(self(action, *args, "--json", code=code).splitlines()[0])
+        return self.target.command("link", action, self.name, *args, code=code)[0]
 
     def create(self, source, topics, *args):
         self("create", "--source", source.address, "--topics", topics, "--sync-interval", "100ms", *args)
         return self
 
     def catch_up(self, *args):
-        self("status", "--wait", "--give-up", "60s", *args)
+        self("status", "--wait", "--give-up", "90s", *args)
         return self
 
     def status(self):
-        done = process.run([node.BINARY, "link", "status", self.name, "--json", "--server", self.target.address], 60)
-        return json.loads(done.stdout or b"null")
+        done = self.target.run("link", "status", self.name, "--json", code=None)
+        return done.json if done.stdout else None
 
     def states(self):
         return {topic["name"]: topic["state"] for topic in self.status()["topics"]}

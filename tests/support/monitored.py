@@ -6,8 +6,7 @@ import cluster
 import linked
 import node
 import process
-import wire
-from report import check_equal
+from commands import troupe
 
 DEPLOY = node.ROOT / "deploy"
 SETTINGS = {"metrics_group_interval_ms": 200, "offsets_topic_num_partitions": 3, "group_initial_rebalance_delay_ms": 0}
@@ -25,11 +24,11 @@ outputs = ["copies"]
 
 def issue_certificates(folder, ids):
     for arguments in (["authority", folder], *(["node", folder, "--node", one] for one in ids)):
-        check_equal(process.run([node.BINARY, "cert", *arguments]).returncode, 0, f"troupe cert {arguments}")
+        troupe("cert", *arguments)
 
 
 def scrape(broker):
-    return admin_http.get(int(broker.admin.split(":")[1]), "/metrics")[2].decode()
+    return admin_http.get(broker.admin_port, "/metrics")[2].decode()
 
 
 def values(brokers, name, **labels):
@@ -42,25 +41,15 @@ def await_sum(brokers, wanted, name, **labels):
     process.wait_until(lambda: (found := values(brokers, name, **labels)) and sum(found) == wanted, 60, f"{name}{labels} = {wanted}", step_s=0.1)
 
 
-def commit(brokers, group, topic, partition, offset):
-    def accepts(broker):
-        with broker.connect() as connection:
-            connection.call(10, 0, wire.string(group))  # FindCoordinator creates the offsets topic
-            return connection.commit_offset(group, topic, partition, offset) == 0
-    process.wait_until(lambda: any(map(accepts, brokers)), 60, f"a commit of {group}", step_s=0.05)
-
-
 class MonitoredCluster(cluster.Cluster):
     """Each of the three partitions of "orders" has ten records. The group "billing" is at offsets 1, 2 and 3."""
 
     def __init__(self):
-        super().__init__(process.workdir("monitored"), settings={**SETTINGS, "broker_session_timeout_ms": 10000})
+        super().__init__(process.workdir("monitored"), settings={**SETTINGS, "broker_session_timeout_ms": 10000}, admin=True)
         issue_certificates(self.folder / "certs", (1, 2, 3))
         self.settings["tls_directory"] = f'"{self.folder}/certs"'
         self.settings["object_store"] = f'"file://{self.folder}/store"'
         self.settings.update(authorizer_enable="true", super_users='"User:ANONYMOUS;User:native"')  # the sampler needs no ACL
-        for member in self.members:
-            member.admin = f"127.0.0.1:{self.fresh_port()}"
         self.write()
         self.link_source = linked.single_node("link-source")
 
@@ -74,7 +63,7 @@ class MonitoredCluster(cluster.Cluster):
         self.create_topic("orders", 3)
         for partition in range(3):
             first.command("produce", "orders", "-p", partition, input=b"x\n" * 10)
-            commit(self.members, "billing", "orders", partition, partition + 1)
+            self.commit("billing", "orders", partition + 1, partition=partition)
         (self.folder / "actor.toml").write_text(ACTOR)
         first.command("apply", self.folder / "actor.toml")
         await_sum(self.members, 0, "troupe_group_lag", group="copier")

@@ -2,22 +2,21 @@
 
 TROUPE_BIN names the program (default build/release/troupe); TROUPE_PEER=kafka runs the same tests against Kafka.
 """
-import json
 import os
 import pathlib
 import signal
 import subprocess
 import time
 
+import commands
 import process
 import wire
+from commands import BINARY, ROOT
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = os.environ.get("TROUPE_BIN", str(ROOT / "build/release/troupe"))
 PEER = os.environ.get("TROUPE_PEER", "troupe")
 
 
-class Broker:
+class Broker(commands.Target):
     """Started and stopped by hand or by `with`; `data` outlives the process and is used again at the next start."""
     start_deadline_s = 10
     stop_deadline_s = 10
@@ -41,6 +40,14 @@ class Broker:
     @property
     def address(self):
         return f"127.0.0.1:{self.port}"
+
+    @property
+    def admin(self):
+        return self.settings.get("admin_listener", "off")
+
+    @property
+    def admin_port(self):
+        return int(self.admin.split(",")[0].rsplit(":", 1)[1])
 
     @property
     def pid(self):
@@ -98,6 +105,9 @@ class Broker:
         """To the broker that leads the partition: the only one there is."""
         return self.connect()
 
+    def commit(self, *args, **options):
+        commit([self], *args, **options)
+
     def create_topic(self, name, partitions=1, configs=None):
         deadline_s = 30 + partitions / 50
         with self.connect(deadline_s) as c:
@@ -115,6 +125,15 @@ class Broker:
         return all(connection.list_offset(name, p, -1)[0] == 0 for p in (0, partitions - 1))
 
 
+def commit(brokers, group, topic, offset, metadata="", partition=0):
+    """Commits an offset at whichever of the brokers coordinates the group."""
+    def accepts(one):
+        with one.connect(90) as connection:
+            connection.call(wire.FIND_COORDINATOR, 0, wire.string(group))  # creates the offsets topic
+            return connection.commit_offset(group, topic, partition, offset, metadata) == 0
+    process.wait_until(lambda: any(map(accepts, brokers)), 90, f"a commit of {group}", step_s=0.05)
+
+
 class Node(Broker):
     """Troupe."""
     binary = BINARY
@@ -125,14 +144,8 @@ class Node(Broker):
                 *(x for k, v in self.settings.items() for x in ("--set", f"{k}={v}"))]
 
     def tool(self, *args, deadline_s=30, input=None):
-        return process.run([self.binary, *map(str, args)], deadline_s, input)
-
-    def command(self, *args, input=None):
-        """The JSON lines of a command that is sent to this node and must succeed."""
-        done = self.tool(*args, "--json", "--server", self.address, deadline_s=120, input=input)
-        if done.returncode:
-            raise AssertionError(f"troupe {' '.join(map(str, args))}: exit {done.returncode}: {(done.stdout + done.stderr).decode()[-800:]}")
-        return [json.loads(line) for line in done.stdout.splitlines()]
+        """Runs this node's program, without --server and whatever its exit code."""
+        return commands.run(self.binary, *args, code=None, deadline_s=deadline_s, input=input)
 
 
 def maven_jars(pom, home):

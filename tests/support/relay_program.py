@@ -2,8 +2,7 @@
 import json
 
 import node
-import process
-from report import check
+from commands import run
 
 PROGRAM = str(node.ROOT.joinpath(node.BINARY).parent / "tests/system/typed_records/relay")
 
@@ -21,5 +20,4 @@ def topology(formats, **actor):
 def apply(folder, servers, text):
     path = folder / "relay.toml"
     path.write_text(text, encoding="utf-8")
-    done = process.run([PROGRAM, "apply", path, "--server", servers], 60)
-    check(done.returncode == 0, done.stdout.decode() + done.stderr.decode())
+    run(PROGRAM, "apply", path, "--server", servers)

@@ -8,7 +8,8 @@ import cluster
 import node
 import process
 import wire
-from report import check, check_equal
+from commands import run
+from report import check_equal
 from schema_registry import Registry
 
 DATA = node.ROOT / "tests/system/release/data"
@@ -112,8 +113,7 @@ def force_snapshot(broker, topic):
 def verify_files(one):
     """Checks every checksum in the data directories of a stopped node."""
     for directory in data_directories(one):
-        done = one.tool("log", "verify", directory, deadline_s=120)
-        check(done.returncode == 0, f"troupe log verify: {(done.stdout + done.stderr).decode()[-800:]}")
+        run(one.binary, "log", "verify", directory)
 
 
 @contextlib.contextmanager

@@ -62,5 +62,10 @@ def check_equal(got, want, what):
         raise AssertionError(f"{what}: got {str(got)[:600]!r}, want {str(want)[:600]!r}")
 
 
+def check_contains(text, *parts):
+    for part in parts:
+        check(part in text, f"no {part!r} in: {text[-2500:]}")
+
+
 def main(cases, *args):
     sys.exit(cases.run(*args, only=sys.argv[1:]))

@@ -60,10 +60,12 @@ class Registry:
 
 
 class RegistryNode(node.Node):
+    """Has the built-in registry, unless the settings name an external one."""
+
     def __init__(self, folder=None, **settings):
         self.registry = Registry(process.free_port())
-        super().__init__(folder or process.workdir("registry"),
-                         settings={"schema_registry_listener": f"127.0.0.1:{self.registry.port}", "admin_listener": "off", **settings})
+        own = {} if "schema_registry_url" in settings else {"schema_registry_listener": f"127.0.0.1:{self.registry.port}"}
+        super().__init__(folder or process.workdir("registry"), settings={**own, "admin_listener": "off", **settings})
 
 
 class RegistryCluster(cluster.Cluster):

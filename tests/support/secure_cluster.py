@@ -4,7 +4,7 @@ import json
 import pathlib
 import re
 
-import node
+import commands
 import process
 from report import check, check_equal
 from secure_node import PASSWORD, TOPIC, USER, SecureNode
@@ -12,28 +12,22 @@ from secure_node import PASSWORD, TOPIC, USER, SecureNode
 WRITE = 4
 
 
-def troupe(*args, code=0, **options):
-    """Runs a command that must end with `code`; returns its output, and its error output too unless it succeeds."""
-    done = process.run([node.BINARY, *args], 120, **options)
-    check_equal(done.returncode, code, f"exit code of {args}: {(done.stdout + done.stderr).decode()[-1500:]}")
-    return (done.stdout + done.stderr if code else done.stdout).decode()
-
-
 def audit_events(path):
     return [json.loads(line) for line in path.read_text().split("\n")[:-1]]
 
 
 class SecureCluster:
-    def __init__(self):
+    def __init__(self, program=commands.BINARY):
+        self.program = program
         self.folder = pathlib.Path(process.workdir("init")) / "my cluster"
         self.file, self.properties = self.folder / "cluster.toml", self.folder / "client.properties"
         port = process.free_ports(9)
         self.address = f"127.0.0.1:{port}"
-        troupe("init", "--secure", self.folder, "--kafka-port", port, "--peer-port", port + 3, "--admin-port", port + 6)
+        commands.run(program, "init", "--secure", self.folder, "--kafka-port", port, "--peer-port", port + 3, "--admin-port", port + 6)
 
     def __enter__(self):
         log = self.folder / "up.log"
-        self.process = process.launch([node.BINARY, "up", self.file], log)
+        self.process = process.launch([self.program, "up", self.file], log)
 
         def is_ready():
             check(self.process.poll() is None, log.read_text())
@@ -48,7 +42,7 @@ class SecureCluster:
         self.process.wait(60)
 
     def admin(self, *args, **options):
-        return troupe(*args, "--command-config", self.properties, **options)
+        return commands.run(self.program, *args, "--command-config", self.properties, **options)
 
     def properties_of(self, user, password):
         path = self.folder / f"{user}.properties"

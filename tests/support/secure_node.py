@@ -48,10 +48,9 @@ class SecureNode(node.Node):
         self.authority = tls_files.Authority()
         self.certificate = self.authority.issue("server")
         self.ports = {protocol: process.free_port() for protocol in ("SSL", "SASL_PLAINTEXT", "SASL_SSL")}
-        self.admin_port = process.free_port()
         super().__init__(folder, settings={
             "ssl_certificate_file": self.certificate, "ssl_ca_file": self.authority.file, "bootstrap_user": USER,
-            "bootstrap_password_file": folder / "password", "admin_listener": f"127.0.0.1:{self.admin_port},tls", **settings})
+            "bootstrap_password_file": folder / "password", "admin_listener": f"127.0.0.1:{process.free_port()},tls", **settings})
 
     def argv(self):
         return super().argv() + [f"--listen={protocol}://127.0.0.1:{port}" for protocol, port in self.ports.items()]

@@ -10,7 +10,6 @@ import monitored
 import process
 import share_wire
 import wire
-from report import check_equal
 
 RECORDS = 3000
 ALL = range(RECORDS)
@@ -79,10 +78,7 @@ class TieredCluster(cluster.Cluster):
         else:
             self.objects = self.link = StoreDirectory(folder, mount_name)
             store = {"object_store": f"file://{self.link.mount}/store"}
-        super().__init__(folder, nodes, {key: json.dumps(value) for key, value in {**SETTINGS, **store, **(settings or {})}.items()}, data)
-        for member in self.members:
-            member.admin = f"127.0.0.1:{self.fresh_port()}"
-        self.write()
+        super().__init__(folder, nodes, {key: json.dumps(value) for key, value in {**SETTINGS, **store, **(settings or {})}.items()}, data, admin=True)
 
     @contextlib.contextmanager
     def store_unavailable(self):
@@ -91,9 +87,6 @@ class TieredCluster(cluster.Cluster):
             yield
         finally:
             self.link.heal()
-
-    def command(self, *arguments):
-        return self.alive()[0].command(*arguments)
 
     def metric(self, name, **labels):
         return sum(monitored.values(self.alive(), name, **labels))
@@ -108,17 +101,12 @@ class TieredCluster(cluster.Cluster):
     def topic_id(self, topic):
         return self.command("topic", "describe", topic)[0]["id"]
 
-    def kcat(self, *arguments, input=None):
-        done = process.run(["kcat", "-q", "-b", ",".join(member.address for member in self.alive()), *arguments], 60, input)
-        check_equal(done.returncode, 0, f"kcat {arguments}: {done.stderr.decode()[-500:]}")
-        return done.stdout
+    def produce_numbers(self, topic, numbers=ALL, partition=0):
+        self.kcat("-q", "-P", "-t", topic, "-p", partition, "-X", "batch.size=50000", "-X", "enable.idempotence=true", input=lines_of(numbers))
 
-    def produce(self, topic, numbers=ALL, partition=0):
-        self.kcat("-P", "-t", topic, "-p", partition, "-X", "batch.size=50000", "-X", "enable.idempotence=true", input=lines_of(numbers))
-
-    def consume(self, topic, *arguments, start="beginning", partition=0):
-        return self.kcat("-C", "-t", topic, "-p", partition, "-o", start, "-e", "-X", "fetch.wait.max.ms=50", "-X", "auto.offset.reset=error",
-                         *arguments)
+    def consume_with_kcat(self, topic, *arguments, start="beginning", partition=0):
+        return self.kcat("-q", "-C", "-t", topic, "-p", partition, "-o", start, "-e", "-X", "fetch.wait.max.ms=50", "-X", "auto.offset.reset=error",
+                         *arguments).stdout
 
     def offset(self, topic, timestamp, partition=0):
         """From ListOffsets v9, at the leader."""
@@ -139,7 +127,7 @@ class TieredCluster(cluster.Cluster):
     def offload(self, topic, numbers=ALL, partition=0):
         """Produces, and waits until the first of these records is only in the store."""
         first = self.offset(topic, LATEST, partition)
-        self.produce(topic, numbers, partition)
+        self.produce_numbers(topic, numbers, partition)
         self.await_offload(topic, first, partition)
         return topic
 
@@ -153,5 +141,5 @@ class TieredCluster(cluster.Cluster):
 
     def store_problems(self):
         """The warnings on the console's overview."""
-        page = admin_http.get(int(self.alive()[0].admin.split(":")[1]), "/v2/cluster")[2]
+        page = admin_http.get(self.alive()[0].admin_port, "/v2/cluster")[2]
         return [text for one in json.loads(page)["nodes"] for text in one.get("store_problems", [])]

@@ -6,7 +6,7 @@ import process
 import wire
 from report import check_equal
 
-FIND_COORDINATOR, INIT_PRODUCER_ID, ADD_PARTITIONS, END_TXN = 10, 22, 24, 26
+INIT_PRODUCER_ID, ADD_PARTITIONS, END_TXN = 22, 24, 26
 RETRIABLE = {6, 14, 15, 16, 19, 51}
 TRANSACTIONAL, CONTROL = 0x10, 0x20
 
@@ -27,7 +27,7 @@ class Producer:
     def ask(self, api, version, body, error_of=lambda reader: reader.number("h")):
         def once():
             with self.broker.connect_leader(self.topic) as connection:
-                r = connection.call(FIND_COORDINATOR, 1, self.name + b"\1")
+                r = connection.call(wire.FIND_COORDINATOR, 1, self.name + b"\1")
             _, error, _, _, _, port = r.number("i"), r.number("h"), r.string(), r.number("i"), r.string(), r.number("i")
             if error:
                 return error

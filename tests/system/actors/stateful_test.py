@@ -11,6 +11,7 @@ import node
 import process
 import report
 from application import Application
+from commands import run
 from console_api import Console
 from report import check, check_equal
 from secure_cluster import SecureCluster
@@ -129,31 +130,27 @@ def a_full_disk_under_the_state_stops_only_the_instance():
 
 @cases.case
 def asking_needs_write_and_reading_needs_read():
-    node.BINARY, stock = str(PROGRAM), node.BINARY
-    try:
-        with SecureCluster() as site:
-            file = site.folder / "actor.toml"
-            file.write_text(TOPICS + ACTOR)
-            for resource in (("--topic", "*"), ("--group", "a"), ("--transactional-id", "*")):
-                site.admin("acl", "add", "--user", "native", "--operation", "all", *resource)
-            site.admin("apply", file)
-            site.admin("user", "create", "bob", "--password-env", "SECRET", env={"SECRET": "a long secret"})
+    with SecureCluster(PROGRAM) as site:
+        file = site.folder / "actor.toml"
+        file.write_text(TOPICS + ACTOR)
+        for resource in (("--topic", "*"), ("--group", "a"), ("--transactional-id", "*")):
+            site.admin("acl", "add", "--user", "native", "--operation", "all", *resource)
+        site.admin("apply", file)
+        site.admin("user", "create", "bob", "--password-env", "SECRET", env={"SECRET": "a long secret"})
 
-            def as_bob(*arguments):
-                done = process.run([PROGRAM, "actor", *arguments, "--command-config", site.properties_of("bob", "a long secret")], 60)
-                return (done.stdout + done.stderr).decode().strip()
+        def as_bob(*arguments):
+            login = site.properties_of("bob", "a long secret")
+            return run(PROGRAM, "actor", *arguments, "--command-config", login, code=None).text.strip()
 
-            def becomes(text, *arguments):
-                process.wait_until(lambda: text in as_bob(*arguments), 60, f"{arguments} to say {text!r}", 0.2)
-            becomes("needs Write on its first input", "ask", "a", "k", "add1")
-            site.admin("acl", "add", "--user", "bob", "--operation", "write", "--topic", "in")
-            becomes('"reply":"', "ask", "a", "k", "add2", "--json")
-            check("needs Read on topic 'a-changelog'" in as_bob("get", "a", "k"), "Write allows a read")
-            site.admin("acl", "add", "--user", "bob", "--operation", "read", "--topic", "a-changelog")
-            becomes('"value":', "get", "a", "k", "--json")
-            check(int(json.loads(as_bob("get", "a", "k", "--json"))["value"]) >= 1, "the sum")
-    finally:
-        node.BINARY = stock
+        def becomes(text, *arguments):
+            process.wait_until(lambda: text in as_bob(*arguments), 60, f"{arguments} to say {text!r}", 0.2)
+        becomes("needs Write on its first input", "ask", "a", "k", "add1")
+        site.admin("acl", "add", "--user", "bob", "--operation", "write", "--topic", "in")
+        becomes('"reply":"', "ask", "a", "k", "add2", "--json")
+        check("needs Read on topic 'a-changelog'" in as_bob("get", "a", "k"), "Write allows a read")
+        site.admin("acl", "add", "--user", "bob", "--operation", "read", "--topic", "a-changelog")
+        becomes('"value":', "get", "a", "k", "--json")
+        check(int(json.loads(as_bob("get", "a", "k", "--json"))["value"]) >= 1, "the sum")
 
 
 if __name__ == "__main__":

@@ -1,28 +1,23 @@
 """Clusters that lack a broker, and metadata.version, through Troupe's own commands. Run by cli_test.py."""
-import json
 
 import cluster
 import node
 import process
 import wire
-from cli import cases, run, troupe
+from cli import cases
+from commands import troupe
 from report import check, check_equal
 
 OFFSETS = "__consumer_offsets"
-FIND_COORDINATOR = 10
 COORDINATOR_NOT_AVAILABLE = 15
 
 
 def consume_in_group(nodes):
-    return troupe(nodes, "consume", "orders", "--group", "g", "--from", "beginning", "--until-end").split()
+    return nodes.run("consume", "orders", "--group", "g", "--from", "beginning", "--until-end").out.split()
 
 
 def coordinator_error(nodes):
-    return nodes.ask(lambda c: c.call(FIND_COORDINATOR, 0, wire.string("g")).number("h"))
-
-
-def wait_for_brokers(nodes, count):
-    process.wait_until(lambda: nodes.brokers() == count, 20, f"{count} brokers", step_s=0.05)
+    return nodes.ask(lambda c: c.call(wire.FIND_COORDINATOR, 0, wire.string("g")).number("h"))
 
 
 def wait_for_three_in_sync(nodes, topic):
@@ -38,13 +33,13 @@ class FirstBrokerOnly(cluster.Cluster):
     def start(self):
         self.controllers[0].launch()
         self.member(1).launch()
-        wait_for_brokers(self, 1)
+        self.await_brokers(1)
         return self
 
     def start_the_rest(self):
         for member in self.members[1:]:
             member.launch()
-        wait_for_brokers(self, 3)
+        self.await_brokers(3)
 
 
 @cases.case
@@ -52,14 +47,14 @@ def first_use_with_one_of_three_nodes_down(broker):
     with cluster.Cluster(broker.folder / "degraded") as nodes:
         down = nodes.member(nodes.controller())
         down.kill()
-        wait_for_brokers(nodes, 2)
-        troupe(nodes, "topic", "create", "orders")
-        troupe(nodes, "topic", "alter", "orders", "--partitions", 4)
-        troupe(nodes, "produce", "orders", input=b"a\n")
+        nodes.await_brokers(2)
+        nodes.run("topic", "create", "orders")
+        nodes.run("topic", "alter", "orders", "--partitions", 4)
+        nodes.run("produce", "orders", input=b"a\n")
         check_equal(consume_in_group(nodes), ["a"], "records")
-        check_equal(troupe(nodes, "group", "list"), "g\n", "groups")
+        check_equal(nodes.run("group", "list").out, "g\n", "groups")
         for command in ("group describe g", "topic describe orders", "cluster status", "cluster upgrade"):
-            troupe(nodes, *command.split())
+            nodes.run(*command.split())
         down.start()
         for topic in ("orders", OFFSETS):
             wait_for_three_in_sync(nodes, topic)
@@ -69,14 +64,14 @@ def first_use_with_one_of_three_nodes_down(broker):
 def offsets_committed_early_survive_their_first_broker(broker):
     with FirstBrokerOnly(broker.folder / "growing", controllers=1) as nodes:
         nodes.create_topic("orders", replicas=1)
-        troupe(nodes, "produce", "orders", input=b"a\n")
+        nodes.run("produce", "orders", input=b"a\n")
         check_equal(consume_in_group(nodes), ["a"], "records")
         nodes.start_the_rest()
-        troupe(nodes, "cluster", "reassign", "orders", "--replication-factor", 3)
+        nodes.run("cluster", "reassign", "orders", "--replication-factor", 3)
         wait_for_three_in_sync(nodes, OFFSETS)
         nodes.member(1).kill()
-        wait_for_brokers(nodes, 2)
-        troupe(nodes, "produce", "orders", input=b"b\n")
+        nodes.await_brokers(2)
+        nodes.run("produce", "orders", input=b"b\n")
         check_equal(consume_in_group(nodes), ["b"], "records after the committed offset")
 
 
@@ -95,10 +90,10 @@ def an_explicit_offsets_factor_waits_for_its_brokers(broker):
 @cases.case
 def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
     with node.Node(broker.folder / "leveled", settings={"admin_listener": "off"}) as single:
-        check_equal(troupe(single, "cluster", "upgrade"),
+        check_equal(single.run("cluster", "upgrade").out,
                     "group.version        already at 1\nmetadata.version     already at 10\n"
                     "share.version        already at 1\ntransaction.version  already at 2\n", "the text")
-        check_equal(json.loads(troupe(single, "cluster", "upgrade", "--dry-run", "--json")),
+        check_equal(single.run("cluster", "upgrade", "--dry-run", "--json").json,
                     {"dry_run": True, "features": [{"name": "group.version", "from": 1, "to": 1},
                                                    {"name": "metadata.version", "from": 10, "to": 10},
                                                    {"name": "share.version", "from": 1, "to": 1},
@@ -106,5 +101,5 @@ def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
     meta = single.data / "meta"
     lines = meta.read_bytes().split(b"checksum ")[0].replace(b"metadata.version=10", b"metadata.version=99")
     meta.write_bytes(lines + b"checksum %08x\n" % wire.crc32c(lines))
-    said = "".join(run(*single.argv()[1:], code=1))
+    said = troupe(*single.argv()[1:], code=1).text
     check("does not support metadata.version 99" in said, said)

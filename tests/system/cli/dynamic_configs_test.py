@@ -4,7 +4,7 @@ import pathlib
 import socket
 import time
 
-from cli import cases, refused, troupe
+from cli import cases
 import node
 import process
 from report import check, check_equal, main
@@ -13,7 +13,7 @@ from report import check, check_equal, main
 def alter(broker, *arguments):
     """Returns once the broker has applied the change."""
     before = broker.log_text().count(" is now ")
-    troupe(broker, "cluster", "config", "alter", *arguments)
+    broker.run("cluster", "config", "alter", *arguments)
     process.wait_until(lambda: broker.log_text().count(" is now ") >= before + sum(one.startswith(("-c", "--reset")) for one in arguments),
                        30, f"the effect of {arguments}")
 
@@ -63,18 +63,18 @@ def connections_are_limited(broker):
 @cases.case
 def a_throttled_cleaner_resumes_with_several_threads(broker):
     def values():
-        return troupe(broker, "consume", "compacted", "--from-beginning", "-e").split()
+        return broker.run("consume", "compacted", "--from-beginning", "-e").out.split()
 
     alter(broker, "-clog.cleaner.io.max.bytes.per.second=1", "-clog.cleaner.dedupe.buffer.size=8M")
     broker.create_topic("compacted", 4, {"segment.ms": "100", "min.cleanable.dirty.ratio": "0"})
     for partition in range(4):
-        troupe(broker, "produce", "compacted", "-k:", "-p", partition, input=b"k:old\n" * 1000 + b"k:new\n")
+        broker.run("produce", "compacted", "-k:", "-p", partition, input=b"k:old\n" * 1000 + b"k:new\n")
     time.sleep(0.2)  # after segment.ms, the next record rolls the segment
     for partition in range(4):
-        troupe(broker, "produce", "compacted", "-k:", "-p", partition, input=b"other:new\n")
+        broker.run("produce", "compacted", "-k:", "-p", partition, input=b"other:new\n")
     check_equal(broker.stop(), 0, "exit code")  # writes the segments, which otherwise takes seconds
     broker.start()
-    troupe(broker, "topic", "alter", "compacted", "-ccleanup.policy=compact")
+    broker.run("topic", "alter", "compacted", "-ccleanup.policy=compact")
     time.sleep(1.5)  # an unthrottled cleaner finishes meanwhile
     check(values().count("old") >= 3000, "the throttle had no effect")
     alter(broker, "--reset=log.cleaner.io.max.bytes.per.second", "-clog.cleaner.threads=3")
@@ -83,7 +83,7 @@ def a_throttled_cleaner_resumes_with_several_threads(broker):
 
 @cases.case
 def the_log_level_changes(broker):
-    troupe(broker, "cluster", "config", "alter", "-clog.level=WARN", "-cmax.connections.per.ip=777")
+    broker.run("cluster", "config", "alter", "-clog.level=WARN", "-cmax.connections.per.ip=777")
     alter(broker, "--reset=log.level")
     check("is now 777" not in broker.log_text(), "a message below the level")
 
@@ -92,7 +92,7 @@ def the_log_level_changes(broker):
 def bad_values_are_refused(broker):
     for setting, cause in {"num.network.threads=257": "1 to 256", "log.cleaner.threads=0": "1 to 16", "log.cleaner.dedupe.buffer.size=5": "from 1048576",
                            "max.connections.per.ip.overrides=host": "IP:COUNT", "max.connections.per.ip=0": "only together"}.items():
-        said = refused(broker, "cluster", "config", "alter", "--broker=1", "-c", setting)
+        said = broker.refused("cluster", "config", "alter", "--broker=1", "-c", setting)
         check(cause in said, said)
 
 

@@ -10,10 +10,10 @@ import re
 import signal
 import time
 
-from cli import run
 import cluster
 import node
 import process
+from commands import troupe
 from report import Cases, check, check_equal, main
 from up_test import Up
 
@@ -47,7 +47,7 @@ RECORDS = b"".join(b"%d=value\n" % key for key in range(5 * PARTITIONS))
 
 def client_commands(*parent):
     """The commands that take --server, according to the help."""
-    text = run(*parent, "--help")[0]
+    text = troupe(*parent, "--help").out
     if "\nSubcommands:\n" not in text:
         return [" ".join(parent)] if ",--server" in text else []
     names = re.findall(r"^  ([a-z][\w-]*)  ", text.split("\nSubcommands:\n")[1].split("\n\n")[0], re.M)
@@ -56,7 +56,7 @@ def client_commands(*parent):
 
 def exits(three, command):
     arguments = [word.format(file=three.file) for word in ARGUMENTS.get(command, "").split()]
-    done = process.run([node.BINARY, *command.split(), *arguments, "--server", three.address], 60, RECORDS, env={"SECRET": "secret"})
+    done = three.run(*command.split(), *arguments, code=None, deadline_s=60, input=RECORDS, env={"SECRET": "secret"})
     allowed = (0, 1) if command in ARGUMENTS else (0, 1, 2)
     check(done.returncode in allowed, f"troupe {command} exited with {done.returncode}: {done.stderr[-500:]}")
 

@@ -4,7 +4,7 @@ import json
 import pathlib
 import urllib.request
 
-from cli import cases, rows, run, troupe
+from cli import cases
 import cluster
 import node
 import process
@@ -24,34 +24,34 @@ def page(address, path):
 
 
 def sick_brokers(broker):
-    status = json.loads(run("cluster", "status", "--json", "--server", broker.address, code=None)[0] or "{}")
+    status = json.loads(broker.run("cluster", "status", "--json", code=None).out or "{}")
     return {one["node"]: one["sickness"]["cause"] for one in status.get("brokers", []) if "sickness" in one}
 
 
 def prepare(broker, replicas):
     for topic in ("deleted", "expired", "trimmed", "kept"):
-        troupe(broker, "topic", "create", topic, "-r", replicas, "-o", "segment.bytes=1048576")
-        troupe(broker, "produce", topic, input=RECORDS)
-    troupe(broker, "consume", "kept", "-g", "readers", "--from", "beginning", "-c", 10)
-    troupe(broker, "consume", "kept", "--queue", "-g", "workers", "--from-beginning", "-c", 10)
+        broker.run("topic", "create", topic, "-r", replicas, "-o", "segment.bytes=1048576")
+        broker.run("produce", topic, input=RECORDS)
+    broker.run("consume", "kept", "-g", "readers", "--from", "beginning", "-c", 10)
+    broker.run("consume", "kept", "--queue", "-g", "workers", "--from-beginning", "-c", 10)
 
 
 def fill_journal(broker, directory):
-    said = run("produce", "deleted", "--delivery-timeout", "5s", "--server", broker.address, input=RECORDS * 22, code=1)[1]
+    said = broker.run("produce", "deleted", "--delivery-timeout", "5s", input=RECORDS * 22, code=1).err
     check(f"is sick: the disk is full: {directory}" in said, said[:1000])
 
 
 def read_describe_and_delete(broker):
     def count(topic):
-        return troupe(broker, "consume", topic, "--from", "beginning", "--until-end").count("\n")
+        return broker.run("consume", topic, "--from", "beginning", "--until-end").out.count("\n")
     check_equal(count("kept"), 30, "records")
     for group in ("readers", "workers"):
-        described = rows(troupe(broker, "group", "describe", group, "--json"))[0]
+        described = broker.run("group", "describe", group, "--json").rows[0]
         check_equal([one.get("lag") for one in described["partitions"]], [20], f"lag of {group}")
-    troupe(broker, "topic", "delete", "deleted")
-    troupe(broker, "topic", "delete-records", "trimmed", "--before", 25)
+    broker.run("topic", "delete", "deleted")
+    broker.run("topic", "delete-records", "trimmed", "--before", 25)
     check_equal(count("trimmed"), 5, "records after delete-records")
-    troupe(broker, "topic", "alter", "expired", "-o", "retention.ms=1")
+    broker.run("topic", "alter", "expired", "-o", "retention.ms=1")
     # The last MiB may be in the journal only, where it stays until it can be flushed.
     process.wait_until(lambda: count("expired") <= 10, 20, "retention", step_s=0.2)
 
@@ -66,14 +66,14 @@ def a_single_node_names_its_full_disk_and_frees_space(folder):
         fill(disk)
         process.wait_until(lambda: sick_brokers(broker) == {1: "full_disk"}, 20, "the sickness", step_s=0.2)
         named = f"the disk is full: {broker.data}"
-        check(named in run("status", "--server", broker.address, code=1)[1], "status does not name the disk")
+        check(named in broker.run("status", code=1).err, "status does not name the disk")
         check(named in json.loads(page(admin, "/health"))["sickness"]["message"], page(admin, "/health"))
         for sample in ("troupe_cluster_full_brokers 1", f'troupe_disk_sick{{directory="{broker.data}",cause="full_disk"}} 1'):
             check(sample in page(admin, "/metrics"), f"no {sample}")
         fill_journal(broker, broker.data)
         read_describe_and_delete(broker)
         (disk / "foreign").unlink()
-        troupe(broker, "produce", "kept", input=RECORDS)
+        broker.run("produce", "kept", input=RECORDS)
         process.wait_until(lambda: json.loads(page(admin, "/health"))["status"] == "ready", 30, "the recovery", step_s=0.2)
 
 
@@ -92,7 +92,7 @@ def a_full_controller_steps_aside_and_a_full_cluster_frees_space(folder):
                            "another controller", step_s=0.2)
         check(full not in three.leaders("spread").values(), "the full broker still leads")
         for partition in range(3):
-            troupe(three, "produce", "spread", "-p", partition, input=b"x\n")
+            three.run("produce", "spread", "-p", partition, input=b"x\n")
         for disk in disks.values():
             fill(disk)
         process.wait_until(lambda: len(sick_brokers(three)) == 3, 30, "all to be sick", step_s=0.2)

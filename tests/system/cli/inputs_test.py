@@ -3,9 +3,10 @@ import contextlib
 import json
 import pathlib
 
-from cli import cases, rows, run, troupe
+from cli import cases
 import node
 import process
+from commands import troupe
 from report import check, check_equal, main
 
 # The keys and values of the KRaft files in Kafka 4's distribution, with ports and the directory left open.
@@ -52,8 +53,8 @@ def running(members, brokers):
 
 
 def round_trip(broker):
-    troupe(broker, "produce", "o", input=b"hello\n")
-    check_equal(troupe(broker, "consume", "o", "-g", "g", "--from-beginning", "-c", 1), "hello\n", "records")
+    broker.run("produce", "o", input=b"hello\n")
+    check_equal(broker.run("consume", "o", "-g", "g", "--from-beginning", "-c", 1).out, "hello\n", "records")
 
 
 def written(file, text):
@@ -74,7 +75,7 @@ def values_mean_what_they_say(folder):
             ("level.toml", 'log_level = "INFO"', "log_level", "info", 1),
             ("server.properties", properties, "num_partitions", 3, 6)]:
         file = written(folder / name, text)
-        shown = rows(run("config", "show", "--config", file, "--changed", "--json", env={"HOME": str(folder)})[0])
+        shown = troupe("config", "show", "--config", file, "--changed", "--json", env={"HOME": str(folder)}).rows
         check({"name": option, "value": value, "source": f"{file}:{line}"} in shown, shown)
 
 
@@ -87,9 +88,9 @@ def check_names_the_fix(folder):
                                ('data_directory = "/dev/null/x"', 0, "cannot write to the data directory"),
                                ('security_protocol = "ssl"\nssl_certificate_file = "/nonexistent"', 0, "cannot read /nonexistent")]:
         file = written(folder / "checked.toml", text)
-        said = run("config", "check", file, code=code)[1]
+        said = troupe("config", "check", file, code=code).err
         check(advice in said, said)
-        check_equal(json.loads(run("config", "check", file, "--strict", "--json", code=1)[0])["ok"], False, text)
+        check_equal(troupe("config", "check", file, "--strict", "--json", code=1).json["ok"], False, text)
 
 
 @cases.case
@@ -102,14 +103,14 @@ def check_loads_credentials_as_a_node_does(folder):
                         ("bootstrap_user = 'a'\nbootstrap_password_file = '/dev/null'", "is empty"),
                         (f"{oauth} = '{deep}'", "sasl_oauthbearer_jwks_endpoint_url"), (peers, "junk.pem")]:
         file = written(folder / "credentials.toml", text)
-        for said in run("config", "check", file, code=1)[1], run("node", file, "--name", "n1", "--check", code=2)[1]:
+        for said in troupe("config", "check", file, code=1).err, troupe("node", file, "--name", "n1", "--check", code=2).err:
             check(cause in said, said)
 
 
 @cases.case
 def data_in_a_directory_named_tilde_stays_in_use(folder):
     (folder / "~/old").mkdir(parents=True)
-    done = process.run([node.BINARY, "config", "show", "--data=~/old", "--changed", "--json"], cwd=folder)
+    done = troupe("config", "show", "--data=~/old", "--changed", "--json", cwd=folder)
     check_equal(json.loads(done.stdout)["value"], "~/old", "the directory")
     check(b"not the home directory" in done.stderr, done.stderr)
 
@@ -120,7 +121,7 @@ def a_directory_of_kafka_is_refused_untouched(folder):
     made.data.mkdir()
     written(made.data / "meta.properties", "version=1")
     for command in ("node", "up"):
-        check("holds Apache Kafka's data" in run(command, *made.arguments, code=2, env=made.env)[1], command)
+        check("holds Apache Kafka's data" in troupe(command, *made.arguments, code=2, env=made.env).err, command)
     check_equal([file.name for file in made.data.iterdir()], ["meta.properties"], "files")
 
 
@@ -129,7 +130,7 @@ def the_stock_server_file_runs(folder):
     with from_properties(folder / "server", SERVER, process.free_port()) as server:
         round_trip(server)
         check("ignoring socket.send.buffer.bytes at line 6" in server.log_text(), server.log_text())
-        said = run("produce", "keys", "-k:", "-b", server.address, input=b"a:1\n\nnosep\nb:2\n")[1]
+        said = troupe("produce", "keys", "-k:", "-b", server.address, input=b"a:1\n\nnosep\nb:2\n").err
         check("line 2" in said and "line 3" in said, said)
 
 
@@ -152,8 +153,8 @@ def kafka_variables_form_a_quorum(folder):
                           KAFKA_CONTROLLER_QUORUM_VOTERS=",".join(f"{n}@{address}" for n, address in peers.items()))
     with running(members, 3):
         round_trip(members[0])
-        check("leaving 2 of 3 voters" in troupe(members[0], "cluster", "remove-controller", 2, "--dry-run"), "a dry run")
-        check_equal(len(json.loads(troupe(members[0], "cluster", "status", "--json", code=None))["quorum"]["voters"]), 3, "voters")
+        check("leaving 2 of 3 voters" in members[0].run("cluster", "remove-controller", 2, "--dry-run").out, "a dry run")
+        check_equal(len(members[0].run("cluster", "status", "--json", code=None).json["quorum"]["voters"]), 3, "voters")
 
 
 @cases.case
@@ -163,11 +164,11 @@ def two_of_three_nodes_create_topics_and_groups(folder):
         f'[[node]]\nlisten = "localhost:{port}"\npeer_listener = "localhost:{process.free_port()}"\n' for port in ports))
     first, _, third = members = [FromFile(folder / f"n{n}", file, "--name", f"n{n}", port=port) for n, port in enumerate(ports, 1)]
     with running(members, 3):
-        troupe(first, "topic", "create", "o")
+        first.run("topic", "create", "o")
         third.stop()
         first.brokers_known = (2,)
         process.wait_until(first.answers, 60, "two brokers", 0.05)
-        troupe(first, "topic", "create", "new")
+        first.run("topic", "create", "new")
         round_trip(first)
 
 

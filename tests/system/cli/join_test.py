@@ -13,8 +13,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import cluster  # noqa: E402
 import process  # noqa: E402
 import wire  # noqa: E402
+from commands import troupe  # noqa: E402
 from report import Cases, check, check_equal, main  # noqa: E402
-from up_test import troupe, view_of  # noqa: E402
+from up_test import view_of  # noqa: E402
 
 NOT_LEADER = 6
 
@@ -157,7 +158,7 @@ def a_member_without_its_peer_listener_is_refused(folder):
         first = made.members[0]
         made.create_topic("kept")
         check_equal(first.stop(), 0, "exit code")
-        said = "".join(troupe("node", "--data", first.data, "--listen", first.address, "--set", "admin_listener=off", code=1))
+        said = troupe("node", "--data", first.data, "--listen", first.address, "--set", "admin_listener=off", code=1).text
         check("other controllers (nodes 2, 3), but this node has no peer listener" in said, said)
         first.start()
 

@@ -3,11 +3,10 @@ import concurrent.futures
 import http.client
 import json
 
-from cli import refused, run, troupe
 import admin_http
 import cluster
-import node
 import process
+from commands import troupe
 from report import Cases, check, check_equal, main
 from secure_cluster import SecureCluster
 
@@ -15,57 +14,45 @@ cases = Cases("ok-to-stop")
 
 
 def reasons(nodes, number, *options):
-    done = process.run([node.BINARY, "cluster", "ok-to-stop", number, "--json", "--server", nodes.address, *options], 120)
-    verdict = json.loads(done.stdout)
+    done = nodes.run("cluster", "ok-to-stop", number, "--json", *options, code=None)
+    verdict = done.json
     check_equal(done.returncode, int(not verdict["ok"]), f"exit code with {verdict}")
     return [reason["kind"] for reason in verdict["reasons"]]
 
 
-def port_of(member):
-    return int(member.admin.split(":")[1])
-
-
 def pre_stop(member):
-    connection = http.client.HTTPConnection("127.0.0.1", port_of(member), timeout=30)
+    connection = http.client.HTTPConnection("127.0.0.1", member.admin_port, timeout=30)
     connection.request("POST", "/health/pre-stop", "{}", {"Content-Type": "application/json"})
     return connection.getresponse().status == 200
 
 
-def with_admin_listeners(name, **options):
-    nodes = cluster.Cluster(process.workdir(name), **options)
-    for member in [*nodes.members, *nodes.controllers]:
-        member.admin = f"127.0.0.1:{nodes.fresh_port()}"
-    nodes.write()
-    return nodes
-
-
 @cases.case
 def a_node_that_is_down_or_catching_up_holds_the_others():
-    with with_admin_listeners("stop") as nodes:
+    with cluster.Cluster(process.workdir("stop"), admin=True) as nodes:
         first, second, third = nodes.members
         nodes.create_topic("orders", 1, configs={"follower.replication.throttled.replicas": "*"})
-        check_equal(troupe(nodes, "cluster", "ok-to-stop", 1, "--wait", "20s"), "node 1 can be stopped\n", "a healthy cluster")
-        check("there is no node 9" in refused(nodes, "cluster", "ok-to-stop", 9), "an unknown node")
+        check_equal(nodes.run("cluster", "ok-to-stop", 1, "--wait", "20s").out, "node 1 can be stopped\n", "a healthy cluster")
+        check("there is no node 9" in nodes.refused("cluster", "ok-to-stop", 9), "an unknown node")
         check_equal(third.stop(), 0, "exit code")
         check_equal(reasons(nodes, 1), ["node_down", "quorum", "below_min_isr"], "with a node down")
-        check_equal(troupe(nodes, "cluster", "ok-to-stop", 3), "node 3 is already down\n", "that node")
-        troupe(nodes, "cluster", "config", "alter", "--config", "follower.replication.throttled.rate=1000")
-        troupe(nodes, "produce", "orders", input=(b"x" * 100_000 + b"\n") * 40)
+        check_equal(nodes.run("cluster", "ok-to-stop", 3).out, "node 3 is already down\n", "that node")
+        nodes.run("cluster", "config", "alter", "--config", "follower.replication.throttled.rate=1000")
+        nodes.run("produce", "orders", input=(b"x" * 100_000 + b"\n") * 40)
         third.start()
         process.wait_until(lambda: reasons(nodes, 1) == ["node_catching_up", "below_min_isr"], 60, "a node that catches up")
-        status, _, body = admin_http.get(port_of(second), "/health/ok-to-stop")
+        status, _, body = admin_http.get(second.admin_port, "/health/ok-to-stop")
         check_equal((status, json.loads(body)["reasons"][0]["kind"]), (503, "node_catching_up"), "the route")
-        check_equal([admin_http.get(port_of(third), f"/health/{page}")[0] for page in ("ready", "caught-up")], [200, 503], "its probes")
+        check_equal([admin_http.get(third.admin_port, f"/health/{page}")[0] for page in ("ready", "caught-up")], [200, 503], "its probes")
         with concurrent.futures.ThreadPoolExecutor() as pool:
             waiting = pool.submit(reasons, nodes, 1, "--wait", "100s")
-            troupe(nodes, "cluster", "config", "alter", "--reset", "follower.replication.throttled.rate")
+            nodes.run("cluster", "config", "alter", "--reset", "follower.replication.throttled.rate")
             check_equal(waiting.result(), [], "after waiting")
-        process.wait_until(lambda: admin_http.get(port_of(third), "/health/caught-up")[0] == 200, 30, "the probe")
+        process.wait_until(lambda: admin_http.get(third.admin_port, "/health/caught-up")[0] == 200, 30, "the probe")
         nodes.create_topic("single", 1, replicas=1)
         holder = nodes.leaders("single")[0]
         check_equal(reasons(nodes, holder, "--wait", "1h"), ["single_replica"], "which is not waited for")
-        check("warning: 1 partition with a single replica" in troupe(nodes, "cluster", "ok-to-stop", holder, "--accept-downtime"), "accepted")
-        check_equal(admin_http.get(port_of(first), "/health/pre-stop")[0], 405, "GET of the hook's route")
+        check("warning: 1 partition with a single replica" in nodes.run("cluster", "ok-to-stop", holder, "--accept-downtime").out, "accepted")
+        check_equal(admin_http.get(first.admin_port, "/health/pre-stop")[0], 405, "GET of the hook's route")
         process.wait_until(lambda: pre_stop(first), 60, "the first node's turn", step_s=0.5)
         check(not pre_stop(second) and "node 1 is about to stop" in second.log_text(), "a second node gets no turn")
         for member in (second, third):
@@ -75,11 +62,11 @@ def a_node_that_is_down_or_catching_up_holds_the_others():
 
 @cases.case
 def a_controller_that_has_just_stopped_is_noticed():
-    with with_admin_listeners("apart", nodes=1, controllers=3) as nodes:
+    with cluster.Cluster(process.workdir("apart"), nodes=1, controllers=3, admin=True) as nodes:
         check_equal(reasons(nodes, 1, "--wait", "30s"), [], "a healthy cluster")
         leader = nodes.controller()
         victim, other = (member for member in nodes.controllers if member.node_id != leader)
-        check_equal([admin_http.get(port_of(other), f"/health/{page}")[0] for page in ("caught-up", "ok-to-stop")], [200, 200], "routes")
+        check_equal([admin_http.get(other.admin_port, f"/health/{page}")[0] for page in ("caught-up", "ok-to-stop")], [200, 200], "routes")
         victim.kill()
         check_equal(reasons(nodes, other.node_id), ["node_down", "quorum"], "at once")
 
@@ -91,9 +78,9 @@ def a_user_who_cannot_see_all_topics_gets_no_consent():
         nodes.admin("cluster", "ok-to-stop", 1, "--wait", "60s")
         nodes.admin("user", "create", "robot", "--password-file", "-", input=b"robot-password\n")
         ask = ("cluster", "ok-to-stop", 1, "--command-config", nodes.properties_of("robot", "robot-password"))
-        process.wait_until(lambda: "uthoriz" in run(*ask, code=1)[0], 30, "a refusal without ACLs")
+        process.wait_until(lambda: "uthoriz" in troupe(*ask, code=1).out, 30, "a refusal without ACLs")
         nodes.admin("acl", "add", "--user", "robot", "--operation", "describe", "--cluster")
-        process.wait_until(lambda: "not allowed to describe" in run(*ask, code=1)[0], 30, "a refusal without ACLs on topics")
+        process.wait_until(lambda: "not allowed to describe" in troupe(*ask, code=1).out, 30, "a refusal without ACLs on topics")
 
 
 if __name__ == "__main__":

@@ -1,11 +1,10 @@
 """Troupe's own commands where a case has nodes of its own. Run by cli_test.py."""
-import json
 import os
 import pathlib
 import signal
 import socket
 
-from cli import cases, refused, rows, run, troupe
+from cli import cases
 import cluster
 import node
 import process
@@ -50,13 +49,13 @@ def a_killed_node_leaves_its_memory_to_an_heir(broker):
 @cases.case
 def controllers_are_removed_and_added_back(broker):
     """Also by a node that was restarted in between, and the one that leads."""
-    check("only voter" in refused(broker, "cluster", "remove-controller", 1), "the last one was removed, or something else is said")
-    check("DUPLICATE_VOTER" in refused(broker, "cluster", "add-controller", 1), "it votes already")
-    check("VOTER_NOT_FOUND" in refused(broker, "cluster", "remove-controller", 7), "nobody votes by that number")
-    check("is not replicating" in refused(broker, "cluster", "add-controller", 7), "nobody follows by that number")
+    check("only voter" in broker.refused("cluster", "remove-controller", 1), "the last one was removed, or something else is said")
+    check("DUPLICATE_VOTER" in broker.refused("cluster", "add-controller", 1), "it votes already")
+    check("VOTER_NOT_FOUND" in broker.refused("cluster", "remove-controller", 7), "nobody votes by that number")
+    check("is not replicating" in broker.refused("cluster", "add-controller", 7), "nobody follows by that number")
 
     def quorum():
-        found = json.loads(troupe(three, "cluster", "status", "--json"))["quorum"]
+        found = three.run("cluster", "status", "--json").json["quorum"]
         return found["leader"], [sorted(one["node"] for one in found[kind]) for kind in ("voters", "observers")]
 
     with cluster.Cluster(broker.folder / "three") as three:
@@ -64,13 +63,13 @@ def controllers_are_removed_and_added_back(broker):
         check_equal(members, [[1, 2, 3], []], "voters and observers")
         for gone in (leader % 3 + 1, leader):
             left = sorted({1, 2, 3} - {gone})
-            troupe(three, "cluster", "remove-controller", gone)
+            three.run("cluster", "remove-controller", gone)
             process.wait_until(lambda: quorum()[0] in left, 10, "a leader that votes", step_s=0.1)
             process.wait_until(lambda: quorum()[1] == [left, [gone]], 10, "the node to observe", step_s=0.1)
             three.member(gone).kill()
             three.member(gone).start()
             process.wait_until(lambda: quorum()[1] == [left, [gone]], 10, "the observer to be back", step_s=0.1)
-            troupe(three, "cluster", "add-controller", gone)
+            three.run("cluster", "add-controller", gone)
             check_equal(quorum()[1], [[1, 2, 3], []], "voters and observers")
 
 
@@ -83,40 +82,40 @@ def a_broker_comes_gets_its_share_and_leaves(broker):
         check(all(sorted(replicas) == sorted(in_sync) for _, replicas, in_sync in found.values()), f"not all in sync: {found}")
         return {b: (sum(b in r for _, r, _ in found.values()), sum(b == r[0] for _, r, _ in found.values())) for b in range(1, 5)}
 
-    brokers = lambda: {b["node"]: not b["fenced"] for b in json.loads(troupe(four, "cluster", "status", "--json"))["brokers"]}
+    brokers = lambda: {b["node"]: not b["fenced"] for b in four.run("cluster", "status", "--json").json["brokers"]}
     with cluster.Cluster(broker.folder / "four", nodes=4) as four:
         four.create_topic("moved", 8)
-        troupe(four, "produce", "moved", input=b"".join(b"%d\n" % n for n in range(1000)))
+        four.run("produce", "moved", input=b"".join(b"%d\n" % n for n in range(1000)))
         before = shares()
-        shown = troupe(four, "cluster", "reassign", "--without", 4, "--dry-run")
+        shown = four.run("cluster", "reassign", "--without", 4, "--dry-run").out
         check(shown.count("moved-") >= 6 and "6 -> 0" in shown, shown)
         check_equal(shares(), before, "shares after a dry run")
-        troupe(four, "cluster", "reassign", "--without", 4)
+        four.run("cluster", "reassign", "--without", 4)
         check_equal({b: has for b, (has, _) in shares().items()}, {1: 8, 2: 8, 3: 8, 4: 0}, "replicas without broker 4")
-        moves = rows(troupe(four, "cluster", "reassign", "moved", "--json", "--dry-run"))
+        moves = four.run("cluster", "reassign", "moved", "--json", "--dry-run").rows
         four.member(4).process.send_signal(signal.SIGSTOP)
-        said = refused(four, "cluster", "reassign", "moved", "--give-up", "200ms")
+        said = four.refused("cluster", "reassign", "moved", "--give-up", "200ms")
         four.member(4).process.send_signal(signal.SIGCONT)
         process.wait_until(lambda: brokers()[4], 10, "broker 4, which a busy machine may have taken for dead", step_s=0.1)
         check("still being reassigned: 6; the reassignment continues" in said, said)
-        check_equal(rows(troupe(four, "cluster", "reassign", "moved", "--json")), [], "moves that are not under way already")
+        check_equal(four.run("cluster", "reassign", "moved", "--json").rows, [], "moves that are not under way already")
         check_equal(shares(), {b: (6, 2) for b in range(1, 5)}, f"replicas and leaderships with it; {moves}")
         check_equal(sum(len(set(m["replicas"]) - set(m["before"])) for m in moves), 6, "copies")
-        check_equal(rows(troupe(four, "cluster", "reassign", "--json")), [], "moves when all is even")
+        check_equal(four.run("cluster", "reassign", "--json").rows, [], "moves when all is even")
 
-        check("no broker 9" in refused(four, "cluster", "reassign", "--without", 9), "an unknown broker")
-        check("no topic 'nope'" in refused(four, "cluster", "reassign", "nope"), "an unknown topic")
-        check("there are only 2 eligible brokers" in refused(four, "cluster", "reassign", "--without", "3,4"), "too few brokers")
-        check("is still running" in refused(four, "cluster", "unregister", 4), "a broker that lives was forgotten")
-        check("is still running" in refused(four, "cluster", "unregister", 4, "--dry-run"), "a dry run with a running broker")
+        check("no broker 9" in four.refused("cluster", "reassign", "--without", 9), "an unknown broker")
+        check("no topic 'nope'" in four.refused("cluster", "reassign", "nope"), "an unknown topic")
+        check("there are only 2 eligible brokers" in four.refused("cluster", "reassign", "--without", "3,4"), "too few brokers")
+        check("is still running" in four.refused("cluster", "unregister", 4), "a broker that lives was forgotten")
+        check("is still running" in four.refused("cluster", "unregister", 4, "--dry-run"), "a dry run with a running broker")
         four.member(4).kill()
-        process.wait_until(lambda: "--without 4" in run("cluster", "reassign", "--server", four.address, code=None)[1], 10,
+        process.wait_until(lambda: "--without 4" in four.run("cluster", "reassign", code=None).err, 10,
                            "the refusal to take all from who may come back", step_s=0.1)
-        check("move them first" in refused(four, "cluster", "unregister", 4), "a broker with replicas was forgotten")
-        troupe(four, "cluster", "reassign", "--without", 4, "--replication-factor", 2)
+        check("move them first" in four.refused("cluster", "unregister", 4), "a broker with replicas was forgotten")
+        four.run("cluster", "reassign", "--without", 4, "--replication-factor", 2)
         check_equal(sorted(has for has, _ in shares().values()), [0, 5, 5, 6], "two replicas each, without broker 4")
-        check("would unregister" in troupe(four, "cluster", "unregister", 4, "--dry-run") and 4 in brokers(), "a dry run")
-        troupe(four, "cluster", "unregister", 4)
+        check("would unregister" in four.run("cluster", "unregister", 4, "--dry-run").out and 4 in brokers(), "a dry run")
+        four.run("cluster", "unregister", 4)
         check_equal(sorted(brokers()), [1, 2, 3], "brokers")
-        read = troupe(four, "consume", "moved", "--from", "beginning", "--until-end").split()
+        read = four.run("consume", "moved", "--from", "beginning", "--until-end").out.split()
         check_equal(sorted(map(int, read)), list(range(1000)), "records")

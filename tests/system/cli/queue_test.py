@@ -1,23 +1,24 @@
 """Share groups through `troupe consume --queue`, `group` and `actor`. Also passes against Kafka: TROUPE_PEER=kafka."""
-from cli import cases, exit_code_of, refused, rows, run, troupe
+from cli import cases, exit_code_of
 import node
 import process
+from commands import troupe
 from report import check, check_equal, main
 
 
 def filled(broker, topic, count=5, partitions=1):
     broker.create_topic(topic, partitions)
-    troupe(broker, "produce", topic, "-k:", input="".join(f"{i}:{i}\n" for i in range(count)).encode())
+    broker.run("produce", topic, "-k:", input="".join(f"{i}:{i}\n" for i in range(count)).encode())
     return topic
 
 
 def take(broker, topic, *args):
     """The group has the topic's name."""
-    return sorted(map(int, troupe(broker, "consume", topic, "--queue", "-g", topic, *args).split()))
+    return sorted(map(int, broker.run("consume", topic, "--queue", "-g", topic, *args).out.split()))
 
 
 def described(broker, group):
-    return rows(troupe(broker, "group", "describe", group, "--json"))[0]
+    return broker.run("group", "describe", group, "--json").rows[0]
 
 
 @cases.case
@@ -42,33 +43,33 @@ def unwritable_output_is_reported_and_the_member_leaves(broker):
 @cases.case
 def released_records_return_and_offsets_are_managed(broker):
     topic = filled(broker, "jobs")
-    troupe(broker, "group", "reset-offsets", topic, "--queue", "-t", topic, "--to", 1)
+    broker.run("group", "reset-offsets", topic, "--queue", "-t", topic, "--to", 1)
     check_equal(take(broker, topic, "-c", 2, "--acknowledge", "release"), [1, 2], "released")
     check_equal(take(broker, topic, "-c", 1, "--acknowledge", "reject"), [1], "rejected")
     group = described(broker, topic)
     start = 1 if node.PEER == "kafka" else 2  # Kafka stores a new start offset only with its next write
     check_equal((group["type"], group["partitions"]),
                 ("share", [{"topic": topic, "partition": 0, "start_offset": start, "end_offset": 5, "lag": 3}]), "the group")
-    check([topic, "Empty", "0", "3", "1", "share"] in map(str.split, troupe(broker, "group", "list", "-l").splitlines()), "the list")
-    moved, = rows(troupe(broker, "group", "reset-offsets", topic, "--to=-1", "--json"))
+    check([topic, "Empty", "0", "3", "1", "share"] in map(str.split, broker.run("group", "list", "-l").out.splitlines()), "the list")
+    moved, = broker.run("group", "reset-offsets", topic, "--to=-1", "--json").rows
     check_equal((moved["before"], moved["offset"], take(broker, topic, "-e")), (start, 4, [4]), "after a reset")
-    troupe(broker, "group", "delete-offsets", topic, "-t", topic)
+    broker.run("group", "delete-offsets", topic, "-t", topic)
     check_equal(described(broker, topic)["partitions"], [], "deleted offsets")
-    troupe(broker, "group", "delete", topic)
-    check("no such group" in refused(broker, "group", "describe", topic), "a deleted group")
+    broker.run("group", "delete", topic)
+    check("no such group" in broker.refused("group", "describe", topic), "a deleted group")
 
 
 @cases.case
 def members_share_a_partition(broker):
     topic = filled(broker, "shared")
-    troupe(broker, "group", "config", topic, "-c", "share.auto.offset.reset=earliest", "-c", "share_record_lock_duration_ms=20s")
-    process.wait_until(lambda: {c["value"] for c in rows(troupe(broker, "group", "config", topic, "--json")) if c["source"] == "group"}
+    broker.run("group", "config", topic, "-c", "share.auto.offset.reset=earliest", "-c", "share_record_lock_duration_ms=20s")
+    process.wait_until(lambda: {c["value"] for c in broker.run("group", "config", topic, "--json").rows if c["source"] == "group"}
                        == {"earliest", "20000"}, 20, "the configs", 0.1)
     logs = [broker.folder / f"member-{i}.log" for i in range(2)]
     members = [process.launch([node.BINARY, "consume", topic, "--queue", "-g", topic, "-b", broker.address], log) for log in logs]
     process.wait_until(lambda: sorted("".join(log.read_text() for log in logs).split()) == list("01234"), 30, "each record once")
     process.wait_until(lambda: len(described(broker, topic)["partitions"][0].get("members", [])) == 2, 30, "both members", 0.1)
-    check("has 2 members" in refused(broker, "group", "reset-offsets", topic, "--to=0"), "a reset with members")
+    check("has 2 members" in broker.refused("group", "reset-offsets", topic, "--to=0"), "a reset with members")
     for member in members:
         member.terminate()
         check_equal(member.wait(30), 0, "exit code")
@@ -78,15 +79,15 @@ def members_share_a_partition(broker):
 @cases.case
 def bad_input_is_refused(broker):
     topic = filled(broker, "plain")
-    troupe(broker, "group", "reset-offsets", topic, "-t", topic, "--to", 1)
-    check("not a share group" in refused(broker, "consume", topic, "--queue", "-g", topic), "a consumer group")
-    check("not a share group" in refused(broker, "group", "reset-offsets", topic, "--queue", "--to=0"), "its reset")
-    check("typo" in refused(broker, "consume", "typo", "--queue"), "a missing topic")
-    check("colour" in refused(broker, "group", "config", topic, "-c", "colour=red"), "an unknown config")
+    broker.run("group", "reset-offsets", topic, "-t", topic, "--to", 1)
+    check("not a share group" in broker.refused("consume", topic, "--queue", "-g", topic), "a consumer group")
+    check("not a share group" in broker.refused("group", "reset-offsets", topic, "--queue", "--to=0"), "its reset")
+    check("typo" in broker.refused("consume", "typo", "--queue"), "a missing topic")
+    check("colour" in broker.refused("group", "config", topic, "-c", "colour=red"), "an unknown config")
     for flags in (["--queue", "-p", 0], ["--queue", "--until", 1], ["--queue", "--isolation=committed"], ["--acknowledge=reject"]):
-        check("--queue" in refused(broker, "consume", topic, *flags, code=2), flags)
-    troupe(broker, "group", "delete-offsets", topic, "-t", topic)
-    check("no committed offsets" in refused(broker, "group", "reset-offsets", topic, "--to=0"), "a consumer group's deleted offsets")
+        check("--queue" in broker.refused("consume", topic, *flags, code=2), flags)
+    broker.run("group", "delete-offsets", topic, "-t", topic)
+    check("no committed offsets" in broker.refused("group", "reset-offsets", topic, "--to=0"), "a consumer group's deleted offsets")
 
 
 @cases.case
@@ -103,23 +104,23 @@ def a_queue_actor_is_applied_scaled_and_pruned(broker):
             return found["state"], found["lag"], len(found["instances"])
         for count in (3, 2):
             file.write_text(f'{topics}{actor}mode = "Queue"\ninstances = {count}\n')
-            troupe(site, "apply", file)
+            site.run("apply", file)
             process.wait_until(lambda count=count: status() == ("running", 0, count), 30, f"{count} instances", 0.1)
         check_equal(sorted(sink.read_text().split()), list("01234"), "the lines")
-        check("actor a (file_sink, queue, 2 instances)" in run("topology", "draw", file)[0], "the drawing")
-        troupe(site, "actor", "pause", "a")
+        check("actor a (file_sink, queue, 2 instances)" in troupe("topology", "draw", file).out, "the drawing")
+        site.run("actor", "pause", "a")
         process.wait_until(lambda: status()[0] == "paused", 30, "the pause", 0.1)
-        troupe(site, "produce", "in", input=b"5\n6\n")
+        site.run("produce", "in", input=b"5\n6\n")
         check_equal(status()[1], 2, "the lag")
         for keys, error in (("", "cannot change its mode"), ("instances = 2", "instances requires mode"),
                             ('guarantee = "exactly-once"\nmode = "queue"', "guarantee must be"),
                             ('placement = "singleton"\nmode = "queue"', "placement must be"),
                             ('max_attempts = 1\nmode = "queue"', "max_attempts must be")):
             file.write_text(topics + actor + keys)
-            said = refused(site, "plan", file, code=None)
+            said = site.run("plan", file, code=None).err
             check(error in said and f"line {8 if keys else 3}" in said and file.name in said, said)
         file.write_text(topics)
-        troupe(site, "apply", file, "--prune", "--yes")
+        site.run("apply", file, "--prune", "--yes")
         check_equal(site.command("group", "list"), [], "the groups")
 
 

@@ -4,26 +4,27 @@ import json
 import signal
 import subprocess
 
-from cli import cases, refused, rows, run, troupe
+from cli import cases
 import node
 import process
+from commands import troupe
 from report import check, check_equal, main
 
 NUMBERS = itertools.count()
 
 
 def read(broker, *args):
-    return troupe(broker, "consume", "--from-beginning", "-e", *args).split()
+    return broker.run("consume", "--from-beginning", "-e", *args).out.split()
 
 
 def stored(broker, topic):
-    return rows(troupe(broker, "consume", topic, "-o", "earliest", "-e", "--json"))
+    return broker.run("consume", topic, "-o", "earliest", "-e", "--json").rows
 
 
 def produced(broker, data, *args, code=0):
     """The keys and values that arrive, and standard error."""
     topic = f"input-{next(NUMBERS)}"
-    said = run("produce", topic, *args, "--brokers", broker.address, input=data, code=code)[1]
+    said = troupe("produce", topic, *args, "--brokers", broker.address, input=data, code=code).err
     return [(r["key"], r["value"]) for r in stored(broker, topic)], said
 
 
@@ -47,24 +48,24 @@ def files_by_line_and_whole(broker):
     got, said = produced(broker, None, *files, "-k:")
     check(got == [("a", "1"), ("b", "2"), (None, "c")] and "last, line 1" in said, (got, said))
     check_equal(produced(broker, None, *files, "--input-format=whole")[0], [(None, "a:1\r\nb:2"), (None, ""), (None, "c\n")], "whole")
-    check("missing" in refused(broker, "produce", "x", files[0], broker.folder / "missing", code=2), "a missing file")
+    check("missing" in broker.refused("produce", "x", files[0], broker.folder / "missing", code=2), "a missing file")
 
 
 @cases.case
 def json_output_is_replayed(broker):
-    troupe(broker, "topic", "create", "original", "copy", "-p", 3)
-    troupe(broker, "produce", "original", "-p", 2, "-k:", "-H", "h=1", "--empty-is-null", input=b"a:\xff\x00\nb:\n\xfe:\xe2\x82\xac\n")
-    text = troupe(broker, "consume", "original", "--from-beginning", "-e", "--json")
-    troupe(broker, "produce", "copy", "--input-format", "json", "--keep-partitions", input=text.encode())
-    check_equal(len(rows(text)), 3, "records")
-    check_equal([{**r, "topic": "original"} for r in stored(broker, "copy")], rows(text), "the copy")
+    broker.run("topic", "create", "original", "copy", "-p", 3)
+    broker.run("produce", "original", "-p", 2, "-k:", "-H", "h=1", "--empty-is-null", input=b"a:\xff\x00\nb:\n\xfe:\xe2\x82\xac\n")
+    original = broker.run("consume", "original", "--from-beginning", "-e", "--json")
+    broker.run("produce", "copy", "--input-format", "json", "--keep-partitions", input=original.stdout)
+    check_equal(len(original.rows), 3, "records")
+    check_equal([{**r, "topic": "original"} for r in stored(broker, "copy")], original.rows, "the copy")
     got, said = produced(broker, b'{"value":"a"}\n\n{\n{"value":"b"}', "--input-format=json", code=1)
     check_equal((got, said), ([(None, "a"), (None, "b")], "troupe: line 3: not a JSON object\n"), "around a bad line")
 
 
 @cases.case
 def batches_close_by_size_and_by_age(broker):
-    troupe(broker, "produce", "sized", "--batch-size", 260, "--linger=1h", input=b"\n".join([b"x" * 60] * 3 + [b"y" * 1000, b"z"]))
+    broker.run("produce", "sized", "--batch-size", 260, "--linger=1h", input=b"\n".join([b"x" * 60] * 3 + [b"y" * 1000, b"z"]))
     with broker.connect() as connection:
         check_equal([batch.last_delta + 1 for batch in connection.fetch_all("sized", 0)], [2, 1, 1, 1], "records per batch")
     log = broker.folder / "lingering.log"
@@ -78,7 +79,7 @@ def batches_close_by_size_and_by_age(broker):
 def records_without_a_key_start_at_partition_zero(broker):
     broker.create_topic("keyless", 50)
     for _ in range(2):
-        out = troupe(broker, "produce", "keyless", "--show-records", "--batch-size=260", "--linger=1h", input=(b"x" * 80 + b"\n") * 3)
+        out = broker.run("produce", "keyless", "--show-records", "--batch-size=260", "--linger=1h", input=(b"x" * 80 + b"\n") * 3).out
         check_equal(sorted(line[:-2] for line in out.splitlines()), ["1 0", "2 0", "3 1"], "lines and partitions")
 
 
@@ -86,8 +87,8 @@ def records_without_a_key_start_at_partition_zero(broker):
 def more_input_than_the_window_and_no_acks(broker):
     for acks in ("all", "0"):
         topic = broker.create_topic(f"bulk-{acks}")
-        troupe(broker, "produce", topic, "--acks", acks, input=(b"x" * 20_000 + b"\n") * 2000)
-        sizes = troupe(broker, "consume", topic, "-o", 0, "--until", 2000, "-f", "%S ").split()
+        broker.run("produce", topic, "--acks", acks, input=(b"x" * 20_000 + b"\n") * 2000)
+        sizes = broker.run("consume", topic, "-o", 0, "--until", 2000, "-f", "%S ").out.split()
         check_equal(sizes, ["20000"] * 2000, f"records with acks={acks}")
 
 
@@ -113,29 +114,29 @@ def no_acks_never_reports_unsent_records_as_written(broker):
 def several_topics_and_ranges(broker):
     for name in "ab":
         lines = [json.dumps({"value": f"{name}{i}", **({} if i else {"timestamp": 1000})}) for i in range(3)]
-        troupe(broker, "produce", f"log-{name}", "--input-format=json", input="\n".join(lines).encode())
+        broker.run("produce", f"log-{name}", "--input-format=json", input="\n".join(lines).encode())
     check_equal(sorted(read(broker, "log-a", "log-b", "--until", 2)), ["a0", "a1", "b0", "b1"], "up to an offset")
     check_equal(sorted(read(broker, "-r", "log-.", "--until", 1)), ["a0", "b0"], "a pattern")
     check_equal(sorted(read(broker, "-r", "log-.", "-g", "ranges", "--until", 2)), ["a0", "a1", "b0", "b1"], "in a group")
     check_equal(sorted(read(broker, "-r", "log-.", "-g", "ranges")), ["a2", "b2"], "the group's rest")
-    check_equal(troupe(broker, "consume", "log-a", "-e", "--from", "@-1h").split(), ["a1", "a2"], "the last hour")
-    check("--from beginning" in refused(broker, "consume", "log-a", "-e", "-o", "latest", code=0), "why nothing was printed")
-    check("beyond the end offset 3" in refused(broker, "consume", "log-a", "-o", 4), "an offset that does not exist")
-    check("no topic" in refused(broker, "consume", "-r", "log"), "a pattern without a match")
-    check("regular expression" in refused(broker, "consume", "-r", "(", code=2), "a malformed pattern")
-    troupe(broker, "topic", "delete-records", "log-a", "--before", 2)
-    out, said = run("consume", "log-a", "-o", 0, "-e", "-b", broker.address)
-    check(out == "a2\n" and "has been deleted; resuming at 2" in said, (out, said))
+    check_equal(broker.run("consume", "log-a", "-e", "--from", "@-1h").out.split(), ["a1", "a2"], "the last hour")
+    check("--from beginning" in broker.run("consume", "log-a", "-e", "-o", "latest", code=0).err, "why nothing was printed")
+    check("beyond the end offset 3" in broker.refused("consume", "log-a", "-o", 4), "an offset that does not exist")
+    check("no topic" in broker.refused("consume", "-r", "log"), "a pattern without a match")
+    check("regular expression" in broker.refused("consume", "-r", "(", code=2), "a malformed pattern")
+    broker.run("topic", "delete-records", "log-a", "--before", 2)
+    done = troupe("consume", "log-a", "-o", 0, "-e", "-b", broker.address)
+    check(done.out == "a2\n" and "has been deleted; resuming at 2" in done.err, done.text)
 
 
 @cases.case
 def consume_gives_up_only_without_a_broker(broker):
     with node.Node(broker.folder / "mortal", settings=broker.settings) as mortal:
-        troupe(mortal, "produce", "t", input=b"first\n")
+        mortal.run("produce", "t", input=b"first\n")
         log = mortal.folder / "consumer.log"
         consumer = process.launch([node.BINARY, "consume", "t", "-o", 0, "--give-up=200ms", "-b", mortal.address], log)
         process.wait_until(log.read_text, 20, "the first record")
-        troupe(mortal, "bench", "produce", "--rate=10", "--seconds=1", "--warmup=0")
+        mortal.run("bench", "produce", "--rate=10", "--seconds=1", "--warmup=0")
         check_equal(consumer.poll(), None, "exit code on an idle topic")
     check(consumer.wait(20) == 1 and "giving up" in log.read_text(), log.read_text())
 
@@ -164,25 +165,25 @@ def transactions_are_shown_aborted_and_hidden(broker):
     def committed():
         return read(broker, "ledger", "--isolation", "read_committed")
 
-    troupe(broker, "produce", "ledger", input=b"plain\n")
+    broker.run("produce", "ledger", input=b"plain\n")
     by_id, by_offset, kept = (open_transaction(broker, name) for name in ("by-id", "by-offset", "kept"))
-    check("would abort" in troupe(broker, "transaction", "abort", "kept", "--dry-run"), "a dry run")
+    check("would abort" in broker.run("transaction", "abort", "kept", "--dry-run").out, "a dry run")
     check_equal([t["transactional_id"] for t in broker.command("transaction", "list", "--state", "ongoing")], ["by-id", "by-offset", "kept"], "open")
     check_equal(broker.command("transaction", "list", "--older-than=1h"), [], "old transactions")
     check_equal({t["start_offset"]: t["transactional_id"] for t in broker.command("transaction", "list", "-t", "ledger")},
                 {1: "by-id", 2: "by-offset", 3: "kept"}, "of the topic")
-    check("ledger-0" in troupe(broker, "transaction", "describe", "kept"), "its partitions")
+    check("ledger-0" in broker.run("transaction", "describe", "kept").out, "its partitions")
     kept.communicate(timeout=20)
     check_equal(committed(), ["plain"], "behind open transactions")
-    check("no open transaction" in refused(broker, "transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 0), "a plain record")
-    troupe(broker, "transaction", "abort", "by-id")
-    troupe(broker, "transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 2)
+    check("no open transaction" in broker.refused("transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 0), "a plain record")
+    broker.run("transaction", "abort", "by-id")
+    broker.run("transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 2)
     for fenced in (by_id, by_offset):
         fenced.communicate(timeout=20)
         check(fenced.returncode != 0, "a fenced producer committed")
     check_equal(committed(), ["plain", "kept"], "after the aborts")
-    check("CompleteCommit" in refused(broker, "transaction", "abort", "kept"), "a finished transaction")
-    check("no such transactional id" in refused(broker, "transaction", "abort", "nobody"), "an unknown id")
+    check("CompleteCommit" in broker.refused("transaction", "abort", "kept"), "a finished transaction")
+    check("no such transactional id" in broker.refused("transaction", "abort", "nobody"), "an unknown id")
 
 
 @cases.case
@@ -190,11 +191,11 @@ def a_hanging_transaction_is_found_and_aborted(broker):
     with node.Node(broker.folder / "forgetful", settings=broker.settings) as other:
         other.create_topic("ledger")
         open_transaction(other, "forgotten").kill()
-        troupe(other, "topic", "delete", "__transaction_state", "--force")
-        troupe(other, "produce", "ledger", input=b"later\n")
+        other.run("topic", "delete", "__transaction_state", "--force")
+        other.run("produce", "ledger", input=b"later\n")
         check_equal(read(other, "ledger", "--isolation=committed"), [], "behind the transaction")
         check_equal([t["hanging"] for t in other.command("transaction", "list", "-t", "ledger")], [True], "the list")
-        troupe(other, "transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 0)
+        other.run("transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 0)
         check_equal(read(other, "ledger", "--isolation=committed"), ["later"], "after the abort")
 
 

@@ -12,9 +12,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import cluster  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
+from commands import run, troupe  # noqa: E402
 from join_test import joining, peer_address, ready  # noqa: E402
 from report import Cases, check, check_equal, main  # noqa: E402
-from up_test import troupe  # noqa: E402
 
 cases = Cases("recover")
 SMALL = {"journal_file_bytes": '"32MiB"'}
@@ -22,7 +22,7 @@ DEADLINE_S = 60
 
 
 def view(member):
-    return json.loads(member.tool("cluster", "status", "--json", "--server", member.address).stdout or b"{}")
+    return json.loads(member.run("cluster", "status", "--json", code=None).stdout or b"{}")
 
 
 def await_voters(member, voters):
@@ -34,14 +34,6 @@ def await_voters(member, voters):
     process.wait_until(settled, DEADLINE_S, f"the voters {voters} and replicas in sync", step_s=0.2)
 
 
-def produce(member, topic, text):
-    troupe("produce", topic, "--server", member.address, input=text.encode())
-
-
-def consumed(member, topic):
-    return troupe("consume", topic, "--from", "beginning", "--until-end", "--server", member.address)[0]
-
-
 def move(made, topic, replicas):
     check_equal(made.ask(lambda c: c.reassign(topic, 0, replicas)), 0, "error of the reassignment")
     process.wait_until(lambda: all(sorted(made.ask(lambda c: c.in_sync(topic), of=[member])[0][1]) == sorted(replicas) for member in made.alive()),
@@ -49,7 +41,7 @@ def move(made, topic, replicas):
 
 
 def recover(made, member, *flags, code=0):
-    return "".join(troupe("recover", made.file, "--name", member.name, *flags, code=code))
+    return troupe("recover", made.file, "--name", member.name, *flags, code=code).text
 
 
 def await_fencing(member):
@@ -59,7 +51,7 @@ def await_fencing(member):
 
 def await_status(member, words):
     def said():
-        return words.encode() in member.tool("status", "--server", member.address, "--admin", member.admin, "--timeout", "1s").stderr
+        return words in member.refused("status", "--admin", member.admin, "--timeout", "1s", code=None)
     process.wait_until(said, DEADLINE_S, f"troupe status to say '{words}'", step_s=0.2)
 
 
@@ -70,10 +62,6 @@ def watched(made):
     return made
 
 
-def tar(*arguments):
-    check_equal(process.run(["tar", *arguments]).returncode, 0, "exit code of tar")
-
-
 @cases.case
 def one_controller_and_one_broker_survive(folder):
     with watched(cluster.Cluster(folder / "survive", nodes=4, settings=SMALL)) as made:
@@ -81,7 +69,7 @@ def one_controller_and_one_broker_survive(folder):
         for topic, replicas in {"all": [2, 3, 1], "fourth": [4]}.items():
             made.create_topic(topic, replicas=len(replicas))
             move(made, topic, replicas)
-            produce(n1, topic, "a\nb\n")
+            n1.produce(topic, ["a", "b"])
         cluster_id, producer = view(n1)["cluster"], made.ask(lambda c: c.new_producer())
         for lost in (n2, n3):
             process.pause(lost.pid)  # both at once, so that neither is fenced first
@@ -105,8 +93,8 @@ def one_controller_and_one_broker_survive(folder):
         for member in (n2, n3, n4):
             member.launch()
         await_voters(n1, [1, 2, 3])
-        produce(n2, "all", "c\n")
-        check_equal((consumed(n3, "all"), consumed(n3, "fourth")), ("a\nb\nc\n", "a\nb\n"), "records")
+        n2.produce("all", ["c"])
+        check_equal((n3.consume("all").out, n3.consume("fourth").out), ("a\nb\nc\n", "a\nb\n"), "records")
         check_equal(view(n2)["cluster"], cluster_id, "the cluster id")
         check(made.ask(lambda c: c.new_producer()) > producer, "a producer id is reused")
 
@@ -116,17 +104,17 @@ def an_old_majority_is_fenced_and_rejoins(folder):
     with cluster.Cluster(folder / "majority", settings=SMALL) as made:
         n1, *old = made.members
         made.create_topic("t")
-        produce(n1, "t", "kept\n")
+        n1.produce("t", ["kept"])
         move(made, made.create_topic("moved", replicas=1), [2])
-        produce(n1, "moved", "only copy\n")
+        n1.produce("moved", ["only copy"])
         n1.kill()
 
         def is_led():
             return view(old[0]).get("led")
         process.wait_until(is_led, DEADLINE_S, "a leader")
         check("the cluster has a quorum" in recover(made, n1, "--yes", code=1), "a working quorum is not protected")
-        produce(old[0], "t", "lost\n")
-        troupe("topic", "create", "late", "--server", old[0].address)
+        old[0].produce("t", ["lost"])
+        old[0].run("topic", "create", "late")
         move(made, "moved", [3])
         for member in old:
             member.kill()
@@ -140,20 +128,20 @@ def an_old_majority_is_fenced_and_rejoins(folder):
         n1.kill()
         await_fencing(old[0].launch())  # without meeting the recovered node again
         n1.launch()
-        left, took = (json.loads(troupe("recover", made.file, "--name", member.name, "--rejoin", "--json", code=1)[0]) for member in old)
+        left, took = (troupe("recover", made.file, "--name", member.name, "--rejoin", "--json", code=1).json for member in old)
         check_equal([(one["topic"], one["complete_on"]) for one in left["moved_away"]], [("moved", [3])], "what node 2 no longer has")
         doomed = {one["topic"]: one["id"] for one in took["deleted_replicas"]}
         check("moved" in doomed and "t" not in doomed, f"node 3 deletes {doomed}")
         dump = ("log", "dump", old[1].data, f"--topic-partition={doomed['moved']}", "--records")
-        check("only copy" in troupe(*dump)[0] + troupe(*dump, "--journal")[0], "the advice does not save the record")
+        check("only copy" in troupe(*dump).out + troupe(*dump, "--journal").out, "the advice does not save the record")
         for member in old:
             check("All records of topic late" in recover(made, member, "--rejoin", "--yes"), "the lost topic is not named")
             member.launch()
         await_voters(n1, [1, 2, 3])
-        produce(n1, "t", "new\n")
+        n1.produce("t", ["new"])
         n1.kill()
         process.wait_until(lambda: made.led_by_somebody("t", 1), DEADLINE_S, "a failover")
-        check_equal(consumed(old[0], "t"), "kept\nnew\n", "records of a rejoined replica")
+        check_equal(old[0].consume("t").out, "kept\nnew\n", "records of a rejoined replica")
 
 
 @cases.case
@@ -161,7 +149,7 @@ def only_a_broker_survives(folder):
     with cluster.Cluster(folder / "observer", nodes=1, controllers=3, settings=SMALL) as made:
         broker = made.members[0]
         made.create_topic("t", replicas=1)
-        produce(broker, "t", "a\n")
+        broker.produce("t", ["a"])
         broker.kill()
         for lost in made.controllers:
             lost.kill()
@@ -171,9 +159,9 @@ def only_a_broker_survives(folder):
         for member in made.controllers:
             member.launch()
         await_voters(broker, [1, 101, 102, 103])
-        troupe("cluster", "remove-controller", 1, "--server", broker.address)
+        broker.run("cluster", "remove-controller", 1)
         await_voters(broker, [101, 102, 103])
-        check_equal(consumed(broker, "t"), "a\n", "records")
+        check_equal(broker.consume("t").out, "a\n", "records")
 
 
 @cases.case
@@ -181,11 +169,11 @@ def a_cold_backup_is_restored_whole_or_from_one_node(folder):
     with cluster.Cluster(folder / "backup", settings=SMALL) as made:
         n1 = made.members[0]
         made.create_topic("t")
-        produce(n1, "t", "saved\n")
+        n1.produce("t", ["saved"])
         check_equal(made.stop(), 0, "exit code")
         for member in made.members:
             troupe("log", "verify", member.data)
-            tar("-C", member.data, "-cSf", member.folder / "backup.tar", ".")
+            run("tar", "-C", member.data, "-cSf", member.folder / "backup.tar", ".")
 
         def restore(members):
             for member in made.members:
@@ -193,21 +181,21 @@ def a_cold_backup_is_restored_whole_or_from_one_node(folder):
                 shutil.rmtree(member.data)
                 member.data.mkdir()
             for member in members:
-                tar("-C", member.data, "-xf", member.folder / "backup.tar")
+                run("tar", "-C", member.data, "-xf", member.folder / "backup.tar")
         restore(made.members)
         await_voters(made.start().members[0], [1, 2, 3])
-        produce(n1, "t", "after the backup\n")
-        check_equal(consumed(n1, "t"), "saved\nafter the backup\n", "records after restoring every node")
+        n1.produce("t", ["after the backup"])
+        check_equal(n1.consume("t").out, "saved\nafter the backup\n", "records after restoring every node")
         restore([])
         complete = None
         for member in made.members:  # the nodes stop one after the other, so some have left the ISR
-            tar("-C", member.data, "-xf", member.folder / "backup.tar")
-            if not json.loads(troupe("recover", made.file, "--name", member.name, "--json", code=1)[0])["at_risk"]:
+            run("tar", "-C", member.data, "-xf", member.folder / "backup.tar")
+            if not troupe("recover", made.file, "--name", member.name, "--json", code=1).json["at_risk"]:
                 complete = member
         restore([complete])
         recover(made, complete, "--yes")
         await_voters(made.start().members[0], [1, 2, 3])
-        check_equal(consumed(n1, "t"), "saved\n", "records after restoring one node")
+        check_equal(n1.consume("t").out, "saved\n", "records after restoring one node")
 
 
 @cases.case
@@ -236,8 +224,8 @@ def a_confirmed_majority_starts_a_new_cluster(folder):
         ready(n1)
         ready(n2)
         process.wait_until(lambda: not (n1.data / "new-cluster").exists(), DEADLINE_S, "the confirmation to be used up")
-        check("already runs" in troupe("bootstrap", made.file, "--name", "n3", "--yes", code=1)[1], "a second confirmation")
-        troupe("user", "create", "alice", "--generate", "--server", n1.address)  # needs a recent metadata.version
+        check("already runs" in troupe("bootstrap", made.file, "--name", "n3", "--yes", code=1).err, "a second confirmation")
+        n1.run("user", "create", "alice", "--generate")  # needs a recent metadata.version
         ready(n3.launch())
         n1.kill()
         process.wait_until(lambda: view(n2).get("controller") in (2, 3), DEADLINE_S, "a quorum of nodes 2 and 3")
@@ -250,7 +238,7 @@ def one_node_grows_into_three(folder):
     with contextlib.ExitStack() as stack:
         first = stack.enter_context(node.Node(folder / "grow1", settings=common))
         first.create_topic("t")
-        produce(first, "t", "a\n")
+        first.produce("t", ["a"])
         check_equal(first.stop(), 0, "exit code")
         first.settings["peer_listener"] = seed
         first.start()
@@ -259,13 +247,13 @@ def one_node_grows_into_three(folder):
         for number, other in enumerate(others, 2):
             other.name = f"n{number}"
             ready(stack.push(other).launch())
-            troupe("cluster", "add-controller", number, "--server", first.address)
-        troupe("cluster", "reassign", "--replication-factor", 3, "--server", first.address)
+            first.run("cluster", "add-controller", number)
+        first.run("cluster", "reassign", "--replication-factor", 3)
         await_voters(first, [1, 2, 3])
         first.kill()
         process.wait_until(lambda: view(others[0]).get("controller") in (2, 3), DEADLINE_S, "a failover")
-        produce(others[0], "t", "b\n")
-        check_equal(consumed(others[0], "t"), "a\nb\n", "records")
+        others[0].produce("t", ["b"])
+        check_equal(others[0].consume("t").out, "a\nb\n", "records")
 
 
 if __name__ == "__main__":

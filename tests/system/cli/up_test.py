@@ -3,7 +3,6 @@
 Run alone: TROUPE_BIN=build/release/troupe tests/system/cli/up_test.py [part of a case's name ...]
 """
 import fcntl
-import json
 import os
 import pathlib
 import pty
@@ -20,6 +19,7 @@ import cluster  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
 import wire  # noqa: E402
+from commands import troupe  # noqa: E402
 from report import Cases, check, check_equal, main  # noqa: E402
 
 cases = Cases("up")
@@ -77,13 +77,6 @@ def is_gone(pid):
     return not os.path.exists(f"/proc/{pid}")
 
 
-def troupe(*args, code=0, input=None):
-    done = process.run([node.BINARY, *map(str, args)], 30, input)
-    out, err = done.stdout.decode(errors="replace"), done.stderr.decode(errors="replace")
-    check_equal(done.returncode, code, f"exit code of troupe {' '.join(map(str, args))}; it said {out}{err}")
-    return out, err
-
-
 @cases.case
 def a_cluster_comes_up_with_its_topics_and_stops_in_order(folder):
     port = process.free_port()
@@ -94,10 +87,10 @@ def a_cluster_comes_up_with_its_topics_and_stops_in_order(folder):
         up.wait_for("all nodes are ready")
         up.wait_for("topic orders: created")
         server = f"127.0.0.1:{port}"
-        described = json.loads(troupe("topic", "describe", "orders", "--json", "--server", server)[0])
+        described = troupe("topic", "describe", "orders", "--json", "--server", server).json
         check_equal(len(described["partitions"]), 3, "partitions")
         troupe("produce", "orders", "--server", server, input=b"hello\n")
-        check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", "--server", server)[0], "hello\n", "read")
+        check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", "--server", server).out, "hello\n", "read")
         up.signal()
         check_equal(up.code(), 0, "exit code")
         check(is_gone(pid), "the node outlived up")
@@ -106,7 +99,7 @@ def a_cluster_comes_up_with_its_topics_and_stops_in_order(folder):
     # The topic is there already, and so is its data.
     with Up(folder, "again", alone(port) + topic, "--plain", data=up.data) as up:
         up.wait_for("topic orders: already exists")
-        check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", "--server", server)[0], "hello\n", "read")
+        check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", "--server", server).out, "hello\n", "read")
         up.signal(signal.SIGINT)
         check_equal(up.code(), 0, "exit code after SIGINT")
 
@@ -233,10 +226,10 @@ def a_node_that_refuses_its_file_is_not_started_again(folder):
 def mistakes_start_nothing(folder):
     file = pathlib.Path(folder) / "wrong.toml"
     file.write_text("[[node]]\n[[node]]\nid = 1\nname = 'x'\nrak = 'a'\n")
-    out, err = troupe("up", file, code=2)
-    check(out == "" and "two nodes have the id 1 at line 3" in err and "did you mean 'rack'?" in err, err)
+    done = troupe("up", file, code=2)
+    check(done.out == "" and "two nodes have the id 1 at line 3" in done.err and "did you mean 'rack'?" in done.err, done.err)
     three = node.ROOT / "config/topologies/three-nodes.toml"
-    err = troupe("up", three, "--nodes", "n7", code=2)[1]
+    err = troupe("up", three, "--nodes", "n7", code=2).err
     check("there is no node 'n7' in the file: there are n1, n2 and n3" in err, err)
 
 
@@ -286,12 +279,12 @@ def status_of_a_cluster(folder):
     with Up(folder, "status", alone(port, 'rack = "r1"'), "--plain") as up:
         up.wait_for("all nodes are ready")
         server = f"127.0.0.1:{port}"
-        view = json.loads(troupe("cluster", "status", "--json", "--server", server)[0])
+        view = troupe("cluster", "status", "--json", "--server", server).json
         check(view["led"] and view["controller"] == 1 and view["leaderless"]["count"] == 0, view)
         check_equal([(b["node"], b["port"], b["fenced"]) for b in view["brokers"]], [(1, port, False)], "brokers")
-        text = troupe("cluster", "status", "--bootstrap", server)[0]
+        text = troupe("cluster", "status", "--bootstrap", server).out
         check(f"127.0.0.1:{port}" in text and "leaderless" in text and "quorum" in text, text)
-    err = troupe("cluster", "status", "--server", server, code=1)[1]
+    err = troupe("cluster", "status", "--server", server, code=1).err
     check("specify another broker with --server" in err, err)
 
 
@@ -307,7 +300,7 @@ def three(more=""):
 
 
 def view_of(server, code=0):
-    return json.loads(troupe("cluster", "status", "--json", "--server", server, code=code)[0])
+    return troupe("cluster", "status", "--json", "--server", server, code=code).json
 
 
 @cases.case

@@ -3,7 +3,6 @@
 Run alone: TROUPE_BIN=build/release/troupe [NODES=3] tests/system/clients/groups_test.py [part of a case's name ...]
 """
 import contextlib
-import json
 import os
 import pathlib
 import re
@@ -14,7 +13,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import cluster  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
-from report import Cases, check, check_equal, main  # noqa: E402
+from report import Cases, check_equal, main  # noqa: E402
 
 NODES = int(os.environ.get("NODES", 1))
 PARTITIONS = 4
@@ -52,16 +51,12 @@ class Member:
 def send(broker, topic, values):
     """So many to each partition, in turn."""
     for partition in range(PARTITIONS):
-        mine = "".join(f"{value}\n" for value in values[partition::PARTITIONS]).encode()
-        done = process.run(["kcat", "-b", broker.address, "-P", "-t", topic, "-p", partition], 30, mine)
-        check(done.returncode == 0, done.stderr.decode()[-500:])
+        broker.kcat("-P", "-t", topic, "-p", partition, lines=values[partition::PARTITIONS])
 
 
 def read(broker, group, topic, count):
     """The values that a new member gets, of which there must be as many; it commits and leaves."""
-    done = process.run(["kcat", "-b", broker.address, "-G", group, "-q", "-u", "-c", count, *SETTINGS, topic], 60)
-    check(done.returncode == 0, done.stderr.decode()[-800:])
-    values = done.stdout.decode().split()
+    values = broker.kcat("-G", group, "-q", "-u", "-c", count, *SETTINGS, topic).out.split()
     check_equal(len(values), count, f"records read by {group}")
     return values
 
@@ -134,8 +129,7 @@ def commits_do_not_pile_up(broker):
     send(broker, topic, numbers(0, 8))
     read(broker, "often", topic, 8)
     # By default a segment has 100 MiB, and the one that is written to is not compacted.
-    altered = broker.tool("topic", "alter", "__consumer_offsets", "-o", "segment.bytes=1MiB", "--server", broker.address)
-    check(altered.returncode == 0, altered.stderr.decode())
+    broker.run("topic", "alter", "__consumer_offsets", "-o", "segment.bytes=1MiB")
 
     def stored():
         total = 0
@@ -158,9 +152,7 @@ def commits_do_not_pile_up(broker):
 
 def coordinator_of(broker, group):
     """The node that coordinates it."""
-    done = process.run([node.BINARY, "group", "describe", group, "--json", "--server", broker.alive()[0].address], 20)
-    check(done.returncode == 0, done.stderr.decode())
-    return broker.member(json.loads(done.stdout)["coordinator"])
+    return broker.member(broker.alive()[0].command("group", "describe", group)[0]["coordinator"])
 
 
 def all_committed(broker, group, topic, sent):

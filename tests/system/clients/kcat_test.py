@@ -24,13 +24,6 @@ cases = Cases("kcat" if NODES == 1 else f"kcat-{NODES}")
 STOP = ("-e", "-q", "-u")  # end at the end of the partition, quietly, unbuffered
 
 
-def kcat(broker, *args, input=None, deadline_s=30, fails=False):
-    done = process.run(["kcat", "-b", broker.address, *map(str, args)], deadline_s, input)
-    said = done.stderr.decode(errors="replace")
-    check(fails == bool(done.returncode), f"kcat {' '.join(map(str, args))}: exit {done.returncode}: {said[-600:]}")
-    return said if fails else done.stdout
-
-
 def lines(count, seed="line"):
     return [f"{seed} {i} {hashlib.sha256(f'{seed}{i}'.encode()).hexdigest()}" for i in range(count)]
 
@@ -55,15 +48,15 @@ def check_codec(broker, topic, codec, records):
 def lines_come_back_in_order(broker):
     topic = broker.create_topic("plain")
     sent = lines(5000)
-    kcat(broker, "-P", "-t", topic, "-p", 0, input=text(sent))
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, *STOP), text(sent), "consumed")
+    broker.kcat("-P", "-t", topic, "-p", 0, input=text(sent))
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, text(sent), "consumed")
 
 
 @cases.case
 def keys_and_headers(broker):
     topic = broker.create_topic("keys")
-    kcat(broker, "-P", "-t", topic, "-p", 0, "-K:", "-H", "trace=abc=1", "-H", "empty=", input=b"k1:v1\nk2:v2\n:v3\n")
-    got = kcat(broker, "-C", "-t", topic, "-p", 0, *STOP, "-f", "%o|%k|%K|%s|%S|%h\n").decode().splitlines()
+    broker.kcat("-P", "-t", topic, "-p", 0, "-K:", "-H", "trace=abc=1", "-H", "empty=", input=b"k1:v1\nk2:v2\n:v3\n")
+    got = broker.kcat("-C", "-t", topic, "-p", 0, *STOP, "-f", "%o|%k|%K|%s|%S|%h\n").out.splitlines()
     check_equal(got, ["0|k1|2|v1|2|trace=abc=1,empty=", "1|k2|2|v2|2|trace=abc=1,empty=", "2||0|v3|2|trace=abc=1,empty="],
                 "keys and headers")
 
@@ -71,20 +64,20 @@ def keys_and_headers(broker):
 @cases.case
 def empty_and_null_values(broker):
     topic = broker.create_topic("nulls")
-    kcat(broker, "-P", "-t", topic, "-p", 0, "-K:", "-Z", input=b"a:1\nb:\nc:3\n")
-    kcat(broker, "-P", "-t", topic, "-p", 0, "-K:", input=b"d:\n")
-    got = [json.loads(row) for row in kcat(broker, "-C", "-t", topic, "-p", 0, *STOP, "-J").splitlines()]
+    broker.kcat("-P", "-t", topic, "-p", 0, "-K:", "-Z", input=b"a:1\nb:\nc:3\n")
+    broker.kcat("-P", "-t", topic, "-p", 0, "-K:", input=b"d:\n")
+    got = [json.loads(row) for row in broker.kcat("-C", "-t", topic, "-p", 0, *STOP, "-J").stdout.splitlines()]
     check_equal([(r["key"], r["payload"]) for r in got], [("a", "1"), ("b", None), ("c", "3"), ("d", "")], "null and empty")
-    sizes = kcat(broker, "-C", "-t", topic, "-p", 0, *STOP, "-f", "%S ").decode().split()
+    sizes = broker.kcat("-C", "-t", topic, "-p", 0, *STOP, "-f", "%S ").out.split()
     check_equal(sizes, ["1", "-1", "1", "0"], "value lengths")
 
 
 def _compressed(broker, codec):
     topic = broker.create_topic(f"codec-{codec}")
     sent = lines(20000, codec)
-    kcat(broker, "-P", "-t", topic, "-p", 0, "-z", codec, input=text(sent))
+    broker.kcat("-P", "-t", topic, "-p", 0, "-z", codec, input=text(sent))
     check_codec(broker, topic, codec, len(sent))
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, *STOP), text(sent), "consumed")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, text(sent), "consumed")
 
 
 @cases.case
@@ -110,11 +103,11 @@ def zstd(broker):
 @cases.case
 def listing(broker):
     topic = broker.create_topic("listed", 7)
-    said = kcat(broker, "-L", "-t", topic).decode()
+    said = broker.kcat("-L", "-t", topic).out
     addresses = broker.address.split(",")
     check(all(f" at {address}" in said for address in addresses), f"a broker's address is not in: {said}")
     check(f'topic "{topic}" with 7 partitions:' in said, f"the topic is not in: {said}")
-    found = json.loads(kcat(broker, "-L", "-J"))
+    found = broker.kcat("-L", "-J").json
     check_equal(sorted(b["name"] for b in found["brokers"]), sorted(addresses), "brokers")
     ids = sorted(b["id"] for b in found["brokers"])
     check(found["controllerid"] in ids, f"the controller {found['controllerid']} is none of the brokers {ids}")
@@ -130,21 +123,21 @@ def offsets_by_time(broker):
     topic = broker.create_topic("times")
     sent = lines(30, "time")
     for third in range(3):
-        kcat(broker, "-P", "-t", topic, "-p", 0, input=text(sent[third * 10:third * 10 + 10]))
+        broker.kcat("-P", "-t", topic, "-p", 0, input=text(sent[third * 10:third * 10 + 10]))
         time.sleep(0.05)
-    stamps = [int(t) for t in kcat(broker, "-C", "-t", topic, "-p", 0, *STOP, "-f", "%T\n").split()]
+    stamps = [int(t) for t in broker.kcat("-C", "-t", topic, "-p", 0, *STOP, "-f", "%T\n").stdout.split()]
     check_equal(len(stamps), 30, "time stamps")
     for stamp in {stamps[0], stamps[0] - 1000, stamps[10], stamps[10] + 1, stamps[25], stamps[29]}:
         want = next((i for i, t in enumerate(stamps) if t >= stamp), None)
-        said = kcat(broker, "-Q", "-t", f"{topic}:0:{stamp}").decode()
+        said = broker.kcat("-Q", "-t", f"{topic}:0:{stamp}").out
         # After a time that nothing follows, librdkafka puts the end.
         expected = want if want is not None else 30
         check_equal(re.findall(r"offset (-?\d+)", said), [str(expected)], f"first offset at or after {stamp}")
-    said = kcat(broker, "-Q", "-t", f"{topic}:0:{stamps[29] + 1000}").decode()
+    said = broker.kcat("-Q", "-t", f"{topic}:0:{stamps[29] + 1000}").out
     check(re.search(r"offset (-1|30)\b", said), f"offset after everything: {said}")
-    got = kcat(broker, "-C", "-t", topic, "-p", 0, "-o", f"s@{stamps[10]}", *STOP)
+    got = broker.kcat("-C", "-t", topic, "-p", 0, "-o", f"s@{stamps[10]}", *STOP).stdout
     check_equal(got, text(sent[stamps.index(stamps[10]):]), "from a time on")
-    got = kcat(broker, "-C", "-t", topic, "-p", 0, "-o", f"s@{stamps[10]}", "-o", f"e@{stamps[20]}", "-q", "-u")
+    got = broker.kcat("-C", "-t", topic, "-p", 0, "-o", f"s@{stamps[10]}", "-o", f"e@{stamps[20]}", "-q", "-u").stdout
     check_equal(got, text(sent[stamps.index(stamps[10]):stamps.index(stamps[20])]), "between two times")
 
 
@@ -152,22 +145,22 @@ def offsets_by_time(broker):
 def from_an_offset_and_the_last_few(broker):
     topic = broker.create_topic("tail")
     sent = lines(1000, "tail")
-    kcat(broker, "-P", "-t", topic, "-p", 0, input=text(sent))
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, "-o", 990, *STOP), text(sent[990:]), "from 990")
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, "-o", -5, *STOP), text(sent[-5:]), "the last five")
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, "-o", 501, "-c", 3, "-q"), text(sent[501:504]), "middle of a batch")
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, "-o", "end", *STOP), b"", "from the end")
+    broker.kcat("-P", "-t", topic, "-p", 0, input=text(sent))
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, "-o", 990, *STOP).stdout, text(sent[990:]), "from 990")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, "-o", -5, *STOP).stdout, text(sent[-5:]), "the last five")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, "-o", 501, "-c", 3, "-q").stdout, text(sent[501:504]), "middle of a batch")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, "-o", "end", *STOP).stdout, b"", "from the end")
 
 
 @cases.case
 def a_waiting_consumer_sees_what_comes(broker):
     topic = broker.create_topic("live")
-    kcat(broker, "-P", "-t", topic, "-p", 0, input=b"before\n")
+    broker.kcat("-P", "-t", topic, "-p", 0, input=b"before\n")
     records, log = broker.folder / "live.out", broker.folder / "live.log"
     waiting = process.launch(["kcat", "-b", broker.address, "-C", "-t", topic, "-p", "0", "-o", "end", "-c", "2", "-q", "-u",
                               "-d", "fetch"], records, errors_path=log)
     process.wait_until(lambda: b"Fetch topic live" in log.read_bytes(), 10, "the consumer's first fetch")
-    kcat(broker, "-P", "-t", topic, "-p", 0, input=b"first\nsecond\nthird\n")
+    broker.kcat("-P", "-t", topic, "-p", 0, input=b"first\nsecond\nthird\n")
     waiting.wait(15)
     check_equal(records.read_bytes(), b"first\nsecond\n", "seen live")
 
@@ -176,20 +169,20 @@ def a_waiting_consumer_sees_what_comes(broker):
 def big_messages(broker):
     topic = broker.create_topic("big")
     big = "".join(hashlib.sha512(str(i).encode()).hexdigest() for i in range(7500)).encode()[:950_000]
-    kcat(broker, "-P", "-t", topic, "-p", 0, input=big + b"\n" + b"small\n" + big[::-1] + b"\n")
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, *STOP), big + b"\nsmall\n" + big[::-1] + b"\n", "950 kB each")
-    said = kcat(broker, "-P", "-t", topic, "-p", 0, "-X", "message.max.bytes=8000000", "-X", "message.timeout.ms=8000",
-                input=big + big + b"\n", fails=True)
+    broker.kcat("-P", "-t", topic, "-p", 0, input=big + b"\n" + b"small\n" + big[::-1] + b"\n")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, big + b"\nsmall\n" + big[::-1] + b"\n", "950 kB each")
+    said = broker.kcat("-P", "-t", topic, "-p", 0, "-X", "message.max.bytes=8000000", "-X", "message.timeout.ms=8000",
+                input=big + big + b"\n", code=1).err
     check("Message size too large" in said, f"2 MB against a limit of 1 MiB: {said}")
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, "-o", 1, "-c", 1, "-q"), b"small\n", "afterwards")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, "-o", 1, "-c", 1, "-q").stdout, b"small\n", "afterwards")
 
 
 @cases.case
 def many_partitions_by_key(broker):
     topic = broker.create_topic("spread", 12)
     sent = [f"key{i % 100}:{i}" for i in range(12000)]
-    kcat(broker, "-P", "-t", topic, "-K:", input=text(sent))
-    got = [row.split("|") for row in kcat(broker, "-C", "-t", topic, *STOP, "-f", "%p|%o|%k|%s\n").decode().splitlines()]
+    broker.kcat("-P", "-t", topic, "-K:", input=text(sent))
+    got = [row.split("|") for row in broker.kcat("-C", "-t", topic, *STOP, "-f", "%p|%o|%k|%s\n").out.splitlines()]
     check_equal(sorted(f"{k}:{v}" for _, _, k, v in got), sorted(sent), "every message")
     check_equal(len({p for p, _, _, _ in got}), 12, "partitions used")
     check(len({(p, k) for p, _, k, _ in got}) == 100, "a key was found in two partitions")
@@ -202,22 +195,22 @@ def many_partitions_by_key(broker):
 def acknowledgement_levels(broker):
     topic = broker.create_topic("acks")
     for acks in (0, 1, -1):
-        kcat(broker, "-P", "-t", topic, "-p", 0, "-X", f"acks={acks}", input=f"acks {acks}\n".encode())
-        process.wait_until(lambda: f"acks {acks}\n".encode() in kcat(broker, "-C", "-t", topic, "-p", 0, *STOP), 5,
+        broker.kcat("-P", "-t", topic, "-p", 0, "-X", f"acks={acks}", input=f"acks {acks}\n".encode())
+        process.wait_until(lambda: f"acks {acks}\n".encode() in broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, 5,
                            f"the message sent with acks={acks}")
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, *STOP), b"acks 0\nacks 1\nacks -1\n", "all three")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, b"acks 0\nacks 1\nacks -1\n", "all three")
 
 
 @cases.case
 def a_topic_that_is_made_by_use(broker):
-    kcat(broker, "-P", "-t", "made-by-use", input=b"hello\n")
-    check_equal(kcat(broker, "-C", "-t", "made-by-use", *STOP), b"hello\n", "consumed")
+    broker.kcat("-P", "-t", "made-by-use", input=b"hello\n")
+    check_equal(broker.kcat("-C", "-t", "made-by-use", *STOP).stdout, b"hello\n", "consumed")
 
 
 @cases.case
 def an_unknown_partition_is_refused(broker):
     topic = broker.create_topic("one")
-    said = kcat(broker, "-P", "-t", topic, "-p", 5, "-X", "message.timeout.ms=3000", input=b"x\n", fails=True)
+    said = broker.kcat("-P", "-t", topic, "-p", 5, "-X", "message.timeout.ms=3000", input=b"x\n", code=1).err
     check("Unknown partition" in said, said)
 
 
@@ -225,8 +218,8 @@ def an_unknown_partition_is_refused(broker):
 def an_idempotent_producer(broker):
     topic = broker.create_topic("idempotent")
     sent = lines(5000, "idem")
-    kcat(broker, "-P", "-t", topic, "-p", 0, "-X", "enable.idempotence=true", "-X", "batch.num.messages=50", input=text(sent))
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, *STOP), text(sent), "consumed")
+    broker.kcat("-P", "-t", topic, "-p", 0, "-X", "enable.idempotence=true", "-X", "batch.num.messages=50", input=text(sent))
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, text(sent), "consumed")
     with broker.connect_leader(topic) as c:
         stored = c.fetch_all(topic, 0)
     check({b.producer_id for b in stored} != {-1}, "stored without a producer id")
@@ -238,10 +231,10 @@ def all_of_it_after_a_restart(broker):
     sent = lines(5000)
     check_equal(broker.stop(), 143 if node.PEER == "kafka" else 0, "exit code after SIGTERM")
     broker.start()
-    check_equal(kcat(broker, "-C", "-t", "plain", "-p", 0, *STOP), text(sent), "consumed after the restart")
+    check_equal(broker.kcat("-C", "-t", "plain", "-p", 0, *STOP).stdout, text(sent), "consumed after the restart")
     check_codec(broker, "codec-zstd", "zstd", 20000)
-    kcat(broker, "-P", "-t", "plain", "-p", 0, input=b"one more\n")
-    check_equal(kcat(broker, "-C", "-t", "plain", "-p", 0, "-o", 5000, *STOP), b"one more\n", "appended after the restart")
+    broker.kcat("-P", "-t", "plain", "-p", 0, input=b"one more\n")
+    check_equal(broker.kcat("-C", "-t", "plain", "-p", 0, "-o", 5000, *STOP).stdout, b"one more\n", "appended after the restart")
 
 
 @cases.case
@@ -252,12 +245,12 @@ def a_compacted_topic_has_the_latest_record_of_each_key(broker):
     sent = [f"key {i % 100}:{i} {'x' * 300}" for i in range(12_000)] + [f"key {i}:" for i in range(10)]
     # What is written to is not compacted: two records that do not fit into one segment leave all others behind.
     sent += [f"last {i}:{'y' * 900_000}" for i in range(2)]
-    kcat(broker, "-P", "-t", topic, "-p", 0, "-K:", "-Z", "-X", "enable.idempotence=true", input=text(sent))
+    broker.kcat("-P", "-t", topic, "-p", 0, "-K:", "-Z", "-X", "enable.idempotence=true", input=text(sent))
     latest = {line.split(":")[0]: (offset, line.split(":")[1]) for offset, line in enumerate(sent)}
     wanted = [f"{offset} {key} {value}" for key, (offset, value) in sorted(latest.items(), key=lambda one: one[1][0])]
 
     def is_compacted():
-        got = kcat(broker, "-C", "-t", topic, "-p", 0, *STOP, "-f", "%o %k %s\n").decode().splitlines()
+        got = broker.kcat("-C", "-t", topic, "-p", 0, *STOP, "-f", "%o %k %s\n").out.splitlines()
         check({line.split(" x")[0] for line in wanted} <= {line.split(" x")[0] for line in got}, "a latest record is missing")
         return got == wanted
 
@@ -286,10 +279,10 @@ def a_leader_is_killed_while_kcat_sends(broker):
     sending.stdin.write(text(sent[20000:]))
     sending.stdin.close()
     check_equal(sending.wait(30), 0, "exit code of the kcat that sends")
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, *STOP), text(sent), "consumed without the old leader")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, text(sent), "consumed without the old leader")
     victim.start()
     process.wait_until(lambda: len(broker.ask(lambda c: c.in_sync(topic))[0][1]) == NODES, 20, "all replicas in sync")
-    check_equal(kcat(broker, "-C", "-t", topic, "-p", 0, *STOP), text(sent), "consumed with the old leader back")
+    check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, text(sent), "consumed with the old leader back")
 
 
 if NODES > 1:

@@ -66,10 +66,7 @@ class Transactor:
 
 
 def kcat_reads(brokers, topic, isolation="read_committed", form="%s\n"):
-    done = process.run(["kcat", "-Ceq", "-b", brokers.address, "-t", topic, "-f", form, "-X", f"isolation.level={isolation}",
-                        "-X", "fetch.wait.max.ms=20"], 60)
-    check_equal(done.returncode, 0, f"exit code of kcat: {done.stderr.decode()[-500:]}")
-    return done.stdout.decode().splitlines()
+    return brokers.kcat("-Ceq", "-t", topic, "-f", form, "-X", f"isolation.level={isolation}", "-X", "fetch.wait.max.ms=20").out.splitlines()
 
 
 def committed_offsets(brokers, group, topic):

@@ -149,7 +149,7 @@ def records_are_paged_and_searched(bench):
 @cases.case
 def offsets_are_reset_and_a_transaction_aborted(bench):
     console_api.produce(bench.node, bench.node.create_topic("jobs"), ["x"] * 10)
-    console_api.commit(bench.node, MARKUP, "jobs", 3)
+    bench.node.commit(MARKUP, "jobs", 3)
     page = bench.page.go("groups")
     page.click(MARKUP)
     page.tile("Lag", "7")
@@ -387,7 +387,7 @@ def a_tiered_topic_shows_its_uploads_and_their_errors(bench):
         brokers.create_tiered_topic("history", 3)
         for partition in range(3):
             brokers.offload("history", partition=partition)
-        page = bench.open(int(brokers.members[0].admin.split(":")[1])).go("topic", name="history", tab="tiering")
+        page = bench.open(brokers.members[0].admin_port).go("topic", name="history", tab="tiering")
         end = str(tiered.RECORDS)
         page.rows("Object store", lambda rows: [(*row[1:3], int(row[3]) > 0, *row[4:6]) for row in rows] == [("ok", "0", True, end, end)] * 3)
         page.tile("Remote size", f"{brokers.metric('troupe_tier_remote_bytes') / 2**20:.1f} MiB")
@@ -396,7 +396,7 @@ def a_tiered_topic_shows_its_uploads_and_their_errors(bench):
         check_themes_and_phone(page)
         page.screenshot("tiering")
         with brokers.store_unavailable():
-            brokers.produce("history", range(1), partition=1)
+            brokers.produce_numbers("history", range(1), partition=1)
             page.rows("Object store", lambda rows: rows[1][1] == "failing")
             page.shows("<img src=x", ".problem")
             page.go("overview").shows("object store: requests fail for")
@@ -414,7 +414,7 @@ def links_show_their_progress_and_problems(bench):
         for topic in ("payments", "orders"):
             source.create_topic(topic, 2)
         console_api.produce(source, "payments", ["a", "b"])
-        console_api.commit(source, f"linked {MARKUP}", "payments", 1)
+        source.commit(f"linked {MARKUP}", "payments", 1)
         link = linked.Link(bench.node, "old").create(source, "payments|orders")
         page.rows("Links", lambda rows: rows[0][:4] == ["old", "failed", source.address, "2"])
         check_nothing_is_clipped(page)
@@ -442,12 +442,12 @@ def links_show_their_progress_and_problems(bench):
 @cases.case
 def schemas_are_listed_compared_and_decode_records(bench):
     bench.page.go("schemas").shows("no schema registry")
-    with schema_samples.RegistryNode() as broker:
+    with schema_samples.SchemaNode() as broker:
         broker.register("money", schema_samples.MONEY)
         for fields in ([], [{"name": "note", "type": "string", "default": "", "doc": MARKUP}]):
             broker.register("orders-value", schema_samples.order(*fields), "-r", "shop.Money=money")
         broker.register(MARKUP, f'syntax = "proto3";\nmessage Click {{ string url = 1 [json_name = "{MARKUP}"]; }}\n', suffix=".proto")
-        broker.produce("orders", [{**schema_samples.an_order(i), "note": MARKUP} for i in (1, 2, 2**53 + 1)], "--schema", "orders-value")
+        broker.produce_json("orders", [{**schema_samples.an_order(i), "note": MARKUP} for i in (1, 2, 2**53 + 1)], "--schema", "orders-value")
         console_api.produce(broker, "orders", ["\0\0\0\x7f\x7fan unknown id"])
         page = bench.open(broker.admin_port).go("schemas")
         check_equal(page.rows("Subjects"), [[MARKUP, "Protobuf", "1", "4"], ["money", "Avro", "1", "1"], ["orders-value", "Avro", "2", "3"]], "subjects")

@@ -68,7 +68,7 @@ def running():
             made.members[0].command("topic", "create", *TENANTS[first:first + 100], "--replication-factor", 1, "--if-not-exists")
         apply_pipeline(made)
         for group, topic in (("analytics", "orders"), ("accounting", "refunds"), (LONG_GROUP, TENANTS[0])):
-            console_api.commit(made, group, topic, 0)
+            made.commit(group, topic, 0)
         process.wait_until(lambda: any(made.ask(lambda c: share_wire.alter_offset(c, "packers", "shipments", 0), of=[member]) == 0
                                        for member in made.members), 60, "the share group", 0.2)
         transaction_wire.Producer(made, TENANTS[0]).run(None)

@@ -5,7 +5,7 @@ import group_wire
 import node
 import process
 import share_wire
-from monitored import DEPLOY, SETTINGS, MonitoredCluster, await_sum, commit, scrape, values
+from monitored import DEPLOY, SETTINGS, MonitoredCluster, await_sum, scrape, values
 from report import Cases, check, check_equal, main
 
 cases = Cases("metrics")
@@ -70,11 +70,10 @@ def all_group_types_are_measured_within_the_label_limit(_):
     admin = f"127.0.0.1:{process.free_port()}"
     settings = {**SETTINGS, "admin_listener": admin, "metrics_groups_max": 3}
     with node.Node(process.workdir("groups"), settings=settings) as broker, broker.connect(120) as connection:
-        broker.admin = admin
         broker.create_topic("jobs")
         broker.command("produce", "jobs", input=b"x\n" * 10)
         for group in ("classic", "modern"):
-            commit([broker], group, "jobs", 0, 4)
+            broker.commit(group, "jobs", 4)
             await_sum([broker], 0, "troupe_group_rebalances_total", group=group)
         for member in ("a", "b"):
             group_wire.heartbeat(connection, "modern", member, 0, **group_wire.joining("jobs"))

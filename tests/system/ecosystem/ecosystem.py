@@ -41,12 +41,11 @@ def properties(values):
 
 
 def produce(brokers, topic, lines, *options):
-    done = process.run(["kcat", "-P", "-b", brokers.address, "-t", topic, "-K:", "-Xenable.idempotence=true", *options], 120, "\n".join(lines).encode())
-    check(done.returncode == 0, done.stderr.decode())
+    brokers.kcat("-P", "-t", topic, "-K:", "-Xenable.idempotence=true", *options, lines=lines)
 
 
 def consume(brokers, topic, layout="%s"):
-    return process.run(["kcat", "-C", "-b", brokers.address, "-t", topic, "-e", "-f", layout + "\n"], 120).stdout.decode().splitlines()
+    return brokers.kcat("-C", "-t", topic, "-e", "-f", layout + "\n", code=None).out.splitlines()
 
 
 @cases.case
@@ -58,7 +57,7 @@ def mirror_maker_moves_records_configs_and_group_offsets():
         source.create_topic("orders", 2, {"retention.ms": "123456789"})
         for partition in (0, 1):
             produce(source, "orders", (f"k{i}:{partition}-{i}" for i in range(100)), "-p", partition, "-H", "origin=kafka")
-        target.members[0].tool("topic", "delete-records", "orders", "--before", 40, "--server", source.address).check_returncode()
+        source.run("topic", "delete-records", "orders", "--before", 40)
         kafka.call(10, 0, wire.string("billing"))  # FindCoordinator creates the offsets topic
         for partition in (0, 1):
             process.wait_until(lambda index=partition: kafka.commit_offset("billing", "orders", index, 100) == 0, 60, "a commit", step_s=0.2)

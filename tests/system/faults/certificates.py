@@ -5,8 +5,8 @@ import ssl
 import time
 
 import cluster
-import node
 import process
+from commands import run, troupe
 from failover import whole
 from report import Cases, check
 
@@ -16,15 +16,10 @@ VICTIM = 3
 
 def made(where):
     """An authority, and a certificate for each of three nodes."""
-    run(node.BINARY, "cert", "authority", where)
+    troupe("cert", "authority", where)
     for number in (1, 2, VICTIM):
-        run(node.BINARY, "cert", "node", where, "--node", number)
+        troupe("cert", "node", where, "--node", number)
     return where
-
-
-def run(*argv):
-    done = process.run(argv, 60)
-    check(done.returncode == 0, f"{argv}: {done.stdout} {done.stderr}")
 
 
 def expired(authority, folder):

@@ -261,12 +261,10 @@ class ScannedCluster(cluster.Cluster):
 
     def __init__(self, name, replicas=3, interval="1s"):
         super().__init__(process.workdir(name), settings={
-            "log_scan_interval_ms": f'"{interval}"', "journal_file_bytes": '"32MiB"', "log_retention_check_interval_ms": 200})
+            "log_scan_interval_ms": f'"{interval}"', "journal_file_bytes": '"32MiB"', "log_retention_check_interval_ms": 200}, admin=True)
         self.replicas, self.values, self.bad_sector = replicas, [], self.folder / "bad-sector"
         for member in self.members:
-            member.admin = f"127.0.0.1:{self.fresh_port()}"
             member.env = {"LD_PRELOAD": str(load.PROGRAMS / "faults-bad-sector.so"), "BAD_SECTOR": str(self.bad_sector)}
-        self.write()
 
     def __enter__(self):
         self.start()
@@ -389,7 +387,7 @@ def the_scan_names_what_it_cannot_repair():
         process.wait_until(lambda: f"node {made.leader.node_id}: cold/0 is corrupt".encode() in made.status().stderr, 60, "troupe status")
         status = made.status()
         check(status.returncode == 1 and path.name.encode() in status.stderr, status.stderr.decode())
-        health = json.loads(admin_http.get(int(made.leader.admin.split(":")[1]), "/health")[2])
+        health = json.loads(admin_http.get(made.leader.admin_port, "/health")[2])
         check_equal((health["status"], health["corrupt_replicas"], health["ready"]), ("degraded", 1, True), "/health")
         check("there is no other replica" in made.leader.log_text(), "the log says why")
         check(path.read_bytes() == damaged, "the damaged file was changed")

@@ -65,7 +65,7 @@ class SmallNodes(clusters.Several):
         check_equal(self.metric("troupe_memory_budget_bytes"), BUDGET, "the budget")
 
     def metric(self, name):
-        text = admin_http.get(int(self.members[0].admin.split(":")[1]), "/metrics")[2].decode()
+        text = admin_http.get(self.members[0].admin_port, "/metrics")[2].decode()
         return float(re.search(rf"^{re.escape(name)} (\S+)", text, re.M)[1])
 
     def create_topic(self, name, partitions=1, configs=None):

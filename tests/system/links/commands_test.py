@@ -1,14 +1,13 @@
 """`troupe link` from one node to a cluster of three."""
 import contextlib
-import json
 import threading
 
 import cluster
 import console_api
 import process
 import transaction_wire
-from linked import SETTINGS, Link, produce, records, run, says, single_node, values
-from report import Cases, check, check_equal, main
+from linked import SETTINGS, Link, records, single_node, values
+from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("link commands")
 ESCAPING_GROUP = "night\x1b[2Jshift"
@@ -34,20 +33,20 @@ def writing(broker, topic):
 def mistakes_fail_at_create(source, target):
     link = Link(target, "wrong")
     nobody = f"127.0.0.1:{process.free_port()}"
-    says(link("create", "--source", nobody, code=1), nobody)
-    says(link("create", "--source", "localhost", code=1), "HOST:PORT")
-    says(link("create", "--source", target.address, code=1), "is this cluster")
-    says(link("create", "--source", source.address, "--source-config", "a.properties", code=1), "link_config_directory")
-    says(link("create", "--source", source.address, "--replicas", 4, code=1), "3 are registered")
-    says(link("create", "--source", source.address, "--topics", "*.eu", code=2), "write .* for any characters")
-    says(link("create", "--source", source.address, "--dry-run"), "would create")
-    check_equal(run(target, "link", "list"), "", "the links")
+    check_contains(link("create", "--source", nobody, code=1), nobody)
+    check_contains(link("create", "--source", "localhost", code=1), "HOST:PORT")
+    check_contains(link("create", "--source", target.address, code=1), "is this cluster")
+    check_contains(link("create", "--source", source.address, "--source-config", "a.properties", code=1), "link_config_directory")
+    check_contains(link("create", "--source", source.address, "--replicas", 4, code=1), "3 are registered")
+    check_contains(link("create", "--source", source.address, "--topics", "*.eu", code=2), "write .* for any characters")
+    check_contains(link("create", "--source", source.address, "--dry-run"), "would create")
+    check_equal(target.run("link", "list").text, "", "the links")
     for action in ("status", "pause", "resume", "promote", "failover", "repair", "failback", "delete"):
-        says(link(action, code=1), "there is no cluster link wrong")
-    says(link("create", "--source", source.address, "--topics", "orders*"), "no topic at the source matches")
-    says(link("create", "--source", source.address, code=1), "exists already")
-    says(link("alter", "--replicas", 4, code=1), "3 are registered")
-    says(link("promote", code=1), "the link has no topics")
+        check_contains(link(action, code=1), "there is no cluster link wrong")
+    check_contains(link("create", "--source", source.address, "--topics", "orders*"), "no topic at the source matches")
+    check_contains(link("create", "--source", source.address, code=1), "exists already")
+    check_contains(link("alter", "--replicas", 4, code=1), "3 are registered")
+    check_contains(link("promote", code=1), "the link has no topics")
     link("delete")
 
 
@@ -55,39 +54,39 @@ def mistakes_fail_at_create(source, target):
 def topics_and_groups_move_one_at_a_time(source, target):
     for topic in ("shop.a", "shop.b", "shop.tmp"):
         source.create_topic(topic, 3)
-        produce(source, topic, 1, 2, 3)
+        source.produce(topic, [1, 2, 3], "-p", 0)
     for group in ("billing", ESCAPING_GROUP):
-        console_api.commit(source, group, "shop.a", 2)
+        source.commit(group, "shop.a", 2)
     link = Link(target, "shop").create(source, r"shop\..{1,3},other", "--exclude-topics", ".*tmp", "--exclude-groups", "private").catch_up()
     check_equal(link.states(), {"shop.a": "mirroring", "shop.b": "mirroring"}, "the mirrors")
     check_equal(records(target, "shop.a"), records(source, "shop.a"), "the records")
-    says(run(target, "topic", "describe", "shop.a"), "read-only mirror of cluster link shop")
-    says(produce(target, "shop.a", "x", code=1), "read-only mirror")
-    says(run(target, "topic", "delete-records", "shop.a", "--before", 1, code=1), "read-only mirror")
-    says(link("status", "--wait", "--group", "billing"), r"night\x1b[2Jshift")
-    check_equal(run(target, "consume", "shop.a", "--group", "billing", "--until-end"), "3\n", "what the group reads next")
-    console_api.commit(source, "billing", "shop.b", 1)
-    says(link("status", "--wait", "--group", "billing", code=1), "has run here, and is 1 offset(s) behind", "troupe group delete")
-    run(target, "group", "delete", "billing")
+    check_contains(target.run("topic", "describe", "shop.a").text, "read-only mirror of cluster link shop")
+    check_contains(target.produce("shop.a", ["x"], "-p", 0, code=1).text, "read-only mirror")
+    check_contains(target.run("topic", "delete-records", "shop.a", "--before", 1, code=1).text, "read-only mirror")
+    check_contains(link("status", "--wait", "--group", "billing"), r"night\x1b[2Jshift")
+    check_equal(target.run("consume", "shop.a", "--group", "billing", "--until-end").text, "3\n", "what the group reads next")
+    source.commit("billing", "shop.b", 1)
+    check_contains(link("status", "--wait", "--group", "billing", code=1), "has run here, and is 1 offset(s) behind", "troupe group delete")
+    target.run("group", "delete", "billing")
     link("status", "--wait", "--group", "billing")
-    check_equal(run(target, "consume", "shop.b", "--group", "billing", "--until-end"), "2\n3\n", "what it reads after going back")
+    check_equal(target.run("consume", "shop.b", "--group", "billing", "--until-end").text, "2\n3\n", "what it reads after going back")
     link.until(lambda status: {group["name"]: group["state"] for group in status["groups"]} == {"billing": "moved", ESCAPING_GROUP: "synced"})
-    says(link("status", "--wait", "--group", "biling", code=1), "has no offsets")
-    says(link("status", "--wait", "--group", "private", code=1), "is not selected")
-    says(link("promote", "--topics", "shop", code=1), "no topic whose whole name matches 'shop'")
+    check_contains(link("status", "--wait", "--group", "biling", code=1), "has no offsets")
+    check_contains(link("status", "--wait", "--group", "private", code=1), "is not selected")
+    check_contains(link("promote", "--topics", "shop", code=1), "no topic whose whole name matches 'shop'")
 
     check_equal(link.json("promote", "--topics", "shop.a")["topics"], ["shop.a"], "the promoted topics")
     check_equal(link.states(), {"shop.a": "promoted", "shop.b": "mirroring"}, "the states")
-    produce(target, "shop.a", "new")
-    check("mirror" not in json.loads(run(target, "topic", "describe", "shop.a", "--json")), "a promoted topic is no mirror")
-    produce(source, "shop.a", "late", "later")
+    target.produce("shop.a", ["new"], "-p", 0)
+    check("mirror" not in target.run("topic", "describe", "shop.a", "--json").json, "a promoted topic is no mirror")
+    source.produce("shop.a", ["late", "later"], "-p", 0)
     link.until(lambda status: status["left_behind"] == 2)
-    says(link("status", code=1), "2 offset(s) that were not copied")
+    check_contains(link("status", code=1), "2 offset(s) that were not copied")
 
-    says(link("delete", code=1), "still has 1 mirror")
-    says(link("delete", "--delete-mirrors", code=1), "0 to 2", "nothing was changed")
+    check_contains(link("delete", code=1), "still has 1 mirror")
+    check_contains(link("delete", "--delete-mirrors", code=1), "0 to 2", "nothing was changed")
     link("delete", "--delete-mirrors", "--yes")
-    process.wait_until(lambda: "shop.b" not in run(target, "topic", "list"), 30, "the mirror's deletion")
+    process.wait_until(lambda: "shop.b" not in target.run("topic", "list").text, 30, "the mirror's deletion")
     check_equal(values(target, "shop.a"), ["1", "2", "3", "new"], "the promoted topic")
 
 
@@ -97,14 +96,14 @@ def promote_says_what_it_waits_for(source, target):
     link = Link(target, "busy").create(source, "busy").catch_up()
     with writing(source, "busy"):
         link.catch_up()
-        says(link("promote", "--dry-run", code=1), "busy/0: producers are still writing", "nothing was promoted")
+        check_contains(link("promote", "--dry-run", code=1), "busy/0: producers are still writing", "nothing was promoted")
     producer = transaction_wire.Producer(source, "busy").run(None)
-    says(link("promote", "--give-up", "2s", code=1), "a transaction is open")
+    check_contains(link("promote", "--give-up", "2s", code=1), "a transaction is open")
     check_equal(producer.end(True), 0, "the commit")
     link("pause")
-    says(link("promote", code=1), "troupe link resume busy")
+    check_contains(link("promote", code=1), "troupe link resume busy")
     link("resume")
-    says(link("promote"), "promoted link 'busy'")
+    check_contains(link("promote"), "promoted link 'busy'")
     check_equal(records(target, "busy"), records(source, "busy"), "the records")
     link("promote")
     link("delete")
@@ -115,19 +114,19 @@ def pauses_and_a_rate_limit_hold_copying_back(source, target):
     for topic in ("slow.a", "slow.b"):
         source.create_topic(topic)
     link = Link(target, "slow").create(source, "slow.*").catch_up()
-    says(link("pause", "--topics", "slow.a"), "paused 1 topic of link 'slow'")
+    check_contains(link("pause", "--topics", "slow.a"), "paused 1 topic of link 'slow'")
     link.catch_up()
     for topic in ("slow.a", "slow.b"):
-        produce(source, topic, "x")
+        source.produce(topic, ["x"], "-p", 0)
     link.catch_up("--topics", "slow.b")
-    says(link("status", "--wait", code=1), "slow.a is paused")
+    check_contains(link("status", "--wait", code=1), "slow.a is paused")
     check_equal((values(target, "slow.a"), values(target, "slow.b")), ([], ["x"]), "the mirrors")
     link("alter", "--rate-limit", "1kB/s")
     for _ in range(30):
         console_api.produce(source, "slow.a", ["x" * 100_000])
     link("resume")
-    says(link("status", "--wait", "--give-up", "1s", code=1), "gave up after 1s", "Rate limit  1.0 kB/s")
-    says(link("promote", "--dry-run", code=1), "the mirror lags by")
+    check_contains(link("status", "--wait", "--give-up", "1s", code=1), "gave up after 1s", "Rate limit  1.0 kB/s")
+    check_contains(link("promote", "--dry-run", code=1), "the mirror lags by")
     link("alter", "--rate-limit", "0")
     check_equal(link.catch_up().status()["settings"]["topics"], ["slow.*"], "a setting that was not given")
     check_equal(len(values(target, "slow.a")), 31, "records")
@@ -138,26 +137,26 @@ def pauses_and_a_rate_limit_hold_copying_back(source, target):
 def a_topology_declares_a_link_and_leaves_its_topics_alone(source, target):
     source.create_topic("plan.in", 2, {"retention.ms": "86400000"})
     source.create_topic("plan.other")
-    produce(source, "plan.in", "x")
+    source.produce("plan.in", ["x"], "-p", 0)
     file = target.folder / "linked.toml"
     topics = '[[topic]]\nname = "plan.in"\npartitions = 4\n[[topic]]\nname = "plan.out"\n'
     entry = f'[[link]]\nname = "plan"\nsource = "{source.address}"\ntopics = "plan.*"\nsync_interval = "100ms"\n'
     for mistake, message in ((entry.replace(source.address, "kafka1"), "HOST:PORT"), (entry + 'password = "x"', "source_config"),
                              (entry + 'rate_limit = "fast"', "bytes a second"), (entry + entry, "defined twice")):
         file.write_text(mistake)
-        says(run(target, "apply", file, code=2), message)
+        check_contains(target.run("apply", file, code=2).text, message)
     file.write_text(topics + entry)
-    says(run(target, "apply", file), "create link plan", "unless link plan finds it at the source")
+    check_contains(target.run("apply", file).text, "create link plan", "unless link plan finds it at the source")
     link = Link(target, "plan").catch_up()
     check_equal(link.states(), {"plan.in": "mirroring", "plan.other": "mirroring"}, "the mirrors")
-    produce(target, "plan.out", "x")
+    target.produce("plan.out", ["x"])
     link("promote", "--topics", "plan.other")
-    check("plan." not in run(target, "plan", file, "--prune"), "the plan changes a link's topics")
+    check("plan." not in target.run("plan", file, "--prune").text, "the plan changes a link's topics")
     file.write_text(topics + entry + 'rate_limit = "5MB"\ngroups = []\n')
-    says(run(target, "apply", file), "rate_limit: none -> 5000000", "groups: .* -> none")
+    check_contains(target.run("apply", file).text, "rate_limit: none -> 5000000", "groups: .* -> none")
     link.until(lambda status: status["settings"]["groups"] == [])
     file.write_text(topics + entry.replace('"plan"', '"next"'))
-    says(run(target, "plan", file), "delete link plan  [needs --prune]", "fails while it has 1 mirror")
+    check_contains(target.run("plan", file).text, "delete link plan  [needs --prune]", "fails while it has 1 mirror")
     link("delete", "--delete-mirrors", "--yes")
 
 
@@ -167,7 +166,7 @@ def a_link_outlives_its_coordinator(source, target):
     link = Link(target, "steady").create(source, "steady", "--replicas", 3).catch_up()
     target.member(link.status()["coordinator"]).kill()
     for partition in range(3):
-        produce(source, "steady", "x", partition=partition)
+        source.produce("steady", ["x"], "-p", partition)
     link.catch_up()
     link("alter", "--keep-deleted")
     link("promote")

@@ -1,19 +1,17 @@
 """A link deletes nothing by itself, and reports what differs."""
-import json
 import shutil
 import time
 
-import console_api
 import process
-from linked import Link, produce, records, run, says, single_node, values
-from report import Cases, check, check_equal, main
+from linked import Link, records, single_node, values
+from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("link safety")
 COMPACTED_SOON = {"cleanup.policy": "compact", "segment.ms": 1, "min.cleanable.dirty.ratio": 0, "delete.retention.ms": 100}
 
 
 def put(broker, topic, text):
-    run(broker, "produce", topic, "-k", "=", input=f"{text}\n".encode())
+    broker.run("produce", topic, "-k", "=", input=f"{text}\n".encode())
 
 
 def copy_of(broker, part=""):
@@ -31,7 +29,7 @@ def copy_of(broker, part=""):
 
 
 def offset_of(broker, group):
-    return json.loads(run(broker, "group", "describe", group, "--json"))["partitions"][0]["committed_offset"]
+    return broker.run("group", "describe", group, "--json").json["partitions"][0]["committed_offset"]
 
 
 @cases.case
@@ -40,7 +38,7 @@ def a_missed_tombstone_is_replaced_in_place(primary, standby):
     put(primary, "table", "erased=1\nkept=1")
     link = Link(standby, "table").create(primary, "table").catch_up()
     link("pause")
-    run(primary, "produce", "table", "--input-format", "json", input=b'{"key": "erased", "value": null}\n')
+    primary.run("produce", "table", "--input-format", "json", input=b'{"key": "erased", "value": null}\n')
 
     def is_removed():
         put(primary, "table", "roll=1")
@@ -56,20 +54,20 @@ def a_missed_tombstone_is_replaced_in_place(primary, standby):
 @cases.case
 def a_source_that_is_put_back_fails_the_mirror(primary, standby):
     primary.create_topic("again")
-    produce(primary, "again", "a")
+    primary.produce("again", ["a"])
     put_back = copy_of(primary)
-    produce(primary, "again", "lost-1", "lost-2")
+    primary.produce("again", ["lost-1", "lost-2"])
     link = Link(standby, "again").create(primary, "again").catch_up()
-    console_api.commit(standby, "moved", "again", 3)
+    standby.commit("moved", "again", 3)
     link("pause")
     put_back()
-    produce(primary, "again", "new-1")
+    primary.produce("again", ["new-1"])
     link.until(lambda status: status["has_failed"] and "shorter than the mirror" in str(status["problems"]))
-    produce(primary, "again", "new-2")
+    primary.produce("again", ["new-2"])
     link("resume")
     link.until(lambda status: "shorter than the mirror" not in str(status["problems"]))
     for action in (["status", "--wait"], ["verify", "--sample"], ["promote"]):
-        says(link(*action, code=1), "other records than the mirror from offset 1 on", "`troupe link repair again`")
+        check_contains(link(*action, code=1), "other records than the mirror from offset 1 on", "`troupe link repair again`")
     check_equal(values(standby, "again"), ["a", "lost-1", "lost-2"], "the failed mirror")
     check_equal(link.json("repair", "--yes")["group_offsets"], [{"group": "moved", "topic": "again", "partition": 0, "offset": 3, "becomes": 1}], "the groups")
     link.catch_up()
@@ -79,15 +77,15 @@ def a_source_that_is_put_back_fails_the_mirror(primary, standby):
 @cases.case
 def a_lost_promotion_stops_the_mirror(primary, standby):
     primary.create_topic("promoted")
-    produce(primary, "promoted", "a")
+    primary.produce("promoted", ["a"])
     link = Link(standby, "promoted").create(primary, "promoted").catch_up()
     put_back = copy_of(standby, "metadata")
     link("failover", "--yes")
-    produce(standby, "promoted", "own")
-    produce(primary, "promoted", "b", "c")
-    run(primary, "topic", "delete-records", "promoted", "--before", 1)
+    standby.produce("promoted", ["own"])
+    primary.produce("promoted", ["b", "c"])
+    primary.run("topic", "delete-records", "promoted", "--before", 1)
     put_back()
-    says(link("status", "--wait", code=1), "other records than the mirror from offset 1 on")
+    check_contains(link("status", "--wait", code=1), "other records than the mirror from offset 1 on")
     link("failover", "--yes")
     check_equal(values(standby, "promoted"), ["a", "own"], "the records")
 
@@ -102,11 +100,11 @@ def nothing_is_deleted_where_that_is_disabled(primary, standby):
     back = Link(standby, "back").create(primary, "state")
     folder = standby.folder / "unsent"
     for how in ("--dry-run", "--yes"):
-        says(back("failback", how, "--export", folder, code=1), "state would have to be deleted", "delete.topic.enable=false")
-        says(Link(standby, "table")("delete", "--delete-mirrors", how, code=1), "delete.topic.enable=false")
+        check_contains(back("failback", how, "--export", folder, code=1), "state would have to be deleted", "delete.topic.enable=false")
+        check_contains(Link(standby, "table")("delete", "--delete-mirrors", how, code=1), "delete.topic.enable=false")
     check_equal((values(standby, "state"), folder.exists()), (["1", "2"], False), "the records and the export")
-    run(primary, "topic", "delete", "state")
-    says(primary.log_text(), "1 partition(s)) by DeleteTopics, requested by User:ANONYMOUS at 127.0.0.1")
+    primary.run("topic", "delete", "state")
+    check_contains(primary.log_text(), "1 partition(s)) by DeleteTopics, requested by User:ANONYMOUS at 127.0.0.1")
 
 
 if __name__ == "__main__":

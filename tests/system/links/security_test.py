@@ -1,12 +1,12 @@
 """A link that logs in to its source with TLS and SCRAM, between nodes that enforce ACLs."""
 import pathlib
-import types
 
 import console_api
 import process
 import secure_node
-from linked import Link, produce, run, says, values
-from report import Cases, check, check_equal, main
+from commands import Listener
+from linked import Link, values
+from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("link security")
 SECURED = {**console_api.SMALL_INTERNAL_TOPICS, "authorizer_enable": "true", "super_users": "User:ANONYMOUS"}
@@ -19,11 +19,11 @@ def write_login(path, broker, more="", password=secure_node.PASSWORD):
 
 
 def secured(broker):
-    return types.SimpleNamespace(address=f"127.0.0.1:{broker.ports['SASL_SSL']}")
+    return Listener(f"127.0.0.1:{broker.ports['SASL_SSL']}")
 
 
 def allow(broker, user, *args):
-    run(broker, "acl", "add", "--user", user, *args)
+    broker.run("acl", "add", "--user", user, *args)
 
 
 @cases.case
@@ -32,38 +32,38 @@ def a_wrong_login_or_file_fails_at_create(source, target, directory):
         return Link(target, "wrong")("create", "--source", secured(source).address, "--source-config", name, code=1)
     write_login(directory / "wrong.properties", source, password="not-the-password")
     text = refusal("wrong.properties")
-    says(text.lower(), "authentication")
+    check_contains(text.lower(), "authentication")
     check("not-the-password" not in text + target.log_text(), "the password is shown")
-    says(refusal(write_login(directory / "other-ca.properties", target).name), "certificate")
-    says(refusal("missing.properties"), "missing.properties", "No such file")
+    check_contains(refusal(write_login(directory / "other-ca.properties", target).name), "certificate")
+    check_contains(refusal("missing.properties"), "missing.properties", "No such file")
     outside = write_login(directory.parent / "outside.properties", source)
     for name in (outside, "../outside.properties"):
-        says(refusal(name), "outside link_config_directory")
-    says(refusal(write_login(directory / "pinned.properties", source, f"bootstrap.servers={source.address}\n").name), "not among the bootstrap.servers")
-    check_equal(run(target, "link", "list"), "", "the links")
+        check_contains(refusal(name), "outside link_config_directory")
+    check_contains(refusal(write_login(directory / "pinned.properties", source, f"bootstrap.servers={source.address}\n").name), "not among the bootstrap.servers")
+    check_equal(target.run("link", "list").text, "", "the links")
 
 
 @cases.case
 def the_documented_permissions_are_enough(source, target, directory):
     source.create_topic("orders")
-    produce(source, "orders", "a", "b")
-    console_api.commit(source, "billing", "orders", 1)
+    source.produce("orders", ["a", "b"])
+    source.commit("billing", "orders", 1)
     allow(source, "bob", "--topic", "orders", "--operation", "read")
     allow(source, "alice", "--topic", "*", "--operation", "read")
     link = Link(target, "old").create(secured(source), "orders", "--source-config", write_login(directory / "old.properties", source).name)
     link.until(lambda status: any("needs DescribeConfigs" in problem["message"] for problem in status["problems"]))
-    says(link("status"), "lacks Describe on the source cluster")
+    check_contains(link("status"), "lacks Describe on the source cluster")
     allow(source, "alice", "--topic", "*", "--operation", "describe_configs")
     allow(source, "alice", "--group", "*", "--operation", "describe")
     allow(source, "alice", "--cluster", "--operation", "describe")
     link("alter", "--acls", "User:bob")
     link.catch_up().catch_up("--group", "billing")
     check_equal((values(target, "orders"), link.status()["notes"]), (["a", "b"], []), "the records and notes")
-    process.wait_until(lambda: "User:bob" in run(target, "acl", "list"), 30, "the copied ACL", step_s=0.05)
-    check("User:alice" not in run(target, "acl", "list"), "an ACL that was not selected")
+    process.wait_until(lambda: "User:bob" in target.run("acl", "list").text, 30, "the copied ACL", step_s=0.05)
+    check("User:alice" not in target.run("acl", "list").text, "an ACL that was not selected")
     file = directory.parent / "acls.toml"
     file.write_text('[[acl]]\nprincipal = "carol"\ntopic = "orders"\noperations = ["read"]\n')
-    check("delete" not in run(target, "plan", file, "--prune"), "the plan deletes what the link has copied")
+    check("delete" not in target.run("plan", file, "--prune").text, "the plan deletes what the link has copied")
 
 
 @cases.case
@@ -71,13 +71,13 @@ def reading_needs_describe_and_changing_needs_alter(source, target, directory):
     login = ("--command-config", write_login(directory.parent / "client.properties", target))
     link = Link(secured(target), "guarded")
     create = ("create", "--source", source.address, "--topics", "none", *login)
-    says(run(secured(target), "link", "list", *login, code=1), "needs Describe on the cluster")
+    check_contains(secured(target).run("link", "list", *login, code=1).text, "needs Describe on the cluster")
     allow(target, "alice", "--cluster", "--operation", "describe")
-    says(link(*create, code=1), "needs Alter on the cluster")
+    check_contains(link(*create, code=1), "needs Alter on the cluster")
     Link(target, "guarded").create(source, "none")
     link("status", *login)
     for action in (["pause"], ["alter", "--no-groups"], ["promote"], ["promote", "--dry-run"], ["failover", "--dry-run"], ["failover", "--yes"], ["delete"]):
-        says(link(*action, *login, code=1), "needs Alter on the cluster")
+        check_contains(link(*action, *login, code=1), "needs Alter on the cluster")
     allow(target, "alice", "--cluster", "--operation", "alter")
     link("delete", *login)
 

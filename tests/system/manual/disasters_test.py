@@ -90,7 +90,7 @@ def restoring_from_the_object_store():
     store = new_store()
     with StoreCluster(store) as lost:
         for topic in ("orders", "refunds"):
-            lost.produce(lost.add_topic(topic, TIERED), range(3))
+            lost.produce_numbers(lost.add_topic(topic, TIERED), range(3))
         lost.await_backup("orders", "refunds")
     with StoreCluster(store) as brokers:
         operator = Operator(brokers)
@@ -101,7 +101,7 @@ def restoring_from_the_object_store():
             check("The restore is complete" in operator.terminal.confirm(command), "no success")
         check_equal([operator.values(topic) for topic in ("orders", "refunds", "orders-old")], [["0", "1", "2"]] * 3, "the records")
         operator.run("troupe topic delete orders-old")
-        brokers.produce("orders", [3])
+        brokers.produce_numbers("orders", [3])
         brokers.await_backup("orders")
         operator.terminal.confirm(manual.Command(copy.line.replace("=ID", f"={brokers.cluster_id()}")))
         check_equal(operator.values("orders-old"), ["0", "1", "2", "3"], "the copy of a live topic")

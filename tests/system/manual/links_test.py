@@ -1,14 +1,12 @@
 """Disaster recovery and failing back, with the commands of docs/cluster-links.md. Only the two addresses are replaced."""
-import json
 import pathlib
 
-import console_api
 import linked
 import manual
 import node
 import process
-from linked import Link, produce, run, says, values
-from report import Cases, check_equal, main
+from linked import Link, values
+from report import Cases, check_contains, check_equal, main
 from schema_registry import RegistryNode, avro_record
 
 cases = Cases("links manual")
@@ -35,13 +33,13 @@ def offsets(broker):
     """By group and topic."""
     found = {}
     for group in ("billing", "audit", "jobs"):
-        described = json.loads(run(broker, "group", "describe", group, "--json"))
+        described = broker.run("group", "describe", group, "--json").json
         found[group] = {one["topic"]: one.get("committed_offset", one.get("start_offset")) for one in described["partitions"]}
     return found
 
 
 def set_offset(broker, group, topic, offset, *more):
-    run(broker, "group", "reset-offsets", group, "--topic", topic, "--to", offset, *more)
+    broker.run("group", "reset-offsets", group, "--topic", topic, "--to", offset, *more)
 
 
 @cases.case
@@ -50,35 +48,35 @@ def a_failover_and_the_way_back(primary, standby):
     disaster, back = (Steps(heading, terminal, primary, standby) for heading in ("Disaster recovery", "Failing back"))
     primary.create_topic("orders")
     primary.create_topic("prices", 1, {"cleanup.policy": "compact"})
-    produce(primary, "orders", "a", "b")
-    run(primary, "produce", "prices", "-k", "=", input=b"k=1\n")
+    primary.produce("orders", ["a", "b"])
+    primary.run("produce", "prices", "-k", "=", input=b"k=1\n")
     first_schema = primary.registry.register("orders-value", avro_record("a"))
-    console_api.commit(primary, "billing", "orders", 1)
+    primary.commit("billing", "orders", 1)
     disaster.through("create")
     Link(standby, "dr").catch_up().catch_up("--group", "billing")
 
     standby.stop()
-    produce(primary, "orders", "unsent")
-    run(primary, "produce", "prices", "-k", "=", input=b"k=2\n")
+    primary.produce("orders", ["unsent"])
+    primary.run("produce", "prices", "-k", "=", input=b"k=2\n")
     for topic, end in (("orders", 3), ("prices", 2)):
-        console_api.commit(primary, "audit", topic, end)
+        primary.commit("audit", topic, end)
         set_offset(primary, "jobs", topic, end, "--queue")
     primary.kill()
     standby.start()
     disaster.through("failover")
-    produce(standby, "orders", "c", "d")
-    run(standby, "produce", "prices", "-k", "=", input=b"j=1\nk=3\n")
+    standby.produce("orders", ["c", "d"])
+    standby.run("produce", "prices", "-k", "=", input=b"j=1\nk=3\n")
     second_schema = standby.registry.register("orders-value", avro_record("a", "b?"))
-    console_api.commit(standby, "billing", "orders", 4)
+    standby.commit("billing", "orders", 4)
 
     primary.start()
     listed = " ".join(back.through("--dry-run").split())
-    says(listed, "orders 0 2 to 2 1 discarded", "audit orders 0 3 2", "jobs prices 0 2 1", "prices is deleted and copied again",
+    check_contains(listed, "orders 0 2 to 2 1 discarded", "audit orders 0 3 2", "jobs prices 0 2 1", "prices is deleted and copied again",
          "Not copied from the source: users and passwords")
     back.through("promote")
     check_equal(offsets(primary), {"billing": {"orders": 4}, "audit": {"orders": 2, "prices": 1}, "jobs": {"orders": 2, "prices": 1}}, "the offsets")
     check_equal([primary.registry.error("GET", f"/schemas/ids/{one}") for one in (first_schema, second_schema)], [0, 0], "the schemas")
-    says(primary.log_text(), "to copy it again through link back, requested by User:ANONYMOUS at 127.0.0.1")
+    check_contains(primary.log_text(), "to copy it again through link back, requested by User:ANONYMOUS at 127.0.0.1")
     back.through("status dr")
     check_equal(disaster.lines + back.lines, [], "the steps that are left")
     for broker in (primary, standby):

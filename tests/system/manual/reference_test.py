@@ -112,17 +112,17 @@ def metrics(brokers: MonitoredCluster) -> None:
     def missing() -> list[str]:
         return sorted(name for name in declared | set(found) if name not in found or not found[name].is_sampled)
 
-    def scrape(admin: str) -> None:
-        add_metrics(admin_http.get(int(admin.split(":")[1]), "/metrics?detail=partitions")[2].decode(), found)
+    def scrape(port: int) -> None:
+        add_metrics(admin_http.get(port, "/metrics?detail=partitions")[2].decode(), found)
 
     def is_complete() -> bool:
         for member in brokers.members:
-            scrape(member.admin)
+            scrape(member.admin_port)
         return not missing()
 
     admin = f"127.0.0.1:{process.free_port()}"
-    with SecureNode(admin_listener=admin, schema_registry_listener=f"127.0.0.1:{process.free_port()}"):  # what the cluster lacks
-        scrape(admin)
+    with SecureNode(admin_listener=admin, schema_registry_listener=f"127.0.0.1:{process.free_port()}") as one:  # what the cluster lacks
+        scrape(one.admin_port)
     try:
         process.wait_until(is_complete, 30, "a sample of every metric", step_s=0.2)
     except process.DeadlineExceeded:

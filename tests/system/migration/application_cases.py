@@ -6,7 +6,7 @@ import subprocess
 
 import process
 from kafka_sources import java, output_of
-from linking import PATIENCE_S, Destination, expect, records, troupe, write
+from linking import PATIENCE_S, Destination, expect, records, write
 from report import Cases, check, check_equal
 
 cases = Cases("applications")
@@ -19,7 +19,7 @@ def create_topics(kafka, name):
         kafka.create_topic(f"{name}-{topic}", 2)
     for partition in (0, 1):
         write(kafka, f"{name}-in", ["x:deleted"] * 7, partition=partition)
-    troupe(kafka, "topic", "delete-records", f"{name}-in", "--before", 7)
+    kafka.run("topic", "delete-records", f"{name}-in", "--before", 7)
 
 
 def feed(brokers, name):
@@ -114,7 +114,7 @@ def spark_resumes_from_a_checkpoint(kafka):
     create_topics(kafka, "spark")
     feed(kafka, "spark")
     check_equal(totals(kafka), [f"total:{word}=100" for word in WORDS], "totals on Kafka")
-    troupe(kafka, "topic", "delete-records", "spark-in", "--before", 100)  # so that only the checkpoint can give the right totals
+    kafka.run("topic", "delete-records", "spark-in", "--before", 100)  # so that only the checkpoint can give the right totals
     feed(kafka, "spark")
     with Destination() as target:
         target.link(kafka, "spark-in", "--no-groups")("promote")

@@ -4,19 +4,14 @@ import shutil
 import node
 import process
 import transaction_wire
-from linking import SMALL, Destination, attempt, commit, expect, findings, numbered, report_of, troupe, write
-from report import Cases, check, check_equal, main
+from linking import SMALL, Destination, expect, findings, numbered, report_of, write
+from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("migration")
 
 
 def source_node(**settings):
     return node.Node(process.workdir("source"), settings={**SMALL, "admin_listener": "off", **settings})
-
-
-def fails_with(text, code, *command):
-    outcome = attempt(*command)
-    check(outcome[0] == code and text in outcome[1], f"{command[1:]}: {outcome}")
 
 
 @cases.case
@@ -33,11 +28,11 @@ def check_reports_what_will_not_carry_over():
         for topic in ("taken", "look_alike"):
             target.create_topic(topic, replicas=1)
         transaction_wire.Producer(source, "open").run(True, None)
-        commit(source, "billing", "plain", 5)
-        commit(target.members[0], "billing", "taken", 0)
-        troupe(source, "user", "create", "alice", "--generate")
-        troupe(source, "quota", "set", "--user", "alice", "producer_byte_rate=1000000")
-        troupe(source, "acl", "add", "--user", "alice", "--operation", "read", "--topic", "plain")
+        source.commit("billing", "plain", 5)
+        target.members[0].commit("billing", "taken", 0)
+        source.run("user", "create", "alice", "--generate")
+        source.run("quota", "set", "--user", "alice", "producer_byte_rate=1000000")
+        source.run("acl", "add", "--user", "alice", "--operation", "read", "--topic", "plain")
         check_equal(sorted(findings(target, "--source", source.address, "--topics", ".*,orders*")), [
             ("error", "conflict", "taken"), ("error", "mirror", "look.alike"), ("warning", "acl", ""), ("warning", "acl", "User:alice"),
             ("warning", "config", "tuned"), ("warning", "group", "billing"), ("warning", "message_size", "tuned"),
@@ -45,10 +40,10 @@ def check_reports_what_will_not_carry_over():
             ("warning", "user", "alice")], "findings")
         found = findings(target, "--source", source.address, "--topics", "plain", "--replicas", 3, "--acls", "User:a.*")
         check(("error", "brokers", "plain") in found and ("warning", "acl", "User:alice") not in found, str(found))
-        fails_with("error: taken: this cluster has a topic of that name already", 1, target, "link", "check", "--source", source.address)
-        fails_with("same cluster", 1, target, "link", "check", "--source", target.address)
-        fails_with("at the source", 1, target, "link", "check", "--source", f"127.0.0.1:{process.free_port()}")
-        fails_with("missing.properties", 2, target, "link", "check", "--source", source.address, "--source-config", "missing.properties")
+        check_contains(target.run("link", "check", "--source", source.address, code=1).text, "error: taken: this cluster has a topic of that name already")
+        check_contains(target.run("link", "check", "--source", target.address, code=1).text, "same cluster")
+        check_contains(target.run("link", "check", "--source", f"127.0.0.1:{process.free_port()}", code=1).text, "at the source")
+        check_contains(target.run("link", "check", "--source", source.address, "--source-config", "missing.properties", code=2).text, "missing.properties")
         check_equal(sorted(name for name in target.ask(lambda c: c.metadata())[1] if name[0] != "_"), ["look_alike", "taken"], "nothing was created")
 
 
@@ -60,7 +55,7 @@ def verify_names_the_first_difference():
     with source_node() as source, Destination() as target:
         write(source, source.create_topic("orders"), numbered(0, 10_000), "-z", "zstd")
         transaction_wire.Producer(source, source.create_topic("payments")).run(True, False, True)
-        commit(source, "billing", "orders", 5)
+        source.commit("billing", "orders", 5)
         source.stop()
         shutil.copytree(source.data, source.folder / "backup")
         write(source.start(), "orders", numbered(10_000, 10_010))
@@ -75,20 +70,20 @@ def verify_names_the_first_difference():
         shutil.rmtree(source.data)
         (source.folder / "backup").rename(source.data)
         write(source.start(), "orders", numbered(10_000, 10_020, "other"))
-        troupe(source, "topic", "alter", "payments", "--partitions", 2)
+        source.run("topic", "alter", "payments", "--partitions", 2)
         source.create_topic("later")
         for options in ((), ("--sample",)):
             check_equal(differences(*options), [("partitions", "payments", None), ("topic", "later", None), ("record", "orders", 10_000)], "differences")
-        fails_with("orders-0, offset 10000: the values differ", 1, target, "link", "verify", "old")
-        fails_with("no cluster link", 1, target, "link", "verify", "other")
-        fails_with("leads to cluster", 1, target, "link", "verify", "old", "--source", target.address)
+        check_contains(target.run("link", "verify", "old", code=1).text, "orders-0, offset 10000: the values differ")
+        check_contains(target.run("link", "verify", "other", code=1).text, "no cluster link")
+        check_contains(target.run("link", "verify", "old", "--source", target.address, code=1).text, "leads to cluster")
 
 
 @cases.case
 def verify_finds_configs_and_offsets_that_are_not_copied():
     with source_node() as source, Destination() as target:
         write(source, source.create_topic("orders"), numbered(0, 10))
-        commit(source, "billing", "orders", 5)
+        source.commit("billing", "orders", 5)
         link = target.link(source, "orders")
         expect(lambda: target.committed("billing", "orders"), 5, "the group's offset")
         # From here on the link reads an idle copy of the source, and the command reads the original.
@@ -96,8 +91,8 @@ def verify_finds_configs_and_offsets_that_are_not_copied():
         with node.Node(process.workdir("copy"), port=source.port, settings=source.settings,
                        data=shutil.copytree(source.data, source.folder / "copy")):
             source.port = process.free_port()
-            troupe(source.start(), "topic", "alter", "orders", "-o", "retention.ms=5000000")
-            commit(source, "billing", "orders", 8)
+            source.start().run("topic", "alter", "orders", "-o", "retention.ms=5000000")
+            source.commit("billing", "orders", 8)
             check_equal([one["message"] for one in link.differences("--source", source.address)],
                         ["retention.ms is 5000000 at the source, but 604800000 at the mirror", "the offset is 8 at the source, but 5 at the mirror"],
                         "differences")

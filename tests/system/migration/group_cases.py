@@ -9,7 +9,7 @@ import process
 import share_wire
 import wire
 from kafka_sources import java, output_of
-from linking import PATIENCE_S, Destination, bounds, commit, expect, leader_epoch, numbered, write
+from linking import PATIENCE_S, Destination, bounds, expect, leader_epoch, numbered, write
 from report import Cases, check, check_equal
 
 cases = Cases("groups")
@@ -100,12 +100,12 @@ def offsets_follow_resets_until_the_group_has_moved(kafka):
     with Destination() as target:
         target.link(kafka, "resets")
         for offset, copied in ((80, 80), (30, 30), (500, 100)):
-            commit(kafka, "follows", "resets", offset, f"at {offset}")
+            kafka.commit("follows", "resets", offset, f"at {offset}")
             expect(metadata, [(copied, f"at {offset}", -1)], "the offset, its metadata and no epoch")
-        commit(target.members[0], "follows", "resets", 55)
-        commit(kafka, "follows", "resets", 10)
+        target.members[0].commit("follows", "resets", 55)
+        kafka.commit("follows", "resets", 10)
         for offset in (1, 2):  # two further rounds
-            commit(kafka, "witness", "resets", offset)
+            kafka.commit("witness", "resets", offset)
             expect(lambda: target.committed("witness", "resets"), offset, "another group's offset")
         check_equal(target.committed("follows", "resets"), 55, "the offset of the group that has moved")
 

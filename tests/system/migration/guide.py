@@ -4,8 +4,7 @@ import pathlib
 
 import manual
 import node
-import process
-from linking import PATIENCE_S, Destination, check_same_records, commit, numbered, troupe, write
+from linking import PATIENCE_S, Destination, check_same_records, numbered, write
 from report import check, check_equal
 
 
@@ -13,7 +12,7 @@ def follow(source, secure_address, add_user):
     """`source.address` needs no login. `add_user(name)` returns the client properties of a new user; `admin` is a super user."""
     for topic in ("orders", "orders-eu", "unrelated"):
         write(source, source.create_topic(topic), numbered(0, 100))
-    commit(source, "billing", "orders", 60)
+    source.commit("billing", "orders", 60)
     with Destination(3) as target:
         target.login_file("client.properties", add_user("mirror"))
         target.login_file("admin.properties", add_user("admin"))
@@ -23,7 +22,7 @@ def follow(source, secure_address, add_user):
             terminal.run(dataclasses.replace(command, line=line), 2 * PATIENCE_S)
         for topic in ("orders", "orders-eu"):
             check_equal(check_same_records(source, target, topic), (100, 100), f"records of {topic}")
-        check("unrelated" not in troupe(target, "topic", "list"), "other topics are not copied")
+        check("unrelated" not in target.run("topic", "list").text, "other topics are not copied")
         write(target, "orders", numbered(100, 110))
-        read = process.run(["kcat", "-b", target.address, "-G", "billing", "-e", "orders"], PATIENCE_S).stdout.decode().split()
+        read = target.kcat("-G", "billing", "-e", "orders").out.split()
         check_equal(read, [f"v{i}" for i in range(60, 110)], "what the group reads after the move")

@@ -7,7 +7,8 @@ import identity_provider
 import node
 import process
 import tls_files
-from linking import PATIENCE_S, SMALL, expect, leader_epoch, properties, troupe
+from commands import run
+from linking import PATIENCE_S, SMALL, expect, leader_epoch, properties
 from report import check
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -38,9 +39,7 @@ def java(program, libraries="kafka", *options):
 
 
 def output_of(*command):
-    done = process.run(command, 3 * PATIENCE_S)
-    check(done.returncode == 0, f"exit {done.returncode}: {done.stderr.decode()[-3000:]}")
-    return done.stdout.decode().split()
+    return run(*command, deadline_s=3 * PATIENCE_S).out.split()
 
 
 class Source(node.Kafka):
@@ -120,7 +119,7 @@ class SecureSource(Source):
     def add_user(self, name):
         """Returns its login for SASL_SSL."""
         (self.folder / "password").write_text(PASSWORD)
-        troupe(self, "user", "create", name, "--password-file", self.folder / "password")
+        self.run("user", "create", name, "--password-file", self.folder / "password")
         return self.login(name)
 
     def login(self, name, mechanism="SCRAM-SHA-512", protocol="SASL_SSL", password=PASSWORD):

@@ -1,10 +1,9 @@
 """What the tests of a migration share: a destination cluster, its `troupe link` commands, and kcat as the independent judge."""
-import json
 import pathlib
 import struct
 
 import cluster
-import node
+import linked
 import process
 import wire
 from report import check, check_equal
@@ -18,23 +17,11 @@ def properties(values):
     return "".join(f"{key}={value}\n" for key, value in values.items())
 
 
-def attempt(brokers, *arguments):
-    """(exit code, output and errors) of a `troupe` command."""
-    done = process.run([node.BINARY, *arguments, "--server", brokers.address], 2 * PATIENCE_S)
-    return done.returncode, (done.stdout + done.stderr).decode()
-
-
-def troupe(brokers, *arguments):
-    code, output = attempt(brokers, *arguments)
-    check(code == 0, f"troupe {' '.join(map(str, arguments))}: exit {code}: {output[-1500:]}")
-    return output
-
-
 def report_of(brokers, *arguments):
     """(exit code, JSON object)"""
-    code, output = attempt(brokers, *arguments, "--json")
-    check(output.startswith("{"), f"troupe {' '.join(map(str, arguments))}: exit {code}: {output[-1500:]}")
-    return code, json.loads(output.splitlines()[0])
+    done = brokers.run(*arguments, "--json", code=None)
+    check(done.out.startswith("{"), f"troupe {arguments}: exit {done.returncode}: {done.text[-1500:]}")
+    return done.returncode, done.rows[0]
 
 
 def expect(read, wanted, what):
@@ -46,9 +33,7 @@ def expect(read, wanted, what):
 
 def write(brokers, topic, lines, *options, partition=0):
     """Lines are KEY:VALUE; an empty value is a tombstone."""
-    done = process.run(["kcat", "-P", "-b", brokers.address, "-t", topic, "-p", partition, "-K:", "-Z", *options], PATIENCE_S,
-                       "".join(f"{line}\n" for line in lines).encode())
-    check(done.returncode == 0, done.stderr.decode())
+    brokers.kcat("-P", "-t", topic, "-p", partition, "-K:", "-Z", *options, lines=lines)
 
 
 def numbered(first, end, prefix="v"):
@@ -57,10 +42,8 @@ def numbered(first, end, prefix="v"):
 
 def records(brokers, topic, level="read_uncommitted"):
     """Every record with its partition, offset, timestamp and its type, key, value and headers."""
-    done = process.run(["kcat", "-C", "-b", brokers.address, "-t", topic, "-e", "-J", "-X", f"isolation.level={level}",
-                        "-Xcheck.crcs=true", "-Xfetch.wait.max.ms=20"], PATIENCE_S)
-    check(done.returncode == 0, done.stderr.decode())
-    found = [{**json.loads(line), "broker": None} for line in done.stdout.splitlines()]
+    done = brokers.kcat("-C", "-t", topic, "-e", "-J", "-X", f"isolation.level={level}", "-Xcheck.crcs=true", "-Xfetch.wait.max.ms=20")
+    found = [{**row, "broker": None} for row in done.rows]
     return sorted(found, key=lambda record: record["partition"])
 
 
@@ -93,13 +76,6 @@ def leader_epoch(brokers, topic):
     return struct.unpack(">i", response.data[-4:])[0]
 
 
-def commit(broker, group, topic, offset, metadata=""):
-    """On a cluster whose first broker coordinates all groups."""
-    with broker.connect(PATIENCE_S) as connection:
-        connection.call(10, 0, wire.string(group))  # FindCoordinator creates the offsets topic
-        expect(lambda: connection.commit_offset(group, topic, 0, offset, metadata), 0, f"a commit of {group}")
-
-
 class Destination(cluster.Cluster):
     """A Troupe cluster that may read client.properties files from its folder."""
 
@@ -113,29 +89,15 @@ class Destination(cluster.Cluster):
 
     def link(self, source, topics, *options, name="old"):
         """Creates a link and waits until it has caught up. `source` is a cluster or an address."""
-        troupe(self, "link", "create", name, "--source", getattr(source, "address", source), "--topics", topics, "--sync-interval", "200ms", *options)
-        link = Link(self, name)
-        link.catch_up()
-        return link
+        self.run("link", "create", name, "--source", getattr(source, "address", source), "--topics", topics, "--sync-interval", "200ms", *options)
+        return Link(self, name).catch_up()
 
     def committed(self, group, topic):
         answers = [self.ask(lambda connection: connection.committed_offset(group, topic, 0), of=[member]) for member in self.alive()]
         return max(answer[1] for answer in answers if answer)
 
 
-class Link:
-    def __init__(self, destination, name):
-        self.destination, self.name = destination, name
-
-    def __call__(self, action, *options):
-        return troupe(self.destination, "link", action, self.name, *options)
-
-    def catch_up(self, *options):
-        self("status", "--wait", "--give-up", f"{PATIENCE_S}s", *options)
-
-    def status(self):
-        return report_of(self.destination, "link", "status", self.name)[1]
-
+class Link(linked.Link):
     def topic(self, name):
         return next((topic for topic in self.status()["topics"] if topic["name"] == name), {"state": None, "partitions": [{}]})
 
@@ -148,7 +110,7 @@ class Link:
         return " | ".join(problem["message"] for problem in self.status()["problems"])
 
     def differences(self, *options):
-        code, report = report_of(self.destination, "link", "verify", self.name, *options)
+        code, report = report_of(self.target, "link", "verify", self.name, *options)
         check_equal(code, 1 if report["differences"] else 0, f"exit code for {report}")
         return report["differences"]
 

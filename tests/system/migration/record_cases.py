@@ -4,9 +4,8 @@ import time
 import confluent_kafka
 import kafka_sources
 import wire
-from linking import (PATIENCE_S, Destination, attempt, bounds, check_same_records, commit, expect, findings, numbered, records, troupe,
-                     values, write)
-from report import Cases, check, check_equal
+from linking import PATIENCE_S, Destination, bounds, check_same_records, expect, findings, numbered, records, values, write
+from report import Cases, check, check_contains, check_equal
 
 cases = Cases("records")
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")
@@ -59,9 +58,9 @@ def compact(source, topic, is_done):
     def roll():
         write(source, topic, ["roll:x"])
         return is_done(records(source, topic))
-    troupe(source, "topic", "alter", topic, "-o", "min.compaction.lag.ms=0")
+    source.run("topic", "alter", topic, "-o", "min.compaction.lag.ms=0")
     expect(roll, True, f"compaction of {topic}")
-    troupe(source, "topic", "alter", topic, "-o", "min.compaction.lag.ms=86400000")
+    source.run("topic", "alter", topic, "-o", "min.compaction.lag.ms=86400000")
 
 
 def every_kind_of_record(source, prefix, nodes):
@@ -71,14 +70,14 @@ def every_kind_of_record(source, prefix, nodes):
     source.create_topic(aborts)
     source.create_topic(compacted, 1, {**COMPACTED, "min.compaction.lag.ms": "86400000"})
     write_varied(source, varied, 0)
-    troupe(source, "topic", "delete-records", varied, "--before", 17)  # inside a batch
+    source.run("topic", "delete-records", varied, "--before", 17)  # inside a batch
     write(source, stamped, numbered(0, 50))
     write_interleaved(source, aborts)
     write(source, compacted, numbered(0, 40, "old"), "-z", "lz4")
     write_interleaved(source, compacted)
     write(source, compacted, ["k3:", "k39:"])
     compact(source, compacted, lambda found: sum(record["key"] in ("k3", "k39") for record in found) == 2)
-    commit(source, f"{prefix}-group", stamped, 20)
+    source.commit(f"{prefix}-group", stamped, 20)
     with Destination(nodes) as target:
         link = target.link(source, f"{prefix}-.*")
         write_varied(source, varied, 100)
@@ -93,7 +92,7 @@ def every_kind_of_record(source, prefix, nodes):
             copied, original = (connection.fetch_all(varied, 0, 17) for connection in (here, there))
         check_equal([batch.raw[61:] for batch in copied], [batch.raw[61:] for batch in original], "the compressed records")
         check_equal({batch.attributes & 7 for batch in copied}, set(range(5)), "codecs")
-        check("123456789" in troupe(target, "topic", "describe", varied), "retention.ms is copied")
+        check("123456789" in target.run("topic", "describe", varied).text, "retention.ms is copied")
         expect(lambda: target.committed(f"{prefix}-group", stamped), 20, "the group's offset")
         check_equal(link.differences(), [], "what `link verify` finds")
         link("promote")
@@ -126,8 +125,7 @@ def kafka_2_8_is_a_source_except_for_old_message_formats(_):
 def kafka_2_7_is_refused(_):
     with kafka_sources.old_kafka("2.7") as source, Destination() as target:
         check_equal(list(findings(target, "--source", source.address)), [("error", "source_version", "")], "what `link check` finds")
-        code, output = attempt(target, "link", "create", "old", "--source", source.address)
-        check(code == 1 and "2.8" in output, output)
+        check_contains(target.run("link", "create", "old", "--source", source.address, code=1).text, "2.8")
 
 
 @cases.case
@@ -141,8 +139,7 @@ def a_failover_inside_a_transaction_aborts_it(kafka):
         link = target.link(kafka, "half")
         check_equal(check_same_records(kafka, target, "half"), (3, 1), "records while the transaction is open")
         check(("warning", "open_transaction", "half") in findings(target, "--source", kafka.address, "--topics", "half"), "`link check` reports it")
-        code, output = attempt(target, "link", "promote", "old", "--give-up", "3s")
-        check(code == 1 and "transaction" in output, output)
+        check_contains(target.run("link", "promote", "old", "--give-up", "3s", code=1).text, "transaction")
         link("failover", "--yes")
         transact(transactor(target, "half"), "half", ["d:new"], True)
         expect(lambda: values(target, "half"), ["committed", "behind", "new"], "committed records")
@@ -178,7 +175,7 @@ def a_new_producer_with_an_id_of_the_source_is_no_duplicate(kafka):
 def a_chain_of_three_clusters_keeps_offsets_and_transactions(kafka):
     kafka.create_topic("chain")
     write_interleaved(kafka, "chain")
-    commit(kafka, "chain-group", "chain", 12)
+    kafka.commit("chain-group", "chain", 12)
     with Destination() as middle, Destination() as last:
         first_link, second_link = middle.link(kafka, "chain"), last.link(middle, "chain")
         check_equal(check_same_records(kafka, last, "chain"), (55, 35), "records at the end of the chain")

@@ -4,16 +4,16 @@ import json
 import guide
 import identity_provider
 import node
-from linking import Destination, attempt, check_same_records, commit, expect, findings, numbered, troupe, write
-from report import Cases, check, check_equal
+from linking import Destination, check_same_records, expect, findings, numbered, write
+from report import Cases, check, check_contains, check_equal
 
 cases = Cases("security")
 
 
 def permit_link(kafka, user, prefix):
     """The permissions that the manual names."""
-    troupe(kafka, "acl", "add", "--user", user, "--prefixed", "--topic", prefix, "--operation", "read", "--operation", "describe-configs")
-    troupe(kafka, "acl", "add", "--user", user, "--group", "*", "--cluster", "--operation", "describe")
+    kafka.run("acl", "add", "--user", user, "--prefixed", "--topic", prefix, "--operation", "read", "--operation", "describe-configs")
+    kafka.run("acl", "add", "--user", user, "--group", "*", "--cluster", "--operation", "describe")
 
 
 @cases.case
@@ -31,7 +31,7 @@ def every_login_works_and_a_wrong_one_fails_at_create(kafka):
         links = {}
         for name, login in logins.items():
             write(kafka, kafka.create_topic(f"login-{name}"), numbered(0, 10))
-            commit(kafka, f"login-{name}", f"login-{name}", 4)
+            kafka.commit(f"login-{name}", f"login-{name}", 4)
             file = target.login_file(name, login)
             links[name] = target.link(kafka.secure[login["security.protocol"]], f"login-{name}", "--source-config", file, name=name)
         for name, link in links.items():  # meanwhile Kafka has demanded a new login on each connection
@@ -43,17 +43,16 @@ def every_login_works_and_a_wrong_one_fails_at_create(kafka):
         for cause, login in (("uthentication", kafka.login("link", password="wrong")), ("certificate", untrusting)):
             source = ("--source", kafka.secure["SASL_SSL"], "--source-config", target.login_file("wrong", login))
             for command in (("create", "wrong"), ("check",)):
-                code, output = attempt(target, "link", *command, *source)
-                check(code == 1 and cause in output, output)
+                check_contains(target.run("link", *command, *source, code=1).text, cause)
 
 
 @cases.case
 def check_names_missing_permissions_users_and_quotas(kafka):
     for topic in ("denied-read", "denied-configs", "denied-all"):
         kafka.create_topic(topic)
-    troupe(kafka, "acl", "add", "--user", "weak", "--topic", "denied-read", "--operation", "describe", "--operation", "describe-configs")
-    troupe(kafka, "acl", "add", "--user", "weak", "--topic", "denied-configs", "--operation", "read")
-    troupe(kafka, "quota", "set", "--user", "weak", "producer_byte_rate=1000000")
+    kafka.run("acl", "add", "--user", "weak", "--topic", "denied-read", "--operation", "describe", "--operation", "describe-configs")
+    kafka.run("acl", "add", "--user", "weak", "--topic", "denied-configs", "--operation", "read")
+    kafka.run("quota", "set", "--user", "weak", "producer_byte_rate=1000000")
     with Destination() as target:
         source = ("--source", kafka.secure["SASL_SSL"], "--source-config", target.login_file("weak", kafka.add_user("weak")))
         found = findings(target, *source, "--topics", "denied-read,denied-configs,denied-all")
@@ -68,22 +67,22 @@ def check_names_missing_permissions_users_and_quotas(kafka):
 @cases.case
 def selected_acls_follow_the_source(kafka):
     def acls(brokers):
-        listed = [json.loads(line) for line in troupe(brokers, "acl", "list", "--json").splitlines()]
+        listed = [json.loads(line) for line in brokers.run("acl", "list", "--json").text.splitlines()]
         return sorted(json.dumps(acl) for acl in listed if "guarded" in json.dumps(acl))
 
     kafka.create_topic("guarded")
     reader = ("--user", "app-reader", "--consumer", "--prefixed", "--topic", "guarded", "--group", "guarded")
-    troupe(kafka, "acl", "add", *reader)
-    troupe(kafka, "acl", "add", "--user", "app-writer", "--producer", "--topic", "guarded", "--transactional-id", "guarded")
-    troupe(kafka, "acl", "add", "--user", "*", "--deny", "--operation", "read", "--topic", "guarded", "--host", "127.0.0.9")
+    kafka.run("acl", "add", *reader)
+    kafka.run("acl", "add", "--user", "app-writer", "--producer", "--topic", "guarded", "--transactional-id", "guarded")
+    kafka.run("acl", "add", "--user", "*", "--deny", "--operation", "read", "--topic", "guarded", "--host", "127.0.0.9")
     selected = acls(kafka)
-    troupe(kafka, "acl", "add", "--user", "other", "--operation", "read", "--topic", "guarded")
+    kafka.run("acl", "add", "--user", "other", "--operation", "read", "--topic", "guarded")
     with Destination(**node.Node.open_authorizer, super_users='"User:ANONYMOUS"') as target:
-        troupe(target, "acl", "add", "--user", "app-reader", "--operation", "describe", "--group", "guarded-here")
+        target.run("acl", "add", "--user", "app-reader", "--operation", "describe", "--group", "guarded-here")
         own = acls(target)
         target.link(kafka, "guarded", "--acls", "User:app-.*")
         expect(lambda: acls(target), sorted(selected + own), "the copied ACLs")
-        troupe(kafka, "acl", "remove", *reader)
+        kafka.run("acl", "remove", *reader)
         expect(lambda: acls(target), sorted([acl for acl in selected if "app-reader" not in acl] + own), "the ACLs after a removal at the source")
 
 

@@ -3,9 +3,9 @@ import shutil
 
 import process
 from kafka_sources import Source
-from linking import Destination, attempt, bounds, check_same_records, commit, expect, numbered, records, troupe, values, write
+from linking import Destination, bounds, check_same_records, expect, numbered, records, values, write
 from record_cases import COMPACTED, compact
-from report import Cases, check, check_equal
+from report import Cases, check, check_contains, check_equal
 
 cases = Cases("trouble")
 
@@ -40,7 +40,7 @@ def an_unclean_election_fails_the_partition_until_it_is_repaired(kafka):
         check_equal(values(target, "unclean")[99:], ["v99", *(f"lost{i}" for i in range(100, 120))], "the mirror keeps its records")
         check_equal([(one["kind"], one["offset"]) for one in link.differences() if one["kind"] == "record"], [("record", 100)], "what `link verify` finds")
         check_equal(repair(link, kafka, "unclean"), 130, "records after the repair")
-        troupe(kafka, "topic", "delete", "unclean")
+        kafka.run("topic", "delete", "unclean")
         third.stop()
 
 
@@ -51,9 +51,9 @@ def records_that_retention_deleted_are_skipped_only_on_request(kafka):
         link = target.link(kafka, "overtaken")
         link("pause")
         write(kafka, "overtaken", numbered(50, 100))
-        troupe(kafka, "topic", "alter", "overtaken", "-o", "retention.ms=1")
+        kafka.run("topic", "alter", "overtaken", "-o", "retention.ms=1")
         expect(lambda: bounds(kafka, "overtaken"), (100, 100), "retention")
-        troupe(kafka, "topic", "alter", "overtaken", "--reset", "retention.ms")
+        kafka.run("topic", "alter", "overtaken", "--reset", "retention.ms")
         write(kafka, "overtaken", numbered(100, 110))
         link("resume")
         problems = link.await_fault("overtaken", "records_lost")
@@ -94,8 +94,7 @@ def a_source_that_went_back_or_was_replaced_fails_the_link(_):
         write(source, source.create_topic("restored"), numbered(0, 200, "foreign"))
         expect(lambda: source.cluster_id in link.problems(), True, "the other cluster's id among the problems")
         check(link.status()["has_failed"], "the link has failed")
-        code, output = attempt(target, "link", "verify", "old")
-        check(code == 1 and source.cluster_id in output, output)
+        check_contains(target.run("link", "verify", "old", code=1).text, source.cluster_id)
         link("failover", "--yes")
         check_equal(records(target, "restored"), kept, "the mirror keeps its records")
 
@@ -106,7 +105,7 @@ def a_deleted_or_recreated_topic_fails_and_keeps_its_data(kafka):
     with Destination() as target:
         link = target.link(kafka, "recreated")
         kept = records(target, "recreated")
-        troupe(kafka, "topic", "delete", "recreated")
+        kafka.run("topic", "delete", "recreated")
         expect(lambda: link.topic("recreated")["state"], "failed", "the state after the deletion")
         write(kafka, kafka.create_topic("recreated"), numbered(0, 80, "new"))
         expect(lambda: "again" in link.problems() or "recreated" in link.problems().replace("recreated", "", 1), True, "the new topic among the problems")
@@ -136,14 +135,14 @@ def new_topics_partitions_and_configs_follow(kafka):
     write(kafka, kafka.create_topic("grows-first"), numbered(0, 10))
     with Destination() as target:
         link = target.link(kafka, "grows-.*")
-        troupe(kafka, "topic", "alter", "grows-first", "--partitions", 3, "-o", "max.message.bytes=2000000")
+        kafka.run("topic", "alter", "grows-first", "--partitions", 3, "-o", "max.message.bytes=2000000")
         write(kafka, "grows-first", [f"big:{'x' * 1_500_000}", *numbered(0, 10)], "-Xmessage.max.bytes=2000000", partition=2)
         write(kafka, kafka.create_topic("grows-second"), numbered(0, 10))
-        commit(kafka, "grows", "grows-first", 4)
+        kafka.commit("grows", "grows-first", 4)
         with kafka.connect() as connection:
             check_equal(connection.commit_offset("grows", "grows-first", 2, 7), 0, "a commit to the new partition")
         link.catch_up("--group", "grows")
         check_equal([check_same_records(kafka, target, f"grows-{name}")[0] for name in ("first", "second")], [21, 10], "records")
         check_equal(target.ask(lambda connection: connection.committed_offset("grows", "grows-first", 2)), (0, 7), "the new partition's offset")
-        check("2000000" in troupe(target, "topic", "describe", "grows-first"), "max.message.bytes follows")
+        check("2000000" in target.run("topic", "describe", "grows-first").text, "max.message.bytes follows")
         check_equal(link.differences(), [], "what `link verify` finds")

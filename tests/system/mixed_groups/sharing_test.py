@@ -46,7 +46,7 @@ def share_and_take_over(topic, clients, assignor, broker):
         values = [f"value-{len(written) + p}" for p in range(PARTITIONS)]
         written.extend(values)
         for partition, value in enumerate(values):
-            process.run(["kcat", "-P", "-b", broker.address, "-t", topic, "-p", str(partition)], input=f"{value}\n".encode())
+            broker.kcat("-P", "-t", topic, "-p", partition, lines=[value])
         process.wait_until(lambda: set(written) <= {*seen(0), *seen(1)}, 60, "every value")
         return [len(set(values) & set(seen(i))) for i in range(2)]
 

@@ -335,18 +335,13 @@ def socket_count(pid, port):
 def metrics_tell_what_a_cluster_lacks(admin):
     """What one sets an alarm on, with one node of three away."""
     def told(member, name):
-        port = int(member.admin.rsplit(":", 1)[1])
-        c = http.client.HTTPConnection("127.0.0.1", port, timeout=10)
+        c = http.client.HTTPConnection("127.0.0.1", member.admin_port, timeout=10)
         c.request("GET", "/metrics")
         lines = dict(l.rsplit(" ", 1) for l in c.getresponse().read().decode().splitlines() if l.startswith("troupe_"))
         c.close()
         return float(lines["troupe_" + name])
 
-    three = cluster.Cluster(pathlib.Path(process.workdir("admin-cluster")) / "three")
-    for member in three.members:
-        member.admin = f"127.0.0.1:{three.fresh_port()}"
-    three.write()
-    with three:
+    with cluster.Cluster(pathlib.Path(process.workdir("admin-cluster")) / "three", admin=True) as three:
         three.create_topic("two-suffice", 4)
         three.create_topic("all-needed", 3, configs={"min.insync.replicas": "3"})
         names = ("cluster_brokers", "cluster_fenced_brokers", "cluster_leaderless_partitions", "cluster_under_replicated_partitions")

@@ -10,7 +10,7 @@ import process
 import secure_node
 import share_wire
 import transaction_wire
-from console_api import SMALL_INTERNAL_TOPICS, Console, commit, produce, three_nodes
+from console_api import SMALL_INTERNAL_TOPICS, Console, produce, three_nodes
 from identity_provider import IdentityProvider
 from report import Cases, check, check_equal, main
 from secure_node import PASSWORD, USER, SecureNode
@@ -89,7 +89,7 @@ def records_and_transactions():
 def groups_and_queues_are_reset():
     with serving() as (one, console), one.connect() as connection:
         produce(one, "t", ["x"] * 10)
-        commit(one, "g", "t", 3)
+        one.commit("g", "t", 3)
         check_equal(share_wire.alter_offset(connection, "q", "t", 3), 0, "a share group")
         for name, share in (("g", "false"), ("q", "true")):
             planned = console("groups/reset", name=name, to="offset", value=99, dry_run=True)
@@ -163,7 +163,7 @@ def the_users_acls_apply():
     audit = pathlib.Path(process.workdir("audit")) / "audit.log"
     with serving(True, ",insecure", authorizer_enable="true", super_users="User:ANONYMOUS", audit_log_file=audit) as (one, root):
         produce(one, "t", ["secret"])
-        commit(one, "g", one.create_topic("hidden"), 0)
+        one.commit("g", one.create_topic("hidden"), 0)
         one.allow(USER, secure_node.DESCRIBE, secure_node.TOPIC, "t")
         console = Console(root.port, LOGIN)
         console.until(lambda body: [topic["name"] for topic in body["topics"]] == ["t"], "topics", internal="true")

@@ -10,7 +10,7 @@ import zlib
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import process  # noqa: E402
 from cluster import Cluster  # noqa: E402
-from report import Cases, check, check_equal, main  # noqa: E402
+from report import Cases, check_contains, check_equal, main  # noqa: E402
 
 MIB = 1 << 20
 UNLIMITED = {"max.message.bytes": str(2**31 - 1)}
@@ -21,24 +21,12 @@ def noise(size):
     return os.urandom(size).replace(b"\n", b" ")
 
 
-def tool(cluster, *args, data=None):
-    member = cluster.alive()[0]
-    return member.tool(*args, "--server", member.address, deadline_s=120, input=data)
-
-
-def produce(cluster, topic, lines, *options):
-    done = tool(cluster, "produce", topic, *options, data=b"\n".join(lines))
-    check_equal(done.returncode, 0, done.stderr)
-
-
 def digest(values):
     return [(len(value), zlib.crc32(value)) for value in values]
 
 
-def consume(cluster, topic):
-    done = tool(cluster, "consume", topic, "--from", "beginning", "--until-end")
-    check_equal(done.returncode, 0, done.stderr)
-    return digest(done.stdout.split(b"\n")[:-1])
+def stored(cluster, topic):
+    return digest(cluster.consume(topic).stdout.split(b"\n")[:-1])
 
 
 def leader_of(cluster, topic):
@@ -61,10 +49,10 @@ def recovered_replicated_and_repaired(cluster):
     values = [noise(100 * MIB - 1024), b"small", noise(40 * MIB)]
     absent = next(member for member in cluster.members if member is not leader_of(cluster, topic))
     absent.kill()
-    produce(cluster, topic, values)
+    cluster.run("produce", topic, input=b"\n".join(values))
     crash(cluster)
     cluster.start()
-    check_equal(consume(cluster, topic), digest(values), "records after kill -9 of all nodes")
+    check_equal(stored(cluster, topic), digest(values), "records after kill -9 of all nodes")
     process.wait_until(lambda: any(values[-1][-64:] in path.read_bytes() for path in segments(absent)), 90,
                        "the third replica to catch up", 1)
     check_equal(cluster.stop(), 0, "exit code")
@@ -78,7 +66,7 @@ def recovered_replicated_and_repaired(cluster):
         absent.kill()
         leader_of(cluster, topic)
         absent.start()
-    check_equal(consume(cluster, topic), digest(values), "records that only the third replica had intact")
+    check_equal(stored(cluster, topic), digest(values), "records that only the third replica had intact")
     peak = max(process.rss_bytes(member.pid, "VmHWM") for member in cluster.members)
     return f"peak memory {peak // MIB} MiB"
 
@@ -88,17 +76,17 @@ def compressed_and_compacted(cluster):
     topic = cluster.create_topic("compacted", configs={**UNLIMITED, "cleanup.policy": "compact", "segment.ms": "1",
                                                        "min.cleanable.dirty.ratio": "0"})
     kept = noise(10 * MIB) + b"x" * (70 * MIB)
-    produce(cluster, topic, [b"a:old", b"b:" + kept], "-k", ":", "--compression", "zstd", "--batch-size", "99MiB",
-            "--linger", "60s")
-    produce(cluster, topic, [b"a:new"], "-k", ":")
-    produce(cluster, topic, [b"c:last"], "-k", ":")
-    process.wait_until(lambda: consume(cluster, topic) == digest([kept, b"new", b"last"]), 90, "compaction", 3)
+    cluster.run("produce", topic, "-k", ":", "--compression", "zstd", "--batch-size", "99MiB",
+            "--linger", "60s", input=b"a:old\nb:" + kept)
+    cluster.produce(topic, ["a:new"], "-k", ":")
+    cluster.produce(topic, ["c:last"], "-k", ":")
+    process.wait_until(lambda: stored(cluster, topic) == digest([kept, b"new", b"last"]), 90, "compaction", 3)
 
 
 @cases.case
 def beyond_the_request_limit(cluster):
-    done = tool(cluster, "produce", cluster.create_topic("refused", configs=UNLIMITED), data=b"x" * (100 * MIB))
-    check(done.returncode == 1 and b"request limit" in done.stderr, done.stderr)
+    topic = cluster.create_topic("refused", configs=UNLIMITED)
+    check_contains(cluster.refused("produce", topic, input=b"x" * (100 * MIB)), "request limit")
 
 
 if __name__ == "__main__":

@@ -18,7 +18,7 @@ import wire
 from report import Cases, Skip, check, check_equal, main
 
 cases = Cases("listeners")
-FIND_COORDINATOR, JOIN_GROUP = 10, 11
+JOIN_GROUP = 11
 
 
 def single(**settings):
@@ -173,7 +173,7 @@ def client_text_is_escaped():
             + wire.string(name) + struct.pack(">i", 1) + wire.string(name) + struct.pack(">i", 0))
 
     def joined():
-        client.call(FIND_COORDINATOR, 0, wire.string(name))
+        client.call(wire.FIND_COORDINATOR, 0, wire.string(name))
         client.socket.sendall(struct.pack(">i", len(join)) + join)
         return client.receive()[1].number("h") == 0
 

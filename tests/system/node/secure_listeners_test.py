@@ -19,6 +19,7 @@ import process
 import secure_node
 import tls_files
 import wire
+from commands import troupe
 from report import Cases, Skip, check, check_equal, main
 from secure_node import PASSWORD, USER, SecureNode, log_in
 
@@ -137,17 +138,15 @@ def a_node_and_the_command_line_read_java_stores():
         for trust in (f"ssl.truststore.location={stores}/keytool.jks", "ssl.ca.location=trusted"):
             (one.folder / "client.properties").write_text(
                 f"security.protocol=SSL\nssl.keystore.location={stores}/rc2.p12\nssl.keystore.password=storepass\n{trust}\n")
-            done = process.run([node.BINARY, "topic", "list", "-b", f"127.0.0.1:{one.ports['SSL']}", "--command-config",
-                                one.folder / "client.properties"])
-            check_equal(done.returncode, 0, done.stderr)
+            troupe("topic", "list", "-b", f"127.0.0.1:{one.ports['SSL']}", "--command-config",
+                                one.folder / "client.properties")
 
 
 @cases.case
 def a_renewal_waits_until_it_is_valid_and_shows_in_the_metrics():
-    admin_port = process.free_port()
-    with SecureNode(admin_listener=f"127.0.0.1:{admin_port}") as one:
+    with SecureNode(admin_listener=f"127.0.0.1:{process.free_port()}") as one:
         def days_left():
-            found = re.findall(rb'^troupe_listener_certificate_expiry_seconds{listener="\w+"} (.*)', admin_http.get(admin_port, "/metrics")[2], re.M)
+            found = re.findall(rb'^troupe_listener_certificate_expiry_seconds{listener="\w+"} (.*)', admin_http.get(one.admin_port, "/metrics")[2], re.M)
             return [round((float(value) - time.time()) / 86_400) for value in found]
 
         check_equal(days_left(), [60, 60], "days")

@@ -8,7 +8,7 @@ import process
 import released
 import wire
 from report import Cases, check, check_equal, main
-from transaction_wire import CONTROL, FIND_COORDINATOR, TRANSACTIONAL, Producer
+from transaction_wire import CONTROL, TRANSACTIONAL, Producer
 
 cases = Cases("transactions")
 INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, INVALID_MAPPING, INVALID_TIMEOUT, INVALID_RECORD, PRODUCER_FENCED = 47, 48, 49, 50, 87, 90
@@ -174,7 +174,7 @@ def every_replica_describes_its_producers(broker):
 def data_of_the_first_release_needs_the_upgrade(_):
     with released.restore("single-stopped") as old:
         with old.connect() as connection:
-            r = connection.call(FIND_COORDINATOR, 1, wire.string("id") + b"\1")
+            r = connection.call(wire.FIND_COORDINATOR, 1, wire.string("id") + b"\1")
         _, error, message = r.number("i"), r.number("h"), r.string()
         check(error == 35 and "troupe cluster upgrade" in message, f"error {error}: {message}")
         old.command("cluster", "upgrade")

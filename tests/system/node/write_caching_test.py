@@ -7,15 +7,9 @@ cases = Cases("write-caching")
 TOPIC = "clicks"
 
 
-def run(broker, *args, lines=None):
-    done = broker.tool(*args, "--server", broker.address, input=None if lines is None else "\n".join(lines).encode())
-    check_equal(done.returncode, 0, f"troupe {args[0]}: {done.stderr.decode()}")
-    return done
-
-
 def consume(broker):
-    done = run(broker, "consume", TOPIC, "--group", "readers", "--from", "beginning", "--until-end")
-    return done.stdout.decode().split(), done.stderr.decode()
+    done = broker.consume(TOPIC, "--group", "readers")
+    return done.out.split(), done.err
 
 
 @cases.case
@@ -23,18 +17,18 @@ def a_group_that_was_stopped_skips_nothing():
     """The log is refilled to below and to beyond the committed offset."""
     with node.Node(process.workdir("write-caching"), settings={"group_initial_rebalance_delay_ms": 0}) as broker:
         broker.create_topic(TOPIC, 1, {"write.caching": "true", "flush.ms": "3600000"})
-        run(broker, "produce", TOPIC, lines=["kept"])
+        broker.produce(TOPIC, ["kept"])
         check_equal(broker.stop(), 0, "the exit code")
         broker.start()
         check("unclean" not in broker.log_text(), "a clean stop is reported as unclean")
         check_equal(consume(broker)[0], ["kept"], "records after a clean stop")
         for count in (2, 8):
-            run(broker, "produce", TOPIC, lines=["lost"] * 5)
+            broker.produce(TOPIC, ["lost"] * 5)
             check_equal(consume(broker)[0], ["lost"] * 5, "cached records")
             broker.kill()
             broker.start()
             new = [f"new{i}" for i in range(count)]
-            run(broker, "produce", TOPIC, lines=new)
+            broker.produce(TOPIC, new)
             read, warnings = consume(broker)
             check_equal(read, new, "records after the loss")
             check("was truncated" in warnings, f"no warning: {warnings}")

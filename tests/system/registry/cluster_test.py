@@ -100,7 +100,7 @@ def an_unclean_election_reuses_no_id():
         lost.kill()
         lagging.start()
         process.wait_until(lambda: brokers.leaders(TOPIC) == {0: -1}, 30, "the topic to have no leader")
-        process.wait_until(lambda: lagging.tool("cluster", "elect-leaders", TOPIC, "--unclean", "--server", lagging.address).returncode == 0,
+        process.wait_until(lambda: lagging.run("cluster", "elect-leaders", TOPIC, "--unclean", code=None).returncode == 0,
                            30, "the election", step_s=0.1)
         check_equal(registry.register("next-value", avro_record("c")), 100_002, "the next id")
         check_equal(registry.error("GET", "/schemas/ids/2"), 40403, "the lost id")

@@ -5,7 +5,7 @@ import time
 import linked
 import process
 import wire
-from report import Cases, check, check_equal, main
+from report import Cases, check, check_contains, check_equal, main
 from schema_registry import TOPIC, RegistryNode, avro_record
 
 COMPACTED_SOON = {"cleanup.policy": "compact", "segment.ms": 1, "min.cleanable.dirty.ratio": 0, "max.compaction.lag.ms": 1}
@@ -78,7 +78,7 @@ def is_replaced_by_a_failback_only_without_the_registry():
         primary.registry.register("unsent-value", '"long"')
         standby.registry.register("new-value", '"string"')
         back = linked.Link(primary, "back").create(standby, TOPIC)
-        linked.says(back("failback", "--yes", code=1), "Schemas that only this cluster has are lost", "while schema_registry_listener is set")
+        check_contains(back("failback", "--yes", code=1), "Schemas that only this cluster has are lost", "while schema_registry_listener is set")
         listener = primary.settings.pop("schema_registry_listener")
         primary.stop()
         primary.start()

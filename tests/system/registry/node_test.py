@@ -6,7 +6,7 @@ import admin_http
 import node
 import process
 import wire
-from report import Cases, check, check_equal, main
+from report import Cases, check, check_contains, check_equal, main
 from schema_registry import TOPIC, RegistryNode, avro_record, framed
 
 INVALID_TOPIC, INVALID_REQUEST, INVALID_RECORD = 17, 42, 87
@@ -17,12 +17,6 @@ cases = Cases("registry")
 def topics(broker):
     with broker.connect() as connection:
         return set(connection.metadata()[1])
-
-
-def refusal(broker, *command):
-    done = broker.tool(*command, "--server", broker.address)
-    check(done.returncode != 0, f"{command} succeeded")
-    return done.stderr.decode()
 
 
 @cases.case
@@ -58,13 +52,13 @@ def serves_http_and_keeps_schemas_through_a_restart():
 def the_topic_is_guarded_only_while_the_registry_is_on():
     record = wire.batch([], body=wire.record(0, b"key", b"value"), count=1)
     with RegistryNode() as broker:
-        check("cleanup.policy=compact" in refusal(broker, "topic", "create", TOPIC), "creating it without compaction")
+        check("cleanup.policy=compact" in broker.refused("topic", "create", TOPIC), "creating it without compaction")
         broker.registry.register("a", avro_record("a"))
         with broker.connect() as connection:
             check_equal(connection.produce(TOPIC, 0, record)[0], INVALID_TOPIC, "producing")
             check_equal(connection.delete_topic(TOPIC), INVALID_REQUEST, "deleting, in a version without TOPIC_DELETION_DISABLED")
-        check("cleanup.policy=compact" in refusal(broker, "topic", "alter", TOPIC, "-o", "cleanup.policy=compact,delete"), "retention")
-        check("more partitions" in refusal(broker, "topic", "alter", TOPIC, "--partitions", 2), "adding partitions")
+        check("cleanup.policy=compact" in broker.refused("topic", "alter", TOPIC, "-o", "cleanup.policy=compact,delete"), "retention")
+        check("more partitions" in broker.refused("topic", "alter", TOPIC, "--partitions", 2), "adding partitions")
         check_equal(broker.stop(), 0, "exit code")
     with node.Node(broker.folder, settings={"admin_listener": "off"}) as plain, plain.connect() as connection:
         connection.await_leadership(TOPIC, 0)
@@ -102,8 +96,7 @@ def batches_wait_for_their_ids_in_order():
             outcomes.append(connection.produced())
         refused = (INVALID_RECORD, -1)
         check_equal(outcomes, [(0, 0), (0, 1), refused, (0, 2), (0, 3), refused, (0, 4), (0, 5), (0, 6)], "errors and offsets")
-        done = broker.tool("produce", "orders", "--server", broker.address, input=b"plain\n")
-        check(done.returncode != 0 and b"does not start with a schema id" in done.stderr, done.stderr.decode())
+        check_contains(broker.refused("produce", "orders", lines=["plain"]), "does not start with a schema id")
 
 
 if __name__ == "__main__":

@@ -8,21 +8,16 @@ import shutil
 import sys
 
 import node
-import process
 import released
 import surface
-from report import Cases, check
+from commands import run
+from report import Cases
 
 PREFIX, WORK = map(pathlib.Path, sys.argv[1:3])
 CMAKE, *CMAKE_ARGUMENTS = sys.argv[3:]
 LATER_EXAMPLES = {released.SECOND: ("count_orders", "event_sourcing", "message_queue", "microservices"),
                   released.THIRD: ("client_actors", "shop", "typed_records")}
 cases = Cases("release-package")
-
-
-def run(*argv):
-    done = process.run(argv, 550)
-    check(done.returncode == 0, f"{' '.join(map(str, argv))}: {(done.stdout + done.stderr).decode()[-4000:]}")
 
 
 @cases.case
@@ -35,8 +30,8 @@ def examples_build(release):
     shutil.rmtree(work, ignore_errors=True)
     shutil.copytree(released.unpack("sources", release), work)
     run(CMAKE, *CMAKE_ARGUMENTS, "-S", pathlib.Path(__file__).parent / "examples", "-B", work / "build", f"-DCMAKE_PREFIX_PATH={PREFIX}",
-        f"-DEXAMPLES={work / 'examples'}", f"-DRELEASE={release.removesuffix('.0')}")
-    run(CMAKE, "--build", work / "build", "--parallel", 1)  # ctest runs other tests beside this one
+        f"-DEXAMPLES={work / 'examples'}", f"-DRELEASE={release.removesuffix('.0')}", deadline_s=550)
+    run(CMAKE, "--build", work / "build", "--parallel", 1, deadline_s=550)  # ctest runs other tests beside this one
 
 
 def examples_run(release):
@@ -45,7 +40,7 @@ def examples_run(release):
     checkers = dict.fromkeys(("hello", "embedded_node", "realtime_analytics", "test_your_actor", *later), work)
     checkers["log_aggregation"] = node.ROOT  # the first release's checker may rotate a file before the program has opened it
     for example, tree in checkers.items():
-        run(sys.executable, tree / "examples/check.py", example, work / "build", PREFIX / "bin/troupe")
+        run(sys.executable, tree / "examples/check.py", example, work / "build", PREFIX / "bin/troupe", deadline_s=550)
 
 
 for version in released.RELEASES:

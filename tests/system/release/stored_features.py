@@ -16,7 +16,7 @@ ORDERS = ["alice", "bob", "alice", "carol", "alice"]
 
 
 def values(one, topic, *flags):
-    return [(row["key"], row["value"]) for row in one.command("consume", topic, "--from-beginning", "-e", *flags)]
+    return [(row["key"], row["value"]) for row in one.consume(topic, "--json", *flags).rows]
 
 
 def committed(one, topic):
@@ -33,7 +33,7 @@ def take_jobs(one, count, *flags):
 
 def count_orders(one, counter, earlier):
     """Sends ORDERS again, and checks that the actor continues from its state and counts each order once."""
-    one.command("produce", "orders", "-k", ":", input="".join(f"{name}:1\n" for name in ORDERS).encode())
+    one.produce("orders", [f"{name}:1" for name in ORDERS], "-k", ":")
     expected = sorted((name, counter.output.format(n + 1)) for name, total in collections.Counter(ORDERS * (earlier + 1)).items() for n in range(total))
     process.wait_until(lambda: len(committed(one, counter.topic)) >= len(expected), 90, "the actor's outputs", step_s=0.3)
     check_equal(sorted(committed(one, counter.topic)), expected, "the actor's outputs")

@@ -5,25 +5,18 @@ stored_state compares the records of these topics.
 import process
 import released
 import stored_state
+from commands import run
 from report import check, check_equal
 from schema_registry import avro_record
 
 PROTOBUF = 'syntax = "proto3";\nmessage Click { string page = 1; }\n'
 
 
-def produce(one, topic, *values):
-    one.command("produce", topic, input="".join(f"{value}\n" for value in values).encode())
-
-
-def values(one, topic):
-    return [row["value"] for row in one.command("consume", topic, "--from-beginning", "-e")]
-
-
 def archive(broker, value):
     """Appends to the tiered topic, and waits until only the object store has the record."""
     nodes = released.nodes_of(broker)
     (before,) = nodes[0].command("topic", "offsets", "archive")
-    produce(nodes[0], "archive", value)
+    nodes[0].produce("archive", [value])
     process.wait_until(lambda: released.tier_status(nodes[0], "archive").get("local_start", 0) > before["end_offset"]
                        and not any(stored_state.in_segments(one, value.encode()) for one in nodes), 60, "local retention", step_s=0.2)
 
@@ -37,7 +30,7 @@ def populate(broker):
     nodes = released.nodes_of(broker)
     first = nodes[0]
     broker.create_topic("clicks", configs={"write.caching": "true", "flush.ms": 100})
-    produce(first, "clicks", "home", "cart")
+    first.produce("clicks", ["home", "cart"])
     broker.create_topic("archive", configs={"remote.storage.enable": "true", "local.retention.ms": 1})
     for value in ("archived first", "archived second"):
         archive(broker, value)
@@ -47,7 +40,7 @@ def populate(broker):
     first.registry.register("clicks-value", PROTOBUF, schemaType="PROTOBUF")
     first.registry.ok("DELETE", "/subjects/clicks-value")
     with released.link_source(broker) as source:
-        produce(source, source.create_topic("shipments"), "one", "two")
+        source.produce(source.create_topic("shipments"), ["one", "two"])
         source.command("group", "reset-offsets", "couriers", "--topic", "shipments", "--to", 1)
         first.command("link", "create", "old", "--source", source.address)
         first.command("link", "status", "old", "--wait", "--group", "couriers")
@@ -67,26 +60,25 @@ def check_schemas(one, expected):
 def check_store(broker):
     first = released.nodes_of(broker)[0]
     first.command("restore", "--from", released.store_url(broker), "--topic", "archive", "--as", "copy", "--yes")
-    check_equal(values(first, "copy"), ["archived first", "archived second"], "records that are restored from the release's objects")
+    check_equal(first.values("copy"), ["archived first", "archived second"], "records that are restored from the release's objects")
     archive(broker, "archived third")
-    done = first.tool("tier", "verify", "--from", released.store_url(broker), "--topic", "archive", "--full")
-    check(done.returncode == 0, f"troupe tier verify: {(done.stdout + done.stderr).decode()[-800:]}")
+    run(first.binary, "tier", "verify", "--from", released.store_url(broker), "--topic", "archive", "--full")
 
 
 def check_link(broker):
     first = released.nodes_of(broker)[0]
     with released.link_source(broker) as source:
         first.command("link", "alter", "old", "--source", source.address)
-        produce(source, "shipments", "three")
+        source.produce("shipments", ["three"])
         first.command("link", "promote", "old")
-    produce(first, "shipments", "four")
-    check_equal(values(first, "shipments"), ["one", "two", "three", "four"], "records of the promoted mirror")
+    first.produce("shipments", ["four"])
+    check_equal(first.values("shipments"), ["one", "two", "three", "four"], "records of the promoted mirror")
 
 
 def check_restored(broker, expected):
     first = released.nodes_of(broker)[0]
-    produce(first, "clicks", "pay")
-    check_equal(values(first, "clicks"), ["home", "cart", "pay"], "records of the cached topic")
+    first.produce("clicks", ["pay"])
+    check_equal(first.values("clicks"), ["home", "cart", "pay"], "records of the cached topic")
     check_schemas(first, expected["schemas"])
     check_store(broker)
     check_link(broker)

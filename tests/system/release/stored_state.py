@@ -6,13 +6,7 @@ import process
 import released
 import stored_features
 import wire
-from report import check, check_equal
-
-
-def kcat(address, *args, input=None):
-    done = process.run(["kcat", "-b", address, *args], 60, input)
-    check(done.returncode == 0, f"kcat {args}: {done.stderr.decode()[-800:]}")
-    return done.stdout
+from report import check_equal
 
 
 def idempotent_batch(producer, sequence):
@@ -39,7 +33,7 @@ def populate(broker):
     for topic, partition in (("events", 0), ("events", 1), ("events", 2), ("stamped", 0), ("deleted", 0)):
         for codec in wire.CODECS.values():
             lines = "".join(f"key-{i}:{codec * i}\n" for i in range(10)).encode()
-            kcat(broker.address, "-P", "-t", topic, "-p", partition, "-z", codec, "-K:", "-Z", "-H", f"codec={codec}", input=lines)
+            broker.kcat("-P", "-t", topic, "-p", partition, "-z", codec, "-K:", "-Z", "-H", f"codec={codec}", input=lines)
     first.command("topic", "delete", "deleted")
     first.command("topic", "delete-records", "events", "--partition", 1, "--before", 15)
     for group in ("paused", "deleted"):
@@ -60,8 +54,8 @@ def populate(broker):
 
 
 def observe_topic(one, topic):
-    records = kcat(one.address, "-C", "-t", topic["topic"], "-e", "-q", "-X", "check.crcs=true", "-X", "fetch.wait.max.ms=10",
-                   "-f", "%p %o %T %K %k %S %s %h\n").splitlines()
+    records = one.kcat("-C", "-t", topic["topic"], "-e", "-q", "-X", "check.crcs=true", "-X", "fetch.wait.max.ms=10",
+                   "-f", "%p %o %T %K %k %S %s %h\n").stdout.splitlines()
     return {"id": topic["id"], "records": len(records), "sha256": hashlib.sha256(b"\n".join(sorted(records))).hexdigest(),
             "partitions": [[p[key] for key in ("partition", "replicas", "first_offset", "end_offset")] for p in topic["partitions"]],
             "configs": {option["name"]: option["value"] for option in topic["options"] if option["source"] != "default"}}

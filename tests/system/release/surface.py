@@ -7,6 +7,7 @@ import cluster
 import node
 import process
 import released
+from commands import troupe
 from report import check
 from schema_registry import avro_record
 
@@ -88,7 +89,7 @@ def json_keys(value, path):
 
 def outcome(label, line, folder, env=None):
     records = "".join(f"key {i}:value\n" for i in range(30)).encode() + b"\xff:\xff\n"
-    done = process.run([node.BINARY, *line.split()], 60, records, env, folder)
+    done = troupe(*line.split(), code=None, input=records, env=env, cwd=folder)
     yield f"troupe {label}: exit {done.returncode}"
     if "--json" in line:
         for row in done.stdout.splitlines():
@@ -96,7 +97,7 @@ def outcome(label, line, folder, env=None):
 
 
 def flags(*command):
-    text = process.run([node.BINARY, *command, "--help"]).stdout.decode()
+    text = troupe(*command, "--help").out
     name = " ".join(["troupe", *command])
     for names, value in re.findall(r"^  (-\S+)( (?!Excludes|Needs)\S)?", text, re.M):
         yield from (f"{name} {flag}{' VALUE' if value else ''}" for flag in names.split(","))
@@ -108,8 +109,8 @@ def flags(*command):
 def command_line(release):
     """Commands, flags and options, and the commands that need no node."""
     yield from flags()
-    for row in process.run([node.BINARY, "config", "list", "--json"]).stdout.splitlines():
-        yield "option of a {of}: {name} ({unit})".format(**json.loads(row))
+    for row in troupe("config", "list", "--json").rows:
+        yield "option of a {of}: {name} ({unit})".format(**row)
     folder = released.unpack("sources", release)
     (folder / "wrong.toml").write_text("no_such_option = 1\n")
     for line in (*OFFLINE, *(f"config check {file.relative_to(folder)}" for file in folder.glob("config/topologies/*.toml"))):
@@ -130,7 +131,7 @@ def metrics(text):
 
 def routes(member, targets=ROUTES):
     for route in targets:
-        status, headers, body = admin_http.get(int(member.admin.split(":")[1]), route)
+        status, headers, body = admin_http.get(member.admin_port, route)
         yield f"GET {route}: {status} {headers.get_content_type()}"
         if headers.get_content_type() == "application/json":
             yield from json_keys(json.loads(body), f"GET {route.partition('?')[0]}: $")
@@ -173,10 +174,7 @@ def late_metrics(brokers):
 def running_cluster(release):
     """Exit codes, JSON keys, routes, metrics and Kafka APIs of three nodes: healthy, with one down, and stopped."""
     folder = process.workdir("surface")
-    brokers = cluster.Cluster(folder, settings={**released.SETTINGS, "tls_directory": f'"{folder}/certs"', "log_format": '"json"'})
-    for member in brokers.members:
-        member.admin = f"127.0.0.1:{brokers.fresh_port()}"
-    brokers.write()
+    brokers = cluster.Cluster(folder, settings={**released.SETTINGS, "tls_directory": f'"{folder}/certs"', "log_format": '"json"'}, admin=True)
     first, second, third = brokers.members
     source = released.link_source(brokers)
     if release == released.THIRD:

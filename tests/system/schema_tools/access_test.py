@@ -8,8 +8,9 @@ import threading
 import console_api
 import process
 import secure_node
+from commands import troupe
 from report import Cases, check, check_equal, main
-from schema_samples import MONEY, RegistryNode, SchemaCommands, troupe
+from schema_samples import MONEY, SchemaCommands, SchemaNode
 
 cases = Cases("schema_access")
 RESPONSES = {"/subjects": ["open-value", "secret-value"], "/schemas/ids/1": {"schema": json.dumps(MONEY)},
@@ -68,9 +69,9 @@ def the_built_in_registry_gets_the_users_login_and_applies_acls():
         money = broker.file("money.avsc", MONEY)
         broker.run_as("bob", "schema", "register", "open-value", money)
         broker.run_as("bob", "schema", "register", "secret-key", money, code=1)
-        check_equal(broker.run_as("bob", "schema", "list")[0], "open-value\n", "bob's subjects")
+        check_equal(broker.run_as("bob", "schema", "list").out, "open-value\n", "bob's subjects")
         broker.run_as("bob", "produce", "open", "--schema", "open-value", input='{"cents": 5}\n')
-        check_equal(broker.run_as("bob", "consume", "open", "--from-beginning", "-e", "-d")[0], '{"cents":5}\n', "bob's record")
+        check_equal(broker.run_as("bob", "consume", "open", "--from-beginning", "-e", "-d").out, '{"cents":5}\n', "bob's record")
         check_equal([one["subject"] for one in broker.bob("subjects")["subjects"]], ["open-value"], "in the console")
         broker.bob.refuses(403, "secret-value", "subject", name="secret-value")
         check(broker.bob.request("schema", {"id": 1})[0] in (403, 404), "bob sees the secret schema by its id")
@@ -106,16 +107,16 @@ def an_external_registry_gets_only_its_own_login():
 @cases.case
 def an_unreachable_registry_loses_no_record():
     closed = f"http://127.0.0.1:{process.free_port()}"
-    with external_registry() as (url, _), RegistryNode(schema_registry_url=closed) as broker:
-        broker.produce("open", ["plain"])
-        broker.produce("open", [{"cents": 5}], "--schema", "open-value", "--registry", f"{closed},{url}")
+    with external_registry() as (url, _), SchemaNode(schema_registry_url=closed) as broker:
+        broker.produce_json("open", ["plain"])
+        broker.produce_json("open", [{"cents": 5}], "--schema", "open-value", "--registry", f"{closed},{url}")
         member = ["consume", "open", "--group", "readers", "--from-beginning", "-e", "-d"]
-        out, err = broker.run(*member, code=1)
-        check(out == '"plain"\n' and "offset 1 of open-0" in err and closed in err, out + err)
-        check_equal(broker.run(*member, "--registry", url)[0], '{"cents":5}\n', "the second run")
+        done = broker.run(*member, code=1)
+        check(done.out == '"plain"\n' and "offset 1 of open-0" in done.err and closed in done.err, done.text)
+        check_equal(broker.run(*member, "--registry", url).out, '{"cents":5}\n', "the second run")
         page = console_api.Console(broker.admin_port)("records/search", topic="open", where="cents=5")
         check("could not be decoded" in page["errors"][0], page)
-        broker.produce("keyed", [{"key": {"cents": 5}, "value": "x"}], "--input-format", "json", "--key-schema", "open-value", "--registry", url)
+        broker.produce_json("keyed", [{"key": {"cents": 5}, "value": "x"}], "--input-format", "json", "--key-schema", "open-value", "--registry", url)
         page = console_api.Console(broker.admin_port)("records/search", topic="keyed", where="key.cents=5")
         check(any("could not be decoded" in error for error in page["errors"]), page)
 
@@ -123,7 +124,7 @@ def an_unreachable_registry_loses_no_record():
 @cases.case
 def a_dry_run_fails_if_it_cannot_read_the_references():
     with external_registry() as (url, _):
-        check("not a list" in troupe("schema", "delete", "open-value", "--dry-run", "--registry", url, code=1)[1], "the cause")
+        check("not a list" in troupe("schema", "delete", "open-value", "--dry-run", "--registry", url, code=1).err, "the cause")
 
 
 if __name__ == "__main__":

@@ -4,8 +4,9 @@ import pathlib
 
 import node
 import process
+from commands import troupe
 from report import Cases, check, check_equal, main
-from schema_samples import MONEY, RegistryNode, order, troupe
+from schema_samples import MONEY, SchemaNode, order
 
 cases = Cases("schema_topology")
 # The entry that refers to another comes first, also by name.
@@ -40,18 +41,18 @@ def plan(broker, *args):
 def schemas_follow_the_file(broker):
     file = write(broker)
     check_equal(plan(broker, file), ["create money", "create a-orders"], "the first plan")
-    check_equal(broker.run("schema", "list")[0], "", "subjects after a plan")
+    check_equal(broker.run("schema", "list").out, "", "subjects after a plan")
     broker.run("apply", file)
     broker.run("plan", file, "--check")
     for money in (MONEY, CURRENCY):  # judged by the registry, and then locally
-        err = broker.run("apply", write(broker, money, order(EMAIL)), code=2)[1]
+        err = broker.run("apply", write(broker, money, order(EMAIL)), code=2).err
         check("email" in err and "a-orders" in err and "line 7" in err, err)
     check_equal(len(broker.command("schema", "list", "money")), 1, "versions after a refusal")
     check_equal(plan(broker, write(broker, CURRENCY)), ["update money", "update a-orders"], "a changed reference")
     broker.run("apply", file)
     check_equal(broker.command("schema", "get", "a-orders")[0]["references"][0]["version"], 2, "the reference")
-    out, err = broker.run("plan", write(broker), "--check")
-    check("No changes" in out and "latest version is 2" in err, out + err)
+    done = broker.run("plan", write(broker), "--check")
+    check("No changes" in done.out and "latest version is 2" in done.err, done.text)
     overlay = broker.file("loose.toml", '[[schema]]\nsubject = "a-orders"\ncompatibility = "FORWARD"\n')
     broker.run("apply", write(broker, CURRENCY, order(EMAIL)), "--overlay", overlay)
     check_equal(broker.command("schema", "compatibility", "a-orders")[0]["compatibility"], "FORWARD", "the level")
@@ -65,10 +66,10 @@ def pruning_keeps_what_is_in_use(broker):
         broker.register(referrer, order(), "-r", f"shop.Money={base}")
     broker.run("apply", write(broker))
     file = broker.file("small.toml", '[[topic]]\nname = "carts"\n[[schema]]\nsubject = "money"\nfile = "money.avsc"\n')
-    check_equal(plan(broker, file, "--prune", "--registry", broker.url), [], "with a URL")
+    check_equal(plan(broker, file, "--prune", "--registry", broker.registry.url), [], "with a URL")
     broker.run("apply", file, "--prune", code=1)
     broker.run("apply", file, "--prune", "--yes")
-    check_equal(broker.run("schema", "list")[0].split(), ["carts-value", "kept-base", "money"], "subjects")
+    check_equal(broker.run("schema", "list").out.split(), ["carts-value", "kept-base", "money"], "subjects")
 
 
 @cases.case
@@ -78,9 +79,9 @@ def mistakes_are_located(broker):
                             ('file = "money.avsc"', 'text = "{"\nformat = "avro"', "'money' is invalid"),
                             ('file = "money.avsc"', 'path = "money.avsc"', "unknown key 'path'"),
                             ('"money.avsc"', '"money.avsc"\ncompatibility = "strict"', "not a compatibility level")]:
-        err = troupe("config", "check", write(broker, text=SHOP.replace(old, new)), code=1)[1]
+        err = troupe("config", "check", write(broker, text=SHOP.replace(old, new)), code=1).err
         check(words in err and "shop.toml" in err and "at line" in err, err)
-    err = broker.run("plan", write(broker, text=SHOP.replace('"money" }', '"cash" }')), code=2)[1]
+    err = broker.run("plan", write(broker, text=SHOP.replace('"money" }', '"cash" }')), code=2).err
     check("unknown reference" in err and "cash" in err, err)
 
 
@@ -98,7 +99,7 @@ def up_registers_them_and_they_outlast_a_broker(_):
         first.terminate()
         first.wait(60)
         servers = ",".join(f"127.0.0.1:{port + i}" for i in range(3))
-        check_equal(troupe("schema", "list", "-b", servers, "--timeout", "30s")[0].split(), ["a-orders", "money"], "subjects")
+        check_equal(troupe("schema", "list", "-b", servers, "--timeout", "30s").out.split(), ["a-orders", "money"], "subjects")
     finally:
         first.kill()
         others.terminate()
@@ -106,5 +107,5 @@ def up_registers_them_and_they_outlast_a_broker(_):
 
 
 if __name__ == "__main__":
-    with RegistryNode() as running:
+    with SchemaNode() as running:
         main(cases, running)

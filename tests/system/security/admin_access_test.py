@@ -58,17 +58,17 @@ class Nodes(cluster.Cluster):
     """One node of each role, each with an admin listener. None is started."""
 
     def __init__(self, roles=ROLES):
-        super().__init__(process.workdir("admin-access"), len(roles))
+        super().__init__(process.workdir("admin-access"), len(roles), admin=True)
         (self.folder / "password").write_text(PASSWORD)
         for member, role in zip(self.members, roles, strict=True):
-            member.role, member.admin_port = role, self.fresh_port()
+            member.role = role
 
     def configure(self, listeners, everywhere, on_brokers, flag=""):
         lines = toml({"bootstrap_user": USER, "bootstrap_password_file": str(self.folder / "password"), "journal_file_bytes": "32MiB",
                       **SMALL_INTERNAL_TOPICS, **certificates(), **everywhere})
         for member in self.members:
             options = {"name": member.name, "id": member.node_id, "roles": member.role, "data_directory": str(member.data),
-                       "peer_listener": f"127.0.0.1:{member.peer_port}", "admin_listener": f"127.0.0.1:{member.admin_port}{flag}"}
+                       "peer_listener": f"127.0.0.1:{member.peer_port}", "admin_listener": member.admin + flag}
             lines += ["[[node]]", *toml(options)]
             if member.role in ("broker", "both"):
                 lines += toml(on_brokers)

@@ -6,9 +6,10 @@ import json
 import node
 import process
 import report
+from commands import troupe
 from identity_provider import SECRET, IdentityProvider
 from report import check, check_equal
-from secure_cluster import all_logins, audit_events, check_logins, login, login_node, troupe
+from secure_cluster import all_logins, audit_events, check_logins, login, login_node
 from secure_node import USER
 
 cases = report.Cases("logins")
@@ -17,8 +18,8 @@ cases = report.Cases("logins")
 def produce(broker, one, properties=None):
     path = broker.folder / "client.properties"
     path.write_bytes((properties or one["properties"]).encode())
-    done = broker.tool("produce", one["topic"], "--command-config", path, input=one["name"].encode() + b"\n")
-    return done.stderr.decode() if done.returncode else "ok"
+    done = troupe("produce", one["topic"], "--command-config", path, lines=[one["name"]], code=None)
+    return done.err if done.returncode else "ok"
 
 
 def with_token(broker, token):
@@ -93,11 +94,11 @@ def a_node_with_incomplete_security_does_not_start(provider):
 def certificates_of_the_cert_command_work(provider):
     folder = process.workdir("certs")
     troupe("cert", "authority", folder)
-    options = [line.split(" = ") for line in troupe("cert", "server", folder, "--host", "127.0.0.1").splitlines()[1:]]
+    options = [line.split(" = ") for line in troupe("cert", "server", folder, "--host", "127.0.0.1").out.splitlines()[1:]]
     with login_node(provider, **{key: json.loads(value) for key, value in options}) as broker:
         one = login(broker, "SSL")
         for user, expected in ((USER, "ok"), ("bob", "AUTHORIZATION_FAILED")):
-            outcome = produce(broker, one, troupe("cert", "client", folder, "--user", user) + f"bootstrap.servers={one['server']}")
+            outcome = produce(broker, one, troupe("cert", "client", folder, "--user", user).out + f"bootstrap.servers={one['server']}")
             check(expected in outcome, outcome)
 
 

@@ -5,8 +5,8 @@ import process
 import report
 import tls_files
 from cluster import Cluster
+from commands import troupe
 from report import check, check_equal
-from secure_cluster import troupe
 from secure_node import client_properties
 
 cases = report.Cases("procedures")
@@ -36,7 +36,7 @@ class MigratingCluster(Cluster):
 
     def set_password(self, verb, user, password, member):
         (self.folder / "password").write_text(password)
-        troupe("user", verb, user, "--password-file", self.folder / "password", "--server", member.address)
+        member.run("user", verb, user, "--password-file", self.folder / "password")
 
     def login(self, user, password):
         path = self.folder / f"{password}.properties"
@@ -51,27 +51,27 @@ def a_running_cluster_is_secured_and_a_lost_password_replaced():
     with MigratingCluster() as cluster:
         alice, admin = cluster.login("alice", "alice-secret"), cluster.login("admin", "admin-secret")
         cluster.create_topic("orders")
-        troupe("produce", "orders", "--server", cluster.address, input=b"open\n")
+        cluster.run("produce", "orders", input=b"open\n")
 
         cluster.restart(cluster.members, anonymous=True)
         for user in ("admin", "alice"):
             cluster.set_password("create", user, f"{user}-secret", cluster.members[0])
-        troupe("acl", "add", "--user", "alice", "--producer", "--topic", "orders", "--server", cluster.address)
-        troupe("produce", "orders", "--server", cluster.address, input=b"old-listener\n")
+        cluster.run("acl", "add", "--user", "alice", "--producer", "--topic", "orders")
+        cluster.run("produce", "orders", input=b"old-listener\n")
         troupe("produce", "orders", *alice, input=b"new-listener\n")
 
         cluster.restart(cluster.members, anonymous=False)
         check(not any(member.answers() for member in cluster.members), "a PLAINTEXT listener is still open")
         troupe("produce", "orders", *alice, input=b"secured\n")
-        check("authoriz" in troupe("user", "list", *alice, code=1).lower(), "alice is no administrator")
-        check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", *admin).split(),
+        check("authoriz" in troupe("user", "list", *alice, code=1).text.lower(), "alice is no administrator")
+        check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", *admin).out.split(),
                     ["open", "old-listener", "new-listener", "secured"], "records")
 
         cluster.restart(cluster.members[-1:], anonymous=True)
         cluster.set_password("alter", "admin", "new-secret", cluster.members[-1])
         cluster.restart(cluster.members[-1:], anonymous=False)
-        check("alice" in troupe("user", "list", *cluster.login("admin", "new-secret")), "the new password")
-        check("uthentication failed" in troupe("user", "list", *admin, code=1), "the lost password")
+        check("alice" in troupe("user", "list", *cluster.login("admin", "new-secret")).out, "the new password")
+        check("uthentication failed" in troupe("user", "list", *admin, code=1).text, "the lost password")
 
 
 if __name__ == "__main__":

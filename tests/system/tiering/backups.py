@@ -1,5 +1,4 @@
 """Clusters that share a directory as their object store, for the tests of `troupe restore` and `troupe tier`."""
-import json
 import pathlib
 import shutil
 import struct
@@ -9,23 +8,11 @@ import cluster
 import manual
 import node
 import process
-from report import check, check_equal
 
 PROGRAM = pathlib.Path(node.BINARY).parent / "examples/count_orders"
 TIERED = {"remote.storage.enable": "true", "retention.ms": "-1"}
 COMPACTED = {"cleanup.policy": "compact"}
 DATA_BYTE = 70  # of a data object, within its first batch
-
-
-def troupe(*arguments, code=0, lines=None):
-    """Runs a command that must end with `code`. Returns its output, and its error output too unless it succeeds."""
-    done = process.run([node.BINARY, *map(str, arguments)], 90, None if lines is None else "".join(f"{line}\n" for line in lines).encode())
-    check_equal(done.returncode, code, f"exit code of {arguments}: {(done.stdout + done.stderr).decode()[-2500:]}")
-    return (done.stdout + done.stderr if code else done.stdout).decode()
-
-
-def check_in(part, text):
-    check(part in text, f"no {part!r} in: {text[-2500:]}")
 
 
 def new_store():
@@ -51,19 +38,14 @@ def date_snapshots(folder, age_s):
 
 
 class StoreCluster(cluster.Cluster):
-    def __init__(self, store, nodes=1, program=node.BINARY, **settings):
+    def __init__(self, store, nodes=1, program=None, **settings):
         self.store, self.url = store, f"file://{store}"
         super().__init__(process.workdir("cluster"), nodes, {
             **({"object_store": f'"{self.url}"'} if store else {}), "remote_upload_interval_ms": 200, "offsets_topic_num_partitions": 2,
-            "transaction_state_log_num_partitions": 1, "log_retention_check_interval_ms": 200, "group_initial_rebalance_delay_ms": 0, **settings})
-        for member in self.members:
-            member.binary = str(program)
-
-    def run(self, *arguments, **options):
-        return troupe(*arguments, "--server", ",".join(member.address for member in self.alive()), **options)
+            "transaction_state_log_num_partitions": 1, "log_retention_check_interval_ms": 200, "group_initial_rebalance_delay_ms": 0, **settings}, program=program)
 
     def json(self, *arguments, **options):
-        return json.loads(self.run(*arguments, "--json", **options).splitlines()[0])
+        return self.command(*arguments, **options)[0]
 
     def restore(self, *arguments, code=0):
         return self.json("restore", "--from", self.url, "--yes", *arguments, code=code)
@@ -74,7 +56,7 @@ class StoreCluster(cluster.Cluster):
         return manual.Terminal(self.folder).confirm(command, lambda: flip_byte(data_object, DATA_BYTE), code=1)
 
     def own(self, *arguments, code=0):
-        return self.run("tier", "own", "--from", self.url, *arguments, code=code)
+        return self.run("tier", "own", "--from", self.url, *arguments, code=code).text
 
     def cluster_id(self):
         return self.json("cluster", "status")["cluster"]
@@ -88,12 +70,12 @@ class StoreCluster(cluster.Cluster):
     def configs(self, topic):
         return {one["name"]: one["value"] for one in self.json("topic", "describe", topic, "--options")["options"]}
 
-    def produce(self, topic, numbers, *arguments, keys=7):
-        self.run("produce", topic, "-k", ":", *arguments, lines=[f"k{number % keys}:{number}" for number in numbers])
+    def produce_numbers(self, topic, numbers, *arguments, keys=7):
+        self.produce(topic, [f"k{number % keys}:{number}" for number in numbers], "-k", ":", *arguments)
 
     def records(self, topic, isolation="read_uncommitted"):
         """(partition, offset, timestamp, key, value), sorted."""
-        text = self.run("consume", topic, "-o", "beginning", "-e", "--isolation", isolation, "-f", r"%p %o %T %k %s\n")
+        text = self.consume(topic, "--isolation", isolation, "-f", r"%p %o %T %k %s\n").out
         return sorted((*map(int, words[:3]), *words[3:]) for words in map(str.split, text.splitlines()))
 
     def tiers(self, topic):

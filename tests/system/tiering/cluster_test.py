@@ -6,7 +6,8 @@ import monitored
 import node
 import process
 import tiered
-from report import Cases, check, check_equal, main
+from commands import Listener, troupe
+from report import Cases, check, check_contains, check_equal, main
 from scenarios import SCENARIOS
 
 cases = Cases("tiering")
@@ -21,7 +22,7 @@ def brokers_that_do_not_share_the_directory_keep_their_segments(_):
     with brokers:
         topic = brokers.create_tiered_topic("kept", 3)
         for partition in range(3):
-            brokers.produce(topic, partition=partition)
+            brokers.produce_numbers(topic, partition=partition)
         process.wait_until(lambda: all("has written nothing to this object store" in member.log_text() for member in brokers.members), 30,
                            "every broker to report it", step_s=0.2)
         check_equal(monitored.values(brokers.members, "troupe_tier_store_shared"), [0, 0, 0], "the metric")
@@ -34,7 +35,7 @@ def brokers_that_do_not_share_the_directory_keep_their_segments(_):
         brokers.members[2].start()
         for partition in range(3):
             brokers.await_offload(topic, partition=partition)
-            tiered.check_records(brokers.consume(topic, partition=partition), tiered.ALL)
+            tiered.check_records(brokers.consume_with_kcat(topic, partition=partition), tiered.ALL)
 
 
 @cases.case
@@ -44,21 +45,19 @@ def up_and_plan_take_a_tiered_topic_from_the_file(_):
     nodes = f'kafka_port = {port}\npeer_port = {port + 3}\nadmin_port = {port + 6}\n[[node]]\nname = "n"\ncount = 3\n'
     topic = '[[topic]]\nname = "history"\nremote.storage.enable = true\n'
     file.write_text(nodes + topic)
-    refused = process.run([node.BINARY, "config", "check", file])
-    check(refused.returncode == 1 and b"line 7" in refused.stderr and b"set object_store" in refused.stderr, refused.stderr)
+    check_contains(troupe("config", "check", file, code=1).err, "line 7", "set object_store")
 
     file.write_text(f'object_store = "file://{folder}/store"\nremote_upload_interval_ms = "300ms"\n{nodes}{topic}')
     cluster = process.launch([node.BINARY, "up", file, "--data", folder / "data"], folder / "up.log")
     try:
-        def tool(*arguments, input=None):
-            return process.run([node.BINARY, *arguments, "--server", f"127.0.0.1:{port}"], input=input)
-        process.wait_until(lambda: tool("topic", "describe", "history").returncode == 0, 30, "the topic", step_s=0.1)
-        check_equal(tool("produce", "history", input=b"x\n").returncode, 0, "produce")
+        server = Listener(f"127.0.0.1:{port}")
+        process.wait_until(lambda: server.run("topic", "describe", "history", code=None).returncode == 0, 30, "the topic", step_s=0.1)
+        server.produce("history", ["x"])
         process.wait_until(lambda: list(folder.glob("store/*/*/0/*.data")), 30, "an upload", step_s=0.1)
         file.write_text(file.read_text() + 'local.retention.ms = "1h"\n')
-        check(b"local.retention.ms" in tool("plan", file).stdout, "the plan lacks the change")
-        check_equal(tool("apply", file).returncode, 0, "apply")
-        check(b"local.retention.ms" not in tool("plan", file).stdout, "the change was not applied")
+        check("local.retention.ms" in server.run("plan", file).out, "the plan lacks the change")
+        server.run("apply", file)
+        check("local.retention.ms" not in server.run("plan", file).out, "the change was not applied")
     finally:
         cluster.send_signal(signal.SIGTERM)
         cluster.wait(30)

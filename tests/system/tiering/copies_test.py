@@ -7,8 +7,9 @@ import process
 import report
 import transaction_wire
 import wire
-from backups import COMPACTED, TIERED, StoreCluster, check_in, copy_of, new_store, troupe
-from report import check, check_equal
+from backups import COMPACTED, TIERED, StoreCluster, copy_of, new_store
+from commands import troupe
+from report import check, check_contains, check_equal
 
 cases = report.Cases("copies of a cluster")
 EVICTED = TIERED | {"local.retention.ms": "1"}
@@ -20,18 +21,18 @@ def values(brokers, topic):
 
 def await_status(brokers, code, text, *command):
     def has_it():
-        done = brokers.members[0].tool(*(command or ("status", "--admin", "none")), "--server", brokers.address)
-        return done.returncode == code and text.encode() in done.stdout + done.stderr
+        done = brokers.run(*(command or ("status", "--admin", "none")), code=None)
+        return done.returncode == code and text in done.text
     process.wait_until(has_it, 60, f"exit code {code} with {text!r}", step_s=0.2)
 
 
 def upkeep(brokers, action, *arguments, code=0):
-    return brokers.run("tier", action, "--from", brokers.url, *arguments, code=code)
+    return brokers.run("tier", action, "--from", brokers.url, *arguments, code=code).text
 
 
 def write(brokers, numbers, *topics):
     for topic in topics:
-        brokers.produce(topic, numbers, keys=1000)
+        brokers.produce_numbers(topic, numbers, keys=1000)
     brokers.await_backup(*topics)
 
 
@@ -64,7 +65,7 @@ def an_older_copy_gets_the_newer_records_and_topics():
         write(older, [20], "events", "prices")
         for topic in ("events", "prices"):
             check_equal(values(older, topic), list(range(21)), f"the records of {topic}")
-        check_in("later", upkeep(older, "clean", "--dry-run"))
+        check_contains(upkeep(older, "clean", "--dry-run"), "later")
         older.restore("--topic", "later")
         check_equal(values(older, "later"), list(range(10, 20)), "the topic that the copy did not know")
         upkeep(older, "clean", "--yes")
@@ -76,18 +77,18 @@ def an_older_copy_gets_the_newer_records_and_topics():
 def verify_names_what_an_older_copy_does_not_serve():
     with StoreCluster(new_store()) as brokers:
         write(brokers, range(10), brokers.add_topic("grown", TIERED))
-        brokers.produce(brokers.add_topic("plain"), range(10))
+        brokers.produce_numbers(brokers.add_topic("plain"), range(10))
         older = copy_disk(brokers)
         brokers.run("topic", "alter", "grown", "-p", 2)
         brokers.run("topic", "alter", "plain", "-o", "remote.storage.enable=true")
-        brokers.produce("grown", range(5), "-p", 1)
+        brokers.produce_numbers("grown", range(5), "-p", 1)
         write(brokers, range(10, 20), "plain")
         brokers.await_backup("grown")
     with older:
         older.await_backup("grown")
-        verified = troupe("tier", "verify", "--from", older.url)
-        check_in("grown/1 has records up to offset 4 that the cluster has forgotten", verified)
-        check_in("`troupe restore --topic plain --as NAME` reads them", verified)
+        verified = troupe("tier", "verify", "--from", older.url).out
+        check_contains(verified, "grown/1 has records up to offset 4 that the cluster has forgotten")
+        check_contains(verified, "`troupe restore --topic plain --as NAME` reads them")
         older.restore("--topic", "plain", "--as", "whole")
         check_equal(values(older, "whole"), list(range(20)), "the records that were uploaded after the copy")
 
@@ -98,17 +99,17 @@ def two_histories_are_both_kept():
     older, writer = lose_future(store)
     store.rename(store.with_name("away"))
     with older:
-        older.produce("events", range(100, 105))
+        older.produce_numbers("events", range(100, 105))
         store.with_name("away").rename(store)
         await_status(older, 1, "troupe tier repair")
         await_status(older, 1, "run `troupe tier repair` first", "tier", "clean", "--from", older.url, "--yes")
-        check_in("add --yes", upkeep(older, "repair", code=1))
-        check_in("No record is lost", upkeep(older, "repair", "--yes"))
+        check_contains(upkeep(older, "repair", code=1), "add --yes")
+        check_contains(upkeep(older, "repair", "--yes"), "No record is lost")
         check_equal(values(older, "events"), [*range(10), *range(100, 105)], "the records of this history")
         await_status(older, 1, f"--writer {writer}")
-        check_in(f"another history up to offset 19, by writer {writer}", troupe("tier", "verify", "--from", older.url))
+        check_contains(troupe("tier", "verify", "--from", older.url).out, f"another history up to offset 19, by writer {writer}")
         older.restore("--topic", "events", "--as", "lost", "--writer", writer)
-        check_in("Removed", upkeep(older, "clean", "--yes"))
+        check_contains(upkeep(older, "clean", "--yes"), "Removed")
         await_status(older, 0, "good")
         check_equal(values(older, "lost"), list(range(20)), "the records of the other history")
         check_equal(values(older, "prices"), list(range(20)), "the topic that nothing was appended to")
@@ -126,12 +127,12 @@ def a_clone_removes_nothing_and_both_say_so():
             clone.run("topic", "delete-records", "events", "--before", 15)
             for one in (production, clone):
                 await_status(one, 1, "is using the same object store")
-            check_in("is using the same object store", upkeep(production, "clean", "--yes", code=1))
+            check_contains(upkeep(production, "clean", "--yes", code=1), "is using the same object store")
             clone.run("topic", "delete", "events")
         await_status(production, 0, "troupe tier clean")
         production.stop()
         check_equal(values(production.start(), "idle"), list(range(10)), "the records after a restart")
-        check_in("--writer", troupe("restore", "--from", production.url, "--dry-run", "--timeout", "100ms", code=2))
+        check_contains(troupe("restore", "--from", production.url, "--dry-run", "--timeout", "100ms", code=2).text, "--writer")
         production.restore("--topic", "events", "--as", "copy")
         check_equal(values(production, "copy"), list(range(20)), "the records that a restore gets")
         upkeep(production, "clean", "--yes")
@@ -150,7 +151,7 @@ def a_deleted_topic_comes_back():
     with StoreCluster(new_store(), remote_deletion_delay_ms='"1h"') as brokers:
         write(brokers, range(10), brokers.add_topic("events", EVICTED), brokers.add_topic("prices", COMPACTED))
         brokers.add_topic("plain")
-        check_in("--as", brokers.run("restore", "--from", brokers.url, "--topic", "events", "--yes", code=2))
+        check_contains(brokers.run("restore", "--from", brokers.url, "--topic", "events", "--yes", code=2).text, "--as")
         brokers.await_backup()
         folder = brokers.folder_of("events").parent
         brokers.run("topic", "delete", "events", "prices", "plain")
@@ -161,11 +162,11 @@ def a_deleted_topic_comes_back():
             brokers.await_backup()
         for _ in range(2):
             brokers.restore("--topic", "events")
-        check_in("already exists", json.dumps(brokers.restore("--topic", "prices", code=1)))
+        check_contains(json.dumps(brokers.restore("--topic", "prices", code=1)), "already exists")
         brokers.restore("--topic", "prices", "--deleted", "--as", "old-prices")
         for topic in ("events", "old-prices"):
             check_equal(values(brokers, topic), list(range(10)), f"the records of {topic}")
-        check_in("nothing of a deleted topic 'plain'", brokers.run("restore", "--from", brokers.url, "--topic", "plain", "--yes", code=1))
+        check_contains(brokers.run("restore", "--from", brokers.url, "--topic", "plain", "--yes", code=1).text, "nothing of a deleted topic 'plain'")
 
 
 @cases.case
@@ -175,10 +176,10 @@ def a_lost_object_is_named_and_skipped():
         for first in (0, 10, 20):
             write(brokers, range(first, first + 10), "events")
         process.wait_until(lambda: brokers.tiers("events")[0]["local_start"] == 30, 30, "the eviction", step_s=0.1)
-        check_in("No tiered partition lacks", upkeep(brokers, "repair"))
+        check_contains(upkeep(brokers, "repair"), "No tiered partition lacks")
         sorted(brokers.folder_of("events").glob("*.data"))[1].unlink()
-        check_in("Offsets 10 to 19 are LOST", upkeep(brokers, "repair", "--dry-run"))
-        check_in("no topic 'typo'", upkeep(brokers, "repair", "--topic", "typo", code=1))
+        check_contains(upkeep(brokers, "repair", "--dry-run"), "Offsets 10 to 19 are LOST")
+        check_contains(upkeep(brokers, "repair", "--topic", "typo", code=1), "no topic 'typo'")
         upkeep(brokers, "repair", "--topic", "events", "--yes")
         write(brokers, [30], "events")
         check_equal(values(brokers, "events"), [*range(10), *range(20, 31)], "the other records")

@@ -4,7 +4,7 @@ import pathlib
 import process
 import small_disks
 import tiered
-from report import Cases, check, main
+from report import Cases, check, check_contains, main
 
 cases = Cases("tiering")
 STEP = 10_000  # records, 10 MB
@@ -17,24 +17,23 @@ def uploaded_data_leaves_first_and_an_outage_leaves_no_gap(folder):
     with small_disks.small_disk(folder / "disk") as disk, tiered.TieredCluster(folder / "one", 1, data=[disk / "data"]) as broker:
         topic = broker.create_tiered_topic("history", configs=UNLIMITED)
         plain = broker.create_topic("plain", replicas=1)
-        broker.produce(plain)
+        broker.produce_numbers(plain)
         for first in range(0, DISK_RECORDS, STEP):
-            broker.produce(topic, range(first, first + STEP))
+            broker.produce_numbers(topic, range(first, first + STEP))
         check(broker.offset(topic, tiered.EARLIEST_LOCAL) > 0, "the disk never filled")
         broker.await_upload(topic)
 
         with broker.store_unavailable():
             uploaded = broker.offset(topic, tiered.LATEST)
-            refused = broker.members[0].tool("produce", topic, "--delivery-timeout", "5s", "--server", broker.address, deadline_s=60,
-                                             input=tiered.lines_of(range(uploaded, uploaded + DISK_RECORDS)))
-            check(refused.returncode == 1 and b"the disk is full" in refused.stderr, refused.stderr[:1000])
+            lines = tiered.lines_of(range(uploaded, uploaded + DISK_RECORDS))
+            check_contains(broker.refused("produce", topic, "--delivery-timeout", "5s", input=lines), "the disk is full")
             check(broker.offset(topic, tiered.EARLIEST_LOCAL) <= uploaded, "records were removed before their upload")
         broker.await_offload(topic, uploaded)
         later = range(2 * DISK_RECORDS, 2 * DISK_RECORDS + 10)
-        broker.produce(topic, later)
+        broker.produce_numbers(topic, later)
         accepted = broker.offset(topic, tiered.LATEST) - len(later)  # includes records whose delivery timed out
-        tiered.check_records(broker.consume(topic), [*range(accepted), *later])
-        tiered.check_records(broker.consume(plain), tiered.ALL)
+        tiered.check_records(broker.consume_with_kcat(topic), [*range(accepted), *later])
+        tiered.check_records(broker.consume_with_kcat(plain), tiered.ALL)
 
 
 if __name__ == "__main__":

@@ -8,8 +8,8 @@ import node
 import process
 import report
 import wire
-from backups import COMPACTED, DATA_BYTE, TIERED, StoreCluster, check_in, copy_of, flip_byte, new_store
-from report import check, check_equal
+from backups import COMPACTED, DATA_BYTE, TIERED, StoreCluster, copy_of, flip_byte, new_store
+from report import check, check_contains, check_equal
 from schema_registry import TOPIC, Registry, avro_record, framed
 
 cases = report.Cases("restore-losses")
@@ -60,16 +60,15 @@ def records_never_decode_with_another_schema():
         check_equal(target.registry.register("people-value", avro_record("age")), 1, "the id of a client that was not stopped")
         for flags in ((), ("--dry-run",), ("--topic", "orders")):
             refusal, = target.restore(*flags, code=1)["problems"]
-            for part in ("to other schemas: 1;", "without schema_registry_listener", "records of orders may decode wrongly"):
-                check_in(part, refusal)
-        check_equal(target.run("topic", "list").split(), [TOPIC], "the topics after a refusal")
+            check_contains(refusal, "to other schemas: 1;", "without schema_registry_listener", "records of orders may decode wrongly")
+        check_equal(target.run("topic", "list").out.split(), [TOPIC], "the topics after a refusal")
         target.restore("--topic", "orders", "--as", "bytes", "--without-schemas")
         settings = target.settings
         restart(target, {key: value for key, value in settings.items() if key != "schema_registry_listener"})
         follow(target, refusal)
-        check_in("topic 'orders' name schema ids that the store lacks: 2;", str(target.restore()["notes"]))
+        check_contains(str(target.restore()["notes"]), "topic 'orders' name schema ids that the store lacks: 2;")
         restart(target, settings)
-        check_in('"first"', target.registry.ok("GET", "/schemas/ids/1")["schema"])
+        check_contains(target.registry.ok("GET", "/schemas/ids/1")["schema"], '"first"')
         check_equal(target.registry.register("people-value", avro_record("age")), 1_000_002, "the next id")
         target.registry.ok("PUT", "/mode/amount-subject", {"mode": "IMPORT"})
         check_equal(target.registry.register("amount-subject", avro_record("amount"), id=2), 2, "the lost schema")
@@ -81,13 +80,13 @@ def a_link_is_named_and_can_be_created_again():
     store = new_store()
     with linked.single_node("primary") as primary:
         primary.create_topic("orders")
-        linked.produce(primary, "orders", "a")
+        primary.produce("orders", ["a"])
         with StoreCluster(store) as source:
             before = linked.Link(source, "up").create(primary, "orders|it's", "--no-groups", "--rate-limit", "1MiB").catch_up().status()
             source.await_backup()
         with StoreCluster(store) as target:
             note, = (one for one in target.restore()["notes"] if "link 'up'" in one)
-            check_in("clients can write to", note)
+            check_contains(note, "clients can write to")
             follow(target, note)
             check_equal(linked.Link(target, "up").catch_up().status()["settings"], before["settings"], "the link's settings")
             check_equal(linked.values(target, "orders"), ["a"], "the mirror")
@@ -97,18 +96,18 @@ def a_link_is_named_and_can_be_created_again():
 def a_dry_run_fails_as_the_restore_would():
     store = new_store()
     with StoreCluster(store) as source:
-        source.produce(source.add_topic("a.b", TIERED), range(5))
-        source.produce(source.add_topic("events", TIERED), range(5))
+        source.produce_numbers(source.add_topic("a.b", TIERED), range(5))
+        source.produce_numbers(source.add_topic("events", TIERED), range(5))
         source.run("group", "reset-offsets", "readers", "--topic", "events", "--to", 2)
         source.await_backup("a.b", "events", "__consumer_offsets")
     with StoreCluster(store) as target:
-        target.produce(target.add_topic("a_b"), [1])
-        check_in("differs from the topic a_b", target.restore("--dry-run", code=1)["problems"][0])
+        target.produce_numbers(target.add_topic("a_b"), [1])
+        check_contains(target.restore("--dry-run", code=1)["problems"][0], "differs from the topic a_b")
         member = process.launch([node.BINARY, "consume", "a_b", "-g", "readers", "--server", target.address], target.folder / "member.log")
-        process.wait_until(lambda: "Stable" in target.run("group", "list", "--json"), 30, "the member", step_s=0.1)
+        process.wait_until(lambda: "Stable" in target.run("group", "list", "--json").out, 30, "the member", step_s=0.1)
         for flags in (("--dry-run",), ()):
-            check_in("group 'readers' are not restored while it has members", target.restore(*flags, code=1)["problems"][0])
-        check_equal(target.run("topic", "list").split(), ["a_b"], "the topics after a refusal")
+            check_contains(target.restore(*flags, code=1)["problems"][0], "group 'readers' are not restored while it has members")
+        check_equal(target.run("topic", "list").out.split(), ["a_b"], "the topics after a refusal")
         member.terminate()
         member.wait(30)
         target.run("topic", "delete", "a_b")
@@ -121,29 +120,29 @@ def damaged_and_empty_backups():
     with StoreCluster(store) as source:
         source.add_topic("prices", COMPACTED)
         for first in (0, 10):
-            source.produce("prices", range(first, first + 10))
+            source.produce_numbers("prices", range(first, first + 10))
             source.await_backup("prices")
-        source.produce(source.add_topic("expired", {"cleanup.policy": "compact,delete"}), range(300))
+        source.produce_numbers(source.add_topic("expired", {"cleanup.policy": "compact,delete"}), range(300))
         source.run("topic", "delete-records", "expired", "--before", 300)
         source.await_backup("expired")
         newest = max(source.folder_of("prices").glob("*.data"))
     with StoreCluster(store, 2) as target:
-        check_in("cannot read the store", target.restore_with_late_damage(newest))
-        target.produce("expired", [1])
+        check_contains(target.restore_with_late_damage(newest), "cannot read the store")
+        target.produce_numbers("expired", [1])
         check_equal([one[1] for one in target.records("expired")], [300], "the offset after an empty backup")
         target.run("topic", "alter", "prices", "-o", "remote.log.copy.disable=true")
-        target.produce("prices", range(30))
+        target.produce_numbers("prices", range(30))
         flip_byte(newest, DATA_BYTE)
         for flags in (("--dry-run",), ()):
-            check_in("to 19 of prices/0", target.restore(*flags, code=1)["problems"][0])
+            check_contains(target.restore(*flags, code=1)["problems"][0], "to 19 of prices/0")
         check(target.restore("--skip-damaged")["complete"], "the loss cannot be accepted")
 
         target.run("topic", "delete", "prices")
         flip_byte(newest, DATA_BYTE)
-        check_in("prices/0 is damaged", target.restore("--dry-run", code=1)["problems"][0])
-        check_in("comes back only below offset 10", str(target.restore("--skip-damaged")["notes"]))
+        check_contains(target.restore("--dry-run", code=1)["problems"][0], "prices/0 is damaged")
+        check_contains(str(target.restore("--skip-damaged")["notes"]), "comes back only below offset 10")
         check_equal(len(target.records("prices")), 10, "the records before the damage")
-        check_in("offsets 10 to 19 of prices/0", target.restore(code=1)["problems"][0])
+        check_contains(target.restore(code=1)["problems"][0], "offsets 10 to 19 of prices/0")
 
 
 if __name__ == "__main__":

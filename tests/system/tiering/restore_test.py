@@ -8,8 +8,9 @@ import secure_node
 import share_wire
 import transaction_wire
 import wire
-from backups import COMPACTED, DATA_BYTE, PROGRAM, TIERED, StoreCluster, check_in, copy_of, date_snapshots, flip_byte, new_store, troupe
-from report import check, check_equal
+from backups import COMPACTED, DATA_BYTE, PROGRAM, TIERED, StoreCluster, copy_of, date_snapshots, flip_byte, new_store
+from commands import troupe
+from report import check, check_contains, check_equal
 
 OFFSET_FOR_LEADER_EPOCH, ADD_OFFSETS_TO_TXN, TXN_OFFSET_COMMIT = 23, 25, 28
 OFFSETS = "__consumer_offsets"
@@ -23,7 +24,7 @@ def start_counter(brokers, partitions):
     brokers.add_topic("orders", TIERED, partitions)
     brokers.add_topic("order-counts", partitions=partitions)
     (brokers.folder / "actor.toml").write_text(ACTOR)
-    check_equal(process.run([PROGRAM, "apply", brokers.folder / "actor.toml", "--server", brokers.address]).returncode, 0, "apply")
+    brokers.members[0].run("apply", brokers.folder / "actor.toml")
 
 
 def await_count(brokers, total):
@@ -32,7 +33,7 @@ def await_count(brokers, total):
         status = brokers.json("actor", "describe", "counter")
         return status["state"] == "running" and status["lag"] == 0
     process.wait_until(is_idle, 40, "the counter", step_s=0.1)
-    counts = [int(line.split()[-1]) for line in brokers.run("actor", "get", "counter", "--store", "totals").splitlines()]
+    counts = [int(line.split()[-1]) for line in brokers.run("actor", "get", "counter", "--store", "totals").out.splitlines()]
     check_equal(sum(counts), total, "the counter's total")
 
 
@@ -69,14 +70,14 @@ def epoch_end(brokers, topic, epoch):
 def fill(source):
     """Returns the records that a restore must have, by topic and isolation level."""
     start_counter(source, 3)
-    source.produce("orders", range(300))
+    source.produce_numbers("orders", range(300))
     source.run("topic", "alter", "orders", "-o", "leader.replication.throttled.replicas=*")
     for name, configs in (("payments", TIERED), ("prices", COMPACTED)):
         writer = transaction_wire.Producer(source, source.add_topic(name, configs)).run(True, False, True)
-        source.produce(name, range(50))
+        source.produce_numbers(name, range(50))
         source.run("cluster", "reassign", name, "--without", source.leaders(name)[0], "-r", 2)
         process.wait_until(lambda name=name: len(source.partitions(name)[0][1]) == 2, 30, "the new leader", step_s=0.1)
-        source.produce(name, range(50, 60))
+        source.produce_numbers(name, range(50, 60))
         writer.run(False, True)
         for offset, commits in ((5, False), (7, True), (9, False)):
             commit_in_transaction(writer, "etl", offset, commits)
@@ -101,7 +102,7 @@ def fill(source):
 
 
 def settings_of(brokers):
-    return [brokers.run(*command, "--json") for command in (("acl", "list"), ("user", "list"), ("quota", "list"), ("group", "config", "workers"))]
+    return [brokers.run(*command, "--json").out for command in (("acl", "list"), ("user", "list"), ("quota", "list"), ("group", "config", "workers"))]
 
 
 def share_start(brokers):
@@ -119,7 +120,7 @@ def check_login(brokers):
     properties = brokers.folder / "client.properties"
     properties.write_text("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"
                           f"sasl.username={secure_node.USER}\nsasl.password={secure_node.PASSWORD}\n")
-    check_equal(troupe("topic", "list", "--server", f"127.0.0.1:{port}", "--wait", "10s", "--command-config", properties).split(), ["payments"],
+    check_equal(troupe("topic", "list", "--server", f"127.0.0.1:{port}", "--wait", "10s", "--command-config", properties).out.split(), ["payments"],
                 "the topics that the restored user sees")
 
 
@@ -132,9 +133,8 @@ def a_lost_cluster_and_then_its_successor():
             batches = connection.fetch_all("payments", 0, 1)[:-1]
     check(len({batch.leader_epoch for batch in batches}) > 1, "the source had only one epoch")
     with StoreCluster(store, 3, PROGRAM, **SECURED) as target:
-        text = target.run("restore", "--from", target.url, "--yes")
-        for part in ("come back empty: order-counts", "The restore is complete", "group offsets", "while the source runs", "troupe tier own"):
-            check_in(part, text)
+        text = target.run("restore", "--from", target.url, "--yes").out
+        check_contains(text, "come back empty: order-counts", "The restore is complete", "group offsets", "while the source runs", "troupe tier own")
         for (topic, level), records in expected.items():
             check_equal(target.records(topic, level), records, f"{topic} with {level}")
         check_equal([len(isr) for _, _, isr in target.partitions("orders", "counter-changelog")], [3] * 6, "the in-sync replicas")
@@ -146,20 +146,20 @@ def a_lost_cluster_and_then_its_successor():
         for epoch, end in {batch.leader_epoch: batch.next_offset for batch in batches}.items():
             check(epoch_end(target, "payments", epoch) == (epoch, end) or epoch == batches[-1].leader_epoch, f"the end of epoch {epoch}")
         check(epoch_end(target, "payments", batches[-1].leader_epoch)[1] >= batches[-1].next_offset, "the last epoch is truncated")
-        resumed = process.run(["kcat", "-b", target.address, "-G", "billing", "-e", "-q", "-X", "auto.offset.reset=error", "-f", r"%o\n", "payments"])
+        resumed = target.kcat("-G", "billing", "-e", "-q", "-X", "auto.offset.reset=error", "-f", r"%o\n", "payments")
         check_equal(list(map(int, resumed.stdout.split())), [one[1] for one in expected["payments", "read_committed"] if one[1] >= position], "kcat")
         for name in ("payments", "prices"):
             transaction_wire.Producer(target, name).run(True)
-            target.produce(name, range(3))
+            target.produce_numbers(name, range(3))
             check_equal(len(target.records(name, "read_committed")), len(expected[name, "read_committed"]) + 4, f"{name} after new writes")
-        target.produce("orders", range(50))
+        target.produce_numbers("orders", range(50))
         await_count(target, 350)
         check_equal(set(target.restore()["added"].values()), {0}, "what a second run adds")
         target.await_backup("orders", "payments", "prices", "counter-changelog", OFFSETS)
         second, expected = target.cluster_id(), {key: target.records(*key) for key in expected}
     with StoreCluster(store, 1, PROGRAM, **SECURED) as third:
-        check_in(f"{second} (snapshot of 2", third.run("restore", "--from", third.url, "--yes", code=2))
-        check_in("fewer replicas", third.run("restore", "--from", f"{third.url}/{second}/", "--yes"))
+        check_contains(third.run("restore", "--from", third.url, "--yes", code=2).text, f"{second} (snapshot of 2")
+        check_contains(third.run("restore", "--from", f"{third.url}/{second}/", "--yes").out, "fewer replicas")
         for (topic, level), records in expected.items():
             check_equal(third.records(topic, level), records, f"{topic} with {level} after the second restore")
         await_count(third, 350)
@@ -172,7 +172,7 @@ def an_actor_whose_offsets_and_changelog_were_uploaded_apart():
     with StoreCluster(store, 1, PROGRAM) as source:
         start_counter(source, 1)
         for total in (20, 40):
-            source.produce("orders", range(20))
+            source.produce_numbers("orders", range(20))
             await_count(source, total)
             source.await_backup("orders", "counter-changelog", OFFSETS)
             folders = [source.folder_of(topic).parent.relative_to(store) for topic in ("counter-changelog", OFFSETS)]
@@ -195,14 +195,13 @@ def an_interrupted_restore_continues_with_a_node_down():
     store = new_store()
     with StoreCluster(store, 3) as source:
         for name, configs in (("events", TIERED), ("prices", COMPACTED)):
-            source.produce(source.add_topic(name, configs, 3), range(60))
+            source.produce_numbers(source.add_topic(name, configs, 3), range(60))
         source.run("group", "reset-offsets", "readers", "--topic", "prices", "--to", 2)
         source.await_backup("events", "prices", OFFSETS)
         expected, hidden = [source.records(name) for name in ("events", "prices")], next(source.folder_of("prices").glob("*.data"))
     with StoreCluster(store, 3, broker_session_timeout_ms=2000, broker_heartbeat_interval_ms=200) as target:
         first = target.restore_with_late_damage(hidden)
-        for part in (hidden.name, "put it back", "remote.log.copy.disable=true", "delete the topic"):
-            check_in(part, first)
+        check_contains(first, hidden.name, "put it back", "remote.log.copy.disable=true", "delete the topic")
         target.members[2].kill()
         flip_byte(hidden, DATA_BYTE)
         process.wait_until(lambda: target.brokers() == 2, 30, "the fencing of the node", step_s=0.1)
@@ -220,12 +219,12 @@ def a_live_source_and_who_deletes_its_objects():
         for name in ("events", "kept"):
             source.add_topic(name, TIERED)
             for first in (0, 10):
-                source.produce(name, range(first, first + 10))
+                source.produce_numbers(name, range(first, first + 10))
                 source.await_backup(name)
         records, folder, kept, own = source.records("events"), source.folder_of("events"), source.folder_of("kept"), source.cluster_id()
         source.restore(f"--cluster={own}", "--topic", "kept", "--as", "copy")
         check_equal(source.records("copy"), source.records("kept"), "the copy of a live topic")
-        check_in("topic 'kept' also uses", source.own("--yes", "--force", code=1))
+        check_contains(source.own("--yes", "--force", code=1), "topic 'kept' also uses")
         copy = source.folder_of("copy")
         source.run("topic", "delete", "copy")
 
@@ -235,8 +234,7 @@ def a_live_source_and_who_deletes_its_objects():
         source.await_backup("events")
         target.restore("--topic", "events", "--as", "later")
         text = target.own("--yes", "--force", code=1)
-        for part in ("'events' is refused: topic 'later' also uses", "'later' is refused: topic 'events' also uses", "Nothing was changed"):
-            check_in(part, text)
+        check_contains(text, "'events' is refused: topic 'later' also uses", "'later' is refused: topic 'events' also uses", "Nothing was changed")
         process.wait_until(lambda: not oldest.exists() and not any(copy.glob("*.list")), 30, "the source's removals", step_s=0.1)
         check_equal(target.records("later"), records[10:], "a topic that was restored while the source deleted")
         with target.connect_leader("events") as connection:
@@ -247,22 +245,21 @@ def a_live_source_and_who_deletes_its_objects():
         objects, later = sorted(folder.glob("*.data")), target.folder_of("later")
         target.run("topic", "delete", "later")
         target.restore("--topic", "kept")
-        check_in("may still be running", target.own("--topic", "kept", "--yes", code=1))
-        check_in(kept.parent.name, target.own("--topic", "kept", "--force", "--dry-run"))
+        check_contains(target.own("--topic", "kept", "--yes", code=1), "may still be running")
+        check_contains(target.own("--topic", "kept", "--force", "--dry-run"), kept.parent.name)
         date_snapshots(store / own, 16 * 60)
-        check_in("add --yes", target.own("--topic", "kept", code=1))
+        check_contains(target.own("--topic", "kept", code=1), "add --yes")
         check_equal(target.configs("kept")["remote.log.delete.restored"], "false", "ownership after refusals and a dry run")
-        check_in("on 1 topic", target.own("--topic", "kept", "--yes"))
-        check_in("topic 'kept' owns", target.restore("--topic", "kept", "--as", "twin", "--skip-damaged", code=1)["problems"][0])
+        check_contains(target.own("--topic", "kept", "--yes"), "on 1 topic")
+        check_contains(target.restore("--topic", "kept", "--as", "twin", "--skip-damaged", code=1)["problems"][0], "topic 'kept' owns")
         (target.folder / "kept.toml").write_text('[[topic]]\nname = "kept"\nremote.storage.enable = true\nretention.ms = -1\n')
         target.run("apply", target.folder / "kept.toml")
         target.run("topic", "delete-records", "kept", "--before", 10)
         process.wait_until(lambda: len(list(kept.glob("*.data"))) == 1 and not any(later.glob("*.list")), 30, "the removals by the owner", step_s=0.1)
         check_equal(sorted(folder.glob("*.data")), objects, "the source's objects without an owner")
         check_equal(len(target.records("kept")), 10, "the topic that owns its objects")
-        text = target.run("restore", "--from", target.url, "--topic", "kept", "--yes")
-        for part in ("already restored", "also what was deleted since", "The restore is complete"):
-            check_in(part, text)
+        text = target.run("restore", "--from", target.url, "--topic", "kept", "--yes").out
+        check_contains(text, "already restored", "also what was deleted since", "The restore is complete")
 
 
 @cases.case
@@ -270,15 +267,14 @@ def mistakes_and_damage():
     store = new_store()
     with StoreCluster(store, **SECURED | {"remote_backup_users": "false"}) as source:
         for name in ("taken", "broken", "fine"):
-            source.produce(source.add_topic(name, TIERED, 3 if name == "broken" else 2), range(20))
+            source.produce_numbers(source.add_topic(name, TIERED, 3 if name == "broken" else 2), range(20))
         source.run("acl", "add", "--user", "bob", "--consumer", "--topic", "fine", "--group", "g")
         source.await_backup("taken", "broken", "fine")
         source.await_backup()  # so that the snapshot before the newest is complete too
         broken, url, down = source.folder_of("broken"), source.url, source.address
     before = sorted(store.rglob("*"))
-    plan = troupe("restore", "--from", url, "--dry-run", "--server", down)
-    for part in ("assumes an empty cluster", "remote_backup_users", "Nothing was changed"):
-        check_in(part, plan)
+    plan = troupe("restore", "--from", url, "--dry-run", "--server", down).out
+    check_contains(plan, "assumes an empty cluster", "remote_backup_users", "Nothing was changed")
     check_equal(sorted(store.rglob("*")), before, "the store after a dry run")
     for arguments, code, message in (
             (["--from", url, "--yes"], 1, "--server"), ([], 2, "--from is required"), (["--from", store], 2, "file:///DIRECTORY"),
@@ -286,25 +282,24 @@ def mistakes_and_damage():
             (["--from", url, "--as", "x"], 2, "exactly one --topic"),
             (["--from", url, "--topic", OFFSETS], 2, "internal topic"), (["--from", url, "--topic", "a", "--as", "a b"], 2, "'a b' is not"),
             (["--from", url, "--dry-run", "--topic", "nothing"], 1, "no topic 'nothing'"), (["--from", url, "--dry-run", "--cluster", "x"], 1, "only of")):
-        check_in(message, troupe("restore", *arguments, "--server", down, code=code))
+        check_contains(troupe("restore", *arguments, "--server", down, code=code).text, message)
     for other, message in ((None, "the cluster has no object store"), (new_store(), "copy the source's folder")):
         with StoreCluster(other) as wrong:
-            check_in(message, wrong.run("restore", "--from", url, "--yes", code=1))
+            check_contains(wrong.run("restore", "--from", url, "--yes", code=1).text, message)
 
     shutil.rmtree(broken.with_name("2"))
     flip_byte(max(broken.glob("heads/*.head")), 12)
     flip_byte(max(store.glob("*/cluster/*.snapshot")), -1)
     with StoreCluster(store) as target:
-        target.produce(target.add_topic("taken"), [7])
-        check_in(f"no backup at {url}-typo: check --from; the cluster's object_store is {url}", target.run("restore", "--from", f"{url}-typo", code=1))
-        check_in("--yes", target.run("restore", "--from", url, code=1))
-        check_equal(target.run("topic", "list").split(), ["taken"], "the topics without a confirmation")
-        text = troupe("restore", "--config", target.file, "--yes", code=1)
-        for part in ("an older snapshot is used", "'taken' already exists", "broken/0 is damaged", "broken/2 is damaged", "too new",
-                     "no authorizer", "incomplete"):
-            check_in(part, text)
+        target.produce_numbers(target.add_topic("taken"), [7])
+        check_contains(target.run("restore", "--from", f"{url}-typo", code=1).text, f"no backup at {url}-typo: check --from; the cluster's object_store is {url}")
+        check_contains(target.run("restore", "--from", url, code=1).text, "--yes")
+        check_equal(target.run("topic", "list").out.split(), ["taken"], "the topics without a confirmation")
+        text = troupe("restore", "--config", target.file, "--yes", code=1).text
+        check_contains(text, "an older snapshot is used", "'taken' already exists", "broken/0 is damaged", "broken/2 is damaged", "too new",
+                     "no authorizer", "incomplete")
         check("continues it" not in text, f"advice that cannot help: {text}")
-        check_equal((target.run("topic", "list").split(), len(target.records("taken"))), (["fine", "taken"], 1), "what is restored despite that")
+        check_equal((target.run("topic", "list").out.split(), len(target.records("taken"))), (["fine", "taken"], 1), "what is restored despite that")
         target.run("topic", "delete", "taken")
         target.restore("--skip-damaged")
         check_equal((len(target.records("taken")), {one[0] for one in target.records("broken")}), (20, {1}), "the rest")

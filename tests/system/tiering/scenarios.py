@@ -4,7 +4,7 @@ import shutil
 import monitored
 import process
 import transaction_wire
-from report import check, check_equal
+from report import check, check_contains, check_equal
 from tiered import ALL, EARLIEST, EARLIEST_LOCAL, LATEST, LATEST_TIERED, RECORDS, TIERED, check_records
 
 KAFKA_STORAGE_ERROR = 56
@@ -14,12 +14,6 @@ SCENARIOS = []
 def scenario(function):
     SCENARIOS.append(function)
     return function
-
-
-def native_consume(brokers, topic, *arguments):
-    done = brokers.alive()[0].tool("consume", topic, *arguments, "--server", brokers.alive()[0].address, deadline_s=60)
-    check_equal(done.returncode, 0, f"troupe consume: {done.stderr.decode()[-500:]}")
-    return done.stdout
 
 
 def alter(brokers, topic, configs):
@@ -32,25 +26,25 @@ def clients_read_across_the_local_start(brokers):
     local_start = brokers.offset(topic, EARLIEST_LOCAL)
     check(local_start < RECORDS, "no record is local")
     check_equal(brokers.offset(topic, EARLIEST), 0, "the log start")
-    check_records(brokers.consume(topic), ALL)
+    check_records(brokers.consume_with_kcat(topic), ALL)
     check(brokers.metric("troupe_tier_downloaded_bytes_total") >= local_start * 1000, "the records were not downloaded")
     for start in (1, local_start - 1, local_start):
-        check_records(brokers.consume(topic, start=start), ALL[start:])
-    check_records(native_consume(brokers, topic, "--from", "beginning", "--until-end"), ALL)
-    times = [int(line) for line in brokers.consume(topic, "-f", r"%T\n").split()]
+        check_records(brokers.consume_with_kcat(topic, start=start), ALL[start:])
+    check_records(brokers.consume(topic).stdout, ALL)
+    times = [int(line) for line in brokers.consume_with_kcat(topic, "-f", r"%T\n").split()]
     for wanted in (1, times[local_start // 2], times[local_start - 1], times[local_start - 1] + 1, times[-1], times[-1] + 1):
         check_equal(brokers.offset(topic, wanted), next((at for at, time in enumerate(times) if time >= wanted), -1), f"the offset at {wanted}")
     brokers.command("topic", "delete-records", topic, "--before", 7)
     check_equal(brokers.offset(topic, 1), 7, "a time search below the log start")
-    check_records(brokers.consume(topic), ALL[7:])
+    check_records(brokers.consume_with_kcat(topic), ALL[7:])
 
 
 @scenario
 def groups_and_queues_begin_in_the_store(brokers):
     topic = brokers.offload(brokers.create_tiered_topic("groups"))
-    monitored.commit(brokers.members, "readers", topic, 0, 100)
-    check_records(brokers.kcat("-G", "readers", "-e", "-X", "auto.offset.reset=error", topic), ALL[100:])
-    taken = native_consume(brokers, topic, "--queue", "-g", "workers", "--from-beginning", "-c", RECORDS)
+    brokers.commit("readers", topic, 100)
+    check_records(brokers.kcat("-q", "-G", "readers", "-e", "-X", "auto.offset.reset=error", topic).stdout, ALL[100:])
+    taken = brokers.run("consume", topic, "--queue", "-g", "workers", "--from-beginning", "-c", RECORDS).stdout
     check_records(b"".join(sorted(taken.splitlines(True))), ALL)
 
 
@@ -61,7 +55,7 @@ def one_queue_consumer_is_served_from_many_remote_partitions(brokers):
     topic = brokers.create_tiered_topic("many", partitions)
     for partition in range(partitions):
         brokers.offload(topic, range(partition * RECORDS, (partition + 1) * RECORDS), partition)
-    taken = native_consume(brokers, topic, "--queue", "-g", "many", "--from-beginning", "-c", partitions * RECORDS)
+    taken = brokers.run("consume", topic, "--queue", "-g", "many", "--from-beginning", "-c", partitions * RECORDS).stdout
     check_records(b"".join(sorted(taken.splitlines(True))), range(partitions * RECORDS))
 
 
@@ -70,13 +64,13 @@ def read_committed_skips_aborted_records_in_the_store(brokers):
     """The second transaction ends in a later object than it began."""
     topic = brokers.create_tiered_topic("transactions")
     writer = transaction_wire.Producer(brokers, topic).run(True, None)
-    brokers.produce(topic)
+    brokers.produce_numbers(topic)
     process.wait_until(lambda: brokers.offset(topic, LATEST_TIERED) == 1, 30, "the upload up to the open transaction", step_s=0.05)
     check_equal(writer.end(False), 0, "the abort")
     writer.run(True)
     brokers.await_offload(topic, 2)
     for level, count in (("read_committed", 2), ("read_uncommitted", 3)):
-        lines = brokers.consume(topic, "-X", f"isolation.level={level}").splitlines(True)
+        lines = brokers.consume_with_kcat(topic, "-X", f"isolation.level={level}").splitlines(True)
         check_equal(lines.count(b"v\n"), count, f"transactional records with {level}")
         check_records(b"".join(line for line in lines if line != b"v\n"), ALL)
 
@@ -85,10 +79,10 @@ def read_committed_skips_aborted_records_in_the_store(brokers):
 def a_new_leader_serves_and_continues_the_uploads(brokers):
     topic = brokers.offload(brokers.create_tiered_topic("failover"))
     victim = brokers.member(brokers.leaders(topic)[0])
-    brokers.produce(topic, range(RECORDS, 2 * RECORDS))
+    brokers.produce_numbers(topic, range(RECORDS, 2 * RECORDS))
     victim.kill()
     brokers.offload(topic, range(2 * RECORDS, 3 * RECORDS))
-    check_records(brokers.consume(topic), range(3 * RECORDS))
+    check_records(brokers.consume_with_kcat(topic), range(3 * RECORDS))
     victim.start()
     brokers.await_in_sync(topic)
 
@@ -111,21 +105,21 @@ def a_replaced_broker_copies_only_the_tail(brokers):
     check(copied_bytes() < 3e6, f"{copied_bytes()} bytes were copied")
     check_equal(brokers.ask(lambda connection: connection.reassign(topic, 0, [victim.node_id])), 0, "a reassignment")
     process.wait_until(lambda: brokers.leaders(topic) == {0: victim.node_id}, 30, "the new broker to lead", step_s=0.05)
-    check_records(brokers.consume(topic), numbers)
+    check_records(brokers.consume_with_kcat(topic), numbers)
 
 
 @scenario
 def an_outage_keeps_local_data_and_leaves_no_gap(brokers):
     topic = brokers.offload(brokers.create_tiered_topic("outage"))
     with brokers.store_unavailable():
-        brokers.produce(topic, range(RECORDS, 3 * RECORDS))
+        brokers.produce_numbers(topic, range(RECORDS, 3 * RECORDS))
         process.wait_until(lambda: brokers.metric("troupe_tier_failing_partitions", topic=topic), 30, "a failed upload", step_s=0.1)
         process.wait_until(lambda: brokers.metric("troupe_tier_upload_lag_seconds", topic=topic) > 1, 30, "the upload lag", step_s=0.1)
         check(brokers.metric("troupe_tier_pending_bytes", topic=topic) > RECORDS * 1000, "too few bytes are pending")
-        check_records(brokers.consume(topic, start=RECORDS), range(RECORDS, 3 * RECORDS))
+        check_records(brokers.consume_with_kcat(topic, start=RECORDS), range(RECORDS, 3 * RECORDS))
         check(brokers.offset(topic, EARLIEST_LOCAL) <= RECORDS, "records were removed before their upload")
     brokers.await_offload(topic, RECORDS)
-    check_records(brokers.consume(topic), range(3 * RECORDS))
+    check_records(brokers.consume_with_kcat(topic), range(3 * RECORDS))
     for name in ("troupe_tier_failing_partitions", "troupe_tier_upload_lag_seconds", "troupe_tier_pending_bytes"):
         monitored.await_sum(brokers.members, 0, name, topic=topic)
 
@@ -137,7 +131,7 @@ def a_damaged_or_missing_object_is_neither_served_nor_skipped(brokers):
     harms = {"flipped": flip_a_bit, "truncated": lambda key, content: brokers.objects.put(key, content[:-10]),
              "missing": lambda key, _: brokers.objects.delete(key)}
     for topic in harms:
-        brokers.produce(brokers.create_tiered_topic(topic))
+        brokers.produce_numbers(brokers.create_tiered_topic(topic))
     originals = {}
     for topic, harm in harms.items():
         brokers.await_offload(topic)
@@ -158,32 +152,31 @@ def a_damaged_or_missing_object_is_neither_served_nor_skipped(brokers):
         brokers.objects.put(key, content)
     check_equal(waiting.wait(30), 0, "troupe consume, once the object is back")
     for topic in harms:
-        check_records(brokers.consume(topic), ALL)
+        check_records(brokers.consume_with_kcat(topic), ALL)
 
 
 @scenario
 def tiering_is_enabled_on_old_data_disabled_and_enabled(brokers):
     topic = brokers.create_topic("switched", configs={"segment.bytes": 1 << 20})
-    brokers.produce(topic)
+    brokers.produce_numbers(topic)
     alter(brokers, topic, TIERED)
     brokers.await_offload(topic)
-    check_records(brokers.consume(topic), ALL)
+    check_records(brokers.consume_with_kcat(topic), ALL)
 
     alter(brokers, topic, {"remote.log.copy.disable": "true", "local.retention.bytes": -2})
-    brokers.produce(topic, range(RECORDS, 2 * RECORDS))
-    check_records(brokers.consume(topic), range(2 * RECORDS))
+    brokers.produce_numbers(topic, range(RECORDS, 2 * RECORDS))
+    check_records(brokers.consume_with_kcat(topic), range(2 * RECORDS))
     check_equal(brokers.offset(topic, LATEST_TIERED), RECORDS - 1, "the last tiered offset while copying is disabled")
 
-    refused = brokers.members[0].tool("topic", "alter", topic, "-o", "remote.storage.enable=false", "--server", brokers.address)
-    check(refused.returncode and b"remote.log.delete.on.disable" in refused.stderr, f"disabling without consent: {refused.stderr}")
+    check_contains(brokers.refused("topic", "alter", topic, "-o", "remote.storage.enable=false"), "remote.log.delete.on.disable")
     start, topic_id = brokers.offset(topic, EARLIEST_LOCAL), brokers.topic_id(topic)
     alter(brokers, topic, {"remote.storage.enable": "false", "remote.log.delete.on.disable": "true", "remote.log.copy.disable": "false"})
     process.wait_until(lambda: not brokers.objects_of(topic_id, ".data"), 30, "the removal of the data objects", step_s=0.2)
-    check_records(brokers.consume(topic), range(start, 2 * RECORDS))
+    check_records(brokers.consume_with_kcat(topic), range(start, 2 * RECORDS))
 
     alter(brokers, topic, TIERED)
     brokers.await_offload(topic, RECORDS)
-    check_records(brokers.consume(topic), range(start, 2 * RECORDS))
+    check_records(brokers.consume_with_kcat(topic), range(start, 2 * RECORDS))
 
 
 @scenario

@@ -48,12 +48,12 @@ def a_hung_put_is_given_up_and_leaves_no_orphan(brokers, _):
     for round_number, hang in enumerate((brokers.link.hang_responses, brokers.link.hang), 1):
         hang()
         try:
-            brokers.produce(topic, range(round_number * RECORDS, (round_number + 1) * RECORDS))
+            brokers.produce_numbers(topic, range(round_number * RECORDS, (round_number + 1) * RECORDS))
             process.wait_until(lambda: brokers.metric("troupe_tier_failing_partitions", topic=topic), 30, "the timeout", step_s=0.1)
         finally:
             brokers.link.heal()
         brokers.await_offload(topic, round_number * RECORDS)
-    check_records(brokers.consume(topic), range(3 * RECORDS))
+    check_records(brokers.consume_with_kcat(topic), range(3 * RECORDS))
     size_bytes = brokers.metric("troupe_tier_remote_bytes", topic=topic)
 
     def has_only_footers_more():

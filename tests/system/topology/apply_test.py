@@ -1,7 +1,6 @@
 """troupe plan, apply and actor against real processes."""
 import concurrent.futures
 import fcntl
-import json
 import os
 import pathlib
 import pty
@@ -11,6 +10,7 @@ import threading
 
 import node
 import process
+from commands import run
 from report import Cases, check, check_equal, main
 
 cases = Cases("apply")
@@ -47,19 +47,17 @@ class Deployment:
         process.wait_until(lambda: until in log.read_text(), 60, f"{until!r} in {log}")
         return self.running[-1]
 
-    def run(self, *args, code=0, input=None):
-        done = process.run(self.argv(*args), 120, input, self.env)
-        check_equal(done.returncode, code, f"exit code of {args}: {done.stdout.decode()[-1500:]}{done.stderr.decode()}")
-        return (done.stdout + (done.stderr if code else b"")).decode()
+    def run(self, *args, **options):
+        return run(*self.argv(*args), env=self.env, **options)
 
     def json(self, *args):
-        return [json.loads(line) for line in self.run(*args, "--json").splitlines()]
+        return self.run(*args, "--json").rows
 
     def plan(self):
         return [f"{one['action']} {one['name']}" + "!" * one["discards_data"] for one in self.json("plan")]
 
     def read(self, topic):
-        return self.run("consume", topic, "--from", "beginning", "--until-end", "--isolation", "read_committed").splitlines()
+        return self.run("consume", topic, "--from", "beginning", "--until-end", "--isolation", "read_committed").out.splitlines()
 
     def await_actor(self, name="copier", **expected):
         def reached():
@@ -79,13 +77,13 @@ def changes_are_planned_applied_and_confirmed():
         check_equal(site.plan(), ["create in", "create out", "create copier"], "plan")
         site.run("plan", "--check", code=1)
         site.run("apply")
-        check("No changes" in site.run("apply"), "apply is not idempotent")
+        check("No changes" in site.run("apply").out, "apply is not idempotent")
         site.run("produce", "in", input=b"one\n")
         site.await_actor(state="running", lag=0)
 
         site.file.write_text("num_partitions = 2\n[[node]]\n[[topic]]\nname = 'in'\npartitions = 5\nretention.ms = '1h'\n")
         planned = ["update in", "update in!", "delete copier!", "delete out!", "restart n1"]
-        check("--yes" in site.run("apply", "--prune", code=1), "no hint at --yes")
+        check("--yes" in site.run("apply", "--prune", code=1).text, "no hint at --yes")
         for typed, code, left in (b"no\n", 1, planned), (b"yes\n", 0, planned[2:]):
             keyboard, terminal = pty.openpty()
             applying = site.launch("apply", until="Type yes", stdin=terminal)
@@ -107,7 +105,7 @@ def errors_have_a_line_and_change_nothing():
         def check_refused(command):
             for text, message in errors.items():
                 site.file.write_text(start + text)
-                said = site.run(command, code=2)
+                said = site.run(command, code=2).text
                 check(message in said and str(site.file) in said, said)
         check_refused("up")
         check(not (site.folder / "data").exists(), "a node was started")
@@ -115,10 +113,10 @@ def errors_have_a_line_and_change_nothing():
         site.launch("up", until="topic out: created")
         errors[TOPICS.replace("4", "2")] = "cannot have fewer partitions at line 6"
         check_refused("apply")
-        check("new" not in site.run("topic", "list"), "a topic was created")
+        check("new" not in site.run("topic", "list").out, "a topic was created")
         for file in site.file, site.overlay:
             file.write_text("")
-        check("declares nothing" in site.run("apply", "--prune", "--yes", code=2), "an empty file was accepted")
+        check("declares nothing" in site.run("apply", "--prune", "--yes", code=2).text, "an empty file was accepted")
 
 
 @cases.case
@@ -186,12 +184,12 @@ def actors_on_a_worker_are_paused_resumed_and_restarted():
         site.await_actor(state="running", lag=0)
         site.await_actor("sink", state="failed")
         for command in ["list"], ["describe", "sink"]:
-            check("later: No such file" in site.run("actor", *command), f"no error in actor {command}")
+            check("later: No such file" in site.run("actor", *command).out, f"no error in actor {command}")
         (files / "later").mkdir()
         site.run("actor", "restart", "sink")
         site.await_actor("sink", state="running", lag=0)
         check_equal((files / "later/0.txt").read_text(), "k=ab\n", "output")
-        check("there is no actor 'other'" in site.run("actor", "pause", "other", code=1), "unknown actor")
+        check("there is no actor 'other'" in site.run("actor", "pause", "other", code=1).text, "unknown actor")
 
 
 def produce_until(stop, producer):
@@ -222,7 +220,7 @@ def grow_and_drain(site):
     check(len(counts) == 5 and max(counts) - min(counts) <= 1, f"replicas: {counts}")
 
     site.file.write_text(three)
-    check("drain broker 5" in site.run("apply"), "no drain in the plan")
+    check("drain broker 5" in site.run("apply").out, "no drain in the plan")
     check_equal([site.replicas()[broker] for broker in (4, 5)], [0, 0], "replicas on drained brokers")
     added.kill()
     process.wait_until(lambda: site.plan() == ["update 4", "update 5"], 30, "both to be fenced", 0.2)
@@ -232,7 +230,7 @@ def grow_and_drain(site):
 
 def kill_apply_in_its_first_step(site):
     """Its output pipe has room for the plan but not for the line that ends a step, so it cannot start the second one."""
-    room = len(site.run("plan")) + len("[1/3] reassign")
+    room = len(site.run("plan").out) + len("[1/3] reassign")
     reader, writer = os.pipe()
     os.write(writer, bytes(fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 1) - room))
     applying = process.launch(site.argv("apply"), f"/proc/self/fd/{writer}", site.env, errors_path=site.folder / "apply.log")

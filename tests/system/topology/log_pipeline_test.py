@@ -14,24 +14,20 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tests/support"))
 import process  # noqa: E402
+from commands import BINARY, troupe  # noqa: E402
 
-TROUPE = os.environ.get("TROUPE_BIN", str(ROOT / "build/release/troupe"))
 PIPELINE = str(ROOT / "examples/log_pipeline/pipeline.toml")
 PATTERN = "(?i)warranty|copyright"
 VICTIMS = ["reader", "filter", "archiver"]
 
 
-def troupe(*arguments: str) -> str:
-    return str(process.run([TROUPE, *arguments], 60).stdout.decode())
-
-
 def node_running(actor: str) -> str | None:
-    status = json.loads(troupe("actor", "describe", actor, "--json") or "{}")
+    status = json.loads(troupe("actor", "describe", actor, "--json", code=None).out or "{}")
     return str(status["nodes"][0]) if status.get("state") == "running" else None
 
 
 def is_in_sync() -> bool:
-    status = json.loads(troupe("cluster", "status", "--json") or "{}")
+    status = json.loads(troupe("cluster", "status", "--json", code=None).out or "{}")
     return sum(not broker["fenced"] for broker in status.get("brokers", [])) == 3 and not status["under_replicated"]["count"]
 
 
@@ -62,8 +58,8 @@ def main() -> int:
                       TROUPE_SERVER=",".join(f"127.0.0.1:{port + i}" for i in range(3)))
     texts = sorted(pathlib.Path("/usr/share/common-licenses").iterdir())
     lines = [line + b"\n" for path in texts for line in path.read_bytes().splitlines()]
-    print(f"\n== A log pipeline from a topology file\n{troupe('topology', 'draw', PIPELINE)}")
-    up = process.launch([TROUPE, "up", PIPELINE, "--data", work / "data"], work / "up.log")
+    print(f"\n== A log pipeline from a topology file\n{troupe('topology', 'draw', PIPELINE).out}")
+    up = process.launch([BINARY, "up", PIPELINE, "--data", work / "data"], work / "up.log")
     share = len(lines) // len(VICTIMS) + 1
     for number, actor in enumerate(VICTIMS):
         stream_and_kill(work, lines[number * share:][:share], actor)
@@ -74,7 +70,7 @@ def main() -> int:
                            60, "the output", 0.1)
         process.wait_until(is_in_sync, 60, "all replicas to be in sync", 0.2)
     finally:
-        print(f"\n{troupe('actor', 'list')}")
+        print(f"\n{troupe('actor', 'list', code=None).out}")
     up.terminate()
     failures = int(up.wait(90) != 0)
     for path, text in expected.items():

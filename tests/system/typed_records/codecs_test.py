@@ -22,7 +22,7 @@ def write_order(address, topic, number, properties="/dev/null"):
 
 
 def values(broker, topic):
-    return broker.tool("consume", topic, "--server", broker.address, "--from-beginning", "--until-end", "-f", r"%S\n").stdout.split()
+    return broker.consume(topic, "-f", r"%S\n", code=None).stdout.split()
 
 
 def await_status(broker, text):

@@ -1,0 +1,88 @@
+"""Runs troupe, kcat and other programs, and checks their exit codes. TROUPE_BIN names troupe."""
+import json
+import os
+import pathlib
+import subprocess
+
+import process
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+BINARY = os.environ.get("TROUPE_BIN", str(ROOT / "build/release/troupe"))
+
+
+class Result(subprocess.CompletedProcess):
+    """`stdout` and `stderr` are bytes; `out` and `err` are the same as text."""
+
+    @property
+    def out(self):
+        return self.stdout.decode(errors="replace")
+
+    @property
+    def err(self):
+        return self.stderr.decode(errors="replace")
+
+    @property
+    def text(self):
+        return self.out + self.err
+
+    @property
+    def json(self):
+        return json.loads(self.stdout.decode())
+
+    @property
+    def rows(self):
+        """One JSON value for each line."""
+        return [json.loads(line.decode()) for line in self.stdout.splitlines() if line]
+
+
+def run(*argv, code=0, input=None, lines=None, deadline_s=120, env=None, cwd=None):
+    """The program must exit with `code`, unless that is None. It reads `input`, which is bytes or text, or `lines`."""
+    if lines is not None:
+        input = "".join(f"{line}\n" for line in lines)
+    done = process.run(argv, deadline_s, input.encode() if isinstance(input, str) else input, env, cwd)
+    result = Result(argv, done.returncode, done.stdout, done.stderr)
+    if code is not None and result.returncode != code:
+        command = " ".join(map(str, argv))[:500]
+        raise AssertionError(f"{command}: exit {result.returncode}, not {code}: {result.out[-2000:]}{result.err[-2000:]}")
+    return result
+
+
+def troupe(*args, **options):
+    return run(BINARY, *args, **options)
+
+
+class Target:
+    """A broker or a cluster, which commands reach at its `address`. The options of all methods are those of run()."""
+    binary = BINARY
+
+    def run(self, *args, **options):
+        end = args.index("--") if "--" in args else len(args)
+        return run(self.binary, *args[:end], "--server", self.address, *args[end:], **options)
+
+    def command(self, *args, **options):
+        """The rows that it prints with --json."""
+        return self.run(*args, "--json", **options).rows
+
+    def refused(self, *args, code=1, **options):
+        """The error output of a command that must fail."""
+        return self.run(*args, code=code, **options).err
+
+    def produce(self, topic, lines, *args, **options):
+        return self.run("produce", topic, *args, lines=lines, **options)
+
+    def consume(self, topic, *args, **options):
+        """From the beginning, or from a group's offsets, to the current end."""
+        return self.run("consume", topic, "--from", "beginning", "--until-end", *args, **options)
+
+    def values(self, topic, *args):
+        return [row["value"] for row in self.consume(topic, "--json", *args).rows]
+
+    def kcat(self, *args, **options):
+        return run("kcat", "-b", self.address, *args, **options)
+
+
+class Listener(Target):
+    """A target that is known only by its address."""
+
+    def __init__(self, address):
+        self.address = address
