@@ -144,7 +144,7 @@ def transfers(folder):
 
 
 def typed_records(folder):
-    app = Application(folder, PROGRAMS / "typed_records", nodes=1)
+    app = Application(folder, PROGRAMS / "typed_records", nodes=1, peers=False)
     app.settings["schema_registry_listener"] = f'"127.0.0.1:{app.fresh_port()}"'
     app.write()
     with app:

@@ -7,8 +7,8 @@ import process
 
 
 class Application(cluster.Cluster):
-    def __init__(self, folder, program, nodes=3):
-        super().__init__(folder, nodes, {"offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 3}, program=program)
+    def __init__(self, folder, program, nodes=3, **options):
+        super().__init__(folder, nodes, {"offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 3}, program=program, **options)
         self.program = self.binary = str(program)
 
     def command(self, *arguments, lines=None):

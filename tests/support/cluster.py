@@ -24,8 +24,9 @@ class Member(node.Node):
 
     def entry(self):
         serves = [] if 'roles = "controller"' in self.lines else [f'listen = "{self.address}"']
+        peer = [f'peer_listener = "127.0.0.1:{self.peer_port}"'] if self.peer_port else []
         return "\n".join(["[[node]]", *self.lines, *serves, f'name = "{self.name}"', f"id = {self.node_id}",
-                          f'peer_listener = "127.0.0.1:{self.peer_port}"', f'admin_listener = "{self.admin}"',
+                          *peer, f'admin_listener = "{self.admin}"',
                           f'data_directory = "{self.data}"', ""])
 
 
@@ -33,9 +34,10 @@ class Cluster(commands.Target):
     """Started and stopped by hand or by `with`. Like a broker to whoever only wants an address and topics."""
 
     def __init__(self, folder, nodes=3, settings=None, data=None, members=None, controllers=0, admin=False,
-                 program=None):
+                 program=None, peers=True):
         """`data`: a folder for each; `members`: those of another one, which is told nothing; `controllers`: so many are nothing
-        else, and the others are no controllers; `admin`: each has an admin listener; `program`: what they run."""
+        else, and the others are no controllers; `admin`: each has an admin listener; `program`: what they run; `peers`: a
+        single node that nobody joins needs no peer listener, and without one it does not wait 2 s for others at its first start."""
         self.folder = pathlib.Path(folder)
         self.folder.mkdir(parents=True, exist_ok=True)
         self.settings = dict(settings or {})
@@ -52,6 +54,8 @@ class Cluster(commands.Target):
                 member.admin = f"127.0.0.1:{self.fresh_port()}"
             if program:
                 member.binary = str(program)
+            if not peers:
+                member.peer_port = None
         self.write()
 
     def write(self, members=None):

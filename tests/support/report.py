@@ -1,7 +1,10 @@
-"""Named cases, run one after the other, with a line for each and a verdict that a machine can read."""
+"""Named cases, with a line for each and a verdict that a machine can read."""
 import sys
+import threading
 import time
 import traceback
+
+import process
 
 
 class Skip(Exception):
@@ -11,11 +14,17 @@ class Skip(Exception):
 class Cases:
     def __init__(self, title):
         self.title, self.cases, self.rows = title, [], []
+        self.in_background = set()
 
     def case(self, function):
         """Decorator: registers a case named after the function, described by its docstring."""
         self.cases.append(function)
         return function
+
+    def background(self, function):
+        """Decorator: a case that runs beside the others. It must have nodes of its own, and mostly wait for a timer."""
+        self.in_background.add(function)
+        return self.case(function)
 
     def add(self, name, function):
         """Registers a generated case."""
@@ -24,23 +33,33 @@ class Cases:
 
     def run(self, *args, only=()):
         chosen = [c for c in self.cases if not only or any(word in c.__name__ for word in only)]
+        threads = [threading.Thread(target=self._run, args=(c, args), daemon=True) for c in chosen if c in self.in_background]
+        for thread in threads:
+            thread.start()
         for case in chosen:
-            began = time.monotonic()
-            try:
-                note = case(*args) or ""
-                result = "ok"
-            except Skip as skip:
-                result, note = "SKIPPED", str(skip)
-            except Exception as error:  # every failure becomes a row; the trace goes to stderr
-                traceback.print_exc()
-                result, note = "FAILED", f"{type(error).__name__}: {error}"
-            self.row(case.__name__, result, time.monotonic() - began, note)
+            if case not in self.in_background:
+                self._run(case, args)
+        for thread in threads:
+            thread.join()
+        check(len(self.rows) >= len(chosen), "a background case ended without a result")
         return self.finish()
+
+    def _run(self, case, args):
+        began = time.monotonic()
+        try:
+            note = case(*args) or ""
+            result = "ok"
+        except Skip as skip:
+            result, note = "SKIPPED", str(skip)
+        except Exception as error:  # every failure becomes a row; the trace goes to stderr
+            traceback.print_exc()
+            result, note = "FAILED", f"{type(error).__name__}: {error}"
+        self.row(case.__name__, result, time.monotonic() - began, note)
 
     def row(self, name, result, seconds, note=""):
         note = " ".join(str(note).split())
         self.rows.append((name, result, seconds, note))
-        print(f"{result:8} {self.title}/{name}  {seconds:.1f} s  {note[:300]}", flush=True)
+        print(f"{result:8} {self.title}/{name}  {seconds:.1f} s  {note[:300]}\n", end="", flush=True)
 
     def finish(self):
         """Prints the summary; 0 if all passed, 1 if any failed or none ran."""
@@ -60,6 +79,14 @@ def check(condition, message):
 def check_equal(got, want, what):
     if got != want:
         raise AssertionError(f"{what}: got {str(got)[:600]!r}, want {str(want)[:600]!r}")
+
+
+def expect(read, wanted, what, deadline_s=90):
+    """Waits until read() returns `wanted`. A failure shows what it returned instead."""
+    try:
+        process.wait_until(lambda: read() == wanted, deadline_s, what, step_s=0.1)
+    except process.DeadlineExceeded:
+        check_equal(read(), wanted, what)
 
 
 def check_contains(text, *parts):

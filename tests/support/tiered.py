@@ -78,7 +78,7 @@ class TieredCluster(cluster.Cluster):
         else:
             self.objects = self.link = StoreDirectory(folder, mount_name)
             store = {"object_store": f"file://{self.link.mount}/store"}
-        super().__init__(folder, nodes, {key: json.dumps(value) for key, value in {**SETTINGS, **store, **(settings or {})}.items()}, data, admin=True)
+        super().__init__(folder, nodes, {key: json.dumps(value) for key, value in {**SETTINGS, **store, **(settings or {})}.items()}, data, admin=True, peers=nodes > 1)
 
     @contextlib.contextmanager
     def store_unavailable(self):

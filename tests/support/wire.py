@@ -16,6 +16,7 @@ INCREMENTAL_ALTER_CONFIGS = 44
 TOPIC_RESOURCE, BROKER_RESOURCE = 2, 4
 CODECS = {0: "none", 1: "gzip", 2: "snappy", 3: "lz4", 4: "zstd"}
 HEADER_BYTES = 61  # of a record batch
+FLUSHED_BYTES = 300_000  # a batch of this size is in a segment at once; a small one takes 10 s
 
 _CRC_TABLE = []
 for _byte in range(256):

@@ -88,7 +88,7 @@ def everything_takes_effect_once_under_kill_9():
 
 @cases.case
 def damaged_files_are_restored_and_http_reaches_the_actor():
-    app = Application(process.workdir("damage"), PROGRAM, 1)
+    app = Application(process.workdir("damage"), PROGRAM, 1, peers=False)
     only, port = app.members[0], app.fresh_port()
     only.admin = f"127.0.0.1:{port}"
     app.write()
@@ -113,7 +113,7 @@ def a_full_disk_under_the_state_stops_only_the_instance():
     unshare = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--mount"]
     if process.run([*unshare, "true"]).returncode != 0:
         raise report.Skip("a mount namespace cannot be created")
-    with Application(process.workdir("full"), PROGRAM, 1) as app:
+    with Application(process.workdir("full"), PROGRAM, 1, peers=False) as app:
         only, argv = app.members[0], app.members[0].argv()
         only.stop()
         only.argv = lambda: [*unshare, "sh", "-c", 'mkdir "$0" && mount -t tmpfs -o size=4m test "$0" && exec "$@"', only.data / "actors", *argv]

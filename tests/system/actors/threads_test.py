@@ -36,7 +36,7 @@ def check_outcome(app, values, dead):
 def overlapping_calls():
     """Results are applied in order, and a retry, an exception and a timeout each concern only their own record."""
     values = ["meet"] * 8 + ["", "busy", "", "throw"] + [""] * 30 + ["hang"] + [""] * 5
-    with Application(process.workdir("calls"), PATIENT, 1) as app:
+    with Application(process.workdir("calls"), PATIENT, 1, peers=False) as app:
         app.apply(CALLER + "handler_timeout_ms = 1500\n")
         app.await_actor("a", "the start")
         app.produce("in", [("x", value) for value in values])
@@ -47,7 +47,7 @@ def overlapping_calls():
 @cases.case
 def merged_inputs_and_queues():
     """Calls also overlap across inputs, and in a queue, where a retry uses no delivery."""
-    with Application(process.workdir("merged"), PATIENT, 1) as app:
+    with Application(process.workdir("merged"), PATIENT, 1, peers=False) as app:
         app.apply('[[topic]]\nname = "other"\n' + CALLER.replace('["in"]', '["in", "other"]'))
         app.await_actor("a", "the start")
         for topic in "in", "other":
@@ -63,7 +63,7 @@ def merged_inputs_and_queues():
 def crashing_call():
     """A call crashes the process while the handler still waits for an earlier record."""
     values = ["slow", "", "boom", ""]
-    with Application(process.workdir("crash"), PATIENT, 1) as app:
+    with Application(process.workdir("crash"), PATIENT, 1, peers=False) as app:
         app.apply(CALLER)
         app.await_actor("a", "the start")
         app.produce("in", [("x", value) for value in values])
@@ -73,11 +73,11 @@ def crashing_call():
         check_outcome(app, values, ["boom"])
 
 
-@cases.case
+@cases.background
 def shared_threads():
     """All instances can block at once, and idle ones give their threads back."""
     instances = 80
-    with Application(process.workdir("shared"), PATIENT, 1) as app:
+    with Application(process.workdir("shared"), PATIENT, 1, peers=False) as app:
         app.apply(topology("gatherer", instances) + f"options = {{ meet = {instances} }}\n")
         status = app.await_actor("a", "all instances", lambda status: status["state"] == "running")
         check(len(status["instances"]) == instances and status["restarts"] == 0, f"the status: {status}")

@@ -363,5 +363,5 @@ def a_closed_pipe_is_no_crash(broker):
 
 if __name__ == "__main__":
     os.environ.pop("TROUPE_SERVER", None)
-    with node.Node(process.workdir("cli"), settings={"admin_listener": "off"}) as started:
+    with node.Node(process.workdir("cli"), settings={"admin_listener": "off", "group_initial_rebalance_delay_ms": 0}) as started:
         main(cases, started)

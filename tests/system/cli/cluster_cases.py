@@ -62,7 +62,7 @@ def first_use_with_one_of_three_nodes_down(broker):
 
 @cases.case
 def offsets_committed_early_survive_their_first_broker(broker):
-    with FirstBrokerOnly(broker.folder / "growing", controllers=1) as nodes:
+    with FirstBrokerOnly(broker.folder / "growing", settings={"group_initial_rebalance_delay_ms": 0}, controllers=1) as nodes:
         nodes.create_topic("orders", replicas=1)
         nodes.run("produce", "orders", input=b"a\n")
         check_equal(consume_in_group(nodes), ["a"], "records")

@@ -56,7 +56,7 @@ def read_describe_and_delete(broker):
     process.wait_until(lambda: count("expired") <= 10, 20, "retention", step_s=0.2)
 
 
-@cases.case
+@cases.background
 def a_single_node_names_its_full_disk_and_frees_space(folder):
     admin = f"127.0.0.1:{process.free_port()}"
     settings = {"journal_file_bytes": "32MiB", "journal_files": 2, "admin_listener": admin, "offsets_topic_num_partitions": 1,

@@ -47,7 +47,7 @@ def ready(member, times=1, deadline_s=30):
     process.wait_until(said, deadline_s, f"{member.name} to be ready")
 
 
-@cases.case
+@cases.background
 def a_node_joins_by_a_seed_and_outlives_it(folder):
     """Three nodes by file, and a fourth that knows the address of one: it takes part in everything, also without that one."""
     with cluster.Cluster(pathlib.Path(folder) / "three") as made:
@@ -125,10 +125,14 @@ def who_may_not_join_is_told_why(folder):
             first.kill()
             check_equal(fourth.launch().process.wait(20), 1, "exit code with a seed of another cluster")
             check("belongs to the cluster" in fourth.log_text(), fourth.log_text()[-1500:])
-        nobody = f"127.0.0.1:{process.free_port()}"
-        with joining(f"{folder}/refused", [nobody], "lonely", 5) as lonely:
-            process.wait_until(lambda: f"Tried: {nobody}: Connection refused" in lonely.log_text(), 20, "a word about the seed")
-            check(lonely.alive(), "it gave up")
+
+
+@cases.background
+def a_node_whose_seed_is_down_says_so_and_waits(folder):
+    nobody = f"127.0.0.1:{process.free_port()}"
+    with joining(f"{folder}/waiting", [nobody], "lonely", 5) as lonely:
+        process.wait_until(lambda: f"Tried: {nobody}: Connection refused" in lonely.log_text(), 20, "a word about the seed")
+        check(lonely.alive(), "it gave up")
 
 
 @cases.case

@@ -46,14 +46,18 @@ def a_killed_node_leaves_its_memory_to_an_heir(broker):
         process.wait_until(lambda: not os.path.exists(f"/proc/{heir}") or not megabytes(heir), 10, "the heir's end")
 
 
+@cases.background
+def impossible_changes_of_the_quorum_are_refused(broker):
+    with node.Node(broker.folder / "only-voter", settings={"admin_listener": "off"}) as single:
+        check("only voter" in single.refused("cluster", "remove-controller", 1), "the last one was removed, or something else is said")
+        check("DUPLICATE_VOTER" in single.refused("cluster", "add-controller", 1), "it votes already")
+        check("VOTER_NOT_FOUND" in single.refused("cluster", "remove-controller", 7), "nobody votes by that number")
+        check("is not replicating" in single.refused("cluster", "add-controller", 7), "nobody follows by that number")
+
+
 @cases.case
 def controllers_are_removed_and_added_back(broker):
     """Also by a node that was restarted in between, and the one that leads."""
-    check("only voter" in broker.refused("cluster", "remove-controller", 1), "the last one was removed, or something else is said")
-    check("DUPLICATE_VOTER" in broker.refused("cluster", "add-controller", 1), "it votes already")
-    check("VOTER_NOT_FOUND" in broker.refused("cluster", "remove-controller", 7), "nobody votes by that number")
-    check("is not replicating" in broker.refused("cluster", "add-controller", 7), "nobody follows by that number")
-
     def quorum():
         found = three.run("cluster", "status", "--json").json["quorum"]
         return found["leader"], [sorted(one["node"] for one in found[kind]) for kind in ("voters", "observers")]

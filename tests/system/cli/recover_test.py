@@ -62,7 +62,7 @@ def watched(made):
     return made
 
 
-@cases.case
+@cases.background
 def one_controller_and_one_broker_survive(folder):
     with watched(cluster.Cluster(folder / "survive", nodes=4, settings=SMALL)) as made:
         n1, n2, n3, n4 = made.members

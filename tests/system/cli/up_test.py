@@ -198,7 +198,7 @@ def once_is_once(folder):
         check_equal(up.code(), 0, "exit code")
 
 
-@cases.case
+@cases.background
 def what_cannot_start_is_given_up_with_its_last_words(folder):
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))

@@ -196,5 +196,6 @@ else:
 
 if __name__ == "__main__":
     folder = process.workdir("groups")
-    with node.broker(folder) if NODES == 1 else cluster.Cluster(folder, NODES) as started:
+    settings = {"group_initial_rebalance_delay_ms": 0, "log_retention_check_interval_ms": 200}
+    with node.broker(folder, settings=settings) if NODES == 1 else cluster.Cluster(folder, NODES, settings) as started:
         main(cases, started)

@@ -21,7 +21,7 @@ from report import Cases, check, check_equal, main  # noqa: E402
 
 NODES = int(os.environ.get("NODES", 1))
 cases = Cases("kcat" if NODES == 1 else f"kcat-{NODES}")
-STOP = ("-e", "-q", "-u")  # end at the end of the partition, quietly, unbuffered
+STOP = ("-e", "-q", "-u", "-Xfetch.wait.max.ms=20")  # end at the end of the partition, quietly, unbuffered, soon
 
 
 def lines(count, seed="line"):
@@ -290,5 +290,6 @@ if NODES > 1:
 
 if __name__ == "__main__":
     folder = process.workdir("kcat")
-    with node.broker(folder) if NODES == 1 else cluster.Cluster(folder, NODES) as started:
+    settings = {"log_retention_check_interval_ms": 200}
+    with node.broker(folder, settings=settings) if NODES == 1 else cluster.Cluster(folder, NODES, settings) as started:
         main(cases, started)

@@ -3,6 +3,7 @@ import shutil
 import time
 
 import process
+import wire
 from linked import Link, records, single_node, values
 from report import Cases, check, check_contains, check_equal, main
 
@@ -41,7 +42,7 @@ def a_missed_tombstone_is_replaced_in_place(primary, standby):
     primary.run("produce", "table", "--input-format", "json", input=b'{"key": "erased", "value": null}\n')
 
     def is_removed():
-        put(primary, "table", "roll=1")
+        put(primary, "table", "roll=" + "1" * wire.FLUSHED_BYTES)
         return all(record["key"] != "erased" for record in records(primary, "table"))
     process.wait_until(is_removed, 60, "compaction of the source", step_s=0.1)
     link("resume")

@@ -76,7 +76,7 @@ class Operator:
 
 def packaged(nodes, **settings):
     folder = pathlib.Path(process.workdir("disaster"))
-    return cluster.Cluster(folder, nodes, SMALL | settings, data=[folder / f"lib/n{number}" for number in range(1, nodes + 1)])
+    return cluster.Cluster(folder, nodes, SMALL | settings, data=[folder / f"lib/n{number}" for number in range(1, nodes + 1)], peers=nodes > 1)
 
 
 def wipe(member):
@@ -111,9 +111,6 @@ def restoring_from_the_object_store():
 def a_single_node_from_its_archive():
     registry = Registry(process.free_port())
     brokers = packaged(1, schema_registry_listener=f'"127.0.0.1:{registry.port}"')
-    brokers.members[0].entry = lambda: f'[[node]]\nname = "n1"\nlisten = "{brokers.address}"\nadmin_listener = "off"\n' \
-                                       f'data_directory = "{brokers.members[0].data}"\n'
-    brokers.write()
     with brokers:
         operator = Operator(brokers)
         operator.run(f"echo saved | troupe produce {brokers.create_topic('orders', replicas=1)}")

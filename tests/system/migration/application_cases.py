@@ -6,8 +6,8 @@ import subprocess
 
 import process
 from kafka_sources import java, output_of
-from linking import PATIENCE_S, Destination, expect, records, write
-from report import Cases, check, check_equal
+from linking import PATIENCE_S, Destination, records, write
+from report import Cases, check, check_equal, expect
 
 cases = Cases("applications")
 WORDS = ("north", "south", "west")

@@ -4,8 +4,8 @@ import shutil
 import node
 import process
 import transaction_wire
-from linking import SMALL, Destination, expect, findings, numbered, report_of, write
-from report import Cases, check, check_contains, check_equal, main
+from linking import SMALL, Destination, findings, numbered, report_of, write
+from report import Cases, check, check_contains, check_equal, expect, main
 
 cases = Cases("migration")
 

@@ -9,8 +9,8 @@ import process
 import share_wire
 import wire
 from kafka_sources import java, output_of
-from linking import PATIENCE_S, Destination, bounds, expect, leader_epoch, numbered, write
-from report import Cases, check, check_equal
+from linking import PATIENCE_S, Destination, bounds, leader_epoch, numbered, write
+from report import Cases, check, check_equal, expect
 
 cases = Cases("groups")
 

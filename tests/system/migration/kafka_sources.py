@@ -8,8 +8,8 @@ import node
 import process
 import tls_files
 from commands import run
-from linking import PATIENCE_S, SMALL, expect, leader_epoch, properties
-from report import check
+from linking import PATIENCE_S, SMALL, leader_epoch, properties
+from report import check, expect
 
 HERE = pathlib.Path(__file__).resolve().parent
 JVM = ["-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.net.preferIPv4Stack=true"]

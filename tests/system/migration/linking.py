@@ -6,7 +6,7 @@ import cluster
 import linked
 import process
 import wire
-from report import check, check_equal
+from report import check, check_equal, expect
 
 SMALL = {"offsets_topic_num_partitions": 1, "transaction_state_log_num_partitions": 1, "group_initial_rebalance_delay_ms": 0}
 LEVELS = ("read_uncommitted", "read_committed")
@@ -22,13 +22,6 @@ def report_of(brokers, *arguments):
     done = brokers.run(*arguments, "--json", code=None)
     check(done.out.startswith("{"), f"troupe {arguments}: exit {done.returncode}: {done.text[-1500:]}")
     return done.returncode, done.rows[0]
-
-
-def expect(read, wanted, what):
-    try:
-        process.wait_until(lambda: read() == wanted, PATIENCE_S, what, step_s=0.1)
-    except process.DeadlineExceeded:
-        check_equal(read(), wanted, what)
 
 
 def write(brokers, topic, lines, *options, partition=0):
@@ -81,7 +74,7 @@ class Destination(cluster.Cluster):
 
     def __init__(self, nodes=1, **settings):
         folder = pathlib.Path(process.workdir("destination"))
-        super().__init__(folder, nodes, {**SMALL, "link_config_directory": f'"{folder}"', **settings})
+        super().__init__(folder, nodes, {**SMALL, "link_config_directory": f'"{folder}"', **settings}, peers=nodes > 1)
 
     def login_file(self, name, login):
         (self.folder / name).write_text(properties(login))

@@ -4,8 +4,8 @@ import time
 import confluent_kafka
 import kafka_sources
 import wire
-from linking import PATIENCE_S, Destination, bounds, check_same_records, expect, findings, numbered, records, values, write
-from report import Cases, check, check_contains, check_equal
+from linking import PATIENCE_S, Destination, bounds, check_same_records, findings, numbered, records, values, write
+from report import Cases, check, check_contains, check_equal, expect
 
 cases = Cases("records")
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")

@@ -4,8 +4,8 @@ import json
 import guide
 import identity_provider
 import node
-from linking import Destination, check_same_records, expect, findings, numbered, write
-from report import Cases, check, check_contains, check_equal
+from linking import Destination, check_same_records, findings, numbered, write
+from report import Cases, check, check_contains, check_equal, expect
 
 cases = Cases("security")
 

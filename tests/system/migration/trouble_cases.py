@@ -3,9 +3,9 @@ import shutil
 
 import process
 from kafka_sources import Source
-from linking import Destination, bounds, check_same_records, expect, numbered, records, values, write
+from linking import Destination, bounds, check_same_records, numbered, records, values, write
 from record_cases import COMPACTED, compact
-from report import Cases, check, check_contains, check_equal
+from report import Cases, check, check_contains, check_equal, expect
 
 cases = Cases("trouble")
 
@@ -13,7 +13,7 @@ cases = Cases("trouble")
 def repair(link, source, topic):
     link("repair", "--yes")
     link.catch_up()
-    return check_same_records(source, link.destination, topic)[0]
+    return check_same_records(source, link.target, topic)[0]
 
 
 @cases.case

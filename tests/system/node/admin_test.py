@@ -244,8 +244,13 @@ def ten_megabytes_of_headers(admin):
     check_equal(admin.get("/health")[0], 200, "afterwards")
 
 
-@cases.case
-def a_byte_a_second(admin):
+@cases.background
+def a_byte_a_second(_):
+    with Admin(process.workdir("admin-slow")) as admin:
+        send_a_byte_a_second(admin)
+
+
+def send_a_byte_a_second(admin):
     began = time.monotonic()
     s = admin.raw()
     try:

@@ -9,6 +9,7 @@ import zlib
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import process  # noqa: E402
+import wire  # noqa: E402
 from cluster import Cluster  # noqa: E402
 from report import Cases, check_contains, check_equal, main  # noqa: E402
 
@@ -75,12 +76,13 @@ def recovered_replicated_and_repaired(cluster):
 def compressed_and_compacted(cluster):
     topic = cluster.create_topic("compacted", configs={**UNLIMITED, "cleanup.policy": "compact", "segment.ms": "1",
                                                        "min.cleanable.dirty.ratio": "0"})
+    last = "x" * wire.FLUSHED_BYTES
     kept = noise(10 * MIB) + b"x" * (70 * MIB)
     cluster.run("produce", topic, "-k", ":", "--compression", "zstd", "--batch-size", "99MiB",
             "--linger", "60s", input=b"a:old\nb:" + kept)
     cluster.produce(topic, ["a:new"], "-k", ":")
-    cluster.produce(topic, ["c:last"], "-k", ":")
-    process.wait_until(lambda: stored(cluster, topic) == digest([kept, b"new", b"last"]), 90, "compaction", 3)
+    cluster.produce(topic, ["c:" + last], "-k", ":")
+    process.wait_until(lambda: stored(cluster, topic) == digest([kept, b"new", last.encode()]), 90, "compaction", 1)
 
 
 @cases.case
@@ -90,6 +92,6 @@ def beyond_the_request_limit(cluster):
 
 
 if __name__ == "__main__":
-    settings = {"journal_file_bytes": '"32MiB"', "journal_files": 2, "cache_bytes": '"1MiB"'}
+    settings = {"journal_file_bytes": '"32MiB"', "journal_files": 2, "cache_bytes": '"1MiB"', "log_retention_check_interval_ms": 500}
     with Cluster(process.workdir("large-batches"), settings=settings) as started:
         main(cases, started)

@@ -66,7 +66,7 @@ def kcat_round_trips_over_each_protocol():
             properties = secure_node.client_properties(protocol, one.authority, mechanism)
             kcat = ["kcat", "-b", f"127.0.0.1:{port}", "-t", one.create_topic(protocol), *(f"-X{k}={v}" for k, v in properties.items())]
             check_equal(process.run([*kcat, "-P"], input=data).returncode, 0, protocol)
-            check(process.run([*kcat, "-C", "-e", "-q"]).stdout == data, f"{protocol}: the records differ")
+            check(process.run([*kcat, "-C", "-e", "-q", "-Xfetch.wait.max.ms=20"]).stdout == data, f"{protocol}: the records differ")
         with one.connect_to("SSL") as late_reader:  # more than the socket's buffers take
             sent = [late_reader.send(wire.FETCH, 4, wire.fetch_body("SSL", 0, 0, max_bytes=1 << 25)) for _ in range(3)]
             check(is_served(one.connect_to, "SSL"), "another client")
@@ -142,7 +142,7 @@ def a_node_and_the_command_line_read_java_stores():
                                 one.folder / "client.properties")
 
 
-@cases.case
+@cases.background
 def a_renewal_waits_until_it_is_valid_and_shows_in_the_metrics():
     with SecureNode(admin_listener=f"127.0.0.1:{process.free_port()}") as one:
         def days_left():
@@ -150,10 +150,10 @@ def a_renewal_waits_until_it_is_valid_and_shows_in_the_metrics():
             return [round((float(value) - time.time()) / 86_400) for value in found]
 
         check_equal(days_left(), [60, 60], "days")
-        one.authority.postdate(one.certificate, time.time() + 5, days=90)
+        one.authority.postdate(one.certificate, time.time() + 10, days=90)
         check_logged_once(one, "listener SSL is not yet valid")
         check(is_served(one.connect_to, "SSL"), "the previous certificate")
-        process.wait_until(lambda: days_left() == [90, 90], 20, "the renewal", 0.2)
+        process.wait_until(lambda: days_left() == [90, 90], 30, "the renewal", 0.2)
         check(is_served(one.connect_to, "SSL"), "the renewed certificate")
 
 

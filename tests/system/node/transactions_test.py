@@ -7,7 +7,7 @@ import node
 import process
 import released
 import wire
-from report import Cases, check, check_equal, main
+from report import Cases, check, check_equal, expect, main
 from transaction_wire import CONTROL, TRANSACTIONAL, Producer
 
 cases = Cases("transactions")
@@ -27,10 +27,7 @@ def read_committed(broker, topic):
 
 
 def await_read(broker, topic, expected):
-    try:
-        process.wait_until(lambda: read_committed(broker, topic) == expected, 30, "the expected records", step_s=0.05)
-    except process.DeadlineExceeded:
-        check_equal(read_committed(broker, topic), expected, "a read_committed fetch")
+    expect(lambda: read_committed(broker, topic), expected, "a read_committed fetch", 30)
 
 
 def stable_offset(broker, topic, timestamp):
@@ -130,10 +127,9 @@ def compaction_removes_aborted_records_and_old_markers(broker):
     producer = Producer(broker, broker.create_topic("compacted", configs=configs)).run(True, False, True)
 
     def is_compacted():
-        # A large batch rolls and flushes the log at once.
-        check_equal((producer.add(), producer.produce(b"x" * 300_000), producer.end(False)), (0, 0, 0), "an abort")
+        check_equal((producer.add(), producer.produce(b"x" * wire.FLUSHED_BYTES), producer.end(False)), (0, 0, 0), "an abort")
         return read_committed(broker, "compacted")[3][:2] == [4, 5]
-    process.wait_until(is_compacted, 60, "only the last committed record and its marker to be left", step_s=0.7)
+    process.wait_until(is_compacted, 60, "only the last committed record and its marker to be left", step_s=0.3)
     check(2 not in read_committed(broker, "compacted")[2], "an aborted transaction is listed after its marker was removed")
 
 
@@ -153,7 +149,11 @@ def a_marker_that_was_corrupt_at_recovery_counts_after_its_repair(broker):
         lose_checkpoint(victim)
         victim.start()
         process.wait_until(lambda: "rebuilt the transaction index" in victim.log_text(), 60, "the rescan", step_s=0.1)
-        process.wait_until(lambda: nodes.leaders("t")[0] == victim.node_id, 60, "the preferred leader", step_s=0.2)
+
+        def leads():
+            nodes.run("cluster", "elect-leaders", "t", code=None)
+            return nodes.leaders("t")[0] == victim.node_id
+        process.wait_until(leads, 60, "the preferred leader", step_s=0.2)
         await_read(nodes, "t", (4, 4, [0], [0, 1, 2, 3]))
 
 
@@ -167,7 +167,7 @@ def every_replica_describes_its_producers(broker):
                 r = connection.call(DESCRIBE_PRODUCERS, 0, b"\0\2\2t\2" + struct.pack(">ibb", 0, 0, 0))
             r.take(13)
             return r.number("h"), struct.pack(">q", producer.identity[0]) in r.data
-        check_equal(sorted(map(described, nodes.members)), [(0, True), (0, True), (6, False)], "two replicas and another broker")
+        expect(lambda: sorted(map(described, nodes.members)), [(0, True), (0, True), (6, False)], "two replicas and another broker")
 
 
 @cases.case
@@ -183,5 +183,5 @@ def data_of_the_first_release_needs_the_upgrade(_):
 
 
 if __name__ == "__main__":
-    with node.Node(process.workdir("transactions"), settings={**SETTINGS, "admin_listener": "off"}) as shared:
+    with node.Node(process.workdir("transactions"), settings={**SETTINGS, "admin_listener": "off", "log_retention_check_interval_ms": 200}) as shared:
         main(cases, shared)

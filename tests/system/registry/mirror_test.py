@@ -33,7 +33,7 @@ def is_served_as_it_grows_and_writable_after_promotion():
         write_schema(source, "orders-value", 1, 41, avro_record("a"))
 
         def has_gap():
-            write(source, "NOOP", {"n": 1})
+            write(source, "NOOP", {"n": "x" * wire.FLUSHED_BYTES})
             with source.connect() as connection:
                 return [batch.base_offset for batch in connection.fetch_all(TOPIC, 0)][1] > 1
         process.wait_until(has_gap, 30, "compaction of the source", step_s=0.1)

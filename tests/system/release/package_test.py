@@ -2,6 +2,7 @@
 
   package_test.py PREFIX WORK_DIRECTORY CMAKE [CMAKE_ARGUMENT ...]
 """
+import filecmp
 import functools
 import pathlib
 import shutil
@@ -25,10 +26,21 @@ def files_and_targets():
     return surface.check_superset("package", surface.package(PREFIX))
 
 
+def drop_unchanged(examples, release):
+    """An example that the next release has unchanged is built and run with that one."""
+    for following in released.RELEASES[released.RELEASES.index(release) + 1:][:1]:
+        later = released.unpack("sources", following) / "examples"
+        for source in list(examples.glob("*.cpp")):
+            names = [file.name for file in examples.glob(f"{source.stem}.*")]
+            if filecmp.cmpfiles(examples, later, names, shallow=False)[0] == names:
+                source.unlink()
+
+
 def examples_build(release):
     work = WORK / release  # a fixed path, for the compiler cache
     shutil.rmtree(work, ignore_errors=True)
     shutil.copytree(released.unpack("sources", release), work)
+    drop_unchanged(work / "examples", release)
     run(CMAKE, *CMAKE_ARGUMENTS, "-S", pathlib.Path(__file__).parent / "examples", "-B", work / "build", f"-DCMAKE_PREFIX_PATH={PREFIX}",
         f"-DEXAMPLES={work / 'examples'}", f"-DRELEASE={release.removesuffix('.0')}", deadline_s=550)
     run(CMAKE, "--build", work / "build", "--parallel", 1, deadline_s=550)  # ctest runs other tests beside this one
@@ -40,7 +52,8 @@ def examples_run(release):
     checkers = dict.fromkeys(("hello", "embedded_node", "realtime_analytics", "test_your_actor", *later), work)
     checkers["log_aggregation"] = node.ROOT  # the first release's checker may rotate a file before the program has opened it
     for example, tree in checkers.items():
-        run(sys.executable, tree / "examples/check.py", example, work / "build", PREFIX / "bin/troupe", deadline_s=550)
+        if any(work.glob(f"examples/{example}*.cpp")):
+            run(sys.executable, tree / "examples/check.py", example, work / "build", PREFIX / "bin/troupe", deadline_s=550)
 
 
 for version in released.RELEASES:

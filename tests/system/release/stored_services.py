@@ -68,7 +68,7 @@ def check_store(broker):
 def check_link(broker):
     first = released.nodes_of(broker)[0]
     with released.link_source(broker) as source:
-        first.command("link", "alter", "old", "--source", source.address)
+        first.command("link", "alter", "old", "--source", source.address, "--sync-interval", "100ms")
         source.produce("shipments", ["three"])
         first.command("link", "promote", "old")
     first.produce("shipments", ["four"])

@@ -54,7 +54,9 @@ def populate(broker):
 
 
 def observe_topic(one, topic):
-    records = one.kcat("-C", "-t", topic["topic"], "-e", "-q", "-X", "check.crcs=true", "-X", "fetch.wait.max.ms=10",
+    # Unlike "beginning", offset 0 needs no ListOffsets, for which librdkafka often waits 500 ms.
+    start = "beginning" if any(p["first_offset"] for p in topic["partitions"]) else 0
+    records = one.kcat("-C", "-t", topic["topic"], "-o", start, "-e", "-q", "-X", "check.crcs=true", "-X", "fetch.wait.max.ms=10",
                    "-f", "%p %o %T %K %k %S %s %h\n").stdout.splitlines()
     return {"id": topic["id"], "records": len(records), "sha256": hashlib.sha256(b"\n".join(sorted(records))).hexdigest(),
             "partitions": [[p[key] for key in ("partition", "replicas", "first_offset", "end_offset")] for p in topic["partitions"]],

@@ -1,4 +1,5 @@
 """What scripts and programs can rely on, as lines of text. data/RELEASE/PART.txt holds a release's; none may disappear."""
+import functools
 import json
 import re
 
@@ -106,9 +107,14 @@ def flags(*command):
         yield from flags(*command, subcommand)
 
 
+@functools.cache
+def all_flags():
+    return list(flags())
+
+
 def command_line(release):
     """Commands, flags and options, and the commands that need no node."""
-    yield from flags()
+    yield from all_flags()
     for row in troupe("config", "list", "--json").rows:
         yield "option of a {of}: {name} ({unit})".format(**row)
     folder = released.unpack("sources", release)

@@ -129,7 +129,7 @@ def an_actor_gets_one_verdict_wherever_the_leader_is(made):
     made.admin("produce", "in", "--key-separator=:", input="".join(f"{i}:{i}\n" for i in range(30)).encode())
 
     def copied():
-        return {int(line) for line in process.run(["kcat", "-F", made.folder / "kcat.conf", "-Ceq", "-t", "out"]).stdout.split()}
+        return {int(line) for line in process.run(["kcat", "-F", made.folder / "kcat.conf", "-Ceq", "-Xfetch.wait.max.ms=20", "-t", "out"]).stdout.split()}
     process.wait_until(lambda: "authoriz" in made.admin("actor", "describe", "copier").out.lower(), 30, "the actor's error", step_s=0.5)
     check_equal(copied(), set(), "records without Write")
     made.admin("acl", "add", "--user=copier", "--topic=out", "--operation=write")

@@ -52,8 +52,9 @@ def properties_files_in_other_forms(provider):
         check("check its password" in produce(broker, one, text + "wrong"), "a wrong store password")
 
 
-@cases.case
-def oauth_fails_closed_and_follows_key_rotation(provider):
+@cases.background
+def oauth_fails_closed_and_follows_key_rotation(_):
+    provider = IdentityProvider()
     provider.is_available = False
     with login_node(provider) as broker:
         token = provider.token(USER)
@@ -65,6 +66,10 @@ def oauth_fails_closed_and_follows_key_rotation(provider):
         process.wait_until(lambda: with_token(broker, provider.token(USER)) == "ok", 30, "the new key", step_s=1)
         check("uthentication failed" in with_token(broker, token), "a token of the withdrawn key")
         check_equal(broker.log_text().count("cannot load the JWKS"), 1, "log lines")
+
+
+@cases.case
+def oauth_keys_can_come_from_a_file(provider):
     keys = provider.key.with_name("jwks.json")
     keys.write_text(json.dumps({"keys": [provider.jwk]}))
     with login_node(provider, sasl_oauthbearer_jwks_endpoint_url=f"file://{keys}") as broker:

@@ -42,7 +42,7 @@ class StoreCluster(cluster.Cluster):
         self.store, self.url = store, f"file://{store}"
         super().__init__(process.workdir("cluster"), nodes, {
             **({"object_store": f'"{self.url}"'} if store else {}), "remote_upload_interval_ms": 200, "offsets_topic_num_partitions": 2,
-            "transaction_state_log_num_partitions": 1, "log_retention_check_interval_ms": 200, "group_initial_rebalance_delay_ms": 0, **settings}, program=program)
+            "transaction_state_log_num_partitions": 1, "log_retention_check_interval_ms": 200, "group_initial_rebalance_delay_ms": 0, **settings}, program=program, peers=nodes > 1)
 
     def json(self, *arguments, **options):
         return self.command(*arguments, **options)[0]

@@ -15,7 +15,7 @@ for scenario in SCENARIOS:
     cases.case(scenario)
 
 
-@cases.case
+@cases.background
 def brokers_that_do_not_share_the_directory_keep_their_segments(_):
     brokers = tiered.TieredCluster(process.workdir("unshared"))
     brokers.members[2].env["TROUPE_OBJECT_STORE"] = f"file://{brokers.folder}/private"

@@ -115,7 +115,7 @@ def two_histories_are_both_kept():
         check_equal(values(older, "prices"), list(range(20)), "the topic that nothing was appended to")
 
 
-@cases.case
+@cases.background
 def a_clone_removes_nothing_and_both_say_so():
     store = new_store()
     with StoreCluster(store) as production:
