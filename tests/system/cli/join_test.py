@@ -58,13 +58,17 @@ def a_node_joins_by_a_seed_and_outlives_it(folder):
         def partition():
             leader, in_sync = made.ask(lambda c: c.in_sync("moved"), of=others)[0]
             return leader, sorted(in_sync)
+
+        def is_elected():
+            made.run("cluster", "elect-leaders", "moved", code=None)  # the automatic election takes 10 s; see below
+            return partition() == (4, [2, 3, 4])
         with joining(f"{folder}/outlives", [nobody, peer_address(seed)]) as fourth:
             ready(fourth)
             check(f"no connection with the seed {nobody}" in fourth.log_text(), "the seed that is not there is not named")
             shown = view_of(seed.address)["brokers"]
             check_equal([(b["node"], b["fenced"]) for b in shown], [(n, False) for n in (1, 2, 3, 4)], "brokers")
             check_equal(made.ask(lambda c: c.reassign("moved", 0, [4, 2, 3])), 0, "error of the reassignment")
-            process.wait_until(lambda: partition() == (4, [2, 3, 4]), 30, "the node that joined to be in sync and to lead")
+            process.wait_until(is_elected, 30, "the node that joined to be in sync and to lead", step_s=0.1)
             seed.kill()
             process.wait_until(lambda: made.ask(lambda c: len(c.metadata([])[0]), of=others) == 3, 20, "the seed to be fenced")
             with fourth.connect() as c:

@@ -2,6 +2,7 @@
 
 Run alone: TROUPE_BIN=build/release/troupe [NODES=3] tests/system/clients/groups_test.py [part of a case's name ...]
 """
+import concurrent.futures
 import contextlib
 import os
 import pathlib
@@ -137,15 +138,20 @@ def commits_do_not_pile_up(broker):
             with contextlib.suppress(FileNotFoundError):  # replaced in this moment
                 total += file.stat().st_size
         return total
-    for times in (1500, 3000, 4500):
+
+    def commit(partition):
         with broker.connect() as c:
-            for offset in range(times - 1500, times):
-                check_equal(c.commit_offset("by hand", topic, 0, offset, "why " * 1000), 0, f"commit of {offset}")
+            for offset in range(times - 375, times):
+                check_equal(c.commit_offset("by hand", topic, partition, offset, "why " * 1000), 0, f"commit of {offset}")
+    for times in (375, 750, 1125):
+        with concurrent.futures.ThreadPoolExecutor(PARTITIONS) as pool:  # their commits share syncs
+            list(pool.map(commit, range(PARTITIONS)))
         process.wait_until(lambda: stored() < 6 << 20, 60, "18 MB of commits in less than 6 MiB")
         broker.kill()
         broker.start()
         with broker.connect() as c:
-            process.wait_until(lambda: c.committed_offset("by hand", topic, 0) == (0, times - 1), 20, "the last commit")
+            process.wait_until(lambda: all(c.committed_offset("by hand", topic, p) == (0, times - 1) for p in range(PARTITIONS)), 20,
+                               "the last commits")
     send(broker, topic, numbers(8, 16))
     check_equal(sorted(read(broker, "often", topic, 8)), numbers(8, 16), "only what is new")
 
