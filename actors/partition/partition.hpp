@@ -70,7 +70,7 @@ public:
   void on_proposal(const isr_answered& message);
   void on_cut(const cut_done& message) { on_truncation(truncation_.on_cut(message)); }
   void on_rot(const rot_found& message) { tell_repair(&segment_repair::on_corruption, message); }
-  void on_repair_fetch(const repair_asked& message) { repair_.serve(message); }
+  void on_repair_fetch(const repair_asked& message) { repair_.serve(message, truncation_.active()); }
   void on_repair(const repair_answered& message) { tell_repair(&segment_repair::on_response, message); }
   void on_patch(const patch_done& message) { tell_repair(&segment_repair::on_patch, message); }
   void on_late_repair(const repair_late& message) { tell_repair(&segment_repair::on_timeout, message); }
@@ -121,7 +121,7 @@ private:
 
   // Each component refers only to those above it.
   partition_context context_;
-  local_replica replica_{context_};
+  local_replica replica_{context_, local_replica::plain{}};
   consumer_reads reads_{context_, replica_};
   segment_repair repair_{context_, replica_};
   log_truncation truncation_{context_, replica_, repair_};
@@ -146,3 +146,11 @@ partition_internal spawn_partition(caf::actor_system& system, partition_environm
                                    std::shared_ptr<partition_start> from);
 
 } // namespace troupe
+
+// --- only for programs written against 0.3.0: what this header included then ---
+#ifndef TROUPE_PARTITION_CORE
+#include "actors/partition/features/caching/write_cache.hpp"
+#include "actors/partition/features/mirror/mirror_appends.hpp"
+#include "actors/partition/features/schemas/schema_verifier.hpp"
+#include "actors/partition/features/tiering/partition_tier.hpp"
+#endif

@@ -25,8 +25,14 @@
 namespace troupe {
 
 class cached_topics;
+class mirror_appends;
 class schema_id_source;
+struct mirror_request;
 struct tier_service;
+namespace tier {
+struct manifest;
+struct remote_log;
+} // namespace tier
 
 /// What a partition needs of its node.
 struct partition_environment {
@@ -130,3 +136,9 @@ inline errc check_leader_epoch(leader_epoch asked, leader_epoch own) {
 }
 
 } // namespace troupe
+
+// --- only for programs written against 0.3.0: what this header included then ---
+#ifndef TROUPE_PARTITION_CORE
+#include "actors/tier/tier_service.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
+#endif

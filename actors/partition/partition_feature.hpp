@@ -29,7 +29,7 @@ struct partition_parts {
 /// Each default is what a plain topic does.
 class partition_feature {
 public:
-  explicit partition_feature(const partition_parts& parts) : parts_(parts) {}
+  partition_feature() = default;
   partition_feature(const partition_feature&) = delete;
   partition_feature& operator=(const partition_feature&) = delete;
   virtual ~partition_feature() = default;
@@ -68,9 +68,6 @@ public:
   /// Only in a leader. To go on with an append later, call leader_role::admit() with the next stage.
   virtual bool takes_append(append_request& /*request*/) { return false; }
   virtual bool takes_deletion(const delete_records_request& /*request*/) { return false; }
-
-protected:
-  const partition_parts parts_;
 };
 
 /// The features of one partition, in a fixed order; none for a plain topic. A feature joins when the metadata or the
@@ -83,6 +80,8 @@ public:
   void join_wanted(const partition_parts& parts);
   /// A message that only one feature knows. That feature joins if it has not yet.
   void deliver(const partition_parts& parts, mirror_request& request);
+  /// Instead of all the above, outside a partition actor.
+  void add(std::unique_ptr<partition_feature> feature) { slots_.push_back(std::move(feature)); }
 
   template <class Hook, class... Arguments>
   void each(Hook hook, Arguments&&... arguments) {

@@ -1,7 +1,7 @@
 // The list of a partition's features.
 #include "actors/partition/features/caching/write_cache.hpp"
 #include "actors/partition/features/mirror/mirror_feature.hpp"
-#include "actors/partition/features/schemas/schema_verifier.hpp"
+#include "actors/partition/features/schemas/schema_feature.hpp"
 #include "actors/partition/features/tiering/partition_tier.hpp"
 
 namespace troupe {
@@ -33,7 +33,7 @@ void partition_features::join_wanted(const partition_parts& parts) {
   if (mirror_feature::is_wanted(parts.context))
     join<mirror_feature>(slot::mirror, parts);
   if (schema_verifier::is_wanted(parts.context))
-    join<schema_verifier>(slot::schemas, parts);
+    join<schema_feature>(slot::schemas, parts);
 }
 
 void partition_features::deliver(const partition_parts& parts, mirror_request& request) {

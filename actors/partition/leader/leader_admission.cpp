@@ -8,7 +8,7 @@
 
 namespace troupe {
 
-void leader_role::admit(append_request& request, admission_stage from, coordinator::producer_identity verified) {
+void leader_role::admit(append_request& request, admission_stage from) {
   switch (from) {
   case admission_stage::features:
     if (features_.any(&partition_feature::takes_append, request))
@@ -22,7 +22,7 @@ void leader_role::admit(append_request& request, admission_stage from, coordinat
     }
     [[fallthrough]];
   case admission_stage::transaction:
-    if (!verifier_.admit(request, verified))
+    if (!verifier_.admit(request))
       return;
   }
   if (auto outcome = appends_.append(request); outcome.appended)
@@ -40,9 +40,7 @@ void leader_role::append_held() {
 }
 
 void leader_role::on_verified(const transaction_reply& reply) {
-  auto released = verifier_.on_reply(reply);
-  for (auto& request : released.requests)
-    admit(request, admission_stage::transaction, released.verified);
+  verifier_.on_reply(reply, [this](append_request& request) { admit(request, admission_stage::transaction); });
 }
 
 void leader_role::fence_coordinator() {

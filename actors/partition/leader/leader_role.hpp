@@ -41,8 +41,8 @@ public:
   // --- clients ---
 
   void append(append_request& request) { admit(request, admission_stage::features); }
-  /// Takes the request through the stages from `from` on, and appends it. `verified`: see transaction_verifier.
-  void admit(append_request& request, admission_stage from, coordinator::producer_identity verified = {});
+  /// Takes the request through the stages from `from` on, and appends it.
+  void admit(append_request& request, admission_stage from);
   void on_verified(const transaction_reply& reply);
   /// Refuses the held writes of the partition's coordinator: its successor loads only what is in the log by now.
   void fence_coordinator();
@@ -102,6 +102,15 @@ private:
   std::vector<append_request> held_; ///< until enough replicas are in sync, or it seems that there will not be
   offset shared_end_ = no_offset;    ///< what the followers were last told by share_replicated_end()
   std::vector<deletion> deletions_;  ///< not durable yet on all replicas that may lead
+
+  // --- only for programs written against 0.3.0: see features/released_members.cpp ---
+  partition_features own_features_;
+  mirror_appends* mirror_ = nullptr;
+
+public:
+  /// A leader that brings its own schema validation. append_mirrored() needs this constructor.
+  leader_role(const partition_context& context, local_replica& replica, consumer_reads& reads, bool resumes);
+  void append_mirrored(mirror_request& request);
 };
 
 } // namespace troupe

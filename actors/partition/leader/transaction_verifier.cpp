@@ -28,7 +28,7 @@ error verification_error(errc code) {
 
 } // namespace
 
-bool transaction_verifier::admit(append_request& request, coordinator::producer_identity verified) {
+bool transaction_verifier::admit(append_request& request) {
   auto view = record::batch_view::parse(request.batch.view());
   if (!view || !view->is_transactional() || !view->has_producer_id())
     return true;
@@ -40,7 +40,7 @@ bool transaction_verifier::admit(append_request& request, coordinator::producer_
   }
   if (waiting != pending_.end())
     waiting->second.held.push_back(std::move(request));
-  else if (!needs_verification(storage::facts_of(*view), verified))
+  else if (!needs_verification(storage::facts_of(*view)))
     return true;
   else if (request.transactional_id.empty() || !context_.environment.transactions)
     appends_.refuse_unverified(request, {errc::invalid_record, "a transactional batch needs a transactional id"});
@@ -49,11 +49,10 @@ bool transaction_verifier::admit(append_request& request, coordinator::producer_
   return false;
 }
 
-bool transaction_verifier::needs_verification(const storage::batch_facts& batch,
-                                              coordinator::producer_identity verified) const {
+bool transaction_verifier::needs_verification(const storage::batch_facts& batch) const {
   auto* open = replica_.log().transactions().find_open(batch.producer);
   if ((open && open->epoch == batch.producer_epoch)
-      || verified == coordinator::producer_identity{batch.producer, batch.producer_epoch})
+      || verified_ == coordinator::producer_identity{batch.producer, batch.producer_epoch})
     return false;
   auto verdict = replica_.log().check_producer(batch);
   return verdict && !*verdict; // neither refused nor a duplicate
@@ -68,21 +67,24 @@ void transaction_verifier::start(append_request& request, coordinator::producer_
   started.held.push_back(std::move(request));
 }
 
-transaction_verifier::release transaction_verifier::on_reply(const transaction_reply& reply) {
+void transaction_verifier::on_reply(const transaction_reply& reply,
+                                    const std::function<void(append_request&)>& append) {
   auto found = pending_.find(producer_id{static_cast<std::int64_t>(reply.tag.request)});
   if (found == pending_.end() || found->second.round != reply.tag.part)
-    return {};
+    return;
   auto done = std::move(pending_.extract(found).mapped());
   auto code = reply.code;
   auto* known = replica_.log().producers().find(done.producer.id);
   if (code == errc::none && known && reply.what.coordinator_epoch < known->coordinator_epoch)
     code = errc::not_coordinator; // a deposed coordinator does not know that the transaction has ended
-  if (code == errc::none)
-    return {std::move(done.held), done.saw_marker ? coordinator::producer_identity{} : done.producer};
-  // Only the first was asked about; the others may be of a later transaction, and are retried.
+  if (code == errc::none && !done.saw_marker)
+    verified_ = done.producer;
   for (auto& request : done.held)
-    appends_.refuse_unverified(request, verification_error(&request == done.held.data() ? code : errc::busy));
-  return {};
+    if (code == errc::none)
+      append(request);
+    else // only the first was asked about; the others may be of a later transaction, and are retried
+      appends_.refuse_unverified(request, verification_error(&request == done.held.data() ? code : errc::busy));
+  verified_ = {};
 }
 
 void transaction_verifier::expire() {

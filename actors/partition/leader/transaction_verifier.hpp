@@ -6,6 +6,7 @@
 
 #include "actors/partition/leader/leader_appends.hpp"
 
+#include <functional>
 #include <map>
 
 namespace troupe {
@@ -15,17 +16,10 @@ public:
   transaction_verifier(const partition_context& context, const local_replica& replica, leader_appends& appends)
       : context_(context), replica_(replica), appends_(appends) {}
 
-  /// Requests that go through admit() again, with `verified`.
-  struct release {
-    std::vector<append_request> requests;
-    coordinator::producer_identity verified;
-  };
-
-  /// For every request, directly before it is appended. False: it is held, or was refused. The producer `verified`
-  /// needs no verification.
-  bool admit(append_request& request, coordinator::producer_identity verified = {});
-  /// Refuses the held requests, or releases them.
-  [[nodiscard]] release on_reply(const transaction_reply& reply);
+  /// For every request, directly before it is appended. False: it is held, or was refused.
+  bool admit(append_request& request);
+  /// Refuses the held requests, or hands them to `append`, which calls admit() again.
+  void on_reply(const transaction_reply& reply, const std::function<void(append_request&)>& append);
   /// Refuses what has waited too long.
   void expire();
   /// Moves all held requests to `out`.
@@ -40,13 +34,14 @@ private:
     std::vector<append_request> held = {};
   };
 
-  bool needs_verification(const storage::batch_facts& batch, coordinator::producer_identity verified) const;
+  bool needs_verification(const storage::batch_facts& batch) const;
   void start(append_request& request, coordinator::producer_identity producer);
 
   const partition_context& context_;
   const local_replica& replica_;
   leader_appends& appends_;
   std::map<producer_id, verification> pending_;
+  coordinator::producer_identity verified_; ///< only during on_reply()
   /// Differs from the rounds of earlier leaderships, whose responses may still arrive.
   std::uint32_t round_ = static_cast<std::uint32_t>(context_.role.state.leader_epoch.value()) << 24;
 };

@@ -33,11 +33,15 @@ void local_replica::open(storage::recovered_partition recovered) {
   log_->settle(high_watermark_);
   is_new_ = log_->log_start() == log_->log_end();
   unflushed_.emplace(context_.environment.cache->unflushed(), context_.self->address());
+  if (is_standalone_)
+    open_standalone();
 }
 
 void local_replica::options_changed() {
   log_->options(log_options_of(context_.options, context_.environment.log));
   sync(); // the limits may be lower
+  if (is_standalone_)
+    review_caching();
 }
 
 void local_replica::attach() {
@@ -206,6 +210,8 @@ std::string_view local_replica::deletion_cause() const {
 void local_replica::schedule_housekeeping(const housekeep& message) {
   if (message.expire)
     log_->expire_producers(context_.wall());
+  if (context_.options.remote_storage)
+    log_->seal_expired(context_.wall());
   if (retention_ == retention_check::failed || (message.expire && retention_ != retention_check::flushing))
     retention_ = retention_check::due;
 }

@@ -16,7 +16,9 @@ class local_replica {
 public:
   static constexpr std::string_view delete_records_cause = "DeleteRecords";
 
-  explicit local_replica(const partition_context& context) : context_(context) {}
+  /// It starts as the log of a plain topic. Features add to it with set_whole() and deferred().
+  struct plain {};
+  local_replica(const partition_context& context, plain) : context_(context) {}
   local_replica(const local_replica&) = delete;
   local_replica& operator=(const local_replica&) = delete;
   ~local_replica();
@@ -32,8 +34,8 @@ public:
   // --- the log as clients see it ---
 
   /// Null if that is the local log.
-  const whole_log* whole() const { return whole_; }
-  void set_whole(const whole_log* whole) { whole_ = whole; }
+  whole_log* whole() const { return whole_.get(); }
+  void set_whole(std::unique_ptr<whole_log> whole) { whole_ = std::move(whole); }
   offset log_start() const { return whole_ ? whole_->start() : log_->log_start(); }
   bool knows_end_of(leader_epoch epoch) const { return !whole_ || whole_->knows_end_of(epoch); }
   storage::epoch_end end_offset_for(leader_epoch epoch) const;
@@ -76,7 +78,6 @@ public:
   void set_room(bool available) { has_room_ = available; }
   void flush_if_due();
   void seal(storage::segment_name segment) { log_->seal(segment); }
-  void seal_expired() { log_->seal_expired(context_.wall()); }
   void flush(flush_now how);
   void on_flushed(const flush_done& message);
   bool has_flush_failed() const { return flush_failed_; }
@@ -140,7 +141,7 @@ private:
 
   const partition_context& context_;
   std::optional<storage::partition_log> log_;
-  const whole_log* whole_ = nullptr;
+  std::unique_ptr<whole_log> whole_;
   std::unique_ptr<deferred_sync> deferred_;
   std::string_view deleter_ = delete_records_cause;
   offset high_watermark_;
@@ -161,6 +162,23 @@ private:
     removing,
     failed, ///< due again at the next housekeeping
   } retention_ = retention_check::idle;
+
+  // --- only for programs written against 0.3.0: see features/released_members.cpp ---
+  void open_standalone();
+  bool is_standalone_ = false;
+
+public:
+  /// A replica that brings its own tiering and write caching. The members below need this constructor.
+  explicit local_replica(const partition_context& context);
+  bool is_remote(offset from) const;
+  tier::remote_log remote() const;
+  void set_manifest(std::shared_ptr<const tier::manifest> committed);
+  bool knows_remote_epochs() const;
+  void follow_tier(bool leads);
+  bool evict_uploaded(offset end);
+  bool awaits_upload_for_space() const;
+  bool caches() const { return defers_syncs(); }
+  void review_caching();
 };
 
 } // namespace troupe

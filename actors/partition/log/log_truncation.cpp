@@ -14,7 +14,8 @@ void log_truncation::begin_with(offset at, storage::log_origin origin) { start({
 void log_truncation::start(cutting cut) {
   cutting_ = std::move(cut);
   context_.counters->truncation_steps.add_alone();
-  repair_.suspend();
+  repair_.cancel();
+  repair_.set_suspended(true);
   advance(); // the first step always waits for a response
 }
 
@@ -101,7 +102,7 @@ log_truncation::progress log_truncation::finish() {
   if (cutting_->anew) // what it never had has not expired here
     context_.counters->log_start.set(replica_.log_start().value());
   cutting_.reset();
-  repair_.resume();
+  repair_.set_suspended(false);
   context_.counters->truncation_steps.add_alone();
   if (auto how = std::exchange(deferred_flush_, std::nullopt))
     context_.self->send(context_.self, *how);

@@ -63,6 +63,10 @@ private:
   segment_repair& repair_;
   std::optional<cutting> cutting_;
   std::optional<flush_now> deferred_flush_;
+
+  // --- only for programs written against 0.3.0: see features/released_members.cpp ---
+public:
+  bool apply_cuts();
 };
 
 } // namespace troupe

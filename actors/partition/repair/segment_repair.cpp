@@ -45,8 +45,7 @@ void segment_repair::on_replica_connected() {
     verifier_->retry_soon();
 }
 
-void segment_repair::suspend() {
-  is_suspended_ = true;
+void segment_repair::cancel() {
   core_.forget();
   if (verifier_)
     verifier_->invalidate();
@@ -176,14 +175,14 @@ void segment_repair::on_timeout(const repair_late& message) {
 }
 
 /// Another replica asks. Any one may answer: who asked compares epochs.
-void segment_repair::serve(const repair_asked& message) const {
+void segment_repair::serve(const repair_asked& message, bool truncating) const {
   auto& fetch = message.fetch;
   replication::repair_records answer{context_.name, fetch.epoch, fetch.round, replication::replica_code::none, 0, 0};
   std::vector<bytes> records;
   auto from = std::max(fetch.from, log().log_start());
   auto end = std::min(fetch.end, replica_.accepted_end());
-  auto plan = from < end && !is_suspended_ ? log().read(from, end, fetch.max_bytes, true)
-                                           : result<storage::read_plan>{storage::read_plan{}};
+  auto plan = from < end && !truncating ? log().read(from, end, fetch.max_bytes, true)
+                                        : result<storage::read_plan>{storage::read_plan{}};
   if (plan && plan->segment) {
     context_.self->spawn(replica_read, context_.environment, std::move(*plan->segment), message.from, answer, false,
                          partition_internal{context_.self}, context_.label());

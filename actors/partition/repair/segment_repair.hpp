@@ -29,11 +29,11 @@ public:
   void on_response(const repair_answered& message);
   void on_timeout(const repair_late& message);
   void on_patch(const patch_done& message);
-  /// For a truncation: cancels the current work, and starts and serves nothing until resume().
-  void suspend();
-  void resume() { is_suspended_ = false; }
+  void cancel();
+  /// During a truncation, advance() does nothing.
+  void set_suspended(bool is_suspended) { is_suspended_ = is_suspended; }
 
-  void serve(const repair_asked& message) const;
+  void serve(const repair_asked& message, bool truncating) const;
 
 private:
   storage::log_verifier& verifier();

@@ -65,12 +65,11 @@ bool caching_feature::take_over(const partition_context& context, bool revived) 
   return !revived && topics->was_left_unsynced(context.name.topic);
 }
 
-void caching_feature::on_options() {
-  auto& replica = parts_.replica;
-  if (!write_cache::acquire(parts_.context))
+void caching_feature::review_cache(const partition_context& context, local_replica& replica) {
+  if (!write_cache::acquire(context))
     return replica.stop_deferring();
   if (!replica.deferred())
-    replica.deferred() = std::make_unique<write_cache>(parts_.context, [&replica] { replica.sync(); });
+    replica.deferred() = std::make_unique<write_cache>(context, [&replica] { replica.sync(); });
   replica.deferred()->open(replica.log());
 }
 

@@ -11,7 +11,7 @@
 
 namespace troupe {
 
-class write_cache final : public deferred_sync {
+class write_cache : public deferred_sync {
 public:
   /// Whether the replica may cache now. If so, it has the permit that a write_cache then owns.
   static bool acquire(const partition_context& context);
@@ -39,15 +39,17 @@ public:
   static bool is_wanted(const partition_context& context) { return context.options.write_caching; }
   /// For every new actor. Returns whether an unclean stop may have lost cached records of this replica.
   static bool take_over(const partition_context& context, bool revived);
-  using partition_feature::partition_feature;
+  static void review_cache(const partition_context& context, local_replica& replica);
+  explicit caching_feature(const partition_parts& parts) : parts_(parts) {}
 
   void note_lost_cache() { lost_cache_ = true; }
 
   void on_assignment(bool is_new_role) override;
-  void on_options() override;
+  void on_options() override { review_cache(parts_.context, parts_.replica); }
   void on_housekeeping(const housekeep& /*message*/) override { on_options(); }
 
 private:
+  const partition_parts parts_;
   bool lost_cache_ = false; ///< and the replica has not been in the ISR since
 };
 

@@ -11,7 +11,9 @@ public:
   static bool is_wanted(const partition_context& context) {
     return !context.options.mirror_link.empty() || context.role.state.mirror;
   }
-  using partition_feature::partition_feature;
+  /// Begins to remove the records that a failback, a repair or a promotion has discarded. False if there are none.
+  static bool apply_cuts(const partition_context& context, local_replica& replica, log_truncation& truncation);
+  explicit mirror_feature(const partition_parts& parts) : parts_(parts) {}
 
   void append(mirror_request& request);
 
@@ -25,9 +27,8 @@ public:
 
 private:
   bool is_read_only() const { return !parts_.context.options.mirror_link.empty(); }
-  /// Begins to remove the records that a failback, a repair or a promotion has discarded, if there are any.
-  void apply_cuts();
 
+  const partition_parts parts_;
   std::optional<mirror_appends> appends_; ///< of this leadership
 };
 

@@ -3,7 +3,7 @@
 // request budget bounds their memory.
 #pragma once
 
-#include "actors/partition/partition_feature.hpp"
+#include "actors/partition/leader/leader_appends.hpp"
 #include "runtime/registry/id_validator.hpp"
 
 #include <functional>
@@ -17,15 +17,25 @@ public:
   std::function<void(registry::request, std::function<void(registry::response)> done)> ask;
 };
 
-class schema_verifier final : public partition_feature {
+class schema_verifier {
 public:
   static bool is_wanted(const partition_context& context) {
     return context.options.key_schema_validation || context.options.value_schema_validation;
   }
-  using partition_feature::partition_feature;
 
-  bool takes_append(append_request& request) override;
-  void resign(std::vector<append_request>& held) override;
+  /// `append` takes the requests that passed.
+  schema_verifier(const partition_context& context, leader_appends& appends,
+                  std::function<void(append_request&)> append)
+      : context_(context), appends_(appends), append_(std::move(append)) {}
+
+  /// False if the request can bypass the verifier.
+  bool is_needed() const { return is_wanted(context_) || !held_.empty(); }
+  /// Appends, refuses or holds it.
+  void submit(append_request& request);
+  /// Submits it if that is needed.
+  bool takes(append_request& request);
+  /// Moves all held requests to `out`.
+  void resign(std::vector<append_request>& out);
 
 private:
   struct held_append {
@@ -34,12 +44,14 @@ private:
     producer_id producer = no_producer_id;
   };
 
-  /// If not, it is refused, or moved to held_.
-  bool passes(held_append& one);
+  void advance(held_append one);
+  /// False if it must wait.
+  bool settle(held_append& one);
   void ask(const registry::schema_claim& claim);
-  void on_answer(const registry::schema_claim& claim, const registry::response& answer);
 
-  const partition_context& context_ = parts_.context;
+  const partition_context& context_;
+  leader_appends& appends_;
+  std::function<void(append_request&)> append_;
   registry::id_validator validator_;
   std::vector<held_append> held_;
   std::shared_ptr<schema_verifier*> self_; ///< a response may arrive after the leadership has ended

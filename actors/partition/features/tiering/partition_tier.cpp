@@ -12,7 +12,8 @@ bool partition_tier::is_wanted(const partition_context& context) {
          || (context.environment.tier && context.wanted_tier() != tier_kind::none);
 }
 
-partition_tier::partition_tier(const partition_parts& parts) : partition_feature(parts) {}
+partition_tier::partition_tier(const partition_context& context, local_replica& replica, log_truncation& truncation)
+    : context_(context), replica_(replica), truncation_(truncation) {}
 
 partition_tier::~partition_tier() = default;
 
@@ -100,7 +101,21 @@ void partition_tier::trust_store() {
         std::max(replica_.high_watermark(), std::min(context_.tier().end, replica_.accepted_end())));
 }
 
+partition_tier::readiness partition_tier::prepare_to_lead() {
+  if (!delays_leadership())
+    return readiness::ready;
+  return truncation_.active() ? readiness::truncating : readiness::loading;
+}
+
 bool partition_tier::has_loaded() {
+  if (truncation_.active() || !continue_loading())
+    return false;
+  auto next = prepare_to_lead();
+  is_waiting_ = is_waiting_ || next == readiness::truncating; // for the caller, loading goes on
+  return next == readiness::ready;
+}
+
+bool partition_tier::continue_loading() {
   if (is_waiting_)
     return !must_wait();
   if (uploads_ && loader_)
@@ -117,7 +132,7 @@ bool partition_tier::has_loaded() {
 
 bool partition_tier::begins_pause() { return has_paused_ = uploads_ && uploads_->archiver().wants_pause(); }
 
-void partition_tier::resign(std::vector<append_request>& /*held*/) {
+void partition_tier::resign() {
   loader_.reset();
   uploads_.reset();
   is_waiting_ = has_loaded_ = replaces_log_ = false;
@@ -138,20 +153,26 @@ void partition_tier::review(bool leads) {
 }
 
 void partition_tier::on_housekeeping(const housekeep& message) {
-  if (context_.options.remote_storage)
-    replica_.seal_expired();
-  if (message.expire && uploads_ && !truncation_.active())
+  if (message.expire && !truncation_.active())
+    check_retention();
+}
+
+void partition_tier::check_retention() {
+  if (uploads_)
     uploads_->check_retention();
 }
 
 bool partition_tier::takes_deletion(const delete_records_request& request) {
-  if (!context_.is_tiered())
-    return false;
+  if (context_.is_tiered())
+    delete_records(request);
+  return context_.is_tiered();
+}
+
+void partition_tier::delete_records(const delete_records_request& request) {
   if (uploads_)
     uploads_->delete_records(request);
   else
     context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::io_error});
-  return true;
 }
 
 void partition_tier::on_read(fetch_reply& reply) {

@@ -11,24 +11,43 @@ namespace troupe {
 class backup_loader;
 class leader_uploads;
 
-class partition_tier final : public partition_feature {
+class partition_tier : public partition_feature {
 public:
   static bool is_wanted(const partition_context& context);
 
-  explicit partition_tier(const partition_parts& parts);
+  partition_tier(const partition_context& context, local_replica& replica, log_truncation& truncation);
+  explicit partition_tier(const partition_parts& parts)
+      : partition_tier(parts.context, parts.replica, parts.truncation) {}
   ~partition_tier() override;
 
   bool delays_leadership() override;
   /// A leader pauses to adopt a newer head. Otherwise this continues loading, and is true when that has just ended.
-  bool wants_to_prepare(bool leads) override { return leads ? begins_pause() : has_loaded(); }
-  void resign(std::vector<append_request>& held) override;
+  bool wants_to_prepare(bool leads) override { return leads ? begins_pause() : continue_loading(); }
+  void resign(std::vector<append_request>& /*held*/) override { resign(); }
   void on_housekeeping(const housekeep& message) override;
   void review(bool leads) override;
   void on_read(fetch_reply& reply) override;
   bool takes_deletion(const delete_records_request& request) override;
 
+  void resign();
+  void check_retention();
+  /// For the leader of a partition with partition_context::is_tiered().
+  void delete_records(const delete_records_request& request);
+
+  // --- only for programs written against 0.3.0 ---
+
+  enum class readiness : std::uint8_t {
+    ready,
+    truncating, ///< call prepare_to_lead() again when the truncation has finished
+    loading,    ///< until has_loaded()
+  };
+  [[nodiscard]] readiness prepare_to_lead();
+  bool is_loading() const { return loader_ != nullptr || is_waiting_; }
+  /// Continues loading. True when that has just ended, and the leadership may begin.
+  [[nodiscard]] bool has_loaded();
+
 private:
-  bool has_loaded();
+  bool continue_loading();
   bool begins_pause();
   bool has_diverged() const;
   bool must_wait();
@@ -37,10 +56,10 @@ private:
   void load_backup();
   void trust_store();
 
-  const partition_context& context_ = parts_.context;
-  local_replica& replica_ = parts_.replica;
-  log_truncation& truncation_ = parts_.truncation;
-  tiered_log whole_{context_, replica_};
+  const partition_context& context_;
+  local_replica& replica_;
+  log_truncation& truncation_;
+  tiered_log& whole_ = tiered_log::of(context_, replica_);
   std::unique_ptr<backup_loader> loader_;
   std::unique_ptr<leader_uploads> uploads_;
   bool has_warned_ = false;

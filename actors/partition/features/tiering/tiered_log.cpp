@@ -32,9 +32,10 @@ partition_client::behavior_type later_record(partition_client::pointer self, con
 
 } // namespace
 
-tiered_log::tiered_log(const partition_context& context, local_replica& replica)
-    : context_(context), replica_(replica) {
-  replica_.set_whole(this);
+tiered_log& tiered_log::of(const partition_context& context, local_replica& replica) {
+  if (!replica.whole())
+    replica.set_whole(std::make_unique<tiered_log>(context, replica));
+  return static_cast<tiered_log&>(*replica.whole());
 }
 
 // --- offsets and epochs ---

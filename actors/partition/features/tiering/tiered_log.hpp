@@ -9,11 +9,9 @@ namespace troupe {
 
 class tiered_log final : public whole_log {
 public:
-  /// `replica` uses it from now on, until it is destroyed.
-  tiered_log(const partition_context& context, local_replica& replica);
-  tiered_log(const tiered_log&) = delete;
-  tiered_log& operator=(const tiered_log&) = delete;
-  ~tiered_log() override { replica_.set_whole(nullptr); }
+  /// The replica's own, which it gets now if it has none.
+  static tiered_log& of(const partition_context& context, local_replica& replica);
+  tiered_log(const partition_context& context, local_replica& replica) : context_(context), replica_(replica) {}
 
   offset start() const override;
   std::optional<remote_range> remote() const override;
@@ -30,6 +28,8 @@ public:
   bool resume_remote_search(const search_missed& search) const override;
   partition_client search_remote_max_timestamp(const list_offset_request& request) const override;
 
+  bool is_remote(offset at) const { return at >= start() && at < local().log_start(); }
+  bool knows_remote_epochs() const { return manifest_ && !manifest_->epochs.empty() && context_.tier().is_tiered(); }
   tier::remote_log stored() const { return {context_.role.state.tier, manifest_}; }
   /// The manifest of the current tier state, or null. Without it, epochs below the local log are unknown.
   void set_manifest(tier::manifest_ptr committed) { manifest_ = std::move(committed); }
@@ -41,8 +41,6 @@ public:
   bool awaits_upload_for_space() const;
 
 private:
-  bool is_remote(offset at) const { return at >= start() && at < local().log_start(); }
-  bool knows_remote_epochs() const { return manifest_ && !manifest_->epochs.empty() && context_.tier().is_tiered(); }
   bool may_be_remote(timestamp_ms timestamp) const;
   template <class Order>
   void ask_store(Order order, request_tag tag, const partition_client& reply_to) const;
