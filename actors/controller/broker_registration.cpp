@@ -1,5 +1,7 @@
 #include "actors/controller/broker_registration.hpp"
 
+#include "runtime/base/backoff.hpp"
+
 #include <algorithm>
 
 #include <spdlog/spdlog.h>
@@ -73,7 +75,7 @@ void broker_registration_state::speak_later(std::chrono::milliseconds wait) {
 
 void broker_registration_state::try_again() {
   speak_later(pause_);
-  pause_ = std::min(2 * pause_, longest_pause);
+  pause_ = next_backoff(pause_, first_pause, longest_pause);
 }
 
 void broker_registration_state::on_due(registration_due message) {

@@ -1,5 +1,6 @@
 #include "runtime/replication/follower_core.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/check.hpp"
 
 #include <algorithm>
@@ -43,7 +44,7 @@ void follower_core::go_on(std::int64_t now_ms) {
 
 void follower_core::rest(std::int64_t now_ms) {
   state_ = follower_state::resting;
-  pause_ms_ = std::clamp(pause_ms_ * 2, first_pause_ms, longest_pause_ms);
+  pause_ms_ = next_backoff(pause_ms_, first_pause_ms, longest_pause_ms);
   // Up to a quarter more, so that not all partitions ask at the same time.
   wake_at_ms_ =
       now_ms + pause_ms_ + static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(pause_ms_) / 4));

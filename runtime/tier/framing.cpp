@@ -1,6 +1,6 @@
 #include "runtime/tier/framing.hpp"
 
-#include "runtime/base/crc32c.hpp"
+#include "runtime/base/checksum_trailer.hpp"
 
 namespace troupe::tier {
 
@@ -18,7 +18,7 @@ bytes encode_framed(std::string_view magic, const std::function<void(write_curso
   out.put(magic);
   out.number(is_extended ? extended_frame_version : frame_version);
   write(out);
-  out.number(crc32c({raw.data(), raw.size()}));
+  append_checksum_trailer(raw);
   return bytes::copy_of({raw.data(), raw.size()});
 }
 
@@ -27,7 +27,7 @@ result<void> decode_framed(std::string_view magic, std::string_view data,
   if (data.size() <= magic.size() + frame_checksum_bytes || !data.starts_with(magic))
     return fail(errc::corrupt, "invalid header");
   auto covered = data.substr(0, data.size() - frame_checksum_bytes);
-  if (crc32c(covered) != load_be<std::uint32_t>(data.data() + covered.size()))
+  if (!has_checksum_trailer(data, data.size()))
     return fail(errc::corrupt, "checksum mismatch");
   if (auto version = covered[magic.size()]; version != frame_version && version != extended_frame_version)
     return fail(errc::wrong_format, "a newer release wrote it");

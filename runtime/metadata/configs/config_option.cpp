@@ -1,5 +1,7 @@
 #include "runtime/metadata/configs/config_option.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <limits>
@@ -73,11 +75,7 @@ bool is_valid(const config_option& option, std::string_view value) {
 
 } // namespace
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n";
-  auto begin = text.find_first_not_of(blanks);
-  return begin == text.npos ? std::string_view{} : text.substr(begin, text.find_last_not_of(blanks) - begin + 1);
-}
+std::string_view trimmed(std::string_view text) { return strings::trim(text); }
 
 std::vector<std::string_view> split_list(std::string_view text) {
   std::vector<std::string_view> parts;
