@@ -1,5 +1,6 @@
 """Offsets in transactions: verification, and their state across compaction and kill -9."""
 import struct
+import time
 
 import group_wire
 import node
@@ -63,6 +64,7 @@ def offsets_survive_compaction_and_a_crash(broker):
         producer = Committer(broker, broker.create_topic("compacted"))
         for offset, commits in ((1, True), (2, True), (3, False)):
             check_equal((producer.send(offset), producer.end(commits)), (0, 0), "a transaction")
+        time.sleep(0.01)  # more than segment.ms: the segment that holds an open transaction is not compacted
         check_equal(producer.send(4), 0, "the open transaction")
 
         def is_compacted():
