@@ -124,6 +124,7 @@ private:
     supervision::run_after(self_, delay, [this, report] {
       acknowledge({machine_.take_acknowledgements()});
       driver_.advance();
+      self_->demonitor(consumer_.address()); // or a restarted instance would use up another delivery
       self_->request(consumer_, caf::infinite, client::close_share_consumer{})
           .then([report](client::share_consumer_closed) {}, [](const caf::error&) {});
     });

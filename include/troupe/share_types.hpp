@@ -3,6 +3,9 @@
 
 #include <troupe/record_batch.hpp>
 
+#include <atomic>
+#include <memory>
+
 namespace troupe::client {
 
 struct share_options {
@@ -32,6 +35,11 @@ struct acquired_record {
   std::int16_t delivery_count = 0; ///< 1 for the first delivery
   record_batch batch;              ///< owns the bytes and names the partition. Its other records may not be acquired
   record_batch::iterator record;   ///< `record->value`
+  std::shared_ptr<const std::atomic<bool>> lock_lost{};
+
+  /// The session has ended or the partition has another leader. The record is delivered again, so it need not be
+  /// handled, and acknowledging it fails. An expired lock is not noticed.
+  bool has_lost_lock() const { return lock_lost && *lock_lost; }
 };
 
 enum class acknowledge_type : std::int8_t {

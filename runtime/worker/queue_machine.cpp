@@ -24,6 +24,8 @@ void queue_machine::acquired(std::vector<client::acquired_record> records, std::
 void queue_machine::review() {
   if (current_phase() == phase::draining && !std::exchange(is_draining_, true))
     emit(effect::drain_queue{});
+  if (is_handler_idle() && work_.drop_lost()) // a crash in their trial would not count as a delivery
+    leave_trial(true);
   auto is_overdue = seen().now_ms >= overdue_at_ms_;
   if (!is_overdue)
     wake_at(overdue_at_ms_);

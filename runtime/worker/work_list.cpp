@@ -56,6 +56,13 @@ void work_list::release_surplus() {
       waiting_.push_back(std::move(one));
 }
 
+bool work_list::drop_lost() {
+  auto dropped = false;
+  for (; has_waiting() && next_waiting().has_lost_lock(); dropped = true)
+    waiting_.pop_front();
+  return dropped;
+}
+
 void work_list::settle() {
   for (auto& [id, one] : std::exchange(handled_, {}))
     if (one.must_repeat && one.type != acknowledge_type::release)

@@ -44,6 +44,8 @@ public:
   /// Lets other workers have the rest of a batch that was too large. A release uses up a delivery, so only records in
   /// their first one go.
   void release_surplus();
+  /// Drops the first waiting records while they have lost their locks. False if there was none.
+  bool drop_lost();
   /// The effects of all handled records are durable.
   void settle();
 

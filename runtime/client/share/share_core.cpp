@@ -56,7 +56,7 @@ void share_core::acknowledge(std::span<const acknowledgement> all) {
   for (const auto& one : all)
     if (member_.is_closing
         || std::ranges::none_of(sessions_, [&](auto& session) { return session.second.acknowledge(one); }))
-      member_.out.unacknowledged = {errc::invalid_record_state, "its session has ended, or it was acknowledged before"};
+      member_.out.unacknowledged = {errc::invalid_record_state, "its lock is lost, or it was acknowledged before"};
 }
 
 void share_core::close(std::int64_t deadline_ms) {
@@ -104,8 +104,10 @@ void share_core::route_partitions() {
         sessions_.try_emplace(known->leader, member_, has_fixed_id_);
       }
     }
-  for (auto& [broker, session] : sessions_)
+  for (auto& [broker, session] : sessions_) {
     session.set_partitions(std::move(by_leader[broker]));
+    session.follow_leaders(broker);
+  }
 }
 
 // --- effects ---

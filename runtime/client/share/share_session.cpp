@@ -34,6 +34,12 @@ void share_session::add(range_map& to, const topic_partition& where, std::int64_
     to[where][first] = {first, last, {static_cast<std::int8_t>(type)}};
 }
 
+void share_session::follow_leaders(node_id broker) {
+  for (const auto& [id, one] : held_)
+    if (const auto* known = member_.image->find_partition(one.where); !known || known->leader != broker)
+      *one.is_lost = true;
+}
+
 bool share_session::acknowledge(const acknowledgement& one) {
   auto found = held_.find(one.id);
   if (found == held_.end())
@@ -41,8 +47,8 @@ bool share_session::acknowledge(const acknowledgement& one) {
   if (one.type == acknowledge_type::renew) {
     renewals_.insert(one.id);
   } else {
-    const auto& [where, at] = found->second;
-    add(finished_, where, at, at, one.type);
+    const auto& held = found->second;
+    add(finished_, held.where, held.at, held.at, one.type);
     renewals_.erase(one.id);
     held_.erase(found);
   }
@@ -91,9 +97,10 @@ wire::share_fetch_request share_session::fetch_request() {
 /// Renewals travel alone: a group may forbid them, and one error voids all acknowledgements of a partition.
 wire::share_acknowledge_request share_session::renew_request(std::int64_t now_ms) {
   range_map ranges;
-  for (const auto& [id, place] : held_)
-    if (renewals_.erase(id) > 0 || member_.options.renew_locks)
-      add(ranges, place.first, place.second, place.second, acknowledge_type::renew);
+  for (const auto& [id, one] : held_)
+    if (renewals_.erase(id) > 0 || (member_.options.renew_locks && !*one.is_lost))
+      add(ranges, one.where, one.at, one.at, acknowledge_type::renew);
+  std::erase_if(held_, [](const auto& one) { return one.second.is_lost->load(); }); // they may never be acknowledged
   renew_at_ms_ = now_ms + renew_interval_ms_;
   auto request = request_with<wire::share_acknowledge_request>(std::move(ranges));
   request.is_renew_ack = is_acknowledging_;
@@ -154,7 +161,8 @@ void share_session::on_response(const result<share_member_response>& response, s
 void share_session::reset(std::int32_t epoch) {
   epoch_ = epoch;
   fetched_.clear();
-  held_.clear();
+  for (const auto& [id, one] : std::exchange(held_, {}))
+    *one.is_lost = true;
   finished_.clear();
   renewals_.clear();
 }
@@ -204,6 +212,7 @@ void share_session::take_records(const topic_partition& where, const wire::share
   std::ranges::sort(ranges, {}, &wire::acquired_range::first_offset);
   auto opened = open_batches(topic->name, where.partition, offset{ranges.front().first_offset}, fetched.records.slices,
                              member_.options.check_crcs);
+  auto is_lost = std::make_shared<std::atomic<bool>>(false);
   auto range = ranges.begin(); // each shrinks to the offsets after its last record
   for (const auto& batch : opened.batches)
     for (auto record = batch.begin(); record != batch.end() && range != ranges.end(); ++record) {
@@ -212,8 +221,8 @@ void share_session::take_records(const topic_partition& where, const wire::share
       if (range == ranges.end() || at < range->first_offset)
         continue;
       add(finished_, where, std::exchange(range->first_offset, at + 1), at - 1, gap_acknowledgement);
-      held_[++member_.last_delivery] = {where, at};
-      member_.out.records.push_back({member_.last_delivery, range->delivery_count, batch, record});
+      held_[++member_.last_delivery] = {where, at, is_lost};
+      member_.out.records.push_back({member_.last_delivery, range->delivery_count, batch, record, is_lost});
     }
   // A gap is finished for good, so what could not be read is released instead.
   auto read_end = opened.batches.empty() ? 0 : opened.batches.back().next_offset().value();

@@ -19,6 +19,8 @@ public:
   share_session(share_member& member, bool is_stale);
 
   void set_partitions(std::set<topic_partition> assigned) { assigned_ = std::move(assigned); }
+  /// Marks the locks as lost in the partitions that `broker`, this session's, no longer leads.
+  void follow_leaders(node_id broker);
   /// False if the session does not hold the record.
   bool acknowledge(const acknowledgement& one);
 
@@ -30,6 +32,11 @@ public:
   bool has_unconfirmed() const { return is_acknowledging_ || !finished_.empty(); }
 
 private:
+  struct held_record {
+    topic_partition where;
+    std::int64_t at = 0;
+    std::shared_ptr<std::atomic<bool>> is_lost; ///< shared with the acquired_record
+  };
   /// By partition and first offset.
   using range_map = std::map<topic_partition, std::map<std::int64_t, wire::acknowledgement_batch>>;
 
@@ -52,9 +59,9 @@ private:
   share_retries retries_;
   std::int32_t epoch_; ///< of the request in flight, or else of the next one
   std::set<topic_partition> assigned_;
-  std::set<topic_partition> fetched_;                                      ///< as the broker knows them
-  std::map<std::uint64_t, std::pair<topic_partition, std::int64_t>> held_; ///< offsets, by delivery
-  range_map finished_;                                                     ///< acknowledgements to send
+  std::set<topic_partition> fetched_;         ///< as the broker knows them
+  std::map<std::uint64_t, held_record> held_; ///< by delivery
+  range_map finished_;                        ///< acknowledgements to send
   std::set<std::uint64_t> renewals_;
   std::int64_t renew_interval_ms_ = 0;
   std::int64_t renew_at_ms_ = 0;

@@ -117,7 +117,10 @@ def await_crash(app):
 @cases.case
 def crashing_records():
     """A record aborts the handler of a stream, and then that of a queue. One node is down at a time."""
-    with Application(process.workdir("crashing"), UNRULY) as app:
+    app = Application(process.workdir("crashing"), UNRULY)
+    app.settings["auto_leader_rebalance_enable"] = "false"  # a delivery that a change of leader interrupts does not count
+    app.write()
+    with app:
         app.apply(TOPOLOGY.replace('dead_letter_topic = "dead"', 'guarantee = "exactly-once"') + "max_attempts = 2\n")
         app.await_spread("counter")
         app.produce("in", [("x", value) for value in ("a", "boom", "b")])

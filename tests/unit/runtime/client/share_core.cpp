@@ -102,6 +102,28 @@ CAF_TEST(acknowledgements are merged and travel with the next fetch) {
   CAF_CHECK(sent().empty() && last.unacknowledged == errc::invalid_record_state);
 }
 
+CAF_TEST(records lose their locks when the partition gets another leader) {
+  fetched();
+  sent();
+  const auto record = last.records.at(0);
+  lead(1);
+  CAF_CHECK(!record.has_lost_lock());
+  lead(2);
+  CAF_CHECK(record.has_lost_lock());
+  now_ms = 5'000;
+  CAF_CHECK_EQUAL(sent(), "ack@1 1;"); // no renewal
+}
+
+CAF_TEST(records lose their locks when the session fails) {
+  fetched();
+  sent();
+  const auto record = last.records.at(0);
+  now_ms = 5'000;
+  CAF_CHECK_EQUAL(sent(), "ack@1 1 N0-2;");
+  core.on_response(node_id{1}, fail(errc::timed_out, "no response"), now_ms);
+  CAF_CHECK(record.has_lost_lock());
+}
+
 CAF_TEST(missing records are gaps but corrupt ones are released) {
   std::string corrupt{three_records(13).view()};
   corrupt.back() ^= 1;

@@ -262,6 +262,35 @@ CAF_TEST(a queue releases a failed record and keeps one that asks for a retry) {
   CAF_CHECK_EQUAL(run.fails_at(0, 0), "replace and discard, release 0 acquire 0");
 }
 
+CAF_TEST(a queue skips the records whose locks are lost) {
+  running_queue run;
+  auto is_lost = std::make_shared<std::atomic<bool>>(false);
+  std::vector records{step_delivery(0), step_delivery(1), step_delivery(2)};
+  records[0].lock_lost = records[1].lock_lost = is_lost;
+  run.machine.acquired(records, run.seen.now_ms);
+  CAF_CHECK_EQUAL(run.effects(), "records 0");
+  *is_lost = true;
+  CAF_CHECK_EQUAL(run.returns(1), "records 2");
+}
+
+CAF_TEST(a record that loses its lock gives up its trial) {
+  auto settings = step_settings_for(true);
+  auto is_lost = std::make_shared<std::atomic<bool>>(false);
+  auto record = step_delivery(0);
+  record.lock_lost = is_lost;
+  settings.trials->remember({{0, "a", {record.batch.topic(), record.batch.partition().value(), 0}}});
+  settings.trials->update({.down = {2}}, 0);
+  scripted<queue_machine> run{settings, queue_settings{}};
+  CAF_REQUIRE_EQUAL(run.effects(), "start");
+  CAF_REQUIRE_EQUAL(run.returns(), "acquire 1");
+  run.machine.acquired({record}, run.seen.now_ms);
+  CAF_CHECK_EQUAL(run.effects(), "");
+  *is_lost = true;
+  CAF_CHECK(settings.trials->update({}, 100) == trial_claim::waiting);
+  CAF_CHECK_EQUAL(run.after(100), "acquire 1");
+  CAF_CHECK(settings.trials->update({}, 200) == trial_claim::none);
+}
+
 CAF_TEST(a queue that finishes handles what it has acquired) {
   running_queue run;
   run.machine.finish(true);
