@@ -61,6 +61,7 @@ std::optional<member_request> classic_protocol::next_request(std::int64_t now_ms
 
 wire::join_group_request classic_protocol::join_request() {
   auto& options = member_.options;
+  is_join_unanswered_ = true;
   joined_with_ = {{}, {}, member_.topics, options.user_data, member_.target, assigned_generation_};
   wire::join_group_request request;
   request.group_id = options.group_id;
@@ -104,6 +105,7 @@ error classic_protocol::on_error(std::int16_t code) {
 error classic_protocol::on_joined(const wire::join_group_response& response) {
   auto& who = member_.identity;
   auto code = errc_of(response.error_code);
+  is_join_unanswered_ = false;
   if (code != errc::none && code != errc::member_id_required)
     return on_error(response.error_code);
   who.member_id = response.member_id;
@@ -181,7 +183,9 @@ void classic_protocol::on_change() {
 
 std::optional<member_request> classic_protocol::leave_request(bool remove_static_member) {
   auto& who = member_.identity;
-  if (who.member_id.empty() || (who.instance_id && !remove_static_member))
+  // A static member is in the group from its first JoinGroup, but learns its id only when the rebalance ends.
+  auto is_member = !who.member_id.empty() || (who.instance_id && is_join_unanswered_);
+  if (!is_member || (who.instance_id && !remove_static_member))
     return std::nullopt;
   return wire::leave_group_request{who.group_id, who.member_id, {{who.member_id, who.instance_id, {}}}};
 }

@@ -36,6 +36,7 @@ private:
   std::vector<assignor> assignors_;
   bool is_cooperative_ = false;
   bool must_join_ = true;
+  bool is_join_unanswered_ = false;
   member_subscription joined_with_;
   std::int32_t assigned_generation_ = -1;
   std::optional<wire::sync_group_request> sync_; ///< to be sent next

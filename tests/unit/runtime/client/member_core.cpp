@@ -94,6 +94,16 @@ struct scripted_member {
 
 CAF_TEST_FIXTURE_SCOPE(member_core_tests, scripted_member)
 
+CAF_TEST(a static member that closes during its first join leaves by its instance id) {
+  member_core joining{{.group_id = "billing", .topics = {"orders"}, .group_instance_id = "n2"}, 1};
+  joining.on_image(image_with_orders(3));
+  CAF_REQUIRE_EQUAL(joining.advance(now_ms).size(), 1U);
+  joining.close({}, true, now_ms + 1'000);
+  std::ranges::move(joining.advance(now_ms), std::back_inserter(effects));
+  auto leaving = sends<wire::leave_group_request>().members.at(0);
+  CAF_CHECK(leaving.member_id.empty() && leaving.group_instance_id == "n2");
+}
+
 CAF_TEST(an eager member rejoins only after it has revoked and committed) {
   lead();
   for (auto code : {error_code::none, error_code::rebalance_in_progress}) {
