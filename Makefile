@@ -115,7 +115,7 @@ upgrade: build ## test a rolling upgrade from each release, back and forward aga
 	@$(call programs,faults-writer faults-verifier example-count_orders example-event_sourcing)
 	@tests/system/upgrade/run.sh $(CASES)
 
-soak: ## run the long form of every job that CI samples, and the rolling upgrade; takes hours
+soak: ## run the long form of every job that CI samples, and a sample of the sanitizers, mutants and compat; takes hours
 	@.ci/run --soak
 
 # A sample of fewer seeds need not reach every pair of features.
@@ -150,17 +150,18 @@ compare: build ## benchmark against Apache Kafka; rewrites docs/performance.md
 	@$(call programs,tests/bench/all)
 	@tests/bench/run.sh
 
-sanitize: ## run the tests, except long simulations, with the address and undefined-behaviour sanitizers
-	@$(install) test
-	@$(call configure,asan)
-	@cmake --build --preset asan -j $(JOBS)
-	@ctest --preset asan -j $(JOBS)
+# Builds and tests a preset. CASES names test programs: CASES='net raft' stands for test-net and test-raft.
+sanitized = $(call configure,$(1)); \
+  cmake --build --preset $(1) -j $(JOBS) $(if $(CASES),--target $(CASES:%=test-%)); \
+  ctest --preset $(1) -j $(JOBS) $(if $(CASES),-L "^test-($$(tr ' ' '|' <<< '$(CASES)'))$$")
 
-tsan: ## run the tests of runtime/ with the thread sanitizer
+sanitize: ## run the tests, except long simulations, with the address and undefined-behaviour sanitizers; CASES='raft wire' for some
 	@$(install) test
-	@$(call configure,tsan)
-	@cmake --build --preset tsan -j $(JOBS)
-	@ctest --preset tsan -j $(JOBS)
+	@$(call sanitized,asan)
+
+tsan: ## run the tests of runtime/ with the thread sanitizer; CASES=net for some
+	@$(install) test
+	@$(call sanitized,tsan)
 
 format: ## run clang-format on every C++ file
 	@$(install) format

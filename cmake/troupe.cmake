@@ -107,7 +107,7 @@ function(troupe_test name)
     set(filter "$<IF:$<STREQUAL:${CMAKE_CXX_COMPILER_ID},Clang>,${suite},^${suite}$>")
     add_test(NAME ${name}/${suite} COMMAND test-${name} -n -v 4 -r ${arg_TIMEOUT} -s ${filter})
     # The runner exits 0 when nothing matched: a run must have executed at least one check.
-    set_tests_properties(${name}/${suite} PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS ${label}
+    set_tests_properties(${name}/${suite} PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${label};test-${name}"
       FAIL_REGULAR_EXPRESSION "suites: +0[\r\n];tests: +0[\r\n];checks: +0[\r\n]")
   endforeach()
 endfunction()
