@@ -48,11 +48,12 @@ function(troupe_optimization_of source result)
     # Hot, although their modules are not.
   elseif(path MATCHES "^cli/(bench|consume|produce)/"
          OR path MATCHES "^actors/(controller|http|kafka|mirror|registry|security)/"
-         OR path MATCHES "^runtime/(metadata|mirror|object_store|registry|schema_client|tier|wire)/")
+         OR path MATCHES "^runtime/(metadata|mirror|object_store|registry|schema_client|tier|wire)/"
+         AND NOT path MATCHES "^runtime/mirror/report/")
     set(level -O1)
   elseif(path MATCHES "^(cli|config)/"
          OR path MATCHES "^actors/(admin|admin_client|application|broker|monitoring|node|registry_listener|testing)/"
-         OR path MATCHES "^runtime/(links|monitoring|recovery|topology)/")
+         OR path MATCHES "^runtime/(mirror/report|monitoring|recovery|topology)/")
     set(level -Og)
   endif()
   set(${result} "${level}" PARENT_SCOPE)

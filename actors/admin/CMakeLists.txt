@@ -22,5 +22,5 @@ set_source_files_properties(${embedded} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
 troupe_library(actors/admin
   SOURCES ${embedded}
   DEPENDS runtime/directories actors/admin_client actors/application actors/http actors/interface actors/registry actors/remote actors/security actors/supervision config runtime/base runtime/client
-          runtime/links runtime/metadata runtime/metrics runtime/net runtime/record runtime/registry runtime/schema runtime/schema_client runtime/security runtime/tier runtime/topology runtime/wire runtime/worker
+          runtime/mirror runtime/metadata runtime/metrics runtime/net runtime/record runtime/registry runtime/schema runtime/schema_client runtime/security runtime/tier runtime/topology runtime/wire runtime/worker
   LINK spdlog::spdlog nlohmann_json::nlohmann_json re2)

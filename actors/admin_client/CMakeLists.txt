@@ -1,2 +1,2 @@
 troupe_library(actors/admin_client DEPENDS actors/interface actors/remote runtime/base runtime/client runtime/security runtime/wire
-  runtime/links runtime/metadata runtime/worker)
+  runtime/mirror runtime/metadata runtime/worker)

@@ -1,8 +1,8 @@
 // The requests behind `troupe link`. Error: unsupported_version from Apache Kafka and older nodes.
 #pragma once
 
-#include "runtime/links/status.hpp"
 #include "runtime/metadata/link_commands.hpp"
+#include "runtime/mirror/report/status.hpp"
 #include "runtime/wire/alter_link.hpp"
 
 #include <troupe/admin.hpp>

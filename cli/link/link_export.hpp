@@ -1,7 +1,7 @@
 // Saves the records that a failback or a repair is about to discard.
 #pragma once
 
-#include "runtime/links/losses.hpp"
+#include "runtime/mirror/report/losses.hpp"
 
 #include <troupe/admin.hpp>
 

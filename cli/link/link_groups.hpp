@@ -1,7 +1,7 @@
 // What a repair, a failback or the deletion of mirrors does to the offsets of this cluster's groups.
 #pragma once
 
-#include "runtime/links/losses.hpp"
+#include "runtime/mirror/report/losses.hpp"
 #include <troupe/admin.hpp>
 
 namespace troupe::command {

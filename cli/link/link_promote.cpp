@@ -2,9 +2,9 @@
 #include "cli/link/link_promote.hpp"
 
 #include "cli/link/link_report.hpp"
-#include "runtime/links/losses.hpp"
-#include "runtime/links/promotion.hpp"
-#include "runtime/links/status_json.hpp"
+#include "runtime/mirror/report/losses.hpp"
+#include "runtime/mirror/report/promotion.hpp"
+#include "runtime/mirror/report/status_json.hpp"
 
 #include <set>
 

@@ -2,9 +2,9 @@
 #include "cli/common/text_table.hpp"
 #include "cli/link/link_report.hpp"
 #include "cli/link/link_watch.hpp"
-#include "runtime/links/problems.hpp"
-#include "runtime/links/promotion.hpp"
-#include "runtime/links/status_json.hpp"
+#include "runtime/mirror/report/problems.hpp"
+#include "runtime/mirror/report/promotion.hpp"
+#include "runtime/mirror/report/status_json.hpp"
 
 #include <ostream>
 

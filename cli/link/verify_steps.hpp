@@ -3,7 +3,7 @@
 
 #include "cli/common/progress.hpp"
 #include "cli/link/source_reading.hpp"
-#include "runtime/links/overview.hpp"
+#include "runtime/mirror/report/overview.hpp"
 
 #include <algorithm>
 

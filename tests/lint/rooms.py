@@ -21,7 +21,6 @@ ROOMS = {
                        "runtime/metadata:topic_name"],
     "runtime/mirror": ["runtime/base", "runtime/metrics", "runtime/client:broker_errors", "runtime/metadata", "runtime/record",
                        "runtime/replication:token_bucket", "runtime/security", "runtime/wire"],
-    "runtime/links": ["runtime/base", "runtime/metadata", "runtime/mirror:fault_text", "runtime/wire"],
     "actors/mirror": ["actors/interface", "actors/remote", "actors/scheduler", "actors/supervision", "runtime/base",
                       "runtime/client", "runtime/metadata", "runtime/mirror", "runtime/security", "runtime/wire"],
     "runtime/raft": ["runtime/base"],
@@ -72,9 +71,9 @@ ROOMS = {
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/scheduler", "actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
     "actors/admin": ["actors/registry:gateway", "runtime/registry", "runtime/schema", "runtime/schema_client",
-                     "runtime/links", "runtime/tier:tier_board", "runtime/directories", "actors/admin_client", "actors/application:public", "actors/remote", "runtime/client", "runtime/security", "runtime/topology", "runtime/wire",
+                     "runtime/mirror:report/", "runtime/tier:tier_board", "runtime/directories", "actors/admin_client", "actors/application:public", "actors/remote", "runtime/client", "runtime/security", "runtime/topology", "runtime/wire",
                      "runtime/worker", "actors/security", "runtime/net", "actors/supervision", "config", "actors/http", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
-    "actors/admin_client": ["runtime/links", "runtime/metadata", "runtime/worker",
+    "actors/admin_client": ["runtime/mirror:report/", "runtime/metadata", "runtime/worker",
                             "runtime/security", "actors/interface", "actors/remote", "runtime/base", "runtime/client", "runtime/wire"],
     "actors/http": ["actors/interface:certificate_reload", "actors/scheduler", "runtime/base", "runtime/net"],
     "actors/broker": ["actors/mirror", "actors/tier", "actors/share", "actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
@@ -95,7 +94,7 @@ ROOMS = {
     "cli": ["runtime/directories", "actors/application:public", "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
-                            "runtime/links", "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier",
+                            "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier",
                             "runtime/registry:state", "runtime/schema", "runtime/schema_client", "actors/interface:public"],
 }
 

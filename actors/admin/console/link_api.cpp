@@ -1,7 +1,7 @@
 // Cluster links.
 #include "actors/admin/console/api.hpp"
 #include "actors/admin_client/link_admin.hpp"
-#include "runtime/links/status_json.hpp"
+#include "runtime/mirror/report/status_json.hpp"
 
 namespace troupe::admin {
 

@@ -1,4 +1,4 @@
-#include "runtime/links/status_json.hpp"
+#include "runtime/mirror/report/status_json.hpp"
 
 namespace troupe::links {
 

@@ -1,4 +1,4 @@
-#include "runtime/links/problems.hpp"
+#include "runtime/mirror/report/problems.hpp"
 
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/mirror/fault_text.hpp"

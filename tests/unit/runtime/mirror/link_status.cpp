@@ -1,9 +1,9 @@
 // Merging the brokers' reports, and what follows from them for promotions and repairs.
-#define CAF_SUITE status
+#define CAF_SUITE link_status
 
-#include "runtime/links/losses.hpp"
-#include "runtime/links/promotion.hpp"
 #include "runtime/mirror/fault_text.hpp"
+#include "runtime/mirror/report/losses.hpp"
+#include "runtime/mirror/report/promotion.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -1,8 +1,8 @@
 // A cluster link as an operator sees it: lag, rate and problems, by topic and group.
 #pragma once
 
-#include "runtime/links/overview.hpp"
 #include "runtime/metadata/link_state.hpp"
+#include "runtime/mirror/report/overview.hpp"
 
 namespace troupe::links {
 

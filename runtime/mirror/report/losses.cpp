@@ -1,8 +1,8 @@
-#include "runtime/links/losses.hpp"
+#include "runtime/mirror/report/losses.hpp"
 
-#include "runtime/links/problems.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"
+#include "runtime/mirror/report/problems.hpp"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
-#include "runtime/links/status.hpp"
+#include "runtime/mirror/report/status.hpp"
 
-#include "runtime/links/problems.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/mirror/fault_text.hpp"
+#include "runtime/mirror/report/problems.hpp"
 
 #include <algorithm>
 #include <array>

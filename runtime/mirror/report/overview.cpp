@@ -1,4 +1,4 @@
-#include "runtime/links/overview.hpp"
+#include "runtime/mirror/report/overview.hpp"
 
 #include <algorithm>
 

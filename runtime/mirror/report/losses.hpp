@@ -1,7 +1,7 @@
 // What a failover, a repair, a failback or the deletion of mirrors gives up.
 #pragma once
 
-#include "runtime/links/status.hpp"
+#include "runtime/mirror/report/status.hpp"
 
 namespace troupe::links {
 

@@ -1,7 +1,7 @@
-#include "runtime/links/promotion.hpp"
+#include "runtime/mirror/report/promotion.hpp"
 
-#include "runtime/links/problems.hpp"
 #include "runtime/metadata/link_settings.hpp"
+#include "runtime/mirror/report/problems.hpp"
 
 #include <algorithm>
 

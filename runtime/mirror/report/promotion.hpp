@@ -1,7 +1,7 @@
 // Whether a link's topics can be promoted, or a group can move, without losing or repeating a record.
 #pragma once
 
-#include "runtime/links/status.hpp"
+#include "runtime/mirror/report/status.hpp"
 
 namespace troupe::links {
 

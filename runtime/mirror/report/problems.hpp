@@ -1,7 +1,7 @@
 // What is wrong with a cluster link, and what to do about it.
 #pragma once
 
-#include "runtime/links/status.hpp"
+#include "runtime/mirror/report/status.hpp"
 
 namespace troupe::links {
 

@@ -1,7 +1,7 @@
 // A link's status as the command line and the console give it.
 #pragma once
 
-#include "runtime/links/status.hpp"
+#include "runtime/mirror/report/status.hpp"
 
 #include <nlohmann/json.hpp>
 

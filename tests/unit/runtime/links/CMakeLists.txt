@@ -1,1 +1,0 @@
-troupe_test(links ROOMS runtime/links)
