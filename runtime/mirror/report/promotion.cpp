@@ -23,7 +23,8 @@ void add_end_obstacles(const topic_status* before, const topic_status& topic, st
     const auto& now = topic.partitions[i].round;
     auto then = before && i < before->partitions.size() ? before->partitions[i].round : wire::partition_ends{};
     auto number = static_cast<std::int32_t>(i);
-    if (!is_known(then) || !is_known(now) || now.local_end > now.source_end) {
+    // The mirror's end is read last, so it may be ahead while the source grows.
+    if (!is_known(then) || !is_known(now) || (now.local_end > now.source_end && now.source_end <= then.source_end)) {
       unknown.partitions.push_back(number);
     } else if (now.source_end != then.source_end) {
       written.partitions.push_back(number);

@@ -91,6 +91,9 @@ CAF_TEST(a promotion needs two quiet and complete rounds) {
   auto before = status();
   ends() = {12, 12, 12};
   CAF_CHECK_EQUAL(obstacles(before, status()), "orders/1: producers are still writing at the source; stop them");
+  ends() = {12, 12, 13}; // the mirror's end was read after the source's
+  CAF_CHECK_EQUAL(obstacles(before, status()), "orders/1: producers are still writing at the source; stop them");
+  CAF_CHECK_EQUAL(obstacles(), "orders/1: the end offsets are not known yet");
   ends() = {12, 11, 12};
   CAF_CHECK_EQUAL(obstacles(), "orders/1: a transaction is open at the source; commit or abort it");
   ends() = {12, 12, 9};
