@@ -32,7 +32,7 @@ packages_of() {
     tiering-sample) echo "${tests[@]}" kcat openssl libfaketime ;;
     tiering) echo "$(packages_of tiering-sample)" default-jdk-headless maven ;;
     upgrade) echo "${tests[@]}" git kcat python3-venv ;;
-    lint) echo "${tests[@]}" git clang-tidy-22 shellcheck python3-venv golang-go nodejs npm ;;
+    lint) echo "${tests[@]}" git clang-tidy-22 universal-ctags shellcheck python3-venv golang-go nodejs npm ;;
     dashboard) echo "${tests[@]}" chromium ;;
     faults) echo "${tests[@]}" gcc kcat iproute2 openssl ;;
     fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;

@@ -139,6 +139,7 @@ def main() -> int:
         "shellcheck": passes(["shellcheck", "--external-sources"], shell),
         "go vet": all(subprocess.run(["go", "vet", "./..."], cwd=Path(path).parent).returncode == 0
                       for path in new if path.endswith("/go.mod")),
+        "released members": passes([sys.executable, "-B"], ["scripts/released_members.py"]),
         **lint_console(),
     }
     generate_protobuf_classes()
