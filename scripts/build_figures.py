@@ -78,7 +78,17 @@ def main() -> int:
     log = build / "units.txt"
     shutil.rmtree(build, ignore_errors=True)
     launcher = ";".join([sys.executable, str(Path(__file__).resolve()), "--unit", str(log)])
-    cpu_s_of("cmake", "--preset", "release", "-S", source, "-B", build, "-DTROUPE_CCACHE=no", f"-DCMAKE_CXX_COMPILER_LAUNCHER={launcher}")
+    cpu_s_of(
+        "cmake",
+        "--preset",
+        "release",
+        "-S",
+        source,
+        "-B",
+        build,
+        "-DTROUPE_CCACHE=no",
+        f"-DCMAKE_CXX_COMPILER_LAUNCHER={launcher}",
+    )
     print(f"make build: {cpu_s_of('ninja', '-C', build, '-j', arguments.jobs, 'troupe'):.0f} s")
     print_product(source, build, read_units(log))
     if arguments.tests:

@@ -1,7 +1,9 @@
-"""`make lint`: clang-tidy, ruff, mypy, shellcheck, go vet, tsc and eslint on the files that the first release did not have.
+"""`make lint`: clang-tidy, ruff, mypy, shellcheck, go vet, tsc and eslint on the files that the first release did not
+have.
 
 Needs the git history and a configured build/release. clang-tidy's results are cached by content.
 """
+
 import functools
 import hashlib
 import json
@@ -15,13 +17,27 @@ from pathlib import Path
 FIRST_RELEASE = "b089012"
 PYTHON_TOOLS = ["ruff==0.12.0", "mypy==1.16.1"]
 CLANG_TIDY = "clang-tidy-22"
-FLAGS = ["-std=c++20", "-w", "-I.", "-Iinclude", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
-         '-DTROUPE_VERSION=""', '-DTROUPE_SOURCE_DIR=""', '-DTROUPE_BUILD_DIR=""']
+FLAGS = [
+    "-std=c++20",
+    "-w",
+    "-I.",
+    "-Iinclude",
+    "-DSPDLOG_COMPILED_LIB",
+    "-DSPDLOG_FMT_EXTERNAL",
+    '-DTROUPE_VERSION=""',
+    '-DTROUPE_SOURCE_DIR=""',
+    '-DTROUPE_BUILD_DIR=""',
+]
 WORK = Path("build/lint")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "troupe-lint"
 GENERATED = WORK / "generated"
 WEB_TOOLS = Path("scripts/web_lint")
-THIRD_PARTY = ["preact/dist/preact.umd.js", "preact/hooks/dist/hooks.umd.js", "@dagrejs/dagre/dist/dagre.min.js", "diff/dist/diff.min.js"]
+THIRD_PARTY = [
+    "preact/dist/preact.umd.js",
+    "preact/hooks/dist/hooks.umd.js",
+    "@dagrejs/dagre/dist/dagre.min.js",
+    "diff/dist/diff.min.js",
+]
 INCLUDE = re.compile(r'^#include ["<](.+?)[">].*$', re.M)
 
 
@@ -87,8 +103,11 @@ def tidy(unit: str, new: list[str]) -> bool:
         return True
     source = WORK / f"{key[:16]}.cpp"
     source.write_text(unit)
-    done = subprocess.run([CLANG_TIDY, "--quiet", checked, str(source), "--", *FLAGS, f"-isystem{GENERATED}"],
-                          capture_output=True, text=True)
+    done = subprocess.run(
+        [CLANG_TIDY, "--quiet", checked, str(source), "--", *FLAGS, f"-isystem{GENERATED}"],
+        capture_output=True,
+        text=True,
+    )
     source.unlink()
     if done.returncode != 0:
         print(done.stdout + done.stderr, flush=True)
@@ -116,8 +135,12 @@ def lint_console() -> dict[str, bool]:
     modules = WEB_TOOLS / "node_modules"
     return {
         "tsc": passes([str(modules / ".bin/tsc"), "--project"], [str(WEB_TOOLS)]),
-        "eslint": passes([str(modules / ".bin/eslint"), "--config", str(WEB_TOOLS / "eslint.config.js")], ["actors/admin/web"]),
-        "third_party": all(passes(["cmp"], [str(modules / path), f"third_party/{Path(path).name}"]) for path in THIRD_PARTY),
+        "eslint": passes(
+            [str(modules / ".bin/eslint"), "--config", str(WEB_TOOLS / "eslint.config.js")], ["actors/admin/web"]
+        ),
+        "third_party": all(
+            passes(["cmp"], [str(modules / path), f"third_party/{Path(path).name}"]) for path in THIRD_PARTY
+        ),
     }
 
 
@@ -129,24 +152,35 @@ def main() -> int:
         directory.mkdir(parents=True, exist_ok=True)
     new, tools = new_files(), python_tools()
     python = [path for path in new if path.endswith(".py") or re.match(rb"#!.*python", Path(path).read_bytes())]
-    shell = [path for path in new if path not in python
-             and (path.endswith(".sh") or re.match(rb"#!.*\b(ba)?sh\b", Path(path).read_bytes()))]
+    shell = [
+        path
+        for path in new
+        if path not in python and (path.endswith(".sh") or re.match(rb"#!.*\b(ba)?sh\b", Path(path).read_bytes()))
+    ]
     cpp = [path for path in new if path.endswith((".cpp", ".hpp"))]
     results = {
         "ruff": passes([str(tools / "ruff"), "check", "--quiet"], python),
-        "mypy": passes([str(tools / "mypy"), "--strict", f"--cache-dir={WORK}/mypy"],
-                       [path for path in python if not path.startswith("tests/")]),
+        "ruff format": passes([str(tools / "ruff"), "format", "--check"], python),
+        "mypy": passes(
+            [str(tools / "mypy"), "--strict", f"--cache-dir={WORK}/mypy"],
+            [path for path in python if not path.startswith("tests/")],
+        ),
         "shellcheck": passes(["shellcheck", "--external-sources"], shell),
-        "go vet": all(subprocess.run(["go", "vet", "./..."], cwd=Path(path).parent).returncode == 0
-                      for path in new if path.endswith("/go.mod")),
+        "go vet": all(
+            subprocess.run(["go", "vet", "./..."], cwd=Path(path).parent).returncode == 0
+            for path in new
+            if path.endswith("/go.mod")
+        ),
         "released members": passes([sys.executable, "-B"], ["scripts/released_members.py"]),
         **lint_console(),
     }
     generate_protobuf_classes()
     with ThreadPoolExecutor(int(os.environ.get("JOBS", "2"))) as pool:
         results["clang-tidy"] = all(list(pool.map(lambda unit: tidy(unit, cpp), translation_units(cpp))))
-    print(f"lint: {len(cpp)} C++, {len(python)} Python and {len(shell)} shell files;",
-          ", ".join(f"{tool} {'ok' if ok else 'FAILED'}" for tool, ok in results.items()))
+    print(
+        f"lint: {len(cpp)} C++, {len(python)} Python and {len(shell)} shell files;",
+        ", ".join(f"{tool} {'ok' if ok else 'FAILED'}" for tool, ok in results.items()),
+    )
     return 0 if all(results.values()) else 1
 
 

@@ -2,6 +2,7 @@
 
 It compares names, and the number of a function's parameters, as ctags finds them. Needs the git history.
 """
+
 import json
 import subprocess
 import sys
@@ -40,9 +41,16 @@ def declarations(root: Path, headers: list[str]) -> list[Declaration]:
     found = []
     for tag in map(json.loads, listed.stdout.splitlines()):
         borrowed = tag.get("typeref", "") if tag["kind"] == "typedef" else tag.get("inherits") or ""
-        found.append(Declaration(tag.get("scope", ""), tag["name"], parameter_count(tag.get("signature", "")),
-                                 tag.get("access") != "private", [last_name(one) for one in borrowed.split(",") if one],
-                                 tag["path"]))
+        found.append(
+            Declaration(
+                tag.get("scope", ""),
+                tag["name"],
+                parameter_count(tag.get("signature", "")),
+                tag.get("access") != "private",
+                [last_name(one) for one in borrowed.split(",") if one],
+                tag["path"],
+            )
+        )
     return found
 
 
@@ -60,12 +68,19 @@ def missing(released: list[Declaration], current: list[Declaration]) -> list[Dec
         owner = last_name(one.scope)
         if one.name.startswith("~") or (one.name == owner and one.parameters == 0):  # they may be implicit
             return True
-        return any(parameters.get((scope, scope if one.name == owner else one.name), -1) >= one.parameters
-                   for scope in {owner, *borrows.get(owner, ())})
+        return any(
+            parameters.get((scope, scope if one.name == owner else one.name), -1) >= one.parameters
+            for scope in {owner, *borrows.get(owner, ())}
+        )
 
-    return [one for one in released
-            if one.is_public and "__anon" not in one.scope + one.name and not f"{one.scope}::".startswith(hidden)
-            and not is_kept(one)]
+    return [
+        one
+        for one in released
+        if one.is_public
+        and "__anon" not in one.scope + one.name
+        and not f"{one.scope}::".startswith(hidden)
+        and not is_kept(one)
+    ]
 
 
 def main() -> int:

@@ -1,8 +1,10 @@
 """Placed actors on three local nodes: the start of 1,000 instances, a 20 ms call on one partition, asks and gets,
 and a failover of large state on disk, with a memory budget of 512 MiB for each node.
 
-The start is timed from `apply` until every instance runs; the input and the changelog exist before. Every count is checked.
+The start is timed from `apply` until every instance runs; the input and the changelog exist before. Every count is
+checked.
 """
+
 import argparse
 import json
 import os
@@ -20,8 +22,10 @@ PROGRAM = pathlib.Path(node.BINARY).parent / "tests/bench/compare-actor-load"
 
 
 def topics(partitions):
-    return (f'[[topic]]\nname = "in"\npartitions = {partitions}\n[[topic]]\nname = "out"\n'
-            f'[[topic]]\nname = "a-changelog"\npartitions = {partitions}\ncleanup_policy = "compact"\n')
+    return (
+        f'[[topic]]\nname = "in"\npartitions = {partitions}\n[[topic]]\nname = "out"\n'
+        f'[[topic]]\nname = "a-changelog"\npartitions = {partitions}\ncleanup_policy = "compact"\n'
+    )
 
 
 def actor(kind):
@@ -38,13 +42,20 @@ def many_instances(app, options):
     app.records("a-changelog")
     began = time.monotonic()
     app.apply(topics(options.instances) + actor("counter"))
-    app.await_actor("a", "all instances", lambda status: status["state"] == "running" and len(status["instances"]) == options.instances)
+    app.await_actor(
+        "a",
+        "all instances",
+        lambda status: status["state"] == "running" and len(status["instances"]) == options.instances,
+    )
     seconds = time.monotonic() - began
     app.produce("in", [(key, "") for key in range(options.instances)])
     app.await_actor("a", "all input")
     check_equal(sorted(app.records("out")), sorted((str(key), "1") for key in range(options.instances)), "the counts")
-    return [(f"Start of {options.instances:,} instances", f"{seconds:.1f} s"),
-            ("Threads of a node", most(app, "task")), ("Open files of a node", most(app, "fd"))]
+    return [
+        (f"Start of {options.instances:,} instances", f"{seconds:.1f} s"),
+        ("Threads of a node", most(app, "task")),
+        ("Open files of a node", most(app, "fd")),
+    ]
 
 
 def slow_calls(app, options):
@@ -64,16 +75,23 @@ def calls(app, options):
     done = process.run([PROGRAM, "calls", app.address, options.seconds], 60 + 3 * options.seconds)
     check_equal(done.returncode, 0, f"the exit status of the client: {done.stderr.decode()}")
     ask_ms, get_ms, rate = map(float, done.stdout.split())
-    return [("ask, p50", f"{ask_ms:.1f} ms"), ("get, p50", f"{get_ms:.2f} ms"), ("Asks, 2,000 in flight", f"{rate:,.0f} a second")]
+    return [
+        ("ask, p50", f"{ask_ms:.1f} ms"),
+        ("get, p50", f"{get_ms:.2f} ms"),
+        ("Asks, 2,000 in flight", f"{rate:,.0f} a second"),
+    ]
 
 
 def large_state(app, options):
-    """The failover is timed from kill -9 until a new client has the reply to an ask. The changelog has one replica on each node."""
+    """The failover is timed from kill -9 until a new client has the reply to an ask. The changelog has one replica on
+    each node."""
     entries = options.state_mb * 100
     app.apply(topics(1) + actor("hoarder") + 'store = "disk"\nstandbys = 1\n')
     began = time.monotonic()
     app.produce("in", [(key, 100) for key in range(options.state_mb)])
-    process.wait_until(lambda: json.loads(app.command("actor", "describe", "a", "--json")[0])["lag"] == 0, 3_600, "the state", 1)
+    process.wait_until(
+        lambda: json.loads(app.command("actor", "describe", "a", "--json")[0])["lag"] == 0, 3_600, "the state", 1
+    )
     rate = options.state_mb / (time.monotonic() - began)
     status = app.await_actor("a", "a standby", lambda now: [one["state"] for one in now["standbys"]] == ["warm"])
     time.sleep(options.seconds)  # for the standby's last fetches and RocksDB's compactions
@@ -82,8 +100,11 @@ def large_state(app, options):
     began = time.monotonic()
     owner.kill()
     check_equal(app.ask_actor("a", "key", 0), str(entries), "the number of entries")
-    return [(f"Writing {options.state_mb:,} MB of state", f"{rate:.0f} MB/s"), ("Peak memory of a node", f"{peak >> 20} MiB"),
-            ("Failover to the standby", f"{time.monotonic() - began:.2f} s")]
+    return [
+        (f"Writing {options.state_mb:,} MB of state", f"{rate:.0f} MB/s"),
+        ("Peak memory of a node", f"{peak >> 20} MiB"),
+        ("Failover to the standby", f"{time.monotonic() - began:.2f} s"),
+    ]
 
 
 LOADS = {load.__name__: load for load in (many_instances, slow_calls, calls, large_state)}

@@ -1,4 +1,5 @@
 """The chart of docs/performance.md, drawn by gnuplot."""
+
 import pathlib
 import subprocess
 from typing import NamedTuple
@@ -25,13 +26,21 @@ def write(path: pathlib.Path, sections: dict[str, dict[str, list[Bar]]], caption
             commands.append(f"set label '{title}' at -0.015, {y + len(bars) / 2} right")
             for bar in bars:
                 length = bar.value / max(other.value for other in bars)
-                commands += [f"set object rectangle from 0, {y} to {length}, {y + 0.9} fillcolor '{COLORS[bar.variant]}'",
-                             f"set label '{bar.label}' at {length + 0.01}, {y + 0.45} font ',11'"]
+                commands += [
+                    f"set object rectangle from 0, {y} to {length}, {y + 0.9} fillcolor '{COLORS[bar.variant]}'",
+                    f"set label '{bar.label}' at {length + 0.01}, {y + 0.45} font ',11'",
+                ]
                 y += 1
             y += 0.8
-    legend = ", ".join(f"NaN with boxes linecolor '{color}' title '{VARIANTS[name].title}'" for name, color in COLORS.items())
+    legend = ", ".join(
+        f"NaN with boxes linecolor '{color}' title '{VARIANTS[name].title}'" for name, color in COLORS.items()
+    )
     drawing = "\n".join(commands)
-    subprocess.run(["gnuplot"], text=True, check=True, input=f"""set encoding utf8
+    subprocess.run(
+        ["gnuplot"],
+        text=True,
+        check=True,
+        input=f"""set encoding utf8
 set terminal svg size 900,{90 + round(BAR_PIXELS * y)} font 'sans-serif,13' background 'white' noenhanced
 set output '{path}'
 set style fill solid noborder
@@ -46,4 +55,5 @@ set xrange [0:1.13]
 set yrange [{y}:0]
 {drawing}
 plot {legend}
-""")
+""",
+    )

@@ -1,4 +1,5 @@
 """The simulated cloud volume of `make compare`: slow_disk.cpp with the same delay for every way to sync."""
+
 import time
 
 import disk
@@ -21,7 +22,9 @@ def check_delay(broker: variants.Configured) -> None:
     topic = broker.create_topic("delay-check")
     batch = wire.batch([b"x"], first_time=int(time.time() * 1000))
     with broker.connect(60) as connection:
-        fastest_ms = 1000 * min(disk.timed(lambda: check_equal(connection.produce(topic, 0, batch)[0], 0, "error of a produce"))
-                                for _ in range(200))
+        fastest_ms = 1000 * min(
+            disk.timed(lambda: check_equal(connection.produce(topic, 0, batch)[0], 0, "error of a produce"))
+            for _ in range(200)
+        )
     print(f"  {broker.variant.title}: the fastest write to the cloud volume takes {fastest_ms:.2f} ms", flush=True)
     check(fastest_ms >= SYNC_MS, f"{broker.variant.title}: slow_disk.cpp does not delay this broker's syncs")

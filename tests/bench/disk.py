@@ -1,4 +1,5 @@
 """What the disk under a folder allows, measured without a broker."""
+
 import mmap
 import os
 import statistics

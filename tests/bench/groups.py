@@ -1,7 +1,9 @@
-"""Group coordination on one node of Troupe, then of Kafka, both with their defaults. The load comes from one Python thread.
+"""Group coordination on one node of Troupe, then of Kafka, both with their defaults. The load comes from one Python
+thread.
 
-  groups.py [--quick] [troupe] [kafka]
+groups.py [--quick] [troupe] [kafka]
 """
+
 import pathlib
 import sys
 import time
@@ -23,7 +25,9 @@ def exchange(connections, api, version, bodies):
     """Yields the responses in order, with several requests in flight on each connection."""
     slots = connections * PIPELINED
     for start in range(0, len(bodies), len(slots)):
-        sent = [(c, c.send(api, version, body)) for c, body in zip(slots, bodies[start:start + len(slots)], strict=False)]
+        sent = [
+            (c, c.send(api, version, body)) for c, body in zip(slots, bodies[start : start + len(slots)], strict=False)
+        ]
         yield from (c.answer_to(correlation) for c, correlation in sent)
 
 

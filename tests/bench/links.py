@@ -1,4 +1,6 @@
-"""A cluster link and MirrorMaker 2 copy the same topics from one Kafka broker to a new Troupe node: a backlog, then a steady stream."""
+"""A cluster link and MirrorMaker 2 copy the same topics from one Kafka broker to a new Troupe node: a backlog, then a
+steady stream."""
+
 import argparse
 import concurrent.futures
 import contextlib
@@ -17,12 +19,36 @@ WARM_UP_SHARE, WARM_UP_S = 1 / 3, 3
 TARGET = {"admin_listener": "off", "cache_bytes": "32MiB"}
 # The heap and collector of connect-mirror-maker.sh.
 MIRROR_MAKER_JVM = ["-Xms256m", "-Xmx2g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"]
-MIRROR_MAKER = {"plugin.discovery": "service_load", "offset.lag.max": 100, "tasks.max": 2, "offset.storage.partitions": 1, "status.storage.partitions": 1,
-                "emit.checkpoints.enabled": "false", "sync.group.offsets.enabled": "false", "scheduled.rebalance.max.delay.ms": 0,
-                **{f"{kind}replication.factor": 1 for kind in ("", "config.storage.", "offset.storage.", "status.storage.", "offset-syncs.topic.",
-                                                               "checkpoints.topic.", "heartbeats.topic.")}}
-TUNED = {"troupe.producer.batch.size": 512 << 10, "troupe.producer.linger.ms": 5, "troupe.producer.max.request.size": 8 << 20,
-         "troupe.producer.send.buffer.bytes": -1, "kafka.consumer.receive.buffer.bytes": -1, "kafka.consumer.max.poll.records": 5000}
+MIRROR_MAKER = {
+    "plugin.discovery": "service_load",
+    "offset.lag.max": 100,
+    "tasks.max": 2,
+    "offset.storage.partitions": 1,
+    "status.storage.partitions": 1,
+    "emit.checkpoints.enabled": "false",
+    "sync.group.offsets.enabled": "false",
+    "scheduled.rebalance.max.delay.ms": 0,
+    **{
+        f"{kind}replication.factor": 1
+        for kind in (
+            "",
+            "config.storage.",
+            "offset.storage.",
+            "status.storage.",
+            "offset-syncs.topic.",
+            "checkpoints.topic.",
+            "heartbeats.topic.",
+        )
+    },
+}
+TUNED = {
+    "troupe.producer.batch.size": 512 << 10,
+    "troupe.producer.linger.ms": 5,
+    "troupe.producer.max.request.size": 8 << 20,
+    "troupe.producer.send.buffer.bytes": -1,
+    "kafka.consumer.receive.buffer.bytes": -1,
+    "kafka.consumer.max.poll.records": 5000,
+}
 
 
 @contextlib.contextmanager
@@ -34,11 +60,29 @@ def link(source, target, topics):
 @contextlib.contextmanager
 def mirror_maker(source, target, topics, tuning=None):
     """Yields the ids of its processes."""
-    settings = {**MIRROR_MAKER, **(tuning or {}), "topics": topics, "kafka.bootstrap.servers": source.address, "troupe.bootstrap.servers": target.address}
+    settings = {
+        **MIRROR_MAKER,
+        **(tuning or {}),
+        "topics": topics,
+        "kafka.bootstrap.servers": source.address,
+        "troupe.bootstrap.servers": target.address,
+    }
     file = target.folder / "mm2.properties"
-    file.write_text((node.ROOT / "deploy/mirror/mm2.properties").read_text() + "".join(f"{key} = {value}\n" for key, value in settings.items()))
-    jvm = process.launch(["java", *MIRROR_MAKER_JVM, "-cp", f"{node.Kafka.home}/libs/*", "org.apache.kafka.connect.mirror.MirrorMaker", file],
-                         target.folder / "mm2.log")
+    file.write_text(
+        (node.ROOT / "deploy/mirror/mm2.properties").read_text()
+        + "".join(f"{key} = {value}\n" for key, value in settings.items())
+    )
+    jvm = process.launch(
+        [
+            "java",
+            *MIRROR_MAKER_JVM,
+            "-cp",
+            f"{node.Kafka.home}/libs/*",
+            "org.apache.kafka.connect.mirror.MirrorMaker",
+            file,
+        ],
+        target.folder / "mm2.log",
+    )
     try:
         yield [jvm.pid]
     finally:
@@ -46,12 +90,34 @@ def mirror_maker(source, target, topics, tuning=None):
         jvm.wait()
 
 
-COPIERS = {"link": link, "mirror-maker": mirror_maker, "mirror-maker-tuned": lambda *arguments: mirror_maker(*arguments, TUNED)}
+COPIERS = {
+    "link": link,
+    "mirror-maker": mirror_maker,
+    "mirror-maker-tuned": lambda *arguments: mirror_maker(*arguments, TUNED),
+}
 
 
 def produce(source, topic, rate, seconds):
-    done = process.run([node.BINARY, "bench", "produce", "--server", source.address, "--topic", topic, "--size", RECORD_BYTES, "--rate", rate,
-                        "--seconds", seconds, "--warmup", 0], 10 * seconds + 60)
+    done = process.run(
+        [
+            node.BINARY,
+            "bench",
+            "produce",
+            "--server",
+            source.address,
+            "--topic",
+            topic,
+            "--size",
+            RECORD_BYTES,
+            "--rate",
+            rate,
+            "--seconds",
+            seconds,
+            "--warmup",
+            0,
+        ],
+        10 * seconds + 60,
+    )
     check(done.returncode == 0, done.stderr.decode())
 
 
@@ -61,8 +127,14 @@ def record_count(connection, topic, partitions):
 
 def measure_backlog(target, total, pids):
     """(MB/s, CPU seconds of these processes per GB), after the warm-up."""
+
     def reach(wanted):
-        count = process.wait_until(lambda: (now := record_count(connection, "backlog", BACKLOG_PARTITIONS)) >= wanted and now, 600, "the copy", 0.02)
+        count = process.wait_until(
+            lambda: (now := record_count(connection, "backlog", BACKLOG_PARTITIONS)) >= wanted and now,
+            600,
+            "the copy",
+            0.02,
+        )
         return count, time.monotonic(), sum(map(process.cpu_seconds, pids))
 
     with target.connect(60) as connection:
@@ -72,7 +144,9 @@ def measure_backlog(target, total, pids):
 
 
 def measure_lag(source, target, topic, seconds):
-    """(p50, p99) in ms, from the creation of a batch's oldest record until a consumer of the copy has it. Each record counts."""
+    """(p50, p99) in ms, from the creation of a batch's oldest record until a consumer of the copy has it. Each record
+    counts."""
+
     def follow(partition):
         lags, position = [], 0
         with target.connect(60) as here, source.connect(60) as there:
@@ -96,7 +170,10 @@ def measure_lag(source, target, topic, seconds):
 
 def measure(source, name, total, options):
     stream = source.create_topic(f"stream-{name}", STREAM_PARTITIONS)
-    with node.Node(process.workdir("bench-link"), settings=TARGET) as target, COPIERS[name](source, target, f"backlog,{stream}") as pids:
+    with (
+        node.Node(process.workdir("bench-link"), settings=TARGET) as target,
+        COPIERS[name](source, target, f"backlog,{stream}") as pids,
+    ):
         rate, cpu_s = measure_backlog(target, total, [target.pid, *pids])
         p50, p99 = measure_lag(source, target, stream, options.seconds)
         own_mb, node_mb = (sum(process.rss_bytes(pid, "VmHWM") for pid in some) / 1e6 for some in (pids, [target.pid]))
@@ -112,10 +189,14 @@ def main():
     with node.Kafka(process.workdir("bench-kafka"), port=process.free_ports(2)) as source:
         source.create_topic("backlog", BACKLOG_PARTITIONS)
         with source.connect(60) as connection:
-            while (total := record_count(connection, "backlog", BACKLOG_PARTITIONS)) * RECORD_BYTES < options.megabytes * 1e6:
+            while (
+                total := record_count(connection, "backlog", BACKLOG_PARTITIONS)
+            ) * RECORD_BYTES < options.megabytes * 1e6:
                 produce(source, "backlog", 100_000, 1)
         process.run(["sync", "--file-system", source.data], 120)
-        print("| Copier | MB/s | CPU s/GB, with the node | Node's peak MB | Own peak MB | Lag p50 ms | Lag p99 ms |\n|---|---|---|---|---|---|---|")
+        print(
+            "| Copier | MB/s | CPU s/GB, with the node | Node's peak MB | Own peak MB | Lag p50 ms | Lag p99 ms |\n|---|---|---|---|---|---|---|"
+        )
         for name in options.copiers.split(","):
             measure(source, name, total, options)
 

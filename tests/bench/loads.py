@@ -1,4 +1,6 @@
-"""The loads of `make compare`. Each takes a broker, the name for a new topic and the options, and returns its figures."""
+"""The loads of `make compare`. Each takes a broker, the name for a new topic and the options, and returns its
+figures."""
+
 import argparse
 import json
 import os
@@ -30,8 +32,18 @@ def slow_disk_environment(model: str) -> dict[str, str]:
 
 def load(broker, mode, topic, partitions, deadline_s=180, program="compare-load", properties=None, **given):
     """One run of the load program; its figures. The broker must live on."""
-    args = [str(PROGRAMS / program), mode, "--broker", broker.address, "--topic", topic, "--partitions", str(partitions),
-            "--pid", str(broker.pid)]
+    args = [
+        str(PROGRAMS / program),
+        mode,
+        "--broker",
+        broker.address,
+        "--topic",
+        topic,
+        "--partitions",
+        str(partitions),
+        "--pid",
+        str(broker.pid),
+    ]
     for key, value in given.items():
         args += [f"--{key.replace('_', '-')}"] + ([] if value is True else [str(value)])
     lines = "\n".join(f"{key}={value}" for key, value in (properties or {}).items())
@@ -57,7 +69,10 @@ def flood(partitions, **given):
         broker.create_topic(topic, partitions)
         before = brokers_cpu_seconds(broker)
         found = load(broker, "produce", topic, partitions, seconds=options.seconds, **given)
-        return found | throughput(found["mb_s"] * found["seconds"], found["seconds"], brokers_cpu_seconds(broker) - before)
+        return found | throughput(
+            found["mb_s"] * found["seconds"], found["seconds"], brokers_cpu_seconds(broker) - before
+        )
+
     return once
 
 
@@ -70,15 +85,35 @@ def lean(partitions: int, **given: int) -> Load:
 
 
 def java_defaults(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
-    """kafka-producer-perf-test with prepared payloads. It has no time limit, so this follows its reports and then ends it."""
+    """kafka-producer-perf-test with prepared payloads. It has no time limit, so this follows its reports and then ends
+    it."""
     node.Kafka.fetch()
     broker.create_topic(topic, 12)
     payloads, log = broker.folder / "payloads.txt", broker.folder / "java.log"
     payloads.write_text("".join(os.urandom(512).hex() + "\n" for _ in range(100)))
     log.unlink(missing_ok=True)
-    client = process.launch(["java", "-Xmx512m", "-cp", f"{node.Kafka.home}/libs/*", "org.apache.kafka.tools.ProducerPerformance",
-                             "--bootstrap-server", broker.address, "--topic", topic, "--payload-file", payloads, "--throughput", -1,
-                             "--num-records", 10**9, "--reporting-interval", 100], log)
+    client = process.launch(
+        [
+            "java",
+            "-Xmx512m",
+            "-cp",
+            f"{node.Kafka.home}/libs/*",
+            "org.apache.kafka.tools.ProducerPerformance",
+            "--bootstrap-server",
+            broker.address,
+            "--topic",
+            topic,
+            "--payload-file",
+            payloads,
+            "--throughput",
+            -1,
+            "--num-records",
+            10**9,
+            "--reporting-interval",
+            100,
+        ],
+        log,
+    )
 
     def reports() -> list[str]:
         said = log.read_text()
@@ -88,7 +123,9 @@ def java_defaults(broker: node.Broker, topic: str, options: argparse.Namespace) 
     def totals_after(seconds: float) -> tuple[float, ...]:
         time.sleep(seconds)
         seen = len(reports())
-        sent = process.wait_until(lambda: len(found := reports()) > seen and found, 60, "a report of the Java producer", 0.005)
+        sent = process.wait_until(
+            lambda: len(found := reports()) > seen and found, 60, "a report of the Java producer", 0.005
+        )
         return sum(map(int, sent)), time.monotonic(), brokers_cpu_seconds(broker), process.cpu_seconds(client.pid)
 
     try:
@@ -114,7 +151,9 @@ def end_to_end(broker, topic, options):
 def fill(broker, topic, partitions, megabytes):
     """Returns the number of records."""
     broker.create_topic(topic, partitions)
-    return load(broker, "produce", topic, partitions, 600, messages=megabytes * 1000, size=1000, seconds=500)["messages"]
+    return load(broker, "produce", topic, partitions, 600, messages=megabytes * 1000, size=1000, seconds=500)[
+        "messages"
+    ]
 
 
 def lean_ceiling(broker: node.Broker, topic: str, partitions: int, readers: int = 1) -> Figures:
@@ -123,11 +162,20 @@ def lean_ceiling(broker: node.Broker, topic: str, partitions: int, readers: int 
 
 
 def fetch_cached(broker, topic, options):
-    return load(broker, "consume", topic, 1, messages=fill(broker, topic, 1, options.fetch_mb), passes=3) | lean_ceiling(broker, topic, 1)
+    return load(
+        broker, "consume", topic, 1, messages=fill(broker, topic, 1, options.fetch_mb), passes=3
+    ) | lean_ceiling(broker, topic, 1)
 
 
 def fan_out(broker, topic, options):
-    found = load(broker, "fan-out", topic, 12, program="compare-group-load", messages=fill(broker, topic, 12, options.fetch_mb // 2))
+    found = load(
+        broker,
+        "fan-out",
+        topic,
+        12,
+        program="compare-group-load",
+        messages=fill(broker, topic, 12, options.fetch_mb // 2),
+    )
     return found | lean_ceiling(broker, topic, 12, readers=5)
 
 
@@ -137,12 +185,27 @@ def replay(broker, topic, options):
 
 def lean_fetch(megabytes: int | None = None, readers: int = 1) -> Load:
     """Writes `megabytes` (default: --fetch-mb) in batches of 1 MB, then reads them."""
+
     def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
         broker.create_topic(topic, 12)
-        written = load(broker, "produce", topic, 12, 600, LEAN, messages=(megabytes or options.fetch_mb) * 1000, records=1000, size=1000)
+        written = load(
+            broker,
+            "produce",
+            topic,
+            12,
+            600,
+            LEAN,
+            messages=(megabytes or options.fetch_mb) * 1000,
+            records=1000,
+            size=1000,
+        )
         found = load(broker, "consume", topic, 12, program=LEAN, readers=readers)
-        check(found["messages"] == readers * written["messages"], f"{readers} readers got {found['messages']} of {written['messages']} records")
+        check(
+            found["messages"] == readers * written["messages"],
+            f"{readers} readers got {found['messages']} of {written['messages']} records",
+        )
         return found
+
     return once
 
 
@@ -155,21 +218,27 @@ def written_mb(broker: node.Broker) -> float:
 
 
 def settled_written_mb(broker: node.Broker) -> float:
-    """Waits until the broker has written next to nothing for a while. An idle Kafka keeps appending to its metadata log."""
+    """Waits until the broker has written next to nothing for a while. An idle Kafka keeps appending to its metadata
+    log."""
+
     def quiet() -> bool:
         before = written_mb(broker)
         time.sleep(1.5)  # Longer than a cached topic's flush.ms and than the pause before journal preparation.
         return written_mb(broker) - before < 0.5
+
     process.wait_until(quiet, 120, "the broker to stop writing")
     return written_mb(broker)
 
 
 def bytes_written(produce: Load) -> Load:
-    """Bytes written per byte of payload, with the flushes that follow. A new node first finishes preparing its journal."""
+    """Bytes written per byte of payload, with the flushes that follow. A new node first finishes preparing its
+    journal."""
+
     def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
         before = settled_written_mb(broker)
         records = produce(broker, topic, options)["messages"]
         return {"times": (settled_written_mb(broker) - before) / (records * 1024 / 1e6)}
+
     return once
 
 
@@ -184,14 +253,34 @@ def fetch_cold_while_producing(broker, topic, options):
     broker.start()
     load(broker, "produce", hot, 1, seconds=2, rate=10000, linger_ms=0)
     alone = load(broker, "produce", hot, 1, seconds=options.seconds, rate=10000, linger_ms=0)
-    reader = process.launch([str(PROGRAMS / "compare-load"), "consume", "--broker", broker.address, "--topic", old, "--partitions",
-                             "1", "--messages", str(count), "--passes", "1000", "--deadline-s", str(options.seconds + 1)],
-                            broker.folder / "reader.log")
+    reader = process.launch(
+        [
+            str(PROGRAMS / "compare-load"),
+            "consume",
+            "--broker",
+            broker.address,
+            "--topic",
+            old,
+            "--partitions",
+            "1",
+            "--messages",
+            str(count),
+            "--passes",
+            "1000",
+            "--deadline-s",
+            str(options.seconds + 1),
+        ],
+        broker.folder / "reader.log",
+    )
     beside = load(broker, "produce", hot, 1, seconds=options.seconds, rate=10000, linger_ms=0)
     reader.wait(60)
     read = json.loads((broker.folder / "reader.log").read_text().splitlines()[-1])
-    return {"alone_p99_ms": alone["p99_ms"], "p99_ms": beside["p99_ms"], "times": beside["p99_ms"] / alone["p99_ms"],
-            "read_mb_s": read["mb_s"]}
+    return {
+        "alone_p99_ms": alone["p99_ms"],
+        "p99_ms": beside["p99_ms"],
+        "times": beside["p99_ms"] / alone["p99_ms"],
+        "read_mb_s": read["mb_s"],
+    }
 
 
 def start_empty(broker, topic, options):
@@ -223,7 +312,10 @@ def idle(broker, topic, options):
     time.sleep(5)
     before = process.cpu_seconds(broker.pid)
     time.sleep(20)
-    return {"rss_mb": process.rss_bytes(broker.pid) / 1e6, "cpu_percent": (process.cpu_seconds(broker.pid) - before) / 20 * 100}
+    return {
+        "rss_mb": process.rss_bytes(broker.pid) / 1e6,
+        "cpu_percent": (process.cpu_seconds(broker.pid) - before) / 20 * 100,
+    }
 
 
 def start_three(broker, topic, options):
@@ -237,6 +329,7 @@ def start_three(broker, topic, options):
 
 def native(mode, **given):
     """A run of the native clients with a node in their own process; the broker beside them only waits."""
+
     def once(broker, topic, options):
         args = [str(PROGRAMS / "compare-native-load"), mode, "--folder", str(broker.folder)]
         for key, value in {"seconds": options.seconds, **given}.items():
@@ -245,4 +338,5 @@ def native(mode, **given):
         if done.returncode:
             raise AssertionError(f"native {mode} failed: {done.stderr.decode()[-500:]}")
         return json.loads(done.stdout)
+
     return once

@@ -1,9 +1,11 @@
-"""An S3 server that costs next to no CPU time, and so stands for one on another machine. It checks no signature or checksum.
+"""An S3 server that costs next to no CPU time, and so stands for one on another machine. It checks no signature or
+checksum.
 
   memory_store.py PORT LATENCY_MS keep|discard crc32c|md5
 
 "discard" drops the content of data objects. The last argument is the checksum that it makes a broker choose.
 """
+
 import http.server
 import os
 import re
@@ -43,13 +45,18 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_PUT(self):
         key, size_bytes = self.begin(), int(self.headers["content-length"])
-        if "content-md5" in self.headers and "x-amz-checksum-crc32c" in self.headers and self.knows_crc:  # the broker's probe
+        if (
+            "content-md5" in self.headers and "x-amz-checksum-crc32c" in self.headers and self.knows_crc
+        ):  # the broker's probe
             self.rfile.read(size_bytes)
             self.respond_with(400, "<Error><Code>BadDigest</Code></Error>")
             return
         content = os.fdopen(os.memfd_create("object"), "wb", buffering=0)
         left = size_bytes - content.write(self.rfile.read1(min(size_bytes, 1 << 16)))
-        flags, chunk = socket.MSG_TRUNC if self.discards and key.endswith(".data") else 0, memoryview(bytearray(min(left, CHUNK_BYTES)))
+        flags, chunk = (
+            socket.MSG_TRUNC if self.discards and key.endswith(".data") else 0,
+            memoryview(bytearray(min(left, CHUNK_BYTES))),
+        )
         while left and (count := self.connection.recv_into(chunk, min(left, len(chunk)), flags | socket.MSG_WAITALL)):
             left -= count if flags else content.write(chunk[:count])
         if not left:
@@ -65,14 +72,21 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return self.respond_with(404, "<Error><Code>NoSuchKey</Code></Error>")
         size_bytes = os.fstat(content.fileno()).st_size
         first, last = map(int, re.findall(r"\d+", self.headers.get("range", f"0-{size_bytes - 1}")))
-        self.respond(206 if "range" in self.headers else 200, last + 1 - first, content_range=f"bytes {first}-{last}/{size_bytes}")
+        self.respond(
+            206 if "range" in self.headers else 200,
+            last + 1 - first,
+            content_range=f"bytes {first}-{last}/{size_bytes}",
+        )
         while first <= last:
             first += os.sendfile(self.connection.fileno(), content.fileno(), first, last + 1 - first)
         return None
 
     def list_objects(self, prefix):
-        rows = [f"<Contents><Key>{key}</Key><Size>{os.fstat(content.fileno()).st_size}</Size></Contents>"
-                for key, content in self.objects.copy().items() if key.startswith(prefix)]
+        rows = [
+            f"<Contents><Key>{key}</Key><Size>{os.fstat(content.fileno()).st_size}</Size></Contents>"
+            for key, content in self.objects.copy().items()
+            if key.startswith(prefix)
+        ]
         self.respond_with(200, f"<ListBucketResult><IsTruncated>false</IsTruncated>{''.join(rows)}</ListBucketResult>")
 
     def do_DELETE(self):

@@ -2,9 +2,12 @@
 
   rebalance.py [--megabytes 800] [--rate 1000] [--runs 3]
 
-Three nodes hold an old topic and the producer's. A fourth joins and gets a quarter of the replicas of both at the default throttle.
-The usual value is the mean of the p99 before and after. Needs TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless build/release exists.
+Three nodes hold an old topic and the producer's. A fourth joins and gets a quarter of the replicas of both at the
+default throttle.
+The usual value is the mean of the p99 before and after. Needs TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless
+build/release exists.
 """
+
 import argparse
 import concurrent.futures
 import pathlib
@@ -33,11 +36,15 @@ def once(options):
         founders = clusters.Several(made.folder, list(made.members))
 
         def p99_ms():
-            return loads.load(founders, "produce", LIVE, PARTITIONS, seconds=seconds, rate=options.rate, linger_ms=0, settle_ms=500)["p99_ms"]
+            return loads.load(
+                founders, "produce", LIVE, PARTITIONS, seconds=seconds, rate=options.rate, linger_ms=0, settle_ms=500
+            )["p99_ms"]
 
         def seconds_until_balanced():
             began = time.monotonic()
-            process.wait_until(lambda: made.is_balanced(*TOPICS), 60 + 10 * seconds, "an even share on the new node", step_s=0.5)
+            process.wait_until(
+                lambda: made.is_balanced(*TOPICS), 60 + 10 * seconds, "an even share on the new node", step_s=0.5
+            )
             return time.monotonic() - began
 
         made.create_topic(LIVE, PARTITIONS)
@@ -45,7 +52,9 @@ def once(options):
         disk.wait_until_quiet(made.folder, quiet_s=1)
         before = p99_ms()
         made.join()
-        process.wait_until(lambda: any(len(replicas) > 3 for _, replicas, _ in made.partitions(*TOPICS)), 120, "the first move")
+        process.wait_until(
+            lambda: any(len(replicas) > 3 for _, replicas, _ in made.partitions(*TOPICS)), 120, "the first move"
+        )
         with concurrent.futures.ThreadPoolExecutor() as pool:
             moving = pool.submit(seconds_until_balanced)
             during = p99_ms()
@@ -53,8 +62,11 @@ def once(options):
         after = p99_ms()
     shutil.rmtree(made.folder)
     ratio = during / statistics.mean((before, after))
-    print(f"p99 {before:.2f} ms before, {during:.2f} ms in the first {seconds} s of a rebalance of {moved_s:.0f} s, {after:.2f} ms after: "
-          f"ratio {ratio:.2f}", flush=True)
+    print(
+        f"p99 {before:.2f} ms before, {during:.2f} ms in the first {seconds} s of a rebalance of {moved_s:.0f} s, {after:.2f} ms after: "
+        f"ratio {ratio:.2f}",
+        flush=True,
+    )
     return ratio
 
 

@@ -1,4 +1,5 @@
 """The rows of `make compare`."""
+
 import dataclasses
 from collections.abc import Callable
 
@@ -25,7 +26,9 @@ class Row:
 
 
 LEAN = Row("lean", "Lean client, 16 KB batches, 16 connections", RATE, lean(12))
-SMALL = Row("small-batches", "librdkafka, idempotent, 16 KB batches", RATE, flood(12, properties=SMALL_BATCHES), PAIRS_AND_NULL)
+SMALL = Row(
+    "small-batches", "librdkafka, idempotent, 16 KB batches", RATE, flood(12, properties=SMALL_BATCHES), PAIRS_AND_NULL
+)
 JAVA = Row("java-defaults", "Java producer with all defaults", RATE, loads.java_defaults, warm_up=False)
 LATENCY = Row("latency-1k", "1,000 records/s, 1 partition", DELAY, paced(1000, settle_ms=500), PAIRS_AND_NULL)
 SHORT_QUEUE = flood(12, properties=SMALL_BATCHES_SHORT_QUEUE)
@@ -41,29 +44,57 @@ ROWS = [
     SMALL,
     JAVA,
     LATENCY,
-    Row("written", "Bytes written, librdkafka, 16 KB batches", ("times",), loads.bytes_written(SHORT_QUEUE), warm_up=False, runs=1),
+    Row(
+        "written",
+        "Bytes written, librdkafka, 16 KB batches",
+        ("times",),
+        loads.bytes_written(SHORT_QUEUE),
+        warm_up=False,
+        runs=1,
+    ),
     Row("produce-1k", "Produce, 1 partition", RATE, flood(1), DEFAULTS_AND_NULL),
-    Row("json", "Produce JSON, lz4", RATE, flood(12, json=True, properties={"compression.type": "lz4"}), DEFAULTS_AND_NULL),
+    Row(
+        "json",
+        "Produce JSON, lz4",
+        RATE,
+        flood(12, json=True, properties={"compression.type": "lz4"}),
+        DEFAULTS_AND_NULL,
+    ),
     Row("fetch-cached", "Fetch recent data, 1 partition", RATE, loads.fetch_cached, DEFAULTS),
     Row("lean-fan-out", "Lean client, fetch recent data five times", RATE, loads.lean_fetch(readers=5), DEFAULTS),
     Row("replay", "Lean client, replay 2.5 GB", RATE, loads.lean_fetch(2500), DEFAULTS, warm_up=False),
     Row("end-to-end", "1,000 records/s, until a group member has them", DELAY, loads.end_to_end, DEFAULTS),
     Row("produce-1000-partitions", "Produce, 1,000 partitions", RATE, flood(1000), DEFAULTS_AND_NULL),
     Row("native-produce", "Native producer, embedded node, 1 partition", RATE, native("produce"), OWN),
-    Row("memory", "Peak resident memory after the loads on one node", ("rss_mb",), loads.peak_memory, DEFAULTS, warm_up=False),
+    Row(
+        "memory",
+        "Peak resident memory after the loads on one node",
+        ("rss_mb",),
+        loads.peak_memory,
+        DEFAULTS,
+        warm_up=False,
+    ),
     on_cloud_volume(LEAN),
     on_cloud_volume(SMALL, once=SHORT_QUEUE),
     on_cloud_volume(JAVA),
     on_cloud_volume(LATENCY, once=paced(200, settle_ms=500), title="200 records/s, 1 partition"),
     Row("three-lean", "Three replicas: lean client, 16 KB batches", RATE, lean(12), nodes=3),
     Row("three-small-batches", "Three replicas: librdkafka, idempotent, 16 KB batches", RATE, SHORT_QUEUE, nodes=3),
-    Row("three-latency-100", "Three replicas: 100 records/s, 6 partitions", DELAY, paced(100, 6, settle_ms=500), nodes=3),
+    Row(
+        "three-latency-100", "Three replicas: 100 records/s, 6 partitions", DELAY, paced(100, 6, settle_ms=500), nodes=3
+    ),
     Row("start", "Startup, empty", ("start_ms", "rss_mb"), loads.start_empty, DEFAULTS, cold=True),
 ]
 # These run only when --rows names them.
 MORE_ROWS = [
     Row("lean-large-batches", "Lean client, 1 MB batches, 16 connections", RATE, lean(12, records=1000)),
-    Row("lean-written", "Bytes written, lean client, 16 KB batches", ("times",), loads.bytes_written(LEAN.once), warm_up=False),
+    Row(
+        "lean-written",
+        "Bytes written, lean client, 16 KB batches",
+        ("times",),
+        loads.bytes_written(LEAN.once),
+        warm_up=False,
+    ),
     Row("produce-1k-8", "Produce, 8 partitions, 2 producers", RATE, flood(8, producers=2), PAIRS_AND_NULL),
     Row("produce-100b", "Produce 100 B records, 1 partition", RATE, flood(1, size=100), PAIRS_AND_NULL),
     Row("fan-out", "Fetch by five groups, in total", RATE, loads.fan_out, DEFAULTS),
@@ -73,14 +104,42 @@ MORE_ROWS = [
     Row("after-burst", "1,000 records/s right after a burst", DELAY, loads.after_burst),
     Row("produce-9000-partitions", "Produce, 9,000 partitions", RATE, flood(9000), DEFAULTS_AND_NULL),
     Row("native-consume", "Native consumer, embedded node", RATE, native("consume", megabytes=400), OWN),
-    Row("native-latency", "Native producer, embedded node, 1,000 records/s", (*DELAY, "bare_p50_ms"), native("latency"), OWN),
+    Row(
+        "native-latency",
+        "Native producer, embedded node, 1,000 records/s",
+        (*DELAY, "bare_p50_ms"),
+        native("latency"),
+        OWN,
+    ),
     Row("three-produce", "Three replicas: produce, 6 partitions", RATE, flood(6), nodes=3),
     Row("three-latency-1k", "Three replicas: 1,000 records/s", DELAY, paced(1000, 6), nodes=3),
-    Row("three-start", "Three nodes: startup, empty", ("start_ms", "rss_mb"), loads.start_three, DEFAULTS, 3, cold=True),
-    Row("new-node", "1,000 records/s, the first runs of a new node", DELAY, paced(1000, settle_ms=100), DEFAULTS, cold=True),
-    Row("fetch-cold", "10,000 records/s during a fetch from disk", ("p99_ms", "alone_p99_ms", "times", "read_mb_s"),
-        loads.fetch_cold_while_producing, DEFAULTS, cold=True),
-    Row("restart-9000", "Restart after kill -9, 9,000 partitions", ("restart_ms",), loads.restart_after_kill, DEFAULTS, cold=True),
+    Row(
+        "three-start", "Three nodes: startup, empty", ("start_ms", "rss_mb"), loads.start_three, DEFAULTS, 3, cold=True
+    ),
+    Row(
+        "new-node",
+        "1,000 records/s, the first runs of a new node",
+        DELAY,
+        paced(1000, settle_ms=100),
+        DEFAULTS,
+        cold=True,
+    ),
+    Row(
+        "fetch-cold",
+        "10,000 records/s during a fetch from disk",
+        ("p99_ms", "alone_p99_ms", "times", "read_mb_s"),
+        loads.fetch_cold_while_producing,
+        DEFAULTS,
+        cold=True,
+    ),
+    Row(
+        "restart-9000",
+        "Restart after kill -9, 9,000 partitions",
+        ("restart_ms",),
+        loads.restart_after_kill,
+        DEFAULTS,
+        cold=True,
+    ),
     Row("idle", "Idle", ("rss_mb", "cpu_percent"), loads.idle, DEFAULTS, cold=True),
 ]
 

@@ -2,6 +2,7 @@
 
 Each row raises one dimension. The exit code is 1 if a figure grows more than tenfold. TROUPE_BIN names the program.
 """
+
 import argparse
 import contextlib
 import os
@@ -31,11 +32,14 @@ def cpu_ns(pid):
 
 
 def fill(broker, dimension, size):
-    """Returns the (partition, offset) of every batch. A batch that is much newer than its segment starts the next one."""
+    """Returns the (partition, offset) of every batch. A batch that is much newer than its segment starts the next
+    one."""
     partitions = size if dimension == "partitions" else 1
     broker.create_topic(TOPIC, partitions, {"retention.ms": -1, "segment.ms": SEGMENT_MS})
     if dimension == "segments":
-        batches = [wire.batch([b"x" * 100], first_time=1_700_000_000_000 + 2 * SEGMENT_MS * number) for number in range(size)]
+        batches = [
+            wire.batch([b"x" * 100], first_time=1_700_000_000_000 + 2 * SEGMENT_MS * number) for number in range(size)
+        ]
     elif dimension == "data_mb":
         batches = [wire.batch([os.urandom(100_000)])] * size * 10
     else:
@@ -108,7 +112,9 @@ def main():
         usual, large = (measure(dimension, one, 2000 // divisor) for one in (size, size * FACTOR))
         cells = [f"{a:,.0f} / {b:,.0f}" for a, b in zip(usual, large, strict=True)]
         print(f"| {dimension}: {size:,} / {size * FACTOR:,} | {' | '.join(cells)} |", flush=True)
-        too_steep += [f"{dimension}: {name}" for name, a, b in zip(COLUMNS, usual, large, strict=True) if b > a * FACTOR]
+        too_steep += [
+            f"{dimension}: {name}" for name, a, b in zip(COLUMNS, usual, large, strict=True) if b > a * FACTOR
+        ]
     return f"faster than linear: {'; '.join(too_steep)}" if too_steep else 0
 
 

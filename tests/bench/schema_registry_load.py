@@ -2,9 +2,10 @@
 
   schema_registry_load.py [--quick] [load] [lookups] [validation]
 
-Each figure is measured beside a baseline: a start without the registry, the admin listener's /health/live, and a topic without
-validation. Needs wrk and kcat, and TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless build/release exists.
+Each figure is measured beside a baseline: a start without the registry, the admin listener's /health/live, and a topic
+without validation. Needs wrk and kcat, and TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless build/release exists.
 """
+
 import argparse
 import json
 import pathlib
@@ -32,7 +33,10 @@ def fill(address):
     lines = []
     for number in range(SCHEMAS):
         place = {"subject": f"topic-{number // VERSIONS}-value", "version": number % VERSIONS + 1}
-        parts = ({"keytype": "SCHEMA", **place, "magic": 1}, {**place, "id": number + 1, "schema": schema_of(number), "deleted": False})
+        parts = (
+            {"keytype": "SCHEMA", **place, "magic": 1},
+            {**place, "id": number + 1, "schema": schema_of(number), "deleted": False},
+        )
         lines.append("\t".join(json.dumps(part, separators=(",", ":")) for part in parts))
     done = process.run(["kcat", "-P", "-b", address, "-t", TOPIC, "-K", "\t"], 120, "\n".join(lines).encode())
     check_equal(done.returncode, 0, done.stderr.decode())
@@ -53,7 +57,9 @@ def load(options):
                     broker.registry.ok("GET", f"/schemas/ids/{SCHEMAS}")
                 figures.append((time.monotonic() - began, process.rss_bytes(one.pid) / 1e6))
                 one.stop()
-    for name, figures in zip(("without the registry", f"until schema {SCHEMAS:,} is served"), times.values(), strict=True):
+    for name, figures in zip(
+        ("without the registry", f"until schema {SCHEMAS:,} is served"), times.values(), strict=True
+    ):
         seconds, megabytes = map(statistics.median, zip(*figures, strict=True))
         print(f"start {name}: {seconds:.2f} s, {megabytes:.0f} MB resident", flush=True)
 
@@ -70,7 +76,9 @@ def requests_per_second(url, folder, request, seconds):
 def lookups(options):
     brokers = RegistryCluster()
     option = brokers.settings.pop("schema_registry_listener")
-    brokers.settings["auto_leader_rebalance_enable"] = "false"  # a new leader would load the schemas during a measurement
+    brokers.settings["auto_leader_rebalance_enable"] = (
+        "false"  # a new leader would load the schemas during a measurement
+    )
     brokers.members[0].admin = f"127.0.0.1:{brokers.fresh_port()}"
     brokers.write()
     with brokers:
@@ -83,30 +91,66 @@ def lookups(options):
         leader = brokers.registry_leader()
         follower = next(member for member in brokers.members if member is not leader)
         follower.registry.ok("GET", f"/schemas/ids/{SCHEMAS}")
-        baseline = requests_per_second(f"http://{brokers.members[0].admin}", brokers.folder, '"GET", "/health/live"', options.seconds)
+        baseline = requests_per_second(
+            f"http://{brokers.members[0].admin}", brokers.folder, '"GET", "/health/live"', options.seconds
+        )
         print(f"/health/live: {baseline:,.0f} requests/s", flush=True)
         body = json.dumps({"schema": schema_of(0)})
-        for name, request in (("by id, 1,000 in use", '"GET", "/schemas/ids/" .. math.random(1000)'),
-                              ("by id, all in use", f'"GET", "/schemas/ids/" .. math.random({SCHEMAS})'),
-                              ("latest version", f'"GET", "/subjects/topic-" .. math.random({SCHEMAS // VERSIONS - 1}) .. "-value/versions/latest"'),
-                              ("by schema", f'"POST", "/subjects/topic-0-value", {{}}, [==[{body}]==]')):
-            here, there = (requests_per_second(one.registry.url, brokers.folder, request, options.seconds) for one in (leader, follower))
-            print(f"{name}: {here:,.0f}/s on the leader ({here / baseline:.0%}), {there:,.0f}/s on another node ({there / baseline:.0%})", flush=True)
+        for name, request in (
+            ("by id, 1,000 in use", '"GET", "/schemas/ids/" .. math.random(1000)'),
+            ("by id, all in use", f'"GET", "/schemas/ids/" .. math.random({SCHEMAS})'),
+            (
+                "latest version",
+                f'"GET", "/subjects/topic-" .. math.random({SCHEMAS // VERSIONS - 1}) .. "-value/versions/latest"',
+            ),
+            ("by schema", f'"POST", "/subjects/topic-0-value", {{}}, [==[{body}]==]'),
+        ):
+            here, there = (
+                requests_per_second(one.registry.url, brokers.folder, request, options.seconds)
+                for one in (leader, follower)
+            )
+            print(
+                f"{name}: {here:,.0f}/s on the leader ({here / baseline:.0%}), {there:,.0f}/s on another node ({there / baseline:.0%})",
+                flush=True,
+            )
 
 
 def validation(options):
     for size, records in ((1024, 16), (100, 160)):
         with RegistryNode() as broker:
-            results = {broker.create_topic(name, configs={"confluent.value.schema.validation": name, "retention.bytes": 256 << 20,
-                                                          "segment.bytes": 64 << 20}): [] for name in ("false", "true")}
+            results = {
+                broker.create_topic(
+                    name,
+                    configs={
+                        "confluent.value.schema.validation": name,
+                        "retention.bytes": 256 << 20,
+                        "segment.bytes": 64 << 20,
+                    },
+                ): []
+                for name in ("false", "true")
+            }
             schema_id = broker.registry.register("true-value", schema_of(0))
             for run in range(options.runs):
                 for topic in sorted(results, reverse=run % 2):
-                    results[topic].append(loads.load(broker, "produce", topic, 1, program=loads.LEAN, size=size, records=records,
-                                                     schema_id=schema_id, messages=options.seconds * records * 10_000))
+                    results[topic].append(
+                        loads.load(
+                            broker,
+                            "produce",
+                            topic,
+                            1,
+                            program=loads.LEAN,
+                            size=size,
+                            records=records,
+                            schema_id=schema_id,
+                            messages=options.seconds * records * 10_000,
+                        )
+                    )
         for key, unit in (("mb_s", "MB/s"), ("broker_cpu_s_per_gb", "CPU s/GB")):
             without, checked = (statistics.median(one[key] for one in figures) for figures in results.values())
-            print(f"{size} B records: {without:.2f} {unit} without validation, {checked:.2f} with it ({checked / without - 1:+.1%})", flush=True)
+            print(
+                f"{size} B records: {without:.2f} {unit} without validation, {checked:.2f} with it ({checked / without - 1:+.1%})",
+                flush=True,
+            )
 
 
 def main():

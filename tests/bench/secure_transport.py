@@ -5,6 +5,7 @@
 Both brokers get the same certificate and librdkafka load, with TLS 1.3 and SASL/PLAIN. Troupe syncs before it
 acknowledges; Kafka does not. Needs TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless build/release exists.
 """
+
 import argparse
 import os
 import pathlib
@@ -29,9 +30,13 @@ def kafka_like(troupe):
     kafka = node.Kafka(process.workdir("kafka"))
     plain, listener = kafka.properties(), f",SASL_SSL://127.0.0.1:{troupe.ports['SASL_SSL']}"
     kafka.settings = {
-        "listeners": plain["listeners"] + listener, "advertised.listeners": plain["advertised.listeners"] + listener,
+        "listeners": plain["listeners"] + listener,
+        "advertised.listeners": plain["advertised.listeners"] + listener,
         "listener.security.protocol.map": plain["listener.security.protocol.map"] + ",SASL_SSL:SASL_SSL",
-        "ssl.keystore.type": "PEM", "ssl.keystore.location": troupe.certificate, "sasl.enabled.mechanisms": "PLAIN"}
+        "ssl.keystore.type": "PEM",
+        "ssl.keystore.location": troupe.certificate,
+        "sasl.enabled.mechanisms": "PLAIN",
+    }
     login = f'org.apache.kafka.common.security.plain.PlainLoginModule required user_{secure_node.USER}="{secure_node.PASSWORD}";'
     kafka.properties = {**kafka.properties(), "listener.name.sasl_ssl.plain.sasl.jaas.config": login}.copy
     return kafka
@@ -39,8 +44,13 @@ def kafka_like(troupe):
 
 def throughput(broker, port, records, runs):
     """{mode: (MB/s, CPU seconds per GB)}: medians, after one run for warming up."""
-    secure = types.SimpleNamespace(address=f"127.0.0.1:{port}", pid=broker.pid, alive=broker.alive, process=broker.process,
-                                   log_text=broker.log_text)
+    secure = types.SimpleNamespace(
+        address=f"127.0.0.1:{port}",
+        pid=broker.pid,
+        alive=broker.alive,
+        process=broker.process,
+        log_text=broker.log_text,
+    )
     results = {"produce": [], "consume": []}
     for run in range(runs + 1):
         topic = broker.create_topic(f"load-{run}")
@@ -48,8 +58,10 @@ def throughput(broker, port, records, runs):
             figures.append(loads.load(secure, mode, topic, 1, messages=records, size=1000))
         with broker.connect() as connection:
             connection.delete_topic(topic)
-    return {mode: [statistics.median(one[key] for one in figures[1:]) for key in ("mb_s", "broker_cpu_s_per_gb")]
-            for mode, figures in results.items()}
+    return {
+        mode: [statistics.median(one[key] for one in figures[1:]) for key in ("mb_s", "broker_cpu_s_per_gb")]
+        for mode, figures in results.items()
+    }
 
 
 def steady_rate(transfer, seconds):
@@ -65,8 +77,10 @@ def print_quota_accuracy(troupe, seconds):
     topic, batch = troupe.create_topic("limited"), wire.batch([bytes(100_000)])
     with troupe.connect_to("SASL_SSL") as client:
         secure_node.log_in(client)
-        for key, transfer in [("producer_byte_rate", lambda: 0 if client.produce(topic, 0, batch)[0] else len(batch)),
-                              ("consumer_byte_rate", lambda: sum(len(one.raw) for one in client.fetch(topic, 0, 0)[2]))]:
+        for key, transfer in [
+            ("producer_byte_rate", lambda: 0 if client.produce(topic, 0, batch)[0] else len(batch)),
+            ("consumer_byte_rate", lambda: sum(len(one.raw) for one in client.fetch(topic, 0, 0)[2])),
+        ]:
             secure_node.set_quota(troupe, "user", secure_node.USER, key, QUOTA_BYTES)
             print(f"troupe {key}: {steady_rate(transfer, seconds) / QUOTA_BYTES:.1%} of the quota", flush=True)
 
@@ -90,7 +104,9 @@ def main():
                 print_quota_accuracy(troupe, 3 if options.quick else 20)
         shutil.rmtree(broker.data)
     for mode in results["troupe"] if len(results) == 2 else ():
-        rate, cpu = (ours / theirs for ours, theirs in zip(results["troupe"][mode], results["kafka"][mode], strict=True))
+        rate, cpu = (
+            ours / theirs for ours, theirs in zip(results["troupe"][mode], results["kafka"][mode], strict=True)
+        )
         print(f"{mode}: {rate:.2f} times Kafka's throughput at {cpu:.2f} times its CPU")
 
 

@@ -1,4 +1,6 @@
-"""A share group of Java consumers drains 100-byte records from one node of Troupe and of Kafka, each with its default durability."""
+"""A share group of Java consumers drains 100-byte records from one node of Troupe and of Kafka, each with its default
+durability."""
+
 import argparse
 import pathlib
 import sys
@@ -17,8 +19,22 @@ def measure(broker, options):
     with broker.connect() as connection:
         share_wire.configure(connection, "jobs", {"share.auto.offset.reset": "earliest"})
     cpu_before = process.cpu_seconds(broker.pid)
-    load = process.run(["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", f"{node.Kafka.home}/libs/*", HERE / "ShareLoad.java",
-                        broker.address, "jobs", options.records, options.workers, options.max_poll_records], 300)
+    load = process.run(
+        [
+            "java",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            f"{node.Kafka.home}/libs/*",
+            HERE / "ShareLoad.java",
+            broker.address,
+            "jobs",
+            options.records,
+            options.workers,
+            options.max_poll_records,
+        ],
+        300,
+    )
     check_equal(load.returncode, 0, load.stderr.decode()[-1500:])
     return float(load.stdout), process.cpu_seconds(broker.pid) - cpu_before
 
@@ -31,7 +47,9 @@ def main():
     parser.add_argument("--systems", default="troupe,kafka")
     options = parser.parse_args()
     node.Kafka.fetch()
-    print(f"| {options.workers} workers, {options.partitions} partition(s) | Accepted records/s | Broker CPU s, with producing |\n|---|---|---|")
+    print(
+        f"| {options.workers} workers, {options.partitions} partition(s) | Accepted records/s | Broker CPU s, with producing |\n|---|---|---|"
+    )
     for system in options.systems.split(","):
         with {"troupe": node.Node, "kafka": node.Kafka}[system](process.workdir("bench-share")) as broker:
             rate, cpu_s = measure(broker, options)

@@ -2,9 +2,11 @@
 
   slow_disk.py [--quick] [--disk "MB_PER_S LATENCY_US IOPS" | --disk real] [--cases a,b] [BINARY...]
 
-Several binaries take turns. Kafka is left out: the kernel does its disk writes, whose bandwidth a preloaded library cannot limit.
+Several binaries take turns. Kafka is left out: the kernel does its disk writes, whose bandwidth a preloaded library
+cannot limit.
 Needs TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless build/release exists.
 """
+
 import argparse
 import collections
 import concurrent.futures
@@ -40,12 +42,18 @@ def pipelined(broker, seconds, partitions, batch_kib, in_flight):
             else:
                 response = connection.answer_to(pending.popleft())
                 response.take(10 + len(TOPIC))
-                check_equal({error for _, error in struct.iter_unpack(">ih24x", response.take(12 * 30))}, {0}, "produce errors")
+                check_equal(
+                    {error for _, error in struct.iter_unpack(">ih24x", response.take(12 * 30))}, {0}, "produce errors"
+                )
     return sent * batch_kib / 1000
 
 
 def librdkafka(broker, seconds, partitions, properties=None):
-    return loads.load(broker, "produce", TOPIC, partitions, seconds=seconds, properties=properties)["messages"] * 1024 / 1e6
+    return (
+        loads.load(broker, "produce", TOPIC, partitions, seconds=seconds, properties=properties)["messages"]
+        * 1024
+        / 1e6
+    )
 
 
 def latency(broker, seconds, suffix=""):
@@ -55,6 +63,7 @@ def latency(broker, seconds, suffix=""):
 
 def flood(send, partitions, *arguments):
     """Throughput after a warm-up, then the latency right after it. `written` counts the flushes during both."""
+
     def once(broker, seconds):
         broker.create_topic(TOPIC, partitions)
         send(broker, seconds // 2, partitions, *arguments)
@@ -62,6 +71,7 @@ def flood(send, partitions, *arguments):
         megabytes = send(broker, seconds, partitions, *arguments)
         found = loads.throughput(megabytes, time.monotonic() - began, process.cpu_seconds(broker.pid) - cpu)
         return found | latency(broker, seconds // 2) | {"written": (loads.written_mb(broker) - written) / megabytes}
+
     return once
 
 
@@ -76,8 +86,15 @@ def replay(broker, seconds):
     records = loads.fill(broker, "old", 12, 150 * seconds)
 
     def consume():
-        return loads.load(broker, "consume", "old", 12, messages=records, properties={"queued.min.messages": 10_000_000,
-                                                                                    "queued.max.messages.kbytes": 2_000_000})
+        return loads.load(
+            broker,
+            "consume",
+            "old",
+            12,
+            messages=records,
+            properties={"queued.min.messages": 10_000_000, "queued.max.messages.kbytes": 2_000_000},
+        )
+
     found = {}
     broker.stop()
     broker.start()

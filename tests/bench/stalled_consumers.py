@@ -4,6 +4,7 @@
 
 The default topic is larger than Troupe's cache, so both kinds of consumer read from memory and from disk.
 """
+
 import argparse
 import contextlib
 import pathlib
@@ -23,7 +24,9 @@ TOPIC, PARTITIONS = "stalled", 12
 
 def read_rate(broker, runs):
     """The median MB/s of reading the whole topic."""
-    return statistics.median(loads.load(broker, "consume", TOPIC, PARTITIONS, program=loads.LEAN)["mb_s"] for _ in range(runs))
+    return statistics.median(
+        loads.load(broker, "consume", TOPIC, PARTITIONS, program=loads.LEAN)["mb_s"] for _ in range(runs)
+    )
 
 
 def stall(connection, number, records, options):
@@ -46,8 +49,10 @@ def measure(broker, options):
             stall(connection, number, records, options)
         time.sleep(options.settle_s)
         beside = read_rate(broker, options.runs)
-        return (f"alone {alone:.0f} MB/s, beside {options.connections} stalled connections {beside:.0f} MB/s: "
-                f"{alone / beside:.2f} times slower; peak resident memory {process.rss_bytes(broker.pid, 'VmHWM') / 1e6:.0f} MB")
+        return (
+            f"alone {alone:.0f} MB/s, beside {options.connections} stalled connections {beside:.0f} MB/s: "
+            f"{alone / beside:.2f} times slower; peak resident memory {process.rss_bytes(broker.pid, 'VmHWM') / 1e6:.0f} MB"
+        )
 
 
 def main():

@@ -2,11 +2,14 @@
 
   threads.py [--quick | --seconds N] [--loads NAME,...]
 
-A pool grows with the cores. Any other thread is a serial stage: with a share s of its node's CPU time it is fully busy when the
-node uses 1/s cores. That is a projection, and a low one for a thread that batches, which wakes less often per byte as load rises.
-Each load gets new nodes, so the figures include the page faults of a growing cache. MB/s are those of the whole cluster.
+A pool grows with the cores. Any other thread is a serial stage: with a share s of its node's CPU time it is fully busy
+when the node uses 1/s cores. That is a projection, and a low one for a thread that batches, which wakes less often per
+byte as load rises.
+Each load gets new nodes, so the figures include the page faults of a growing cache. MB/s are those of the whole
+cluster.
 Needs TROUPE_BIN and TROUPE_COMPARE_PROGRAMS unless build/release exists.
 """
+
 import argparse
 import collections
 import concurrent.futures
@@ -34,15 +37,37 @@ def live_fan_out(broker, topic, options):
     broker.create_topic(topic, 12)
     records, began, before = 20_000 * options.seconds, time.monotonic(), loads.brokers_cpu_seconds(broker)
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
-        list(pool.map(lambda mode: loads.load(broker, mode, topic, 12, messages=records, properties=loads.SMALL_BATCHES, seconds=120),
-                      ["consume"] * 5 + ["produce"]))
+        list(
+            pool.map(
+                lambda mode: loads.load(
+                    broker, mode, topic, 12, messages=records, properties=loads.SMALL_BATCHES, seconds=120
+                ),
+                ["consume"] * 5 + ["produce"],
+            )
+        )
     return loads.throughput(records * 1024 / 1e6, time.monotonic() - began, loads.brokers_cpu_seconds(broker) - before)
 
 
-LOADS = {row.name: row for row in [
-    *rows.select(["lean", "small-batches", "java-defaults", "connections", "produce-1k-8", "three-small-batches", "three-produce"]),
-    dataclasses.replace(*rows.select(["connections"]), name="three-connections", title="Three replicas: 1,000 connections", nodes=3),
-    rows.Row("live-fan-out", "Produce 16 KB batches to five waiting consumers", rows.RATE, live_fan_out)]}
+LOADS = {
+    row.name: row
+    for row in [
+        *rows.select(
+            [
+                "lean",
+                "small-batches",
+                "java-defaults",
+                "connections",
+                "produce-1k-8",
+                "three-small-batches",
+                "three-produce",
+            ]
+        ),
+        dataclasses.replace(
+            *rows.select(["connections"]), name="three-connections", title="Three replicas: 1,000 connections", nodes=3
+        ),
+        rows.Row("live-fan-out", "Produce 16 KB batches to five waiting consumers", rows.RATE, live_fan_out),
+    ]
+}
 
 
 def usage(pids):
@@ -67,8 +92,10 @@ def measure(row, broker, options):
     figures = row.once(broker, "measured", options)
     cpu, switches = (now - then for now, then in zip(usage(pids), before, strict=True))
     gigabytes = cpu.total() / figures["broker_cpu_s_per_gb"]
-    print(f"\n{row.title}: {figures['mb_s']:.0f} MB/s, {cpu.total() / gigabytes:.2f} CPU s/GB "
-          f"(clients {(client_seconds() - client_before) / gigabytes:.2f}), {switches.total() / gigabytes / 1000:.0f} context switches/MB\n")
+    print(
+        f"\n{row.title}: {figures['mb_s']:.0f} MB/s, {cpu.total() / gigabytes:.2f} CPU s/GB "
+        f"(clients {(client_seconds() - client_before) / gigabytes:.2f}), {switches.total() / gigabytes / 1000:.0f} context switches/MB\n"
+    )
     print("| Thread | CPU s/GB | Share | Switches/MB | Saturates at |\n|---|---|---|---|---|")
     for thread, used in cpu.most_common():
         if used < cpu.total() / 200:
@@ -76,9 +103,14 @@ def measure(row, broker, options):
         # With enough cores, each peer has a thread of its own.
         serial = used / (len(pids) - 1) if thread == "peer" else used
         cores = cpu.total() / serial
-        limit = f"{cores:.1f} cores, {gigabytes * 1000 * len(pids) / serial:,.0f} MB/s" + (" (below target)" if cores < TARGET_CORES else "")
-        print(f"| {thread} | {used / gigabytes:.2f} | {used / cpu.total():.0%} | {switches[thread] / gigabytes / 1000:.1f} | "
-              f"{'pool' if thread in POOLS else limit} |", flush=True)
+        limit = f"{cores:.1f} cores, {gigabytes * 1000 * len(pids) / serial:,.0f} MB/s" + (
+            " (below target)" if cores < TARGET_CORES else ""
+        )
+        print(
+            f"| {thread} | {used / gigabytes:.2f} | {used / cpu.total():.0%} | {switches[thread] / gigabytes / 1000:.1f} | "
+            f"{'pool' if thread in POOLS else limit} |",
+            flush=True,
+        )
 
 
 def main():

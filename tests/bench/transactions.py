@@ -1,4 +1,6 @@
-"""Transactions on one node of Troupe and of Apache Kafka, each with its default durability, through Kafka's Java client."""
+"""Transactions on one node of Troupe and of Apache Kafka, each with its default durability, through Kafka's Java
+client."""
+
 import argparse
 import pathlib
 import shutil
@@ -12,9 +14,14 @@ import process  # noqa: E402
 import wire  # noqa: E402
 from report import check, check_equal  # noqa: E402
 
-ROWS = {"idempotent": "Idempotent, 1 KiB records/s", "transactional": "Commit every 100 ms, 1 KiB records/s",
-        "share": "Transactional as % of idempotent", "small_1": "One-record transactions/s, 1 producer",
-        "small_16": "One-record transactions/s, 16 producers", "idle": "Resident MB with {ids:,} idle transactional ids"}
+ROWS = {
+    "idempotent": "Idempotent, 1 KiB records/s",
+    "transactional": "Commit every 100 ms, 1 KiB records/s",
+    "share": "Transactional as % of idempotent",
+    "small_1": "One-record transactions/s, 1 producer",
+    "small_16": "One-record transactions/s, 16 producers",
+    "idle": "Resident MB with {ids:,} idle transactional ids",
+}
 FIND_COORDINATOR = 10
 COORDINATOR_NOT_READY = (14, 15, 16)
 
@@ -35,6 +42,7 @@ def register_ids(broker, count):
                 check(error in COORDINATOR_NOT_READY, f"InitProducerId: error {error}")
                 waiting.append(number)
         return not waiting
+
     process.wait_until(send_some, 300, "the transactional ids", step_s=0)
 
 
@@ -44,8 +52,18 @@ def measure(system, seconds, ids):
         register_ids(broker, ids)
         found = {"idle": process.rss_bytes(broker.pid) / 1e6}
         broker.create_topic("load", 4)
-        done = process.run(["java", "-XX:+UseSerialGC", "-cp", f"{node.Kafka.home}/libs/*", HERE / "TransactionLoad.java",
-                            broker.address, seconds], 120 + 10 * seconds)
+        done = process.run(
+            [
+                "java",
+                "-XX:+UseSerialGC",
+                "-cp",
+                f"{node.Kafka.home}/libs/*",
+                HERE / "TransactionLoad.java",
+                broker.address,
+                seconds,
+            ],
+            120 + 10 * seconds,
+        )
         check_equal(done.returncode, 0, f"exit code of the load: {done.stderr.decode()[-1500:]}")
     shutil.rmtree(broker.data)
     found.update((name, float(rate)) for name, rate in map(str.split, done.stdout.decode().splitlines()))
@@ -63,7 +81,13 @@ def main():
     results = {system: measure(system, options.seconds, options.ids) for system in options.systems.split(",")}
     print("| Load |", " | ".join(results), "|\n|---|" + "---|" * len(results))
     for name, title in ROWS.items():
-        print("|", title.format(ids=options.ids), "|", " | ".join(f"{found[name]:,.0f}" for found in results.values()), "|")
+        print(
+            "|",
+            title.format(ids=options.ids),
+            "|",
+            " | ".join(f"{found[name]:,.0f}" for found in results.values()),
+            "|",
+        )
 
 
 if __name__ == "__main__":

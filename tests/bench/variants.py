@@ -1,4 +1,5 @@
 """The columns of `make compare`: each system in each of its durability modes."""
+
 import dataclasses
 from typing import Any
 

@@ -12,19 +12,26 @@ INTERNALS = re.compile(
     r"<caf/(?:detail|intrusive|policy|scheduler)/(?!test_coordinator)\w+|\bcaf::(?:detail|intrusive|policy)::(?!test_actor_clock)\w+"
     r"|(?:->|\.|::)enqueue\b|\b(?:\w*mailbox_element\w*|monitorable_actor|make_actor|private_thread_?|exec_later|schedule_message"
     r"|scoped_execution_unit|new_request_id|add_\w+_response_handler|(?:inc|dec)_detached_threads)\b"
-    r"|\b(?:mailbox|getf|setf)\s*\(")
+    r"|\b(?:mailbox|getf|setf)\s*\("
+)
 SCHEDULING = re.compile(r"\bcaf::resumable\b|\bcaf::scheduler::(?!test_coordinator)\w+|(?:->|\.)scheduler\s*\(")
 # Also a test of `run_until` that is not followed by a call of it.
 UNDER_TEST = re.compile(
     r"\btest_coordinator\b|\btest_actor_clock\b|\bdetaches_utility_actors\b|\b(?:is_)?(?:under_test|in_test|testing|test_mode)\b"
     r"|\b(?:get_or|get_if)\b[^;]*scheduler\.policy|^[ \t]*#[ \t]*(?:if|elif)\w*[^\n]*(?:TEST|FUZZ|SIMULAT)"
-    r"|\bgetenv\s*\(\s*\"\w*(?:TEST|SIMULAT)|(?:->|\.)run_until\b(?!\s*\(|[^;]*run_until\s*\()", re.M)
+    r"|\bgetenv\s*\(\s*\"\w*(?:TEST|SIMULAT)|(?:->|\.)run_until\b(?!\s*\(|[^;]*run_until\s*\()",
+    re.M,
+)
 COMMENT = re.compile(r"//[^\n]*")
 
-DELAYED_SEND = re.compile(r"(?:(\w[\w.]*)->)?\b(?:delayed_send|scheduled_send|delayed_anon_send)\s*\(\s*([^,;]+),([^;]*)\)\s*;")
+DELAYED_SEND = re.compile(
+    r"(?:(\w[\w.]*)->)?\b(?:delayed_send|scheduled_send|delayed_anon_send)\s*\(\s*([^,;]+),([^;]*)\)\s*;"
+)
 MESSAGE = re.compile(r",\s*(?:caf::\w+_atom(?:::value|_v)|(?:\w+::)*(\w+)\{.*\})\s*$", re.S)
 STRUCT = re.compile(r"\bstruct\s+(\w+)\s*\{((?:[^{}]|\{[^{}]*\})*)\}\s*;")
-PLAIN_MEMBER = re.compile(r"\s*(?:bool|int|std::u?int\d+_t|std::size_t|std::string|request_tag|\w+_id)\s+\w+\s*(?:=[^;]*|\{[^;]*\})?\s*")
+PLAIN_MEMBER = re.compile(
+    r"\s*(?:bool|int|std::u?int\d+_t|std::size_t|std::string|request_tag|\w+_id)\s+\w+\s*(?:=[^;]*|\{[^;]*\})?\s*"
+)
 
 
 def plain_structs(texts):
@@ -44,7 +51,10 @@ def delayed_sends(code, plain):
         if sender and sender != receiver.strip():
             yield match.start(), "a delayed message to another actor holds its sender: use caf::delayed_anon_send"
         elif not message or (message[1] and message[1] not in plain):
-            yield match.start(), "a delayed message must be a struct of numbers, created in the call: use supervision::run_after"
+            yield (
+                match.start(),
+                "a delayed message must be a struct of numbers, created in the call: use supervision::run_after",
+            )
 
 
 def violations(path, text, plain):
@@ -54,8 +64,10 @@ def violations(path, text, plain):
     uncommented = COMMENT.sub(lambda match: " " * len(match[0]), text)
     rules = [(INTERNALS, "CAF's internals are only for actors/scheduler")]
     if not path.startswith(SIMULATION):
-        rules += [(SCHEDULING, "CAF's internals are only for actors/scheduler"),
-                  (UNDER_TEST, "product code must not ask whether it is under test: pass the difference in")]
+        rules += [
+            (SCHEDULING, "CAF's internals are only for actors/scheduler"),
+            (UNDER_TEST, "product code must not ask whether it is under test: pass the difference in"),
+        ]
         if "delayed_" in text or "scheduled_send" in text:
             yield from delayed_sends(code_only(text), plain)
     for pattern, why in rules:

@@ -1,4 +1,5 @@
 """Requests to a node's admin listener."""
+
 import contextlib
 import http.client
 

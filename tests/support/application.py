@@ -2,13 +2,20 @@
 
 The examples/check.py of each release, in tests/system/release/data, uses this class: keep its methods as they are.
 """
+
 import cluster
 import process
 
 
 class Application(cluster.Cluster):
     def __init__(self, folder, program, nodes=3, **options):
-        super().__init__(folder, nodes, {"offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 3}, program=program, **options)
+        super().__init__(
+            folder,
+            nodes,
+            {"offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 3},
+            program=program,
+            **options,
+        )
         self.program = self.binary = str(program)
 
     def command(self, *arguments, lines=None):
@@ -18,7 +25,7 @@ class Application(cluster.Cluster):
     def apply(self, text):
         """The topics and actors of a topology."""
         path = self.folder / "application.toml"
-        path.write_text(text[text.index("[[topic]]"):], encoding="utf-8")
+        path.write_text(text[text.index("[[topic]]") :], encoding="utf-8")
         self.command("apply", path)
 
     def produce(self, topic, pairs):
@@ -38,6 +45,7 @@ class Application(cluster.Cluster):
         def poll():
             seen[:] = [self.run("actor", "describe", name, "--json").rows[0]]
             return holds(seen[0])
+
         try:
             process.wait_until(poll, 60, what, step_s=0.2)
         except process.DeadlineExceeded as late:
@@ -45,4 +53,6 @@ class Application(cluster.Cluster):
         return seen[0]
 
     def await_spread(self, name):
-        self.await_actor(name, "instances on all nodes", lambda s: s["state"] == "running" and len(s["nodes"]) == len(self.alive()))
+        self.await_actor(
+            name, "instances on all nodes", lambda s: s["state"] == "running" and len(s["nodes"]) == len(self.alive())
+        )

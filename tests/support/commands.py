@@ -1,4 +1,5 @@
 """Runs troupe, kcat and other programs, and checks their exit codes. TROUPE_BIN names troupe."""
+
 import json
 import os
 import pathlib
@@ -43,7 +44,9 @@ def run(*argv, code=0, input=None, lines=None, deadline_s=120, env=None, cwd=Non
     result = Result(argv, done.returncode, done.stdout, done.stderr)
     if code is not None and result.returncode != code:
         command = " ".join(map(str, argv))[:500]
-        raise AssertionError(f"{command}: exit {result.returncode}, not {code}: {result.out[-2000:]}{result.err[-2000:]}")
+        raise AssertionError(
+            f"{command}: exit {result.returncode}, not {code}: {result.out[-2000:]}{result.err[-2000:]}"
+        )
     return result
 
 
@@ -53,6 +56,7 @@ def troupe(*args, **options):
 
 class Target:
     """A broker or a cluster, which commands reach at its `address`. The options of all methods are those of run()."""
+
     binary = BINARY
 
     def run(self, *args, **options):

@@ -1,4 +1,5 @@
 """A client of the console's /v2/ routes, and the data that its tests need."""
+
 import base64
 import contextlib
 import http.client
@@ -30,10 +31,15 @@ class Console:
 
     def request(self, route, arguments):
         """Routes with a slash take POST. Repeats while the cluster is not ready."""
+
         def attempt():
-            response = (self.send("POST", route, json.dumps(arguments)) if "/" in route else
-                        self.send("GET", f"{route}?{urllib.parse.urlencode(arguments, quote_via=urllib.parse.quote)}"))
+            response = (
+                self.send("POST", route, json.dumps(arguments))
+                if "/" in route
+                else self.send("GET", f"{route}?{urllib.parse.urlencode(arguments, quote_via=urllib.parse.quote)}")
+            )
             return response[0] != 503 and response
+
         return process.wait_until(attempt, 60, route, 0.1)
 
     def __call__(self, route, **arguments):
@@ -45,6 +51,7 @@ class Console:
         def attempt():
             status, body = self.request(route, arguments)
             return status == 200 and accept(body) and body
+
         return process.wait_until(attempt, 60, f"{route} {arguments}", 0.1)
 
     def refuses(self, status, words, route, **arguments):

@@ -1,4 +1,5 @@
 """A TCP proxy between two loopback ports that delays, fails or hangs HTTP exchanges. TLS passes through it."""
+
 import contextlib
 import socket
 import threading

@@ -1,4 +1,5 @@
 """Group requests over a wire.Connection: FindCoordinator v0, OffsetCommit v2 and ConsumerGroupHeartbeat."""
+
 import collections
 import struct
 
@@ -35,12 +36,26 @@ def read_size(reader):
     return (value | byte << shift) - 1
 
 
-def heartbeat_body(group, member, epoch, version=1, instance=None, rebalance_ms=-1, topics=None, regex=None, assignor=None, owned=None):
+def heartbeat_body(
+    group, member, epoch, version=1, instance=None, rebalance_ms=-1, topics=None, regex=None, assignor=None, owned=None
+):
     """`owned`: [(topic id, [partition])]"""
-    return b"".join([
-        b"\0", compact_string(group), compact_string(member), struct.pack(">i", epoch), compact_string(instance), b"\0",
-        struct.pack(">i", rebalance_ms), compact_array(topics, compact_string), compact_string(regex) if version else b"",
-        compact_string(assignor), compact_array(owned, lambda t: t[0] + compact_array(t[1], struct.Struct(">i").pack) + b"\0"), b"\0"])
+    return b"".join(
+        [
+            b"\0",
+            compact_string(group),
+            compact_string(member),
+            struct.pack(">i", epoch),
+            compact_string(instance),
+            b"\0",
+            struct.pack(">i", rebalance_ms),
+            compact_array(topics, compact_string),
+            compact_string(regex) if version else b"",
+            compact_string(assignor),
+            compact_array(owned, lambda t: t[0] + compact_array(t[1], struct.Struct(">i").pack) + b"\0"),
+            b"\0",
+        ]
+    )
 
 
 def read_heartbeat(reader):
@@ -51,8 +66,10 @@ def read_heartbeat(reader):
     fields = reader.number("h"), text(), text(), reader.number("i"), reader.number("i")
     assignment = None
     if reader.number("b") > 0:
-        assignment = [(reader.take(16), sorted(reader.number("i") for _ in range(read_size(reader))), reader.take(1))[:2]
-                      for _ in range(read_size(reader))]
+        assignment = [
+            (reader.take(16), sorted(reader.number("i") for _ in range(read_size(reader))), reader.take(1))[:2]
+            for _ in range(read_size(reader))
+        ]
         reader.take(1)
     reader.take(1)
     reader.end()
@@ -61,12 +78,16 @@ def read_heartbeat(reader):
 
 def heartbeat(connection, group, member, epoch, version=1, **fields):
     """Retries until the coordinator, which must be this broker, has loaded."""
+
     def attempt():
-        reply = read_heartbeat(connection.call(CONSUMER_GROUP_HEARTBEAT, version, heartbeat_body(group, member, epoch, version, **fields)))
+        reply = read_heartbeat(
+            connection.call(CONSUMER_GROUP_HEARTBEAT, version, heartbeat_body(group, member, epoch, version, **fields))
+        )
         if reply.error not in RETRIABLE:
             return reply
         connection.call(FIND_COORDINATOR, 0, wire.string(group))
         return None
+
     return process.wait_until(attempt, 60, f"the coordinator of {group}", step_s=0.05)
 
 
@@ -76,4 +97,9 @@ def joining(*topics):
 
 def commit_body(group, topic, offset):
     """For partition 0, from outside the group. The response ends with the error code."""
-    return wire.string(group) + struct.pack(">ihqi", -1, 0, -1, 1) + wire.string(topic) + struct.pack(">iiqh", 1, 0, offset, 0)
+    return (
+        wire.string(group)
+        + struct.pack(">ihqi", -1, 0, -1, 1)
+        + wire.string(topic)
+        + struct.pack(">iiqh", 1, 0, offset, 0)
+    )

@@ -1,4 +1,6 @@
-"""An OAuth 2 server on loopback: its key set, and the client credentials grant for any client with the secret SECRET."""
+"""An OAuth 2 server on loopback: its key set, and the client credentials grant for any client with the secret
+SECRET."""
+
 import base64
 import http.server
 import json
@@ -65,9 +67,20 @@ class IdentityProvider(http.server.ThreadingHTTPServer):
     def token(self, user, **overrides):
         now = int(time.time())
         claims = {"iss": self.url, "aud": "kafka", "sub": user, "iat": now, "exp": now + 600, **overrides}
-        signed = ".".join(base64url(json.dumps(part).encode()) for part in ({"alg": "RS256", "typ": "at+jwt", "kid": self.jwk["kid"]}, claims))
-        return signed + "." + base64url(process.run(["openssl", "dgst", "-sha256", "-sign", self.key], input=signed.encode()).stdout)
+        signed = ".".join(
+            base64url(json.dumps(part).encode())
+            for part in ({"alg": "RS256", "typ": "at+jwt", "kid": self.jwk["kid"]}, claims)
+        )
+        return (
+            signed
+            + "."
+            + base64url(process.run(["openssl", "dgst", "-sha256", "-sign", self.key], input=signed.encode()).stdout)
+        )
 
     def node_settings(self):
-        return {"sasl_enabled_mechanisms": "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN,OAUTHBEARER", "sasl_oauthbearer_jwks_endpoint_url": self.url,
-                "sasl_oauthbearer_expected_issuer": self.url, "sasl_oauthbearer_expected_audience": "kafka"}
+        return {
+            "sasl_enabled_mechanisms": "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN,OAUTHBEARER",
+            "sasl_oauthbearer_jwks_endpoint_url": self.url,
+            "sasl_oauthbearer_expected_issuer": self.url,
+            "sasl_oauthbearer_expected_audience": "kafka",
+        }

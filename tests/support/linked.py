@@ -1,4 +1,5 @@
 """`troupe link` and the records on both sides of a link."""
+
 import node
 import process
 
@@ -51,6 +52,7 @@ class Link:
         def attempt():
             seen[:] = [self.status()]
             return seen[0] and accept(seen[0]) and seen[0]
+
         try:
             return process.wait_until(attempt, 60, f"the status of link {self.name}", step_s=0.05)
         except process.DeadlineExceeded as late:

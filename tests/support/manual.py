@@ -1,7 +1,9 @@
 """Runs the commands of a page of the manual as they are written.
 
-A command is a line of an indented block. A `text` block that follows shows the output of the last command, in any order.
+A command is a line of an indented block. A `text` block that follows shows the output of the last command, in any
+order.
 """
+
 import atexit
 import contextlib
 import dataclasses
@@ -22,7 +24,9 @@ from report import check, check_equal
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DEFAULT_PORTS = [first + node for first in (9092, 9192, 9644) for node in range(3)]
 SIOCSIFFLAGS, IFF_UP = 0x8914, 1
-BLOCK = re.compile(r"^```.*?^```$|^<!-- map: begin.*?end -->|(?<=\n\n)((?:    [^\n]+\n)+)(?:\n```text\n(.*?)```)?", re.S | re.M)
+BLOCK = re.compile(
+    r"^```.*?^```$|^<!-- map: begin.*?end -->|(?<=\n\n)((?:    [^\n]+\n)+)(?:\n```text\n(.*?)```)?", re.S | re.M
+)
 
 
 @dataclasses.dataclass
@@ -46,12 +50,20 @@ def commands(page, heading=None):
 
 
 def claim_default_ports():
-    """Restarts this script in its own network and process namespaces. Where that is not allowed, the ports must be free."""
+    """Restarts this script in its own network and process namespaces. Where that is not allowed, the ports must be
+    free."""
     if os.environ.get("TROUPE_TEST_ISOLATED"):
         with socket.socket() as control:
             fcntl.ioctl(control, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
         return
-    unshare = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--net", "--pid", "--mount-proc", "--kill-child"]
+    unshare = [
+        "unshare",
+        *(["--map-root-user"] if os.geteuid() else []),
+        "--net",
+        "--pid",
+        "--mount-proc",
+        "--kill-child",
+    ]
     if process.run([*unshare, "true"]).returncode == 0:
         os.execvpe("unshare", [*unshare, sys.executable, "-B", *sys.argv], {**os.environ, "TROUPE_TEST_ISOLATED": "1"})
     for port in DEFAULT_PORTS:
@@ -75,7 +87,10 @@ class Terminal:
         print(f"$ {command.line}", flush=True)
         done = process.run(["bash", "-eo", "pipefail", "-c", script], deadline_s, cwd=self.folder)
         output = done.stdout.decode()
-        check(done.returncode == 0, f"`{command.line}` exited with {done.returncode}: {(output + done.stderr.decode())[-4000:]}")
+        check(
+            done.returncode == 0,
+            f"`{command.line}` exited with {done.returncode}: {(output + done.stderr.decode())[-4000:]}",
+        )
         if command.output is not None:
             check_equal(sorted(output.splitlines()), sorted(command.output.splitlines()), f"output of `{command.line}`")
         return output
@@ -93,7 +108,9 @@ class Terminal:
             asking.await_output("Type yes")
             at_prompt()
             keys.write(b"yes\n")
-            check_equal(asking.process.wait(120), code, f"exit code of `{command.line}`: {asking.log.read_text()[-4000:]}")
+            check_equal(
+                asking.process.wait(120), code, f"exit code of `{command.line}`: {asking.log.read_text()[-4000:]}"
+            )
         return asking.log.read_text()
 
 
@@ -116,6 +133,7 @@ class Server:
         def found():
             check(self.process.poll() is None, f"`{self.line}` has ended: {self.log.read_text()[-4000:]}")
             return re.search(pattern, self.log.read_text())
+
         return process.wait_until(found, 120, f"{pattern!r} from `{self.line}`", step_s=0.05)
 
     def interrupt(self):

@@ -1,4 +1,5 @@
 """A cluster with everything that the alert rules and the Grafana dashboard look at."""
+
 import re
 
 import admin_http
@@ -33,23 +34,36 @@ def scrape(broker):
 
 def values(brokers, name, **labels):
     """Of the matching series of all brokers."""
-    return [float(value) for broker in brokers for written, value in re.findall(rf"^{name}(\{{.*\}})? (\S+)$", scrape(broker), re.M)
-            if all(f'{key}="{text}"' in written for key, text in labels.items())]
+    return [
+        float(value)
+        for broker in brokers
+        for written, value in re.findall(rf"^{name}(\{{.*\}})? (\S+)$", scrape(broker), re.M)
+        if all(f'{key}="{text}"' in written for key, text in labels.items())
+    ]
 
 
 def await_sum(brokers, wanted, name, **labels):
-    process.wait_until(lambda: (found := values(brokers, name, **labels)) and sum(found) == wanted, 60, f"{name}{labels} = {wanted}", step_s=0.1)
+    process.wait_until(
+        lambda: (found := values(brokers, name, **labels)) and sum(found) == wanted,
+        60,
+        f"{name}{labels} = {wanted}",
+        step_s=0.1,
+    )
 
 
 class MonitoredCluster(cluster.Cluster):
     """Each of the three partitions of "orders" has ten records. The group "billing" is at offsets 1, 2 and 3."""
 
     def __init__(self):
-        super().__init__(process.workdir("monitored"), settings={**SETTINGS, "broker_session_timeout_ms": 10000}, admin=True)
+        super().__init__(
+            process.workdir("monitored"), settings={**SETTINGS, "broker_session_timeout_ms": 10000}, admin=True
+        )
         issue_certificates(self.folder / "certs", (1, 2, 3))
         self.settings["tls_directory"] = f'"{self.folder}/certs"'
         self.settings["object_store"] = f'"file://{self.folder}/store"'
-        self.settings.update(authorizer_enable="true", super_users='"User:ANONYMOUS;User:native"')  # the sampler needs no ACL
+        self.settings.update(
+            authorizer_enable="true", super_users='"User:ANONYMOUS;User:native"'
+        )  # the sampler needs no ACL
         self.write()
         self.link_source = linked.single_node("link-source")
 

@@ -7,6 +7,7 @@ build/clients or TROUPE_CLIENTS_CACHE. Without micromamba, creating one raises r
         for key in server.objects.list("cluster-a/"):
             server.objects.put(key, b"damaged")
 """
+
 import contextlib
 import fcntl
 import http.client
@@ -34,8 +35,21 @@ def installed(package, version, program):
             if not shutil.which("micromamba"):
                 raise report.Skip(f"micromamba is missing; it installs {package} from conda-forge")
             shutil.rmtree(prefix, ignore_errors=True)
-            done = process.run(["micromamba", "create", "-y", "-q", "-p", prefix, "--override-channels", "-c", "conda-forge",
-                                f"{package}={version}"], 600)
+            done = process.run(
+                [
+                    "micromamba",
+                    "create",
+                    "-y",
+                    "-q",
+                    "-p",
+                    prefix,
+                    "--override-channels",
+                    "-c",
+                    "conda-forge",
+                    f"{package}={version}",
+                ],
+                600,
+            )
             report.check(done.returncode == 0, f"cannot install {package}: {done.stderr.decode()[-600:]}")
             (prefix / "installed").touch()
     return prefix / "bin" / program
@@ -43,6 +57,7 @@ def installed(package, version, program):
 
 class Server:
     """Started by start() or `with`. The objects survive stop() and start()."""
+
     bucket = "troupe"
     region = "test-region-1"
     ca_file = None
@@ -55,7 +70,9 @@ class Server:
         self.key, self.secret = "GK" + secrets.token_hex(12), secrets.token_hex(32)  # the form that Garage demands
         self.log = self.folder / "server.log"
         self.credentials_file = self.folder / "credentials"
-        self.credentials_file.write_text(f"[default]\naws_access_key_id = {self.key}\naws_secret_access_key = {self.secret}\n")
+        self.credentials_file.write_text(
+            f"[default]\naws_access_key_id = {self.key}\naws_secret_access_key = {self.secret}\n"
+        )
 
     def __enter__(self):
         return self.start()
@@ -76,18 +93,22 @@ class Server:
         return S3Client(self.port, self.bucket, self.region, self.key, self.secret, self.ca_file)
 
     def node_options(self, prefix="cluster", proxy=None):
-        return {"object_store": f"s3://{self.bucket}/{prefix}",
-                "object_store_endpoint": self._endpoint_at((proxy or self).port),
-                "object_store_region": self.region,
-                "object_store_credentials": "file",
-                "object_store_credentials_file": str(self.credentials_file),
-                **({"object_store_ca_file": str(self.ca_file)} if self.ca_file else {})}
+        return {
+            "object_store": f"s3://{self.bucket}/{prefix}",
+            "object_store_endpoint": self._endpoint_at((proxy or self).port),
+            "object_store_region": self.region,
+            "object_store_credentials": "file",
+            "object_store_credentials_file": str(self.credentials_file),
+            **({"object_store_ca_file": str(self.ca_file)} if self.ca_file else {}),
+        }
 
     def start(self):
         argv, env = self._command()
         self.process = process.launch(argv, self.log, env=env, cwd=self.folder)
         try:
-            process.wait_until(self._is_writable, 60, f"{self.package[0]} to store an object; see {self.log}", step_s=0.1)
+            process.wait_until(
+                self._is_writable, 60, f"{self.package[0]} to store an object; see {self.log}", step_s=0.1
+            )
         except BaseException:
             self.stop()
             raise
@@ -98,7 +119,9 @@ class Server:
         self.process.wait()
 
     def _is_writable(self):
-        report.check(self.process.poll() is None, f"{self.package[0]} has exited: {self.log.read_text(errors='replace')[-1500:]}")
+        report.check(
+            self.process.poll() is None, f"{self.package[0]} has exited: {self.log.read_text(errors='replace')[-1500:]}"
+        )
         with contextlib.suppress(OSError, http.client.HTTPException):
             # SeaweedFS accepts one put at once, and holds the next until it has run for 15 s.
             if all(self.objects.request("PUT", "ready", body=b"ready")[0] == 200 for _ in range(5)):
@@ -126,9 +149,27 @@ class Minio(Server):
             self.ca_file = authority.file
 
     def _command(self):
-        return ([self.program, "server", "--quiet", "--address", f"127.0.0.1:{self.port}", "--certs-dir", self.certificates, "data"],
-                {"HOME": str(self.folder), "MINIO_ROOT_USER": self.key, "MINIO_ROOT_PASSWORD": self.secret,
-                 "MINIO_SITE_REGION": self.region, "MINIO_UPDATE": "off", "MINIO_CALLHOME_ENABLE": "off", "MINIO_BROWSER": "off"})
+        return (
+            [
+                self.program,
+                "server",
+                "--quiet",
+                "--address",
+                f"127.0.0.1:{self.port}",
+                "--certs-dir",
+                self.certificates,
+                "data",
+            ],
+            {
+                "HOME": str(self.folder),
+                "MINIO_ROOT_USER": self.key,
+                "MINIO_ROOT_PASSWORD": self.secret,
+                "MINIO_SITE_REGION": self.region,
+                "MINIO_UPDATE": "off",
+                "MINIO_CALLHOME_ENABLE": "off",
+                "MINIO_BROWSER": "off",
+            },
+        )
 
 
 class SeaweedFs(Server):
@@ -137,19 +178,57 @@ class SeaweedFs(Server):
     def __init__(self, folder):
         super().__init__(folder)
         self.admin = S3Client(self.port, self.bucket, self.region, "admin", secrets.token_hex(32))
-        self.ports = {name: process.free_port() for name in ["master.port", "master.port.grpc", "volume.port", "volume.port.grpc",
-                                                             "filer.port", "filer.port.grpc", "s3.port.grpc"]}
+        self.ports = {
+            name: process.free_port()
+            for name in [
+                "master.port",
+                "master.port.grpc",
+                "volume.port",
+                "volume.port.grpc",
+                "filer.port",
+                "filer.port.grpc",
+                "s3.port.grpc",
+            ]
+        }
 
     def _command(self):
         # An administrator's put would create a missing bucket.
         users = [(self.admin, ["Admin"]), (self, ["Read", "Write", "List"])]
-        (self.folder / "s3.json").write_text(json.dumps({"identities": [
-            {"name": user.key, "credentials": [{"accessKey": user.key, "secretKey": user.secret}], "actions": actions}
-            for user, actions in users]}))
-        return ([self.program, "server", "-dir=data", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
-                 "-master.peers=none", "-master.volumeSizeLimitMB=1024", "-volume.max=100", "-filer.localSocket=filer.sock",
-                 "-s3", f"-s3.port={self.port}", "-s3.port.iceberg=0", "-s3.config=s3.json", "-s3.localSocket=s3.sock",
-                 *(f"-{name}={port}" for name, port in self.ports.items())], {"HOME": str(self.folder)})
+        (self.folder / "s3.json").write_text(
+            json.dumps(
+                {
+                    "identities": [
+                        {
+                            "name": user.key,
+                            "credentials": [{"accessKey": user.key, "secretKey": user.secret}],
+                            "actions": actions,
+                        }
+                        for user, actions in users
+                    ]
+                }
+            )
+        )
+        return (
+            [
+                self.program,
+                "server",
+                "-dir=data",
+                "-ip=127.0.0.1",
+                "-ip.bind=127.0.0.1",
+                "-master.telemetry=false",
+                "-master.peers=none",
+                "-master.volumeSizeLimitMB=1024",
+                "-volume.max=100",
+                "-filer.localSocket=filer.sock",
+                "-s3",
+                f"-s3.port={self.port}",
+                "-s3.port.iceberg=0",
+                "-s3.config=s3.json",
+                "-s3.localSocket=s3.sock",
+                *(f"-{name}={port}" for name, port in self.ports.items()),
+            ],
+            {"HOME": str(self.folder)},
+        )
 
     def stop(self):
         super().stop()
@@ -170,7 +249,8 @@ class Garage(Server):
         (self.folder / "garage.toml").write_text(
             f'metadata_dir = "metadata"\ndata_dir = "data"\nreplication_factor = 1\ncompression_level = "none"\n'
             f'rpc_bind_addr = "{rpc}"\nrpc_public_addr = "{rpc}"\nrpc_secret = "{secrets.token_hex(32)}"\n'
-            f'[s3_api]\ns3_region = "{self.region}"\napi_bind_addr = "127.0.0.1:{self.port}"\n')
+            f'[s3_api]\ns3_region = "{self.region}"\napi_bind_addr = "127.0.0.1:{self.port}"\n'
+        )
 
     def _command(self):
         return [self.program, "-c", "garage.toml", "server"], {"RUST_LOG": "warn"}
@@ -178,6 +258,7 @@ class Garage(Server):
     def _create_bucket(self):
         def garage(*arguments):
             return process.run([self.program, "-c", "garage.toml", *arguments], cwd=self.folder).stdout.decode()
+
         garage("layout", "assign", "-z", "test", "-c", "100G", garage("node", "id", "-q").partition("@")[0])
         garage("layout", "apply", "--version", "1")
         garage("key", "import", "--yes", self.key, self.secret)

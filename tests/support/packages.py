@@ -1,4 +1,5 @@
 """Python packages that tests install on first use, below build/clients or TROUPE_CLIENTS_CACHE."""
+
 import os
 import pathlib
 import sys

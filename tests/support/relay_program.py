@@ -1,4 +1,5 @@
 """The program of tests/system/typed_records, whose actors pass orders on in each schema format."""
+
 import json
 
 import node
@@ -12,7 +13,14 @@ def topology(formats, **actor):
     topics = ["invalid", *(f"{name}-{end}" for name in formats for end in ("in", "out"))]
     text = "".join(f'[[topic]]\nname = "{topic}"\npartitions = 1\n' for topic in topics)
     for name in formats:
-        keys = {"name": name, "type": name, "inputs": [f"{name}-in"], "outputs": [f"{name}-out"], "dead_letter_topic": "invalid", **actor}
+        keys = {
+            "name": name,
+            "type": name,
+            "inputs": [f"{name}-in"],
+            "outputs": [f"{name}-out"],
+            "dead_letter_topic": "invalid",
+            **actor,
+        }
         text += "[[actor]]\n" + "".join(f"{key} = {json.dumps(value)}\n" for key, value in keys.items())
     return text
 

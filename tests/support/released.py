@@ -1,4 +1,6 @@
-"""The fixtures that the released versions made (tests/system/release/make_fixtures.py), and steps that tests across versions share."""
+"""The fixtures that the released versions made (tests/system/release/make_fixtures.py), and steps that tests across
+versions share."""
+
 import collections
 import contextlib
 import pathlib
@@ -16,14 +18,22 @@ DATA = node.ROOT / "tests/system/release/data"
 FIRST, SECOND, THIRD = RELEASES = ("0.1.0", "0.2.0", "0.3.0")
 DATA_FIXTURES = ("single-stopped", "single-killed", "cluster-stopped", "cluster-killed")
 # Nothing in a fixture may expire, however old it gets, and no leader may move during a check.
-SETTINGS = {"log_retention_ms": -1, "offsets_retention_minutes": 2**31 - 1, "producer_id_expiration_ms": 10**14,
-            "offsets_topic_num_partitions": 3, "group_initial_rebalance_delay_ms": 0, "auto_leader_rebalance_enable": "false"}
+SETTINGS = {
+    "log_retention_ms": -1,
+    "offsets_retention_minutes": 2**31 - 1,
+    "producer_id_expiration_ms": 10**14,
+    "offsets_topic_num_partitions": 3,
+    "group_initial_rebalance_delay_ms": 0,
+    "auto_leader_rebalance_enable": "false",
+}
 SECOND_SETTINGS = {"transaction_state_log_num_partitions": 3, "authorizer_enable": "true"}
 SUPER_USERS = "User:ANONYMOUS;User:native"
 # The example that a release's nodes run, and its actor. Given the value 1, that sends `output` to `topic`, with the key's total.
 Counter = collections.namedtuple("Counter", "program type options topic output")
-COUNTERS = {SECOND: Counter("count_orders", "count_orders", "", "order-counts", "{}"),
-            THIRD: Counter("event_sourcing", "item", 'store = "disk"\nstandbys = 1', "stock-events", "#{} received 1")}
+COUNTERS = {
+    SECOND: Counter("count_orders", "count_orders", "", "order-counts", "{}"),
+    THIRD: Counter("event_sourcing", "item", 'store = "disk"\nstandbys = 1', "stock-events", "#{} received 1"),
+}
 
 
 def unpack(name, release=FIRST):
@@ -36,8 +46,16 @@ def unpack(name, release=FIRST):
 def deployment(name, folder, release=FIRST):
     """The node or the cluster of a data fixture, not started."""
     is_cluster = name.startswith("cluster")
-    settings = SETTINGS if release == FIRST else {**SETTINGS, **SECOND_SETTINGS, "super_users": f'"{SUPER_USERS}"' if is_cluster else SUPER_USERS}
-    broker = cluster.Cluster(folder, settings=settings) if is_cluster else node.Node(folder, settings={**settings, "admin_listener": "off"})
+    settings = (
+        SETTINGS
+        if release == FIRST
+        else {**SETTINGS, **SECOND_SETTINGS, "super_users": f'"{SUPER_USERS}"' if is_cluster else SUPER_USERS}
+    )
+    broker = (
+        cluster.Cluster(folder, settings=settings)
+        if is_cluster
+        else node.Node(folder, settings={**settings, "admin_listener": "off"})
+    )
     if release == THIRD:
         add_third_options(broker)
         for one in nodes_of(broker):
@@ -55,8 +73,12 @@ def add_third_options(broker):
     is_cluster = isinstance(broker, cluster.Cluster)
     for one in nodes_of(broker):
         one.registry = Registry(broker.fresh_port() if is_cluster else process.free_port())
-        options = {"object_store": f"file://{broker.folder}/store", "remote_upload_interval_ms": "1s",
-                   "extra_data_directories": f"{one.data}-2", "schema_registry_listener": f"127.0.0.1:{one.registry.port}"}
+        options = {
+            "object_store": f"file://{broker.folder}/store",
+            "remote_upload_interval_ms": "1s",
+            "extra_data_directories": f"{one.data}-2",
+            "schema_registry_listener": f"127.0.0.1:{one.registry.port}",
+        }
         if is_cluster:
             one.lines += [f'{key} = "{value}"' for key, value in options.items()]
         else:
@@ -89,13 +111,21 @@ def nodes_of(broker):
 
 
 def await_settled(broker):
-    """Waits until every node advertises the current ports, and every partition has a leader and all replicas in sync."""
+    """Waits until every node advertises the current ports, and every partition has a leader and all replicas in
+    sync."""
+
     def is_settled(one):
         with one.connect() as c:
             brokers, topics = c.metadata()
             return {port for _, port in brokers.values()} == {n.port for n in nodes_of(broker)} and all(
-                leader >= 0 and len(in_sync) == len(replicas) for topic in topics for leader, replicas, in_sync in c.replicas(topic).values())
-    process.wait_until(lambda: all(map(is_settled, nodes_of(broker))), 60, "leaders, and all replicas in sync", step_s=0.05)
+                leader >= 0 and len(in_sync) == len(replicas)
+                for topic in topics
+                for leader, replicas, in_sync in c.replicas(topic).values()
+            )
+
+    process.wait_until(
+        lambda: all(map(is_settled, nodes_of(broker))), 60, "leaders, and all replicas in sync", step_s=0.05
+    )
 
 
 def force_snapshot(broker, topic):
@@ -106,7 +136,11 @@ def force_snapshot(broker, topic):
         for change in range(5000):
             if all(file.exists() and file.read_bytes() != before[file] for file in files):
                 return
-            check_equal(c.set_config(wire.TOPIC_RESOURCE, topic, "file.delete.delay.ms", change)[0], 0, "error of a config change")
+            check_equal(
+                c.set_config(wire.TOPIC_RESOURCE, topic, "file.delete.delay.ms", change)[0],
+                0,
+                "error of a config change",
+            )
     raise AssertionError("no metadata snapshot after 5000 changes")
 
 

@@ -1,4 +1,5 @@
 """A minimal S3 client, independent of Troupe's, with which tests inspect and damage a bucket."""
+
 import hashlib
 import hmac
 import http.client
@@ -10,20 +11,37 @@ import xml.etree.ElementTree
 
 class S3Client:
     def __init__(self, port, bucket, region, key, secret, ca_file=None):
-        self.port, self.bucket, self.region, self.key, self.secret, self.ca_file = port, bucket, region, key, secret, ca_file
+        self.port, self.bucket, self.region, self.key, self.secret, self.ca_file = (
+            port,
+            bucket,
+            region,
+            key,
+            secret,
+            ca_file,
+        )
 
     def _signed(self, method, path, query, headers):
         now = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
         headers = dict(sorted({**headers, "host": f"127.0.0.1:{self.port}", "x-amz-date": now}.items()))
         names, scope = ";".join(headers), [now[:8], self.region, "s3", "aws4_request"]
-        canonical = [method, path, query, *(f"{name}:{value}" for name, value in headers.items()), "", names,
-                     headers["x-amz-content-sha256"]]
+        canonical = [
+            method,
+            path,
+            query,
+            *(f"{name}:{value}" for name, value in headers.items()),
+            "",
+            names,
+            headers["x-amz-content-sha256"],
+        ]
         text = ["AWS4-HMAC-SHA256", now, "/".join(scope), hashlib.sha256("\n".join(canonical).encode()).hexdigest()]
         signature = f"AWS4{self.secret}".encode()
         for part in [*scope, "\n".join(text)]:
             signature = hmac.digest(signature, part.encode(), "sha256")
-        return {**headers, "authorization": f"AWS4-HMAC-SHA256 Credential={self.key}/{'/'.join(scope)}, "
-                                            f"SignedHeaders={names}, Signature={signature.hex()}"}
+        return {
+            **headers,
+            "authorization": f"AWS4-HMAC-SHA256 Credential={self.key}/{'/'.join(scope)}, "
+            f"SignedHeaders={names}, Signature={signature.hex()}",
+        }
 
     def request(self, method, key="", query=None, body=b"", headers=None):
         """Returns the status and the body. Names of headers are in lower case."""
@@ -36,7 +54,9 @@ class S3Client:
         else:
             connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
         try:
-            connection.request(method, f"{path}?{query}" if query else path, body, self._signed(method, path, query, headers))
+            connection.request(
+                method, f"{path}?{query}" if query else path, body, self._signed(method, path, query, headers)
+            )
             response = connection.getresponse()
             return response.status, response.read()
         finally:

@@ -1,4 +1,5 @@
 """Nodes and clusters with the built-in schema registry, and requests to it."""
+
 import base64
 import contextlib
 import http.client
@@ -14,8 +15,16 @@ TOPIC = "_schemas"
 
 def avro_record(*fields, name="Order"):
     """With int fields. A field whose name ends with ? has a default."""
-    return json.dumps({"type": "record", "name": name, "fields": [
-        {"name": field.rstrip("?"), "type": "int", **({"default": 0} if field.endswith("?") else {})} for field in fields]})
+    return json.dumps(
+        {
+            "type": "record",
+            "name": name,
+            "fields": [
+                {"name": field.rstrip("?"), "type": "int", **({"default": 0} if field.endswith("?") else {})}
+                for field in fields
+            ],
+        }
+    )
 
 
 def framed(schema_id, payload=b"\2"):
@@ -40,7 +49,9 @@ class Registry:
     def call(self, method, path, body=None, headers=None):
         """(status, JSON). A dict is sent as JSON, and any other body as it is."""
         with contextlib.closing(self.connect()) as connection:
-            connection.request(method, path, json.dumps(body) if isinstance(body, dict) else body, self.headers | (headers or {}))
+            connection.request(
+                method, path, json.dumps(body) if isinstance(body, dict) else body, self.headers | (headers or {})
+            )
             response = connection.getresponse()
             return response.status, json.loads(response.read())
 
@@ -64,7 +75,9 @@ class RegistryNode(node.Node):
 
     def __init__(self, folder=None, **settings):
         self.registry = Registry(process.free_port())
-        own = {} if "schema_registry_url" in settings else {"schema_registry_listener": f"127.0.0.1:{self.registry.port}"}
+        own = (
+            {} if "schema_registry_url" in settings else {"schema_registry_listener": f"127.0.0.1:{self.registry.port}"}
+        )
         super().__init__(folder or process.workdir("registry"), settings={**own, "admin_listener": "off", **settings})
 
 
@@ -74,8 +87,12 @@ class RegistryCluster(cluster.Cluster):
     def __init__(self, nodes=3, controllers=0, **settings):
         first = process.free_ports(nodes + controllers)
         self.reserved = set(range(first, first + nodes + controllers))
-        super().__init__(process.workdir("registry"), nodes, {"schema_registry_listener": f'"127.0.0.1:{first}"', **settings},
-                         controllers=controllers)
+        super().__init__(
+            process.workdir("registry"),
+            nodes,
+            {"schema_registry_listener": f'"127.0.0.1:{first}"', **settings},
+            controllers=controllers,
+        )
         for place, member in enumerate([*self.controllers, *self.members]):
             member.registry = Registry(first + place)
 
@@ -89,7 +106,9 @@ class RegistryCluster(cluster.Cluster):
 
     def registry_leader(self):
         """Waits until _schemas has three replicas in sync, so that its leader can be killed."""
+
         def leader():
             partitions = self.partitions(TOPIC)
             return partitions and len(partitions[0][2]) == 3 and partitions[0][0] > 0 and self.member(partitions[0][0])
+
         return process.wait_until(leader, 60, "three replicas of _schemas in sync", step_s=0.05)

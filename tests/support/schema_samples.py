@@ -1,4 +1,5 @@
 """Small schemas, and a node with a schema registry that is used through the command line."""
+
 import json
 
 import console_api
@@ -9,8 +10,12 @@ MONEY = {"type": "record", "name": "Money", "namespace": "shop", "fields": [{"na
 
 
 def order(*more_fields):
-    return {"type": "record", "name": "Order", "namespace": "shop",
-            "fields": [{"name": "id", "type": "long"}, {"name": "total", "type": "shop.Money"}, *more_fields]}
+    return {
+        "type": "record",
+        "name": "Order",
+        "namespace": "shop",
+        "fields": [{"name": "id", "type": "long"}, {"name": "total", "type": "shop.Money"}, *more_fields],
+    }
 
 
 def an_order(number):
@@ -33,4 +38,6 @@ class SchemaCommands:
 
 class SchemaNode(SchemaCommands, RegistryNode):
     def __init__(self, **settings):
-        super().__init__(admin_listener=f"127.0.0.1:{process.free_port()}", **console_api.SMALL_INTERNAL_TOPICS, **settings)
+        super().__init__(
+            admin_listener=f"127.0.0.1:{process.free_port()}", **console_api.SMALL_INTERNAL_TOPICS, **settings
+        )

@@ -1,7 +1,9 @@
 """Share group requests over a wire.Connection.
 
-A schema is a struct code, "s" (string), "y" (bytes), "u" (uuid), a list of one schema (array) or a tuple of schemas (struct).
+A schema is a struct code, "s" (string), "y" (bytes), "u" (uuid), a list of one schema (array) or a tuple of schemas
+(struct).
 """
+
 import base64
 import collections
 import struct
@@ -9,14 +11,25 @@ import uuid
 
 import process
 import wire
-from group_wire import FIND_COORDINATOR, GROUP_RESOURCE, RETRIABLE, compact_array, compact_size, compact_string, read_heartbeat, read_size
+from group_wire import (
+    FIND_COORDINATOR,
+    GROUP_RESOURCE,
+    RETRIABLE,
+    compact_array,
+    compact_size,
+    compact_string,
+    read_heartbeat,
+    read_size,
+)
 from report import check_equal
 
 HEARTBEAT, DESCRIBE, FETCH, ACKNOWLEDGE, DESCRIBE_OFFSETS, ALTER_OFFSETS, DELETE_OFFSETS = 76, 77, 78, 79, 90, 91, 92
 GAP, ACCEPT, RELEASE, REJECT, RENEW = range(5)
 ACKNOWLEDGED = [("u", [("i", [("q", "q", ["b"])])])]
 ENDPOINTS = [tuple("isis")]
-Fetched = collections.namedtuple("Fetched", "partition error message acknowledge_error acknowledge_message leader records acquired")
+Fetched = collections.namedtuple(
+    "Fetched", "partition error message acknowledge_error acknowledge_message leader records acquired"
+)
 
 
 def encode(schema, value):
@@ -49,8 +62,11 @@ def call(connection, api, version, request, values, response):
 def heartbeat(connection, group, member, epoch, topics=None, rack=None):
     def attempt():
         connection.call(FIND_COORDINATOR, 0, wire.string(group))
-        reply = read_heartbeat(connection.call(HEARTBEAT, 1, b"\0" + encode((*"ssis", ["s"]), (group, member, epoch, rack, topics))))
+        reply = read_heartbeat(
+            connection.call(HEARTBEAT, 1, b"\0" + encode((*"ssis", ["s"]), (group, member, epoch, rack, topics)))
+        )
         return reply.error not in RETRIABLE and reply
+
     return process.wait_until(attempt, 60, f"the coordinator of {group}", step_s=0.05)
 
 
@@ -63,20 +79,34 @@ def describe(connection, group):
 def offsets(connection, group, topics=None, version=1):
     """(error, [(start offset, lag, error)]); version 0 has no lag."""
     partition = tuple("iqiqhs" if version else "iqihs")
-    _, found, error, _ = call(connection, DESCRIBE_OFFSETS, version, ([("s", [("s", ["i"])])],), ([(group, topics)],),
-                              ([("s", [("s", "u", [partition])], "h", "s")],))[0][0]
+    _, found, error, _ = call(
+        connection,
+        DESCRIBE_OFFSETS,
+        version,
+        ([("s", [("s", ["i"])])],),
+        ([(group, topics)],),
+        ([("s", [("s", "u", [partition])], "h", "s")],),
+    )[0][0]
     return error, [(one[1], *one[3:-1]) for topic in found for one in sorted(topic[2])]
 
 
 def alter_offset(connection, group, topic, start):
     """The error of the request or of partition 0."""
-    error, _, topics = call(connection, ALTER_OFFSETS, 0, ("s", [("s", [("i", "q")])]), (group, [(topic, [(0, start)])]),
-                            ("h", "s", [("s", "u", [tuple("ihs")])]))
+    error, _, topics = call(
+        connection,
+        ALTER_OFFSETS,
+        0,
+        ("s", [("s", [("i", "q")])]),
+        (group, [(topic, [(0, start)])]),
+        ("h", "s", [("s", "u", [tuple("ihs")])]),
+    )
     return error or topics[0][2][0][1]
 
 
 def delete_offsets(connection, group, topic):
-    error, _, topics = call(connection, DELETE_OFFSETS, 0, ("s", [("s",)]), (group, [(topic,)]), ("h", "s", [tuple("suhs")]))
+    error, _, topics = call(
+        connection, DELETE_OFFSETS, 0, ("s", [("s",)]), (group, [(topic,)]), ("h", "s", [tuple("suhs")])
+    )
     return error or topics[0][2]
 
 
@@ -86,13 +116,14 @@ def configure(connection, group, configs):
 
 
 class Member:
-    """Of the group that is named like its topic, on a single broker. Acknowledgements are (first, last, [type]) of partition 0."""
+    """Of the group that is named like its topic, on a single broker. Acknowledgements are (first, last, [type]) of
+    partition 0."""
 
     def __init__(self, broker, name, version=2):
         self.connection, self.name, self.version, self.session = broker.connect(30), name, version, 0
         self.id = base64.urlsafe_b64encode(uuid.uuid4().bytes).decode().rstrip("=")
         self.epoch = 0
-        (self.topic, self.partitions), = process.wait_until(self._assignment, 60, "an assignment")
+        ((self.topic, self.partitions),) = process.wait_until(self._assignment, 60, "an assignment")
 
     def _assignment(self):
         reply = heartbeat(self.connection, self.name, self.id, self.epoch, [self.name])
@@ -103,16 +134,30 @@ class Member:
         topics = [(self.topic, [(index, [] if index else acknowledgements) for index in self.partitions])]
         forgotten = [[]] if api == FETCH else []
         epoch = self.session if epoch is None else epoch
-        error, *_, topics, _ = call(self.connection, api, self.version, (*"ssi" + codes, ACKNOWLEDGED, *forgotten),
-                                    (self.name, self.id, epoch, *values[:len(codes)], topics, *forgotten), response)
+        error, *_, topics, _ = call(
+            self.connection,
+            api,
+            self.version,
+            (*"ssi" + codes, ACKNOWLEDGED, *forgotten),
+            (self.name, self.id, epoch, *values[: len(codes)], topics, *forgotten),
+            response,
+        )
         if not error:
             self.session = epoch + 1
         return error, [partition for topic in topics for partition in topic[1]]
 
-    def fetch(self, *acknowledgements, records=500, exact=False, wait_ms=100, max_bytes=1 << 20, renews=False, epoch=None):
+    def fetch(
+        self, *acknowledgements, records=500, exact=False, wait_ms=100, max_bytes=1 << 20, renews=False, epoch=None
+    ):
         """(error, [Fetched])"""
-        error, found = self._call(FETCH, epoch, "iiiii" + "b?" * (self.version - 1), (wait_ms, 0, max_bytes, records, records, exact, renews),
-                                  acknowledgements, (*"hsi", [("u", [(*"ihshs", ("i", "i"), "y", [tuple("qqh")])])], ENDPOINTS))
+        error, found = self._call(
+            FETCH,
+            epoch,
+            "iiiii" + "b?" * (self.version - 1),
+            (wait_ms, 0, max_bytes, records, records, exact, renews),
+            acknowledgements,
+            (*"hsi", [("u", [(*"ihshs", ("i", "i"), "y", [tuple("qqh")])])], ENDPOINTS),
+        )
         return error, [Fetched(*one) for one in found]
 
     def poll(self, **options):
@@ -127,8 +172,14 @@ class Member:
     def acknowledge(self, *acknowledgements, renews=False, epoch=None):
         """The error of the request or of the partition."""
         extra = self.version - 1
-        error, found = self._call(ACKNOWLEDGE, epoch, "?" * extra, (renews,), acknowledgements,
-                                  (*"hs" + "i" * extra, [("u", [(*"ihs", ("i", "i"))])], ENDPOINTS))
+        error, found = self._call(
+            ACKNOWLEDGE,
+            epoch,
+            "?" * extra,
+            (renews,),
+            acknowledgements,
+            (*"hs" + "i" * extra, [("u", [(*"ihs", ("i", "i"))])], ENDPOINTS),
+        )
         return error or max((one[1] for one in found), default=0)
 
     def leave(self):

@@ -1,4 +1,5 @@
 """Small tmpfs mounts in a mount namespace of the test's own."""
+
 import contextlib
 import os
 import sys
@@ -22,7 +23,9 @@ def enter_mount_namespace():
 @contextlib.contextmanager
 def small_disk(path):
     path.mkdir()
-    check_equal(process.run(["mount", "-t", "tmpfs", "-o", "size=120m", "troupe-test", str(path)]).returncode, 0, "mount")
+    check_equal(
+        process.run(["mount", "-t", "tmpfs", "-o", "size=120m", "troupe-test", str(path)]).returncode, 0, "mount"
+    )
     try:
         yield path
     finally:

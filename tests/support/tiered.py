@@ -1,4 +1,6 @@
-"""A cluster with an object store, which is a directory or one of object_stores.py, and tiered topics of numbered records."""
+"""A cluster with an object store, which is a directory or one of object_stores.py, and tiered topics of numbered
+records."""
+
 import contextlib
 import json
 import os
@@ -14,8 +16,15 @@ import wire
 RECORDS = 3000
 ALL = range(RECORDS)
 TIERED = {"remote.storage.enable": "true", "local.retention.bytes": 1 << 20}
-SETTINGS = {"remote_upload_interval_ms": 300, "log_retention_check_interval_ms": 200, "offsets_topic_num_partitions": 1,
-            "transaction_state_log_num_partitions": 1, "group_initial_rebalance_delay_ms": 0, "journal_file_bytes": "32MiB", "journal_files": 2}
+SETTINGS = {
+    "remote_upload_interval_ms": 300,
+    "log_retention_check_interval_ms": 200,
+    "offsets_topic_num_partitions": 1,
+    "transaction_state_log_num_partitions": 1,
+    "group_initial_rebalance_delay_ms": 0,
+    "journal_file_bytes": "32MiB",
+    "journal_files": 2,
+}
 LATEST, EARLIEST, EARLIEST_LOCAL, LATEST_TIERED = -1, -2, -4, -5
 
 
@@ -26,8 +35,13 @@ def lines_of(numbers):
 def check_records(got, numbers):
     if got != lines_of(numbers):
         found = [line[:9] for line in got.splitlines()]
-        first = next((at for at, (a, b) in enumerate(zip(found, numbers, strict=False)) if a != b"%09d" % b), min(len(found), len(numbers)))
-        raise AssertionError(f"got {len(found)} records, want {len(numbers)}; from position {first} on: {found[first:first + 3]}")
+        first = next(
+            (at for at, (a, b) in enumerate(zip(found, numbers, strict=False)) if a != b"%09d" % b),
+            min(len(found), len(numbers)),
+        )
+        raise AssertionError(
+            f"got {len(found)} records, want {len(numbers)}; from position {first} on: {found[first : first + 3]}"
+        )
 
 
 class StoreDirectory:
@@ -78,7 +92,14 @@ class TieredCluster(cluster.Cluster):
         else:
             self.objects = self.link = StoreDirectory(folder, mount_name)
             store = {"object_store": f"file://{self.link.mount}/store"}
-        super().__init__(folder, nodes, {key: json.dumps(value) for key, value in {**SETTINGS, **store, **(settings or {})}.items()}, data, admin=True, peers=nodes > 1)
+        super().__init__(
+            folder,
+            nodes,
+            {key: json.dumps(value) for key, value in {**SETTINGS, **store, **(settings or {})}.items()},
+            data,
+            admin=True,
+            peers=nodes > 1,
+        )
 
     @contextlib.contextmanager
     def store_unavailable(self):
@@ -96,33 +117,75 @@ class TieredCluster(cluster.Cluster):
 
     def objects_of(self, topic_id, suffix=""):
         """Key -> size, in the order in which a partition's data objects were written."""
-        return {key: size for key, size in sorted(self.objects.list().items()) if f"/{topic_id}/" in key and key.endswith(suffix)}
+        return {
+            key: size
+            for key, size in sorted(self.objects.list().items())
+            if f"/{topic_id}/" in key and key.endswith(suffix)
+        }
 
     def topic_id(self, topic):
         return self.command("topic", "describe", topic)[0]["id"]
 
     def produce_numbers(self, topic, numbers=ALL, partition=0):
-        self.kcat("-q", "-P", "-t", topic, "-p", partition, "-X", "batch.size=50000", "-X", "enable.idempotence=true", input=lines_of(numbers))
+        self.kcat(
+            "-q",
+            "-P",
+            "-t",
+            topic,
+            "-p",
+            partition,
+            "-X",
+            "batch.size=50000",
+            "-X",
+            "enable.idempotence=true",
+            input=lines_of(numbers),
+        )
 
     def consume_with_kcat(self, topic, *arguments, start="beginning", partition=0):
-        return self.kcat("-q", "-C", "-t", topic, "-p", partition, "-o", start, "-e", "-X", "fetch.wait.max.ms=50", "-X", "auto.offset.reset=error",
-                         *arguments).stdout
+        return self.kcat(
+            "-q",
+            "-C",
+            "-t",
+            topic,
+            "-p",
+            partition,
+            "-o",
+            start,
+            "-e",
+            "-X",
+            "fetch.wait.max.ms=50",
+            "-X",
+            "auto.offset.reset=error",
+            *arguments,
+        ).stdout
 
     def offset(self, topic, timestamp, partition=0):
         """From ListOffsets v9, at the leader."""
+
         def attempt():
             if (leader := self.leaders(topic).get(partition, -1)) < 0 or not self.member(leader).alive():
                 return None
             with self.member(leader).connect() as connection:
-                (topics,) = share_wire.call(connection, wire.LIST_OFFSETS, 9, ("i", "b", [("s", [tuple("iiq")])]),
-                                            (-1, 0, [(topic, [(partition, -1, timestamp)])]), ([("s", [tuple("ihqqi")])],))
+                (topics,) = share_wire.call(
+                    connection,
+                    wire.LIST_OFFSETS,
+                    9,
+                    ("i", "b", [("s", [tuple("iiq")])]),
+                    (-1, 0, [(topic, [(partition, -1, timestamp)])]),
+                    ([("s", [tuple("ihqqi")])],),
+                )
             _, error, _, found, _ = topics[0][1][0]
             return not error and (found,)
+
         return process.wait_until(attempt, 30, f"offset {timestamp} of {topic}", step_s=0.05)[0]
 
     def await_upload(self, topic, partition=0):
-        process.wait_until(lambda: self.offset(topic, LATEST_TIERED, partition) + 1 == self.offset(topic, LATEST, partition), 30,
-                           f"the upload of {topic}", step_s=0.05)
+        process.wait_until(
+            lambda: self.offset(topic, LATEST_TIERED, partition) + 1 == self.offset(topic, LATEST, partition),
+            30,
+            f"the upload of {topic}",
+            step_s=0.05,
+        )
 
     def offload(self, topic, numbers=ALL, partition=0):
         """Produces, and waits until the first of these records is only in the store."""
@@ -133,11 +196,21 @@ class TieredCluster(cluster.Cluster):
 
     def await_offload(self, topic, offset=0, partition=0):
         self.await_upload(topic, partition)
-        process.wait_until(lambda: self.offset(topic, EARLIEST_LOCAL, partition) > offset, 30, f"the local start of {topic}", step_s=0.05)
+        process.wait_until(
+            lambda: self.offset(topic, EARLIEST_LOCAL, partition) > offset,
+            30,
+            f"the local start of {topic}",
+            step_s=0.05,
+        )
 
     def await_in_sync(self, topic):
-        process.wait_until(lambda: (found := self.partitions(topic)) and all(sorted(isr) == sorted(replicas) for _, replicas, isr in found), 60,
-                           f"the replicas of {topic}", step_s=0.02)
+        process.wait_until(
+            lambda: (found := self.partitions(topic))
+            and all(sorted(isr) == sorted(replicas) for _, replicas, isr in found),
+            60,
+            f"the replicas of {topic}",
+            step_s=0.02,
+        )
 
     def store_problems(self):
         """The warnings on the console's overview."""

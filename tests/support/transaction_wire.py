@@ -1,4 +1,5 @@
 """A transactional producer over the raw protocol."""
+
 import struct
 import time
 
@@ -35,6 +36,7 @@ class Producer:
                 r = connection.call(api, version, self.name + body)
             r.number("i")
             return error_of(r)
+
         return retried(once)
 
     def init(self, timeout_ms=600_000):
@@ -43,25 +45,42 @@ class Producer:
             if not error:
                 self.identity, self.sequence = (reader.number("q"), reader.number("h")), 0
             return error
+
         return self.ask(INIT_PRODUCER_ID, 1, struct.pack(">i", timeout_ms), take)
 
     def add(self, topic=None, partitions=(0,)):
         body = struct.pack(">qhi", *self.identity, 1) + wire.string(topic or self.topic)
         body += struct.pack(f">{len(partitions) + 1}i", len(partitions), *partitions)
-        return self.ask(ADD_PARTITIONS, 2, body,
-                        lambda r: r.array(lambda: (r.string(), dict(r.array(lambda: (r.number("i"), r.number("h"))))))[0][1][0])
+        return self.ask(
+            ADD_PARTITIONS,
+            2,
+            body,
+            lambda r: r.array(lambda: (r.string(), dict(r.array(lambda: (r.number("i"), r.number("h"))))))[0][1][0],
+        )
 
     def end(self, commits, version=2):
         return self.ask(END_TXN, version, struct.pack(">qh?", *self.identity, commits))
 
     def produce(self, value=b"v", attributes=TRANSACTIONAL):
-        batch = wire.batch([value], attributes, int(time.time() * 1000), (*self.identity, self.sequence), body=wire.record(0, b"key", value))
-        body = self.name + struct.pack(">hii", -1, 10_000, 1) + wire.string(self.topic) + struct.pack(">iii", 1, 0, len(batch))
+        batch = wire.batch(
+            [value],
+            attributes,
+            int(time.time() * 1000),
+            (*self.identity, self.sequence),
+            body=wire.record(0, b"key", value),
+        )
+        body = (
+            self.name
+            + struct.pack(">hii", -1, 10_000, 1)
+            + wire.string(self.topic)
+            + struct.pack(">iii", 1, 0, len(batch))
+        )
 
         def once():
             with self.broker.connect_leader(self.topic) as connection:
                 connection.send(wire.PRODUCE, 7, body + batch)
                 return connection.produced()[0]
+
         error = retried(once)
         self.sequence += not error
         return error
@@ -69,5 +88,7 @@ class Producer:
     def run(self, *outcomes):
         """A transaction of one record for each outcome; None leaves it open."""
         for commits in outcomes:
-            check_equal((self.add(), self.produce(), 0 if commits is None else self.end(commits)), (0, 0, 0), "a transaction")
+            check_equal(
+                (self.add(), self.produce(), 0 if commits is None else self.end(commits)), (0, 0, 0), "a transaction"
+            )
         return self

@@ -1,4 +1,5 @@
 """Actors in real processes. With TROUPE_PEER=kafka, the cases `jobs` and `queue_workers` run against Apache Kafka."""
+
 import collections
 import itertools
 import pathlib
@@ -42,8 +43,10 @@ def worker_only_node():
     """A worker joins a stock broker. Its handler throws, hangs and kills the process, and the broker is unharmed."""
     with Application(process.workdir("worker"), node.BINARY, 1) as app:
         file, log = app.folder / "worker.toml", app.folder / "worker.log"
-        file.write_text(f'[[node]]\nname = "w9"\nid = 9\nroles = "worker"\njoin = "127.0.0.1:{app.members[0].peer_port}"\n'
-                        f'peer_listener = "127.0.0.1:{app.fresh_port()}"\nadmin_listener = "off"\ndata_directory = "{app.folder}/w9"\n')
+        file.write_text(
+            f'[[node]]\nname = "w9"\nid = 9\nroles = "worker"\njoin = "127.0.0.1:{app.members[0].peer_port}"\n'
+            f'peer_listener = "127.0.0.1:{app.fresh_port()}"\nadmin_listener = "off"\ndata_directory = "{app.folder}/w9"\n'
+        )
         worker = process.launch([UNRULY, "node", file], log)
         process.wait_until(lambda: "node: ready" in log.read_text(), 30, "the worker")
         app.apply(TOPOLOGY + 'guarantee = "exactly-once"\nhandler_timeout_ms = 1000\nmax_attempts = 2\n')
@@ -58,7 +61,10 @@ def worker_only_node():
         log = app.folder / "idle.log"
         worker = process.launch([UNRULY, "node", file, "--no-actors"], log)
         process.wait_until(lambda: "node: ready" in log.read_text(), 30, "the worker without actors")
-        check("none of its nodes" in app.await_actor("counter", "a status", bool)["last_error"], "a node has the actor's type")
+        check(
+            "none of its nodes" in app.await_actor("counter", "a status", bool)["last_error"],
+            "a node has the actor's type",
+        )
         status = process.run([app.program, "status", "--admin", "none", "--server", app.address])
         check(status.returncode == 1 and b"actor counter: none of its nodes" in status.stderr, status)
         stop(worker)
@@ -76,7 +82,9 @@ def failover():
             killed_ms = time.time() * 1000
             victim.kill()
             app.await_spread("counter")
-            app.await_actor("counter", "progress", lambda status: all(one["handled"] > 10 for one in status["instances"]))
+            app.await_actor(
+                "counter", "progress", lambda status: all(one["handled"] > 10 for one in status["instances"])
+            )
             outages.append((killed_ms, time.time() * 1000))
             victim.start()
         app.await_spread("counter")
@@ -118,7 +126,9 @@ def await_crash(app):
 def crashing_records():
     """A record aborts the handler of a stream, and then that of a queue. One node is down at a time."""
     app = Application(process.workdir("crashing"), UNRULY)
-    app.settings["auto_leader_rebalance_enable"] = "false"  # a delivery that a change of leader interrupts does not count
+    app.settings["auto_leader_rebalance_enable"] = (
+        "false"  # a delivery that a change of leader interrupts does not count
+    )
     app.write()
     with app:
         app.apply(TOPOLOGY.replace('dead_letter_topic = "dead"', 'guarantee = "exactly-once"') + "max_attempts = 2\n")
@@ -132,7 +142,10 @@ def crashing_records():
         app.await_actor("counter", "all input")
         check_equal(app.records("out"), [("x", "1"), ("x", "2")], "the counts")
 
-        app.apply(TOPOLOGY.replace("counter", "workers").replace("unruly", "fragile") + 'mode = "queue"\ninstances = 3\nmax_attempts = 2\n')
+        app.apply(
+            TOPOLOGY.replace("counter", "workers").replace("unruly", "fragile")
+            + 'mode = "queue"\ninstances = 3\nmax_attempts = 2\n'
+        )
         await_crash(app)
         await_crash(app)
         process.wait_until(lambda: ("x", "boom") in app.records("dead"), 60, "the dead letter", 0.5)
@@ -159,7 +172,12 @@ def jobs():
             broker.create_topic(topic, 3)
 
         def counts():
-            return sorted(process.run(["kcat", "-b", broker.address, "-C", "-t", "out", "-eq", "-f", r"%k=%s\n"]).stdout.decode().split())
+            return sorted(
+                process.run(["kcat", "-b", broker.address, "-C", "-t", "out", "-eq", "-f", r"%k=%s\n"])
+                .stdout.decode()
+                .split()
+            )
+
         for run in (1, 2):
             job = process.launch([UNRULY, "job", broker.address], broker.folder / "job.log")
             process.run(["kcat", "-b", broker.address, "-P", "-t", "in", "-K:"], input=b"a:.\nb:.\nc:.\n")
@@ -178,10 +196,17 @@ def queue_workers():
         kcat, command = ["kcat", "-b", broker.address, "-t"], [UNRULY, "work", broker.address]
         broker.create_topic("out")
         process.run([*kcat, broker.create_topic("in"), "-P"], input=b"crash\nthrow\nplain\n")
-        check_equal(process.launch(command, broker.folder / "first.log").wait(60), -signal.SIGKILL, "the first worker's end")
+        check_equal(
+            process.launch(command, broker.folder / "first.log").wait(60), -signal.SIGKILL, "the first worker's end"
+        )
         second = process.launch(command, broker.folder / "second.log")
-        process.wait_until(lambda: sorted(process.run([*kcat, "out", "-Ceq", "-K="]).stdout.split()) == [b"crash=2", b"plain=1", b"throw=3"],
-                           60, "each record once", 0.2)
+        process.wait_until(
+            lambda: sorted(process.run([*kcat, "out", "-Ceq", "-K="]).stdout.split())
+            == [b"crash=2", b"plain=1", b"throw=3"],
+            60,
+            "each record once",
+            0.2,
+        )
         stop(second)
 
 

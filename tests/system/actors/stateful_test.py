@@ -1,4 +1,5 @@
 """Asks, reads, windows, timers, a table and state on disk, in real processes."""
+
 import collections
 import concurrent.futures
 import json
@@ -39,7 +40,9 @@ def start(app):
 
 
 def owner_with_standby(app):
-    status = app.await_actor("a", "a warm standby", lambda s: s["state"] == "running" and [one["state"] for one in s["standbys"]] == ["warm"])
+    status = app.await_actor(
+        "a", "a warm standby", lambda s: s["state"] == "running" and [one["state"] for one in s["standbys"]] == ["warm"]
+    )
     return next(member for member in app.members if member.name == status["nodes"][0])
 
 
@@ -80,9 +83,11 @@ def everything_takes_effect_once_under_kill_9():
             owner.start()
         check_equal(sorted(replies), list(range(1, 25)), "the replies")
         app.produce("in", [("0", 1_000_000)])
-        expected = sorted([*model.outputs, "join 1000000=ada", *(f"window {name}={n}" for name, n in model.windows.items())])
+        expected = sorted(
+            [*model.outputs, "join 1000000=ada", *(f"window {name}={n}" for name, n in model.windows.items())]
+        )
         process.wait_until(lambda: len(app.records("out", "%k=%s")) >= len(expected), 60, "all outputs", 0.3)
-        check_equal(sorted(line for line, in app.records("out", "%k=%s")), expected, "the outputs")
+        check_equal(sorted(line for (line,) in app.records("out", "%k=%s")), expected, "the outputs")
         check_equal(app.records("dead"), model.late, "the late records")
 
 
@@ -104,8 +109,14 @@ def damaged_files_are_restored_and_http_reaches_the_actor():
             manifest.write_bytes(b"x" * 100)
         only.start()
         app.await_actor("a", "the restore")
-        check_equal([(one["key"]["text"], one["value"]["text"]) for one in console("entries", name="a")["entries"]], [("k", "1")], "entries")
-        check("instead of the local state, because it is damaged" in only.log_text(), "the log does not name the damage")
+        check_equal(
+            [(one["key"]["text"], one["value"]["text"]) for one in console("entries", name="a")["entries"]],
+            [("k", "1")],
+            "entries",
+        )
+        check(
+            "instead of the local state, because it is damaged" in only.log_text(), "the log does not name the damage"
+        )
 
 
 @cases.case
@@ -116,14 +127,23 @@ def a_full_disk_under_the_state_stops_only_the_instance():
     with Application(process.workdir("full"), PROGRAM, 1, peers=False) as app:
         only, argv = app.members[0], app.members[0].argv()
         only.stop()
-        only.argv = lambda: [*unshare, "sh", "-c", 'mkdir "$0" && mount -t tmpfs -o size=4m test "$0" && exec "$@"', only.data / "actors", *argv]
+        only.argv = lambda: [
+            *unshare,
+            "sh",
+            "-c",
+            'mkdir "$0" && mount -t tmpfs -o size=4m test "$0" && exec "$@"',
+            only.data / "actors",
+            *argv,
+        ]
         only.start()
         start(app)
         check_equal(app.ask_actor("a", "k", "add1"), "1", "the reply")
         foreign = pathlib.Path(f"/proc/{only.pid}/root{only.data}/actors/foreign")
         process.run(["dd", "if=/dev/zero", f"of={foreign}", "bs=4k"])
         app.produce("in", [("k", f"add{i:0>1000}") for i in range(50)])
-        app.await_actor("a", "the cause", lambda status: "No space left" in status["last_error"] and status["restarts"] >= 4)
+        app.await_actor(
+            "a", "the cause", lambda status: "No space left" in status["last_error"] and status["restarts"] >= 4
+        )
         foreign.unlink()
         check_equal(app.ask_actor("a", "k", "add2"), "52", "the reply afterwards")
 
@@ -144,6 +164,7 @@ def asking_needs_write_and_reading_needs_read():
 
         def becomes(text, *arguments):
             process.wait_until(lambda: text in as_bob(*arguments), 60, f"{arguments} to say {text!r}", 0.2)
+
         becomes("needs Write on its first input", "ask", "a", "k", "add1")
         site.admin("acl", "add", "--user", "bob", "--operation", "write", "--topic", "in")
         becomes('"reply":"', "ask", "a", "k", "add2", "--json")

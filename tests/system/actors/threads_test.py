@@ -1,4 +1,5 @@
 """Handlers that block: calls that overlap, and instances that share threads."""
+
 import contextlib
 import pathlib
 import resource
@@ -15,8 +16,10 @@ resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
 
 
 def topology(kind, partitions=1):
-    return (f'[[topic]]\nname = "in"\npartitions = {partitions}\n[[topic]]\nname = "out"\n[[topic]]\nname = "dead"\n'
-            f'[[actor]]\nname = "a"\ntype = "{kind}"\ninputs = ["in"]\noutputs = ["out"]\n')
+    return (
+        f'[[topic]]\nname = "in"\npartitions = {partitions}\n[[topic]]\nname = "out"\n[[topic]]\nname = "dead"\n'
+        f'[[actor]]\nname = "a"\ntype = "{kind}"\ninputs = ["in"]\noutputs = ["out"]\n'
+    )
 
 
 CALLER = topology("caller") + 'guarantee = "exactly-once"\ndead_letter_topic = "dead"\nmax_attempts = 2\n'
@@ -52,7 +55,9 @@ def merged_inputs_and_queues():
         app.await_actor("a", "the start")
         for topic in "in", "other":
             app.produce(topic, [("x", "meet")] * 4)
-        process.wait_until(lambda: app.records("out") == [(str(n % 4), str(n + 1)) for n in range(8)], 30, "both inputs", 0.2)
+        process.wait_until(
+            lambda: app.records("out") == [(str(n % 4), str(n + 1)) for n in range(8)], 30, "both inputs", 0.2
+        )
         app.command("actor", "pause", "a")
         app.produce("in", [("x", value) for value in [""] * 20 + ["busy"] + [""] * 5])
         app.apply(topology("caller").replace('"a"', '"q"') + 'mode = "queue"\n')
@@ -88,6 +93,7 @@ def shared_threads():
                 with contextlib.suppress(OSError):  # it has just ended
                     names.append((task / "comm").read_text().strip())
             return names.count("actor_handler")
+
         process.wait_until(lambda: 32 <= handler_threads() < 40, 60, "idle threads to end", 0.2)
 
 

@@ -1,4 +1,5 @@
 """Troupe's Avro against Apache Avro's Java library, on seeded random schemas and records. Part of `make ecosystem`."""
+
 import os
 import pathlib
 
@@ -23,9 +24,13 @@ def output_of(argv, given=None):
 def schemas_verdicts_and_records_agree():
     if not JARS.is_dir():
         part = JARS.with_suffix(".part")
-        output_of(["mvn", "-q", "-B", "-f", HERE / "pom.xml", "dependency:copy-dependencies", f"-DoutputDirectory={part}"])
+        output_of(
+            ["mvn", "-q", "-B", "-f", HERE / "pom.xml", "dependency:copy-dependencies", f"-DoutputDirectory={part}"]
+        )
         part.rename(JARS)
-    judged = output_of(["java", "-Dfile.encoding=UTF-8", "-cp", f"{JARS}/*", HERE / "AvroJudge.java"], output_of([PROGRAM, PAIRS]))
+    judged = output_of(
+        ["java", "-Dfile.encoding=UTF-8", "-cp", f"{JARS}/*", HERE / "AvroJudge.java"], output_of([PROGRAM, PAIRS])
+    )
     rows = [line.split("\t") for line in judged.decode().split("\n")]
     differing = sorted(("\n".join(row[1:]) for row in rows if row[0] == "differs"), key=len)
     check(not differing, f"{len(differing)} cases differ. The shortest:\n" + "\n\n".join(differing[:3]))

@@ -62,7 +62,9 @@ def first_use_with_one_of_three_nodes_down(broker):
 
 @cases.case
 def offsets_committed_early_survive_their_first_broker(broker):
-    with FirstBrokerOnly(broker.folder / "growing", settings={"group_initial_rebalance_delay_ms": 0}, controllers=1) as nodes:
+    with FirstBrokerOnly(
+        broker.folder / "growing", settings={"group_initial_rebalance_delay_ms": 0}, controllers=1
+    ) as nodes:
         nodes.create_topic("orders", replicas=1)
         nodes.run("produce", "orders", input=b"a\n")
         check_equal(consume_in_group(nodes), ["a"], "records")
@@ -90,14 +92,25 @@ def an_explicit_offsets_factor_waits_for_its_brokers(broker):
 @cases.case
 def a_new_node_is_at_the_newest_level_and_refuses_a_later_one(broker):
     with node.Node(broker.folder / "leveled", settings={"admin_listener": "off"}) as single:
-        check_equal(single.run("cluster", "upgrade").out,
-                    "group.version        already at 1\nmetadata.version     already at 10\n"
-                    "share.version        already at 1\ntransaction.version  already at 2\n", "the text")
-        check_equal(single.run("cluster", "upgrade", "--dry-run", "--json").json,
-                    {"dry_run": True, "features": [{"name": "group.version", "from": 1, "to": 1},
-                                                   {"name": "metadata.version", "from": 10, "to": 10},
-                                                   {"name": "share.version", "from": 1, "to": 1},
-                                                   {"name": "transaction.version", "from": 2, "to": 2}]}, "the JSON")
+        check_equal(
+            single.run("cluster", "upgrade").out,
+            "group.version        already at 1\nmetadata.version     already at 10\n"
+            "share.version        already at 1\ntransaction.version  already at 2\n",
+            "the text",
+        )
+        check_equal(
+            single.run("cluster", "upgrade", "--dry-run", "--json").json,
+            {
+                "dry_run": True,
+                "features": [
+                    {"name": "group.version", "from": 1, "to": 1},
+                    {"name": "metadata.version", "from": 10, "to": 10},
+                    {"name": "share.version", "from": 1, "to": 1},
+                    {"name": "transaction.version", "from": 2, "to": 2},
+                ],
+            },
+            "the JSON",
+        )
     meta = single.data / "meta"
     lines = meta.read_bytes().split(b"checksum ")[0].replace(b"metadata.version=10", b"metadata.version=99")
     meta.write_bytes(lines + b"checksum %08x\n" % wire.crc32c(lines))

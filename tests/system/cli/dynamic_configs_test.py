@@ -1,4 +1,5 @@
 """Broker configs that are altered while the node runs take effect."""
+
 import contextlib
 import pathlib
 import socket
@@ -14,8 +15,12 @@ def alter(broker, *arguments):
     """Returns once the broker has applied the change."""
     before = broker.log_text().count(" is now ")
     broker.run("cluster", "config", "alter", *arguments)
-    process.wait_until(lambda: broker.log_text().count(" is now ") >= before + sum(one.startswith(("-c", "--reset")) for one in arguments),
-                       30, f"the effect of {arguments}")
+    process.wait_until(
+        lambda: broker.log_text().count(" is now ")
+        >= before + sum(one.startswith(("-c", "--reset")) for one in arguments),
+        30,
+        f"the effect of {arguments}",
+    )
 
 
 def threads(broker, prefix):
@@ -41,7 +46,9 @@ def threads_follow_the_config_also_after_a_restart(broker):
     workers = threads(broker, "worker-")
     alter(broker, "-cnum.network.threads=2", "-cnum.io.threads=9")
     alter(broker, "--broker=1", "-cnum.network.threads=4")
-    process.wait_until(lambda: threads(broker, "network-") == 4 and threads(broker, "worker-") > workers, 30, "more threads")
+    process.wait_until(
+        lambda: threads(broker, "network-") == 4 and threads(broker, "worker-") > workers, 30, "more threads"
+    )
     check_equal(broker.stop(), 0, "exit code")
     broker.start()
     process.wait_until(lambda: threads(broker, "network-") == 4, 30, "the stored count")
@@ -56,7 +63,9 @@ def connections_are_limited(broker):
     alter(broker, "--reset=max.connections.per.ip", "-cmax.connection.creation.rate=10")
     begin = time.monotonic()
     check(all(serves(broker, "127.0.0.2") for _ in range(8)), "a connection was closed")
-    check(time.monotonic() - begin >= 0.5, "16 connections were accepted without a delay")  # a slow machine only adds to it
+    check(
+        time.monotonic() - begin >= 0.5, "16 connections were accepted without a delay"
+    )  # a slow machine only adds to it
     alter(broker, "--reset=max.connection.creation.rate")
 
 
@@ -90,13 +99,25 @@ def the_log_level_changes(broker):
 
 @cases.case
 def bad_values_are_refused(broker):
-    for setting, cause in {"num.network.threads=257": "1 to 256", "log.cleaner.threads=0": "1 to 16", "log.cleaner.dedupe.buffer.size=5": "from 1048576",
-                           "max.connections.per.ip.overrides=host": "IP:COUNT", "max.connections.per.ip=0": "only together"}.items():
+    for setting, cause in {
+        "num.network.threads=257": "1 to 256",
+        "log.cleaner.threads=0": "1 to 16",
+        "log.cleaner.dedupe.buffer.size=5": "from 1048576",
+        "max.connections.per.ip.overrides=host": "IP:COUNT",
+        "max.connections.per.ip=0": "only together",
+    }.items():
         said = broker.refused("cluster", "config", "alter", "--broker=1", "-c", setting)
         check(cause in said, said)
 
 
 if __name__ == "__main__":
-    with node.Node(process.workdir("cli-dynamic"), settings={"admin_listener": "off", "num_network_threads": 1, "num_io_threads": 1,
-                                                             "log_retention_check_interval_ms": 100}) as started:
+    with node.Node(
+        process.workdir("cli-dynamic"),
+        settings={
+            "admin_listener": "off",
+            "num_network_threads": 1,
+            "num_io_threads": 1,
+            "log_retention_check_interval_ms": 100,
+        },
+    ) as started:
         main(cases, started)

@@ -2,6 +2,7 @@
 
 TROUPE_SEEDS sets the number of rounds; the default is one.
 """
+
 import concurrent.futures
 import os
 import pathlib
@@ -24,21 +25,47 @@ PARTITIONS = 210
 
 # Commands that are not listed run without arguments. None changes the cluster's membership or deletes `wide`.
 ARGUMENTS = {
-    "plan": "{file}", "apply": "{file}",
-    "actor describe": "none", "actor pause": "none", "actor resume": "none", "actor restart": "none",
-    "actor ask": "none key", "actor tell": "none key", "actor get": "none key",
-    "cluster add-controller": "9", "cluster remove-controller": "9", "cluster unregister": "9",
-    "cluster drain": "9", "cluster undrain": "9", "cluster pin": "wide", "cluster unpin": "wide",
-    "cluster reassign": "--dry-run", "cluster upgrade": "--dry-run", "cluster config alter": "--config log.retention.ms=36h",
-    "topic create": "other", "topic describe": "wide", "topic alter": "wide --option retention.ms=36h", "topic offsets": "wide",
-    "topic delete-records": "wide --before beginning", "topic delete": "other",
-    "produce": "wide -k =", "consume": "wide --from beginning --until-end",
-    "group describe": "none", "group reset-offsets": "none --topic wide --to beginning --dry-run",
-    "group delete-offsets": "none --topic wide", "group config": "none", "group delete": "none",
-    "transaction describe": "none", "transaction abort": "none",
-    "user create": "alice --password-env SECRET", "user alter": "alice --password-env SECRET", "user delete": "alice",
-    "acl add": "--user bob --producer --topic wide", "acl remove": "--user bob --all",
-    "quota set": "--user bob producer_byte_rate=1MiB", "quota delete": "--user bob producer_byte_rate",
+    "plan": "{file}",
+    "apply": "{file}",
+    "actor describe": "none",
+    "actor pause": "none",
+    "actor resume": "none",
+    "actor restart": "none",
+    "actor ask": "none key",
+    "actor tell": "none key",
+    "actor get": "none key",
+    "cluster add-controller": "9",
+    "cluster remove-controller": "9",
+    "cluster unregister": "9",
+    "cluster drain": "9",
+    "cluster undrain": "9",
+    "cluster pin": "wide",
+    "cluster unpin": "wide",
+    "cluster reassign": "--dry-run",
+    "cluster upgrade": "--dry-run",
+    "cluster config alter": "--config log.retention.ms=36h",
+    "topic create": "other",
+    "topic describe": "wide",
+    "topic alter": "wide --option retention.ms=36h",
+    "topic offsets": "wide",
+    "topic delete-records": "wide --before beginning",
+    "topic delete": "other",
+    "produce": "wide -k =",
+    "consume": "wide --from beginning --until-end",
+    "group describe": "none",
+    "group reset-offsets": "none --topic wide --to beginning --dry-run",
+    "group delete-offsets": "none --topic wide",
+    "group config": "none",
+    "group delete": "none",
+    "transaction describe": "none",
+    "transaction abort": "none",
+    "user create": "alice --password-env SECRET",
+    "user alter": "alice --password-env SECRET",
+    "user delete": "alice",
+    "acl add": "--user bob --producer --topic wide",
+    "acl remove": "--user bob --all",
+    "quota set": "--user bob producer_byte_rate=1MiB",
+    "quota delete": "--user bob producer_byte_rate",
     **{f"bench {load}": "--topic wide --seconds 1 --warmup 0 --rate 100" for load in ("produce", "latency")},
     "bench consume": "--topic wide --seconds 1",
 }
@@ -96,8 +123,11 @@ def readers_exit_just_after_a_broker_has_died(folder):
 @cases.case
 def up_exits_just_after_a_broker_has_died(folder):
     for seed in ROUNDS:
-        text = "".join(f'[[node]]\nname = "n{number}"\nlisten = "127.0.0.1:{process.free_port()}"\nadmin_listener = "off"\n'
-                       f'peer_listener = "127.0.0.1:{process.free_port()}"\n' for number in (1, 2, 3))
+        text = "".join(
+            f'[[node]]\nname = "n{number}"\nlisten = "127.0.0.1:{process.free_port()}"\nadmin_listener = "off"\n'
+            f'peer_listener = "127.0.0.1:{process.free_port()}"\n'
+            for number in (1, 2, 3)
+        )
         with Up(folder, f"up-{seed}", text + f'[[topic]]\nname = "wide"\npartitions = {PARTITIONS}\n', "--plain") as up:
             up.wait_for("topic wide: created", 60)
             time.sleep(random.Random(seed).uniform(1, 2))

@@ -1,4 +1,6 @@
-"""Another program takes the last byte of a node's disk. The disks are small tmpfs mounts in a namespace of the test's own."""
+"""Another program takes the last byte of a node's disk. The disks are small tmpfs mounts in a namespace of the test's
+own."""
+
 import contextlib
 import json
 import pathlib
@@ -44,6 +46,7 @@ def fill_journal(broker, directory):
 def read_describe_and_delete(broker):
     def count(topic):
         return broker.run("consume", topic, "--from", "beginning", "--until-end").out.count("\n")
+
     check_equal(count("kept"), 30, "records")
     for group in ("readers", "workers"):
         described = broker.run("group", "describe", group, "--json").rows[0]
@@ -59,28 +62,45 @@ def read_describe_and_delete(broker):
 @cases.background
 def a_single_node_names_its_full_disk_and_frees_space(folder):
     admin = f"127.0.0.1:{process.free_port()}"
-    settings = {"journal_file_bytes": "32MiB", "journal_files": 2, "admin_listener": admin, "offsets_topic_num_partitions": 1,
-                "group_initial_rebalance_delay_ms": 0}
-    with small_disk(folder / "disk") as disk, node.Node(folder / "single", data=disk / "data", settings=settings) as broker:
+    settings = {
+        "journal_file_bytes": "32MiB",
+        "journal_files": 2,
+        "admin_listener": admin,
+        "offsets_topic_num_partitions": 1,
+        "group_initial_rebalance_delay_ms": 0,
+    }
+    with (
+        small_disk(folder / "disk") as disk,
+        node.Node(folder / "single", data=disk / "data", settings=settings) as broker,
+    ):
         prepare(broker, 1)
         fill(disk)
         process.wait_until(lambda: sick_brokers(broker) == {1: "full_disk"}, 20, "the sickness", step_s=0.2)
         named = f"the disk is full: {broker.data}"
         check(named in broker.run("status", code=1).err, "status does not name the disk")
         check(named in json.loads(page(admin, "/health"))["sickness"]["message"], page(admin, "/health"))
-        for sample in ("troupe_cluster_full_brokers 1", f'troupe_disk_sick{{directory="{broker.data}",cause="full_disk"}} 1'):
+        for sample in (
+            "troupe_cluster_full_brokers 1",
+            f'troupe_disk_sick{{directory="{broker.data}",cause="full_disk"}} 1',
+        ):
             check(sample in page(admin, "/metrics"), f"no {sample}")
         fill_journal(broker, broker.data)
         read_describe_and_delete(broker)
         (disk / "foreign").unlink()
         broker.run("produce", "kept", input=RECORDS)
-        process.wait_until(lambda: json.loads(page(admin, "/health"))["status"] == "ready", 30, "the recovery", step_s=0.2)
+        process.wait_until(
+            lambda: json.loads(page(admin, "/health"))["status"] == "ready", 30, "the recovery", step_s=0.2
+        )
 
 
 @cases.case
 def a_full_controller_steps_aside_and_a_full_cluster_frees_space(folder):
-    settings = {"journal_file_bytes": '"32MiB"', "journal_files": 2, "offsets_topic_num_partitions": 3,
-                "group_initial_rebalance_delay_ms": 0}
+    settings = {
+        "journal_file_bytes": '"32MiB"',
+        "journal_files": 2,
+        "offsets_topic_num_partitions": 3,
+        "group_initial_rebalance_delay_ms": 0,
+    }
     with contextlib.ExitStack() as stack:
         disks = {number: stack.enter_context(small_disk(folder / f"disk{number}")) for number in (1, 2, 3)}
         three = stack.enter_context(cluster.Cluster(folder / "three", settings=settings, data=disks.values()))
@@ -88,8 +108,12 @@ def a_full_controller_steps_aside_and_a_full_cluster_frees_space(folder):
         three.create_topic("spread", 3)
         full = three.controller()
         fill(disks[full])
-        process.wait_until(lambda: sick_brokers(three) == {full: "full_disk"} and three.controller() != full, 30,
-                           "another controller", step_s=0.2)
+        process.wait_until(
+            lambda: sick_brokers(three) == {full: "full_disk"} and three.controller() != full,
+            30,
+            "another controller",
+            step_s=0.2,
+        )
         check(full not in three.leaders("spread").values(), "the full broker still leads")
         for partition in range(3):
             three.run("produce", "spread", "-p", partition, input=b"x\n")

@@ -1,4 +1,5 @@
 """Files and variables as a Kafka operator brings them."""
+
 import contextlib
 import json
 import pathlib
@@ -17,18 +18,29 @@ STOCK = """controller.quorum.bootstrap.servers=localhost:{controller} controller
     offsets.topic.replication.factor=1 share.coordinator.state.topic.replication.factor=1 share.coordinator.state.topic.min.isr=1
     transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1 log.retention.hours=168
     log.segment.bytes=1073741824 log.retention.check.interval.ms=300000 """
-SERVER = STOCK + """process.roles=broker,controller node.id=1 listeners=PLAINTEXT://:{port},CONTROLLER://:{controller}
+SERVER = (
+    STOCK
+    + """process.roles=broker,controller node.id=1 listeners=PLAINTEXT://:{port},CONTROLLER://:{controller}
     inter.broker.listener.name=PLAINTEXT advertised.listeners=PLAINTEXT://localhost:{port},CONTROLLER://localhost:{controller}"""
-CONTROLLER = STOCK + "process.roles=controller node.id=1 listeners=CONTROLLER://:{controller} advertised.listeners=CONTROLLER://localhost:{controller}"
-BROKER = STOCK + """process.roles=broker node.id=2 listeners=PLAINTEXT://localhost:{port} inter.broker.listener.name=PLAINTEXT
+)
+CONTROLLER = (
+    STOCK
+    + "process.roles=controller node.id=1 listeners=CONTROLLER://:{controller} advertised.listeners=CONTROLLER://localhost:{controller}"
+)
+BROKER = (
+    STOCK
+    + """process.roles=broker node.id=2 listeners=PLAINTEXT://localhost:{port} inter.broker.listener.name=PLAINTEXT
     advertised.listeners=PLAINTEXT://localhost:{port}"""
+)
 
 
 class FromFile(node.Node):
     start_deadline_s = 60
 
     def __init__(self, folder, *arguments, port=None, **env):
-        super().__init__(folder, port, env={"TROUPE_ADMIN_LISTENER": "off", "TROUPE_GROUP_INITIAL_REBALANCE_DELAY_MS": "0", **env})
+        super().__init__(
+            folder, port, env={"TROUPE_ADMIN_LISTENER": "off", "TROUPE_GROUP_INITIAL_REBALANCE_DELAY_MS": "0", **env}
+        )
         self.arguments = arguments
 
     def argv(self):
@@ -64,16 +76,19 @@ def written(file, text):
 
 @cases.case
 def values_mean_what_they_say(folder):
-    properties = ("# Kafka\nprocess.roles=broker,controller\nnode.id=1\nlisteners=PLAINTEXT://localhost:30092\n"
-                  "log.dirs=./kafka-logs\nnum.partitions=3\nlog.retention.hours=168")
+    properties = (
+        "# Kafka\nprocess.roles=broker,controller\nnode.id=1\nlisteners=PLAINTEXT://localhost:30092\n"
+        "log.dirs=./kafka-logs\nnum.partitions=3\nlog.retention.hours=168"
+    )
     for name, text, option, value, line in [
-            ("retention-hours.toml", "log.retention.hours = 168", "log_retention_ms", 604_800_000, 1),
-            ("retention-minutes.toml", "log_retention_minutes = 10", "log_retention_ms", 600_000, 1),
-            ("seven-days.toml", 'log_retention_ms = "7 days"', "log_retention_ms", 604_800_000, 1),
-            ("tilde.toml", 'data_directory = "~/troupe"', "data_directory", f"{folder}/troupe", 1),
-            ("listen-at-top.toml", 'listen = "127.0.0.1:30092"', "listeners", "PLAINTEXT://127.0.0.1:30092", 1),
-            ("level.toml", 'log_level = "INFO"', "log_level", "info", 1),
-            ("server.properties", properties, "num_partitions", 3, 6)]:
+        ("retention-hours.toml", "log.retention.hours = 168", "log_retention_ms", 604_800_000, 1),
+        ("retention-minutes.toml", "log_retention_minutes = 10", "log_retention_ms", 600_000, 1),
+        ("seven-days.toml", 'log_retention_ms = "7 days"', "log_retention_ms", 604_800_000, 1),
+        ("tilde.toml", 'data_directory = "~/troupe"', "data_directory", f"{folder}/troupe", 1),
+        ("listen-at-top.toml", 'listen = "127.0.0.1:30092"', "listeners", "PLAINTEXT://127.0.0.1:30092", 1),
+        ("level.toml", 'log_level = "INFO"', "log_level", "info", 1),
+        ("server.properties", properties, "num_partitions", 3, 6),
+    ]:
         file = written(folder / name, text)
         shown = troupe("config", "show", "--config", file, "--changed", "--json", env={"HOME": str(folder)}).rows
         check({"name": option, "value": value, "source": f"{file}:{line}"} in shown, shown)
@@ -81,12 +96,14 @@ def values_mean_what_they_say(folder):
 
 @cases.case
 def check_names_the_fix(folder):
-    for text, code, advice in [("log_retention_ms = 7d", 1, 'write log_retention_ms = "7d"'),
-                               ('[[node]]\nname = "n1"\n[[topic]]\nname = "a"\nreplicas = 1', 1, "did you mean 'replication_factor'"),
-                               ('[[node]]\nname = "n1"\nhost = "localhost:30092"', 1, "'host' takes no port"),
-                               ("default_replication_factor = 3", 0, "is 3 with only 1 broker"),
-                               ('data_directory = "/dev/null/x"', 0, "cannot write to the data directory"),
-                               ('security_protocol = "ssl"\nssl_certificate_file = "/nonexistent"', 0, "cannot read /nonexistent")]:
+    for text, code, advice in [
+        ("log_retention_ms = 7d", 1, 'write log_retention_ms = "7d"'),
+        ('[[node]]\nname = "n1"\n[[topic]]\nname = "a"\nreplicas = 1', 1, "did you mean 'replication_factor'"),
+        ('[[node]]\nname = "n1"\nhost = "localhost:30092"', 1, "'host' takes no port"),
+        ("default_replication_factor = 3", 0, "is 3 with only 1 broker"),
+        ('data_directory = "/dev/null/x"', 0, "cannot write to the data directory"),
+        ('security_protocol = "ssl"\nssl_certificate_file = "/nonexistent"', 0, "cannot read /nonexistent"),
+    ]:
         file = written(folder / "checked.toml", text)
         said = troupe("config", "check", file, code=code).err
         check(advice in said, said)
@@ -97,13 +114,22 @@ def check_names_the_fix(folder):
 def check_loads_credentials_as_a_node_does(folder):
     junk, deep = written(folder / "junk.pem", "junk"), written(folder / "deep.json", "[" * 1_000_000)
     oauth = "sasl_oauthbearer_expected_issuer = 'i'\nsasl_oauthbearer_expected_audience = 'a'\nsasl_oauthbearer_jwks_endpoint_url"
-    peers = "".join(f"tls_{part}_file = '{junk}'\n" for part in ("ca", "certificate", "key")) + "[[node]]\n[[node]]\n[[node]]"
-    for text, cause in [(f"security_protocol = 'ssl'\nssl_certificate_file = '{junk}'", "junk.pem"),
-                        ("security_protocol = 'ssl'\nssl_certificate_file = '/dev/zero'", "larger than 16 MiB"),
-                        ("bootstrap_user = 'a'\nbootstrap_password_file = '/dev/null'", "is empty"),
-                        (f"{oauth} = '{deep}'", "sasl_oauthbearer_jwks_endpoint_url"), (peers, "junk.pem")]:
+    peers = (
+        "".join(f"tls_{part}_file = '{junk}'\n" for part in ("ca", "certificate", "key"))
+        + "[[node]]\n[[node]]\n[[node]]"
+    )
+    for text, cause in [
+        (f"security_protocol = 'ssl'\nssl_certificate_file = '{junk}'", "junk.pem"),
+        ("security_protocol = 'ssl'\nssl_certificate_file = '/dev/zero'", "larger than 16 MiB"),
+        ("bootstrap_user = 'a'\nbootstrap_password_file = '/dev/null'", "is empty"),
+        (f"{oauth} = '{deep}'", "sasl_oauthbearer_jwks_endpoint_url"),
+        (peers, "junk.pem"),
+    ]:
         file = written(folder / "credentials.toml", text)
-        for said in troupe("config", "check", file, code=1).err, troupe("node", file, "--name", "n1", "--check", code=2).err:
+        for said in (
+            troupe("config", "check", file, code=1).err,
+            troupe("node", file, "--name", "n1", "--check", code=2).err,
+        ):
             check(cause in said, said)
 
 
@@ -147,22 +173,38 @@ def kafka_variables_form_a_quorum(folder):
     peers = {number: f"localhost:{process.free_port()}" for number in (1, 2, 3)}
     members = [FromFile(folder / f"voter-{number}") for number in peers]
     for number, member in enumerate(members, 1):
-        member.env.update(TROUPE_KAFKA_VARIABLES="true", KAFKA_NODE_ID=str(number), KAFKA_LOG_DIRS=str(member.data),
-                          KAFKA_LISTENERS=f"HOST://{member.address},CONTROLLER://{peers[number]}", KAFKA_HEAP_OPTS="-Xmx1G",
-                          KAFKA_LISTENER_SECURITY_PROTOCOL_MAP="HOST:PLAINTEXT", KAFKA_DEFAULT_REPLICATION_FACTOR="3",
-                          KAFKA_CONTROLLER_QUORUM_VOTERS=",".join(f"{n}@{address}" for n, address in peers.items()))
+        member.env.update(
+            TROUPE_KAFKA_VARIABLES="true",
+            KAFKA_NODE_ID=str(number),
+            KAFKA_LOG_DIRS=str(member.data),
+            KAFKA_LISTENERS=f"HOST://{member.address},CONTROLLER://{peers[number]}",
+            KAFKA_HEAP_OPTS="-Xmx1G",
+            KAFKA_LISTENER_SECURITY_PROTOCOL_MAP="HOST:PLAINTEXT",
+            KAFKA_DEFAULT_REPLICATION_FACTOR="3",
+            KAFKA_CONTROLLER_QUORUM_VOTERS=",".join(f"{n}@{address}" for n, address in peers.items()),
+        )
     with running(members, 3):
         round_trip(members[0])
-        check("leaving 2 of 3 voters" in members[0].run("cluster", "remove-controller", 2, "--dry-run").out, "a dry run")
+        check(
+            "leaving 2 of 3 voters" in members[0].run("cluster", "remove-controller", 2, "--dry-run").out, "a dry run"
+        )
         check_equal(len(members[0].run("cluster", "status", "--json", code=None).json["quorum"]["voters"]), 3, "voters")
 
 
 @cases.case
 def two_of_three_nodes_create_topics_and_groups(folder):
     ports = [process.free_port() for _ in range(3)]
-    file = written(folder / "three-nodes.toml", f'data_directory = "{folder}/three"\n' + "".join(
-        f'[[node]]\nlisten = "localhost:{port}"\npeer_listener = "localhost:{process.free_port()}"\n' for port in ports))
-    first, _, third = members = [FromFile(folder / f"n{n}", file, "--name", f"n{n}", port=port) for n, port in enumerate(ports, 1)]
+    file = written(
+        folder / "three-nodes.toml",
+        f'data_directory = "{folder}/three"\n'
+        + "".join(
+            f'[[node]]\nlisten = "localhost:{port}"\npeer_listener = "localhost:{process.free_port()}"\n'
+            for port in ports
+        ),
+    )
+    first, _, third = members = [
+        FromFile(folder / f"n{n}", file, "--name", f"n{n}", port=port) for n, port in enumerate(ports, 1)
+    ]
     with running(members, 3):
         first.run("topic", "create", "o")
         third.stop()

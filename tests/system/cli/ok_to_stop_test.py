@@ -1,4 +1,5 @@
 """troupe cluster ok-to-stop, and the routes that give the same verdict."""
+
 import concurrent.futures
 import http.client
 import json
@@ -31,7 +32,9 @@ def a_node_that_is_down_or_catching_up_holds_the_others():
     with cluster.Cluster(process.workdir("stop"), admin=True) as nodes:
         first, second, third = nodes.members
         nodes.create_topic("orders", 1, configs={"follower.replication.throttled.replicas": "*"})
-        check_equal(nodes.run("cluster", "ok-to-stop", 1, "--wait", "20s").out, "node 1 can be stopped\n", "a healthy cluster")
+        check_equal(
+            nodes.run("cluster", "ok-to-stop", 1, "--wait", "20s").out, "node 1 can be stopped\n", "a healthy cluster"
+        )
         check("there is no node 9" in nodes.refused("cluster", "ok-to-stop", 9), "an unknown node")
         check_equal(third.stop(), 0, "exit code")
         check_equal(reasons(nodes, 1), ["node_down", "quorum", "below_min_isr"], "with a node down")
@@ -39,10 +42,16 @@ def a_node_that_is_down_or_catching_up_holds_the_others():
         nodes.run("cluster", "config", "alter", "--config", "follower.replication.throttled.rate=1000")
         nodes.run("produce", "orders", input=(b"x" * 100_000 + b"\n") * 40)
         third.start()
-        process.wait_until(lambda: reasons(nodes, 1) == ["node_catching_up", "below_min_isr"], 60, "a node that catches up")
+        process.wait_until(
+            lambda: reasons(nodes, 1) == ["node_catching_up", "below_min_isr"], 60, "a node that catches up"
+        )
         status, _, body = admin_http.get(second.admin_port, "/health/ok-to-stop")
         check_equal((status, json.loads(body)["reasons"][0]["kind"]), (503, "node_catching_up"), "the route")
-        check_equal([admin_http.get(third.admin_port, f"/health/{page}")[0] for page in ("ready", "caught-up")], [200, 503], "its probes")
+        check_equal(
+            [admin_http.get(third.admin_port, f"/health/{page}")[0] for page in ("ready", "caught-up")],
+            [200, 503],
+            "its probes",
+        )
         with concurrent.futures.ThreadPoolExecutor() as pool:
             waiting = pool.submit(reasons, nodes, 1, "--wait", "100s")
             nodes.run("cluster", "config", "alter", "--reset", "follower.replication.throttled.rate")
@@ -51,7 +60,11 @@ def a_node_that_is_down_or_catching_up_holds_the_others():
         nodes.create_topic("single", 1, replicas=1)
         holder = nodes.leaders("single")[0]
         check_equal(reasons(nodes, holder, "--wait", "1h"), ["single_replica"], "which is not waited for")
-        check("warning: 1 partition with a single replica" in nodes.run("cluster", "ok-to-stop", holder, "--accept-downtime").out, "accepted")
+        check(
+            "warning: 1 partition with a single replica"
+            in nodes.run("cluster", "ok-to-stop", holder, "--accept-downtime").out,
+            "accepted",
+        )
         check_equal(admin_http.get(first.admin_port, "/health/pre-stop")[0], 405, "GET of the hook's route")
         process.wait_until(lambda: pre_stop(first), 60, "the first node's turn", step_s=0.5)
         check(not pre_stop(second) and "node 1 is about to stop" in second.log_text(), "a second node gets no turn")
@@ -66,7 +79,11 @@ def a_controller_that_has_just_stopped_is_noticed():
         check_equal(reasons(nodes, 1, "--wait", "30s"), [], "a healthy cluster")
         leader = nodes.controller()
         victim, other = (member for member in nodes.controllers if member.node_id != leader)
-        check_equal([admin_http.get(other.admin_port, f"/health/{page}")[0] for page in ("caught-up", "ok-to-stop")], [200, 200], "routes")
+        check_equal(
+            [admin_http.get(other.admin_port, f"/health/{page}")[0] for page in ("caught-up", "ok-to-stop")],
+            [200, 200],
+            "routes",
+        )
         victim.kill()
         check_equal(reasons(nodes, other.node_id), ["node_down", "quorum"], "at once")
 
@@ -80,7 +97,9 @@ def a_user_who_cannot_see_all_topics_gets_no_consent():
         ask = ("cluster", "ok-to-stop", 1, "--command-config", nodes.properties_of("robot", "robot-password"))
         process.wait_until(lambda: "uthoriz" in troupe(*ask, code=1).out, 30, "a refusal without ACLs")
         nodes.admin("acl", "add", "--user", "robot", "--operation", "describe", "--cluster")
-        process.wait_until(lambda: "not allowed to describe" in troupe(*ask, code=1).out, 30, "a refusal without ACLs on topics")
+        process.wait_until(
+            lambda: "not allowed to describe" in troupe(*ask, code=1).out, 30, "a refusal without ACLs on topics"
+        )
 
 
 if __name__ == "__main__":

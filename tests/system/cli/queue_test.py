@@ -1,4 +1,5 @@
 """Share groups through `troupe consume --queue`, `group` and `actor`. Also passes against Kafka: TROUPE_PEER=kafka."""
+
 from cli import cases, exit_code_of
 import node
 import process
@@ -48,10 +49,16 @@ def released_records_return_and_offsets_are_managed(broker):
     check_equal(take(broker, topic, "-c", 1, "--acknowledge", "reject"), [1], "rejected")
     group = described(broker, topic)
     start = 1 if node.PEER == "kafka" else 2  # Kafka stores a new start offset only with its next write
-    check_equal((group["type"], group["partitions"]),
-                ("share", [{"topic": topic, "partition": 0, "start_offset": start, "end_offset": 5, "lag": 3}]), "the group")
-    check([topic, "Empty", "0", "3", "1", "share"] in map(str.split, broker.run("group", "list", "-l").out.splitlines()), "the list")
-    moved, = broker.run("group", "reset-offsets", topic, "--to=-1", "--json").rows
+    check_equal(
+        (group["type"], group["partitions"]),
+        ("share", [{"topic": topic, "partition": 0, "start_offset": start, "end_offset": 5, "lag": 3}]),
+        "the group",
+    )
+    check(
+        [topic, "Empty", "0", "3", "1", "share"] in map(str.split, broker.run("group", "list", "-l").out.splitlines()),
+        "the list",
+    )
+    (moved,) = broker.run("group", "reset-offsets", topic, "--to=-1", "--json").rows
     check_equal((moved["before"], moved["offset"], take(broker, topic, "-e")), (start, 4, [4]), "after a reset")
     broker.run("group", "delete-offsets", topic, "-t", topic)
     check_equal(described(broker, topic)["partitions"], [], "deleted offsets")
@@ -62,13 +69,27 @@ def released_records_return_and_offsets_are_managed(broker):
 @cases.case
 def members_share_a_partition(broker):
     topic = filled(broker, "shared")
-    broker.run("group", "config", topic, "-c", "share.auto.offset.reset=earliest", "-c", "share_record_lock_duration_ms=20s")
-    process.wait_until(lambda: {c["value"] for c in broker.run("group", "config", topic, "--json").rows if c["source"] == "group"}
-                       == {"earliest", "20000"}, 20, "the configs", 0.1)
+    broker.run(
+        "group", "config", topic, "-c", "share.auto.offset.reset=earliest", "-c", "share_record_lock_duration_ms=20s"
+    )
+    process.wait_until(
+        lambda: {c["value"] for c in broker.run("group", "config", topic, "--json").rows if c["source"] == "group"}
+        == {"earliest", "20000"},
+        20,
+        "the configs",
+        0.1,
+    )
     logs = [broker.folder / f"member-{i}.log" for i in range(2)]
-    members = [process.launch([node.BINARY, "consume", topic, "--queue", "-g", topic, "-b", broker.address], log) for log in logs]
-    process.wait_until(lambda: sorted("".join(log.read_text() for log in logs).split()) == list("01234"), 30, "each record once")
-    process.wait_until(lambda: len(described(broker, topic)["partitions"][0].get("members", [])) == 2, 30, "both members", 0.1)
+    members = [
+        process.launch([node.BINARY, "consume", topic, "--queue", "-g", topic, "-b", broker.address], log)
+        for log in logs
+    ]
+    process.wait_until(
+        lambda: sorted("".join(log.read_text() for log in logs).split()) == list("01234"), 30, "each record once"
+    )
+    process.wait_until(
+        lambda: len(described(broker, topic)["partitions"][0].get("members", [])) == 2, 30, "both members", 0.1
+    )
     check("has 2 members" in broker.refused("group", "reset-offsets", topic, "--to=0"), "a reset with members")
     for member in members:
         member.terminate()
@@ -84,10 +105,18 @@ def bad_input_is_refused(broker):
     check("not a share group" in broker.refused("group", "reset-offsets", topic, "--queue", "--to=0"), "its reset")
     check("typo" in broker.refused("consume", "typo", "--queue"), "a missing topic")
     check("colour" in broker.refused("group", "config", topic, "-c", "colour=red"), "an unknown config")
-    for flags in (["--queue", "-p", 0], ["--queue", "--until", 1], ["--queue", "--isolation=committed"], ["--acknowledge=reject"]):
+    for flags in (
+        ["--queue", "-p", 0],
+        ["--queue", "--until", 1],
+        ["--queue", "--isolation=committed"],
+        ["--acknowledge=reject"],
+    ):
         check("--queue" in broker.refused("consume", topic, *flags, code=2), flags)
     broker.run("group", "delete-offsets", topic, "-t", topic)
-    check("no committed offsets" in broker.refused("group", "reset-offsets", topic, "--to=0"), "a consumer group's deleted offsets")
+    check(
+        "no committed offsets" in broker.refused("group", "reset-offsets", topic, "--to=0"),
+        "a consumer group's deleted offsets",
+    )
 
 
 @cases.case
@@ -100,8 +129,9 @@ def a_queue_actor_is_applied_scaled_and_pruned(broker):
         actor = f'[[actor]]\nname = "a"\ntype = "file_sink"\ninputs = ["in"]\noptions.path = "{sink}"\n'
 
         def status():
-            found, = site.command("actor", "describe", "a")
+            (found,) = site.command("actor", "describe", "a")
             return found["state"], found["lag"], len(found["instances"])
+
         for count in (3, 2):
             file.write_text(f'{topics}{actor}mode = "Queue"\ninstances = {count}\n')
             site.run("apply", file)
@@ -112,10 +142,13 @@ def a_queue_actor_is_applied_scaled_and_pruned(broker):
         process.wait_until(lambda: status()[0] == "paused", 30, "the pause", 0.1)
         site.run("produce", "in", input=b"5\n6\n")
         check_equal(status()[1], 2, "the lag")
-        for keys, error in (("", "cannot change its mode"), ("instances = 2", "instances requires mode"),
-                            ('guarantee = "exactly-once"\nmode = "queue"', "guarantee must be"),
-                            ('placement = "singleton"\nmode = "queue"', "placement must be"),
-                            ('max_attempts = 1\nmode = "queue"', "max_attempts must be")):
+        for keys, error in (
+            ("", "cannot change its mode"),
+            ("instances = 2", "instances requires mode"),
+            ('guarantee = "exactly-once"\nmode = "queue"', "guarantee must be"),
+            ('placement = "singleton"\nmode = "queue"', "placement must be"),
+            ('max_attempts = 1\nmode = "queue"', "max_attempts must be"),
+        ):
             file.write_text(topics + actor + keys)
             said = site.run("plan", file, code=None).err
             check(error in said and f"line {8 if keys else 3}" in said and file.name in said, said)

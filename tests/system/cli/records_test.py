@@ -1,4 +1,5 @@
 """What `troupe produce`, `consume`, `transaction` and `bench` do with records."""
+
 import itertools
 import json
 import signal
@@ -47,14 +48,28 @@ def files_by_line_and_whole(broker):
         file.write_bytes(content)
     got, said = produced(broker, None, *files, "-k:")
     check(got == [("a", "1"), ("b", "2"), (None, "c")] and "last, line 1" in said, (got, said))
-    check_equal(produced(broker, None, *files, "--input-format=whole")[0], [(None, "a:1\r\nb:2"), (None, ""), (None, "c\n")], "whole")
+    check_equal(
+        produced(broker, None, *files, "--input-format=whole")[0],
+        [(None, "a:1\r\nb:2"), (None, ""), (None, "c\n")],
+        "whole",
+    )
     check("missing" in broker.refused("produce", "x", files[0], broker.folder / "missing", code=2), "a missing file")
 
 
 @cases.case
 def json_output_is_replayed(broker):
     broker.run("topic", "create", "original", "copy", "-p", 3)
-    broker.run("produce", "original", "-p", 2, "-k:", "-H", "h=1", "--empty-is-null", input=b"a:\xff\x00\nb:\n\xfe:\xe2\x82\xac\n")
+    broker.run(
+        "produce",
+        "original",
+        "-p",
+        2,
+        "-k:",
+        "-H",
+        "h=1",
+        "--empty-is-null",
+        input=b"a:\xff\x00\nb:\n\xfe:\xe2\x82\xac\n",
+    )
     original = broker.run("consume", "original", "--from-beginning", "-e", "--json")
     broker.run("produce", "copy", "--input-format", "json", "--keep-partitions", input=original.stdout)
     check_equal(len(original.rows), 3, "records")
@@ -65,11 +80,17 @@ def json_output_is_replayed(broker):
 
 @cases.case
 def batches_close_by_size_and_by_age(broker):
-    broker.run("produce", "sized", "--batch-size", 260, "--linger=1h", input=b"\n".join([b"x" * 60] * 3 + [b"y" * 1000, b"z"]))
+    broker.run(
+        "produce", "sized", "--batch-size", 260, "--linger=1h", input=b"\n".join([b"x" * 60] * 3 + [b"y" * 1000, b"z"])
+    )
     with broker.connect() as connection:
-        check_equal([batch.last_delta + 1 for batch in connection.fetch_all("sized", 0)], [2, 1, 1, 1], "records per batch")
+        check_equal(
+            [batch.last_delta + 1 for batch in connection.fetch_all("sized", 0)], [2, 1, 1, 1], "records per batch"
+        )
     log = broker.folder / "lingering.log"
-    with process.launch([node.BINARY, "produce", "aged", "--show-records", "-b", broker.address], log, stdin=subprocess.PIPE) as producer:
+    with process.launch(
+        [node.BINARY, "produce", "aged", "--show-records", "-b", broker.address], log, stdin=subprocess.PIPE
+    ) as producer:
         producer.stdin.write(b"a\nb\n")
         producer.stdin.flush()
         process.wait_until(lambda: log.read_text() == "1 0 0\n2 0 1\n", 20, "acknowledgements while the input is open")
@@ -79,7 +100,9 @@ def batches_close_by_size_and_by_age(broker):
 def records_without_a_key_start_at_partition_zero(broker):
     broker.create_topic("keyless", 50)
     for _ in range(2):
-        out = broker.run("produce", "keyless", "--show-records", "--batch-size=260", "--linger=1h", input=(b"x" * 80 + b"\n") * 3).out
+        out = broker.run(
+            "produce", "keyless", "--show-records", "--batch-size=260", "--linger=1h", input=(b"x" * 80 + b"\n") * 3
+        ).out
         check_equal(sorted(line[:-2] for line in out.splitlines()), ["1 0", "2 0", "3 1"], "lines and partitions")
 
 
@@ -97,8 +120,11 @@ def no_acks_never_reports_unsent_records_as_written(broker):
     """The broker stops reading, and the last record is larger than the socket buffers."""
     topic = broker.create_topic("stalled", configs={"max.message.bytes": "40000000"})
     log = broker.folder / "stalled.log"
-    producer = process.launch([node.BINARY, "produce", topic, "--acks", 0, "--delivery-timeout=3s", "-b", broker.address], log,
-                              stdin=subprocess.PIPE)
+    producer = process.launch(
+        [node.BINARY, "produce", topic, "--acks", 0, "--delivery-timeout=3s", "-b", broker.address],
+        log,
+        stdin=subprocess.PIPE,
+    )
     producer.stdin.write(b"first\n")
     producer.stdin.flush()
     process.wait_until(lambda: read(broker, topic), 20, "the first record", 0.1)
@@ -117,10 +143,15 @@ def several_topics_and_ranges(broker):
         broker.run("produce", f"log-{name}", "--input-format=json", input="\n".join(lines).encode())
     check_equal(sorted(read(broker, "log-a", "log-b", "--until", 2)), ["a0", "a1", "b0", "b1"], "up to an offset")
     check_equal(sorted(read(broker, "-r", "log-.", "--until", 1)), ["a0", "b0"], "a pattern")
-    check_equal(sorted(read(broker, "-r", "log-.", "-g", "ranges", "--until", 2)), ["a0", "a1", "b0", "b1"], "in a group")
+    check_equal(
+        sorted(read(broker, "-r", "log-.", "-g", "ranges", "--until", 2)), ["a0", "a1", "b0", "b1"], "in a group"
+    )
     check_equal(sorted(read(broker, "-r", "log-.", "-g", "ranges")), ["a2", "b2"], "the group's rest")
     check_equal(broker.run("consume", "log-a", "-e", "--from", "@-1h").out.split(), ["a1", "a2"], "the last hour")
-    check("--from beginning" in broker.run("consume", "log-a", "-e", "-o", "latest", code=0).err, "why nothing was printed")
+    check(
+        "--from beginning" in broker.run("consume", "log-a", "-e", "-o", "latest", code=0).err,
+        "why nothing was printed",
+    )
     check("beyond the end offset 3" in broker.refused("consume", "log-a", "-o", 4), "an offset that does not exist")
     check("no topic" in broker.refused("consume", "-r", "log"), "a pattern without a match")
     check("regular expression" in broker.refused("consume", "-r", "(", code=2), "a malformed pattern")
@@ -144,16 +175,21 @@ def consume_gives_up_only_without_a_broker(broker):
 @cases.case
 def benchmarks_count_the_same_records(broker):
     load = ("--rate=500", "--seconds=0.5", "--warmup=0", "--producers=2", "--partitions=2")
-    written, = broker.command("bench", "produce", *load)
-    timed, = broker.command("bench", "latency", *load)
+    (written,) = broker.command("bench", "produce", *load)
+    (timed,) = broker.command("bench", "latency", *load)
     check_equal(timed["arrived"], timed["records"], "arrivals")
-    check(broker.command("bench", "consume")[0]["records"] == written["records"] + timed["records"] > 0, (written, timed))
+    check(
+        broker.command("bench", "consume")[0]["records"] == written["records"] + timed["records"] > 0, (written, timed)
+    )
 
 
 def open_transaction(broker, name):
     """kcat commits when its input ends."""
-    producer = process.launch(["kcat", "-P", "-b", broker.address, "-t", "ledger", "-X", f"transactional.id={name}"],
-                              broker.folder / "kcat.log", stdin=subprocess.PIPE)
+    producer = process.launch(
+        ["kcat", "-P", "-b", broker.address, "-t", "ledger", "-X", f"transactional.id={name}"],
+        broker.folder / "kcat.log",
+        stdin=subprocess.PIPE,
+    )
     producer.stdin.write(name.encode() + b"\n" * 8192)  # it reads whole blocks, and skips empty lines
     producer.stdin.flush()
     process.wait_until(lambda: name in read(broker, "ledger"), 30, f"the record of {name}", 0.1)
@@ -168,14 +204,24 @@ def transactions_are_shown_aborted_and_hidden(broker):
     broker.run("produce", "ledger", input=b"plain\n")
     by_id, by_offset, kept = (open_transaction(broker, name) for name in ("by-id", "by-offset", "kept"))
     check("would abort" in broker.run("transaction", "abort", "kept", "--dry-run").out, "a dry run")
-    check_equal([t["transactional_id"] for t in broker.command("transaction", "list", "--state", "ongoing")], ["by-id", "by-offset", "kept"], "open")
+    check_equal(
+        [t["transactional_id"] for t in broker.command("transaction", "list", "--state", "ongoing")],
+        ["by-id", "by-offset", "kept"],
+        "open",
+    )
     check_equal(broker.command("transaction", "list", "--older-than=1h"), [], "old transactions")
-    check_equal({t["start_offset"]: t["transactional_id"] for t in broker.command("transaction", "list", "-t", "ledger")},
-                {1: "by-id", 2: "by-offset", 3: "kept"}, "of the topic")
+    check_equal(
+        {t["start_offset"]: t["transactional_id"] for t in broker.command("transaction", "list", "-t", "ledger")},
+        {1: "by-id", 2: "by-offset", 3: "kept"},
+        "of the topic",
+    )
     check("ledger-0" in broker.run("transaction", "describe", "kept").out, "its partitions")
     kept.communicate(timeout=20)
     check_equal(committed(), ["plain"], "behind open transactions")
-    check("no open transaction" in broker.refused("transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 0), "a plain record")
+    check(
+        "no open transaction" in broker.refused("transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 0),
+        "a plain record",
+    )
     broker.run("transaction", "abort", "by-id")
     broker.run("transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 2)
     for fenced in (by_id, by_offset):
@@ -200,5 +246,7 @@ def a_hanging_transaction_is_found_and_aborted(broker):
 
 
 if __name__ == "__main__":
-    with node.Node(process.workdir("cli-records"), settings={"admin_listener": "off", "group_initial_rebalance_delay_ms": 0}) as started:
+    with node.Node(
+        process.workdir("cli-records"), settings={"admin_listener": "off", "group_initial_rebalance_delay_ms": 0}
+    ) as started:
         main(cases, started)

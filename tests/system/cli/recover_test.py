@@ -1,7 +1,9 @@
-"""Lost controllers, as docs/self-healing.md and docs/operating.md describe them: recovery, backups, spares, first starts.
+"""Lost controllers, as docs/self-healing.md and docs/operating.md describe them: recovery, backups, spares, first
+starts.
 
 Run alone: TROUPE_BIN=build/release/troupe tests/system/cli/recover_test.py [part of a case's name ...]
 """
+
 import contextlib
 import json
 import pathlib
@@ -27,17 +29,25 @@ def view(member):
 
 def await_voters(member, voters):
     """Also until every partition is in sync."""
+
     def settled():
         shown = view(member)
         found = sorted(voter["node"] for voter in shown.get("quorum", {}).get("voters", []))
         return found == voters and shown["led"] and shown["under_replicated"]["count"] == 0
+
     process.wait_until(settled, DEADLINE_S, f"the voters {voters} and replicas in sync", step_s=0.2)
 
 
 def move(made, topic, replicas):
     check_equal(made.ask(lambda c: c.reassign(topic, 0, replicas)), 0, "error of the reassignment")
-    process.wait_until(lambda: all(sorted(made.ask(lambda c: c.in_sync(topic), of=[member])[0][1]) == sorted(replicas) for member in made.alive()),
-                       DEADLINE_S, "the move")
+    process.wait_until(
+        lambda: all(
+            sorted(made.ask(lambda c: c.in_sync(topic), of=[member])[0][1]) == sorted(replicas)
+            for member in made.alive()
+        ),
+        DEADLINE_S,
+        "the move",
+    )
 
 
 def recover(made, member, *flags, code=0):
@@ -52,6 +62,7 @@ def await_fencing(member):
 def await_status(member, words):
     def said():
         return words in member.refused("status", "--admin", member.admin, "--timeout", "1s", code=None)
+
     process.wait_until(said, DEADLINE_S, f"troupe status to say '{words}'", step_s=0.2)
 
 
@@ -111,6 +122,7 @@ def an_old_majority_is_fenced_and_rejoins(folder):
 
         def is_led():
             return view(old[0]).get("led")
+
         process.wait_until(is_led, DEADLINE_S, "a leader")
         check("the cluster has a quorum" in recover(made, n1, "--yes", code=1), "a working quorum is not protected")
         old[0].produce("t", ["lost"])
@@ -128,14 +140,22 @@ def an_old_majority_is_fenced_and_rejoins(folder):
         n1.kill()
         await_fencing(old[0].launch())  # without meeting the recovered node again
         n1.launch()
-        left, took = (troupe("recover", made.file, "--name", member.name, "--rejoin", "--json", code=1).json for member in old)
-        check_equal([(one["topic"], one["complete_on"]) for one in left["moved_away"]], [("moved", [3])], "what node 2 no longer has")
+        left, took = (
+            troupe("recover", made.file, "--name", member.name, "--rejoin", "--json", code=1).json for member in old
+        )
+        check_equal(
+            [(one["topic"], one["complete_on"]) for one in left["moved_away"]],
+            [("moved", [3])],
+            "what node 2 no longer has",
+        )
         doomed = {one["topic"]: one["id"] for one in took["deleted_replicas"]}
         check("moved" in doomed and "t" not in doomed, f"node 3 deletes {doomed}")
         dump = ("log", "dump", old[1].data, f"--topic-partition={doomed['moved']}", "--records")
         check("only copy" in troupe(*dump).out + troupe(*dump, "--journal").out, "the advice does not save the record")
         for member in old:
-            check("All records of topic late" in recover(made, member, "--rejoin", "--yes"), "the lost topic is not named")
+            check(
+                "All records of topic late" in recover(made, member, "--rejoin", "--yes"), "the lost topic is not named"
+            )
             member.launch()
         await_voters(n1, [1, 2, 3])
         n1.produce("t", ["new"])
@@ -182,6 +202,7 @@ def a_cold_backup_is_restored_whole_or_from_one_node(folder):
                 member.data.mkdir()
             for member in members:
                 run("tar", "-C", member.data, "-xf", member.folder / "backup.tar")
+
         restore(made.members)
         await_voters(made.start().members[0], [1, 2, 3])
         n1.produce("t", ["after the backup"])
@@ -224,7 +245,10 @@ def a_confirmed_majority_starts_a_new_cluster(folder):
         ready(n1)
         ready(n2)
         process.wait_until(lambda: not (n1.data / "new-cluster").exists(), DEADLINE_S, "the confirmation to be used up")
-        check("already runs" in troupe("bootstrap", made.file, "--name", "n3", "--yes", code=1).err, "a second confirmation")
+        check(
+            "already runs" in troupe("bootstrap", made.file, "--name", "n3", "--yes", code=1).err,
+            "a second confirmation",
+        )
         n1.run("user", "create", "alice", "--generate")  # needs a recent metadata.version
         ready(n3.launch())
         n1.kill()
@@ -242,8 +266,13 @@ def one_node_grows_into_three(folder):
         check_equal(first.stop(), 0, "exit code")
         first.settings["peer_listener"] = seed
         first.start()
-        others = [node.Node(folder / f"grow{i}", settings={**common, "node_id": i, "join": seed,
-                                                           "peer_listener": f"127.0.0.1:{process.free_port()}"}) for i in (2, 3)]
+        others = [
+            node.Node(
+                folder / f"grow{i}",
+                settings={**common, "node_id": i, "join": seed, "peer_listener": f"127.0.0.1:{process.free_port()}"},
+            )
+            for i in (2, 3)
+        ]
         for number, other in enumerate(others, 2):
             other.name = f"n{number}"
             ready(stack.push(other).launch())

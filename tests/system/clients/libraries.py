@@ -1,10 +1,12 @@
-"""The client libraries. Each is a function that installs it on first use and returns the command line of one of its programs:
+"""The client libraries. Each is a function that installs it on first use and returns the command line of one of its
+programs:
 
-  "check"   takes BROKERS and prints a line for each check
-  "read"    takes the arguments of outside/reader.py that follow the client's name
-  "write"   takes the arguments of outside/steady_writer.py that follow the client's name
-  "transact" takes BROKERS and runs the steps of transactions.py
+"check"   takes BROKERS and prints a line for each check
+"read"    takes the arguments of outside/reader.py that follow the client's name
+"write"   takes the arguments of outside/steady_writer.py that follow the client's name
+"transact" takes BROKERS and runs the steps of transactions.py
 """
+
 import functools
 import pathlib
 import shutil
@@ -21,7 +23,11 @@ HERE = pathlib.Path(__file__).resolve().parent / "outside"
 def python_program(interpreter, name, checks, role):
     if role == "check":
         return [interpreter, HERE / checks]
-    return [interpreter, HERE / {"read": "reader.py", "write": "steady_writer.py", "transact": "transactor.py"}[role], name]
+    return [
+        interpreter,
+        HERE / {"read": "reader.py", "write": "steady_writer.py", "transact": "transactor.py"}[role],
+        name,
+    ]
 
 
 def kcat(role):
@@ -38,7 +44,9 @@ def kafka_python(requirement, role):
 
 
 def aiokafka(role):
-    return python_program(environment("aiokafka", ["aiokafka[snappy,lz4,zstd]==0.15.0"]), "aiokafka", "aiokafka_client.py", role)
+    return python_program(
+        environment("aiokafka", ["aiokafka[snappy,lz4,zstd]==0.15.0"]), "aiokafka", "aiokafka_client.py", role
+    )
 
 
 def npm_program(name, packages, *arguments):
@@ -52,8 +60,12 @@ def npm_program(name, packages, *arguments):
 
 
 def kafkajs(role):
-    programs = {"check": [HERE / "kafkajs_client.js"], "read": [HERE / "reader.js"], "write": [HERE / "steady_writer.js", "kafkajs"],
-                "transact": [HERE / "transactor.js"]}
+    programs = {
+        "check": [HERE / "kafkajs_client.js"],
+        "read": [HERE / "reader.js"],
+        "write": [HERE / "steady_writer.js", "kafkajs"],
+        "transact": [HERE / "transactor.js"],
+    }
     return npm_program("js", ["kafkajs@2.2.4", "kafkajs-snappy@1.1.0", "zstd-codec@0.1.5"], *programs[role])
 
 
@@ -77,7 +89,12 @@ def fetch_kafka():
 
 def java(role):
     fetch_kafka()
-    source = {"check": "JavaClient.java", "read": "JavaReader.java", "transact": "Transactor.java", "count": "StreamsCount.java"}[role]
+    source = {
+        "check": "JavaClient.java",
+        "read": "JavaReader.java",
+        "transact": "Transactor.java",
+        "count": "StreamsCount.java",
+    }[role]
     return ["java", "-XX:TieredStopAtLevel=1", "-cp", f"{node.Kafka.home}/libs/*", HERE / source]
 
 

@@ -1,7 +1,9 @@
 """Topics that every client must read whole, whatever its fetch limit.
 
-A source takes an ExitStack, starts its brokers once for all clients, and returns (address, {topic: [(offset, key, value)]}).
+A source takes an ExitStack, starts its brokers once for all clients, and returns (address, {topic: [(offset, key,
+value)]}).
 """
+
 import functools
 import hashlib
 import random
@@ -41,7 +43,11 @@ def large_record(stack):
     with leader.connect(60) as c:
         c.await_leadership(topic, 0)
         for offset, key, value in records:
-            check_equal(c.produce(topic, 0, compaction.encode(compaction.Batch([(key, value)])), timeout_ms=60_000), (0, offset), "write")
+            check_equal(
+                c.produce(topic, 0, compaction.encode(compaction.Batch([(key, value)])), timeout_ms=60_000),
+                (0, offset),
+                "write",
+            )
     check_equal(leader.stop(), 0, "exit code of the first leader")
     process.wait_until(lambda: brokers.led_by_somebody(topic, 1), 30, "a new leader")
     return ",".join(m.address for m in brokers.alive()), {topic: records}
@@ -50,11 +56,20 @@ def large_record(stack):
 def judged(reader, address, topics):
     for max_bytes, first in READS:
         what = f"from offset {first} with a limit of {max_bytes} bytes"
-        done = process.run([*reader, address, max_bytes, *(f"{topic}:{first}:{records[-1][0]}" for topic, records in topics.items())], 90)
+        done = process.run(
+            [*reader, address, max_bytes, *(f"{topic}:{first}:{records[-1][0]}" for topic, records in topics.items())],
+            90,
+        )
         check(done.returncode == 0, f"{what}: exit {done.returncode}: {done.stderr.decode(errors='replace')[-1500:]}")
         rows = [line.split() for line in done.stdout.decode().splitlines()]
         for topic, records in topics.items():
-            check_equal([row[1:] for row in rows if row[0] == topic],
-                        [[str(offset), key.decode(), hashlib.sha256(value or b"").hexdigest()] for offset, key, value in records
-                         if offset >= first], f"{topic} {what}")
+            check_equal(
+                [row[1:] for row in rows if row[0] == topic],
+                [
+                    [str(offset), key.decode(), hashlib.sha256(value or b"").hexdigest()]
+                    for offset, key, value in records
+                    if offset >= first
+                ],
+                f"{topic} {what}",
+            )
     return f"{sum(map(len, topics.values()))} records, {len(READS)} fetch limits"

@@ -1,10 +1,13 @@
-"""Serializers with the built-in schema registry: Avro, JSON Schema and Protobuf, each with a reference, on topics that validate ids.
+"""Serializers with the built-in schema registry: Avro, JSON Schema and Protobuf, each with a reference, on topics that
+validate ids.
 
-A client's program takes BROKERS, URLS, the folder of the schemas and their descriptor set. It prints "ok" after each command:
+A client's program takes BROKERS, URLS, the folder of the schemas and their descriptor set. It prints "ok" after each
+command:
 
   write SUFFIX [header]   registers the schemas, and writes an order to avro-SUFFIX, json-SUFFIX and protobuf-SUFFIX
   read SUFFIX COUNT       reads that many from each, fetching their schemas anew
 """
+
 import subprocess
 
 import process
@@ -22,7 +25,9 @@ def confluent_schemas_python():
 
 CLIENTS = {
     "confluent_kafka": lambda: [confluent_schemas_python(), HERE / "confluent_schemas.py"],
-    "confluent_js": lambda: npm_program("js-schemas", ["@confluentinc/schemaregistry@1.10.1", "kafkajs@2.2.4"], HERE / "confluent_schemas.js"),
+    "confluent_js": lambda: npm_program(
+        "js-schemas", ["@confluentinc/schemaregistry@1.10.1", "kafkajs@2.2.4"], HERE / "confluent_schemas.js"
+    ),
     "franz_go": lambda: [go_binary("franzgo")],
 }
 
@@ -30,11 +35,17 @@ CLIENTS = {
 class Client:
     def __init__(self, name, brokers, urls):
         self.name, self.done = name, 0
-        self.output, self.errors, descriptors = (brokers.folder / f"{name}.{extension}" for extension in ("out", "err", "pb"))
+        self.output, self.errors, descriptors = (
+            brokers.folder / f"{name}.{extension}" for extension in ("out", "err", "pb")
+        )
         made = process.run(["protoc", "--include_imports", f"-I{HERE / 'schemas'}", f"-o{descriptors}", "order.proto"])
         check_equal(made.returncode, 0, made.stderr.decode())
-        self.process = process.launch([*CLIENTS[name](), brokers.address, urls, HERE / "schemas", descriptors], self.output,
-                                      stdin=subprocess.PIPE, errors_path=self.errors)
+        self.process = process.launch(
+            [*CLIENTS[name](), brokers.address, urls, HERE / "schemas", descriptors],
+            self.output,
+            stdin=subprocess.PIPE,
+            errors_path=self.errors,
+        )
 
     def run(self, command):
         self.process.stdin.write(f"{command}\n".encode())
@@ -44,18 +55,22 @@ class Client:
         def is_done():
             check(self.process.poll() is None, f"{self.name}: {command}: {self.errors.read_text()[-2000:]}")
             return self.output.read_text().split().count("ok") == self.done
+
         process.wait_until(is_done, 90, f"{self.name}: {command}")
 
 
 def across_a_failover(*names):
-    """The clients read each other's records. They know the registry's leader first, and it is killed between two rounds."""
+    """The clients read each other's records. They know the registry's leader first, and it is killed between two
+    rounds."""
     with RegistryCluster(group_initial_rebalance_delay_ms=0, offsets_topic_num_partitions=3) as brokers:
         for topic in (f"{kind}-{suffix}" for kind in FORMATS for suffix in ("before", "after", "header")):
             brokers.create_topic(topic, configs={"confluent.value.schema.validation": "true"})
         brokers.members[0].registry.ok("PUT", "/config", {"compatibility": "FULL"})
         leader = brokers.registry_leader()
         others = [member for member in brokers.members if member is not leader]
-        clients = [Client(name, brokers, ",".join(member.registry.url for member in [leader, *others])) for name in names]
+        clients = [
+            Client(name, brokers, ",".join(member.registry.url for member in [leader, *others])) for name in names
+        ]
         try:
             for client in clients:
                 client.run("write before")
@@ -72,7 +87,9 @@ def across_a_failover(*names):
             for client in clients:
                 client.process.kill()
         stored = others[0].registry.ok("GET", "/schemas")
-        check_equal(len({one["id"] for one in stored}), 2 * len(FORMATS), f"ids, however clients spell the schemas: {stored}")
+        check_equal(
+            len({one["id"] for one in stored}), 2 * len(FORMATS), f"ids, however clients spell the schemas: {stored}"
+        )
 
 
 def add_cases(cases):

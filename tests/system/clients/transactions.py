@@ -1,10 +1,13 @@
-"""Transactions with real clients, Kafka's tool and Kafka Streams. The cases of outside_clients.py that are named transactions_*.
+"""Transactions with real clients, Kafka's tool and Kafka Streams. The cases of outside_clients.py that are named
+transactions_*.
 
-Each library has a small program that reads steps and prints "ok ..." or "error ..." for each. P names one of its producers:
+Each library has a small program that reads steps and prints "ok ..." or "error ..." for each. P names one of its
+producers:
 
   init P TRANSACTIONAL_ID TIMEOUT_MS | begin P | send P TOPIC VALUE | offset P GROUP TOPIC OFFSET | commit P | abort P
   read TOPIC ISOLATION_LEVEL      prints the values before "end"
 """
+
 import collections
 import functools
 import pathlib
@@ -21,19 +24,30 @@ from packages import environment
 from report import check, check_equal
 
 PROGRAMS = {
-    **{name: functools.partial(LIBRARIES[name], "transact") for name in ("java", "confluent_kafka", "kafka_python", "kafkajs")},
-    "librdkafka_2_0_2": lambda: python_program(environment("confluent-2.0.2", ["confluent-kafka==2.0.2"]), "confluent_kafka", None, "transact"),
+    **{
+        name: functools.partial(LIBRARIES[name], "transact")
+        for name in ("java", "confluent_kafka", "kafka_python", "kafkajs")
+    },
+    "librdkafka_2_0_2": lambda: python_program(
+        environment("confluent-2.0.2", ["confluent-kafka==2.0.2"]), "confluent_kafka", None, "transact"
+    ),
     "sarama": lambda: [go_binary("transactor")],
 }
 FENCED = "fenced|old epoch|producer.?epoch|code = 90"  # sarama has no name for PRODUCER_FENCED
-SETTINGS = {"group_initial_rebalance_delay_ms": 0, "offsets_topic_num_partitions": 3, "transaction_state_log_num_partitions": 3}
+SETTINGS = {
+    "group_initial_rebalance_delay_ms": 0,
+    "offsets_topic_num_partitions": 3,
+    "transaction_state_log_num_partitions": 3,
+}
 
 
 class Transactor:
     def __init__(self, library, brokers):
         self.log = pathlib.Path(process.workdir(library)) / "replies"
         self.errors = self.log.with_name("errors")
-        self.process = process.launch([*PROGRAMS[library](), brokers.address], self.log, stdin=subprocess.PIPE, errors_path=self.errors)
+        self.process = process.launch(
+            [*PROGRAMS[library](), brokers.address], self.log, stdin=subprocess.PIPE, errors_path=self.errors
+        )
         self.sent = 0
 
     def __enter__(self):
@@ -46,7 +60,8 @@ class Transactor:
     def reply(self, step):
         def lines():
             check(self.process.poll() is None, f"the client ended in '{step}': {self.errors.read_text()[-1500:]}")
-            return self.log.read_text().split("\n")[self.sent:-1]
+            return self.log.read_text().split("\n")[self.sent : -1]
+
         self.process.stdin.write(f"{step}\n".encode())
         self.process.stdin.flush()
         line = process.wait_until(lines, 90, step, 0.02)[0]
@@ -62,11 +77,16 @@ class Transactor:
 
     def fails(self, step, pattern):
         said = self.reply(step)
-        check(said.startswith("error") and re.search(pattern, said, re.IGNORECASE), f"{step}: expected {pattern}, got {said}")
+        check(
+            said.startswith("error") and re.search(pattern, said, re.IGNORECASE),
+            f"{step}: expected {pattern}, got {said}",
+        )
 
 
 def kcat_reads(brokers, topic, isolation="read_committed", form="%s\n"):
-    return brokers.kcat("-Ceq", "-t", topic, "-f", form, "-X", f"isolation.level={isolation}", "-X", "fetch.wait.max.ms=20").out.splitlines()
+    return brokers.kcat(
+        "-Ceq", "-t", topic, "-f", form, "-X", f"isolation.level={isolation}", "-X", "fetch.wait.max.ms=20"
+    ).out.splitlines()
 
 
 def committed_offsets(brokers, group, topic):
@@ -81,17 +101,23 @@ def committed_offsets(brokers, group, topic):
 def commit_abort_and_fence(library, brokers):
     a, b = (brokers.create_topic(f"{library}-{name}") for name in "ab")
     with Transactor(library, brokers) as client:
-        client.run(f"init old {library} 60000; begin old; send old {a} kept; send old {b} kept; offset old {library} {a} 7")
+        client.run(
+            f"init old {library} 60000; begin old; send old {a} kept; send old {b} kept; offset old {library} {a} 7"
+        )
         check_equal(kcat_reads(brokers, a), [], "read_committed during the transaction")
         check_equal(kcat_reads(brokers, a, "read_uncommitted"), ["kept"], "read_uncommitted during the transaction")
         check(7 not in committed_offsets(brokers, library, a), "a pending offset is visible")
-        client.run(f"commit old; begin old; send old {a} aborted; send old {b} aborted; offset old {library} {a} 8; abort old")
+        client.run(
+            f"commit old; begin old; send old {a} aborted; send old {b} aborted; offset old {library} {a} 8; abort old"
+        )
         client.run(f"begin old; send old {a} zombie; offset old {library} {a} 9; init new {library} 60000")
         client.fails("commit old", FENCED)
         client.run(f"begin new; send new {a} successor; send new {a} end; send new {b} end; commit new")
         check_equal(client.run(f"read {a} read_committed"), ["kept", "successor"], "read_committed")
         check_equal(client.run(f"read {b} read_committed"), ["kept"], "read_committed of the second topic")
-        check_equal(client.run(f"read {a} read_uncommitted"), ["kept", "aborted", "zombie", "successor"], "read_uncommitted")
+        check_equal(
+            client.run(f"read {a} read_uncommitted"), ["kept", "aborted", "zombie", "successor"], "read_uncommitted"
+        )
         check_equal(committed_offsets(brokers, library, a), [7], "the group's offset")
         client.fails(f"init slow {library}-slow 2000000000", "transaction.?timeout")
 
@@ -107,8 +133,21 @@ def kafka_tool(stack):
     brokers = shared_brokers(stack)
 
     def prints(arguments, pattern):
-        done = process.run([sys.executable, HERE / "java_tool.py", node.Kafka.home / "libs", brokers.address, "transactions", *arguments.split()], 120)
-        check(done.returncode == 0 and re.search(pattern, done.stdout.decode()), f"{arguments}: {(done.stdout + done.stderr).decode()[-1000:]}")
+        done = process.run(
+            [
+                sys.executable,
+                HERE / "java_tool.py",
+                node.Kafka.home / "libs",
+                brokers.address,
+                "transactions",
+                *arguments.split(),
+            ],
+            120,
+        )
+        check(
+            done.returncode == 0 and re.search(pattern, done.stdout.decode()),
+            f"{arguments}: {(done.stdout + done.stderr).decode()[-1000:]}",
+        )
 
     def unblocked(topic):
         process.run(["kcat", "-P", "-b", brokers.address, "-t", topic], input=b"end\n")
@@ -135,7 +174,9 @@ def survive_a_restart_of_all_brokers(_):
         brokers.create_topic("t")
         with Transactor("java", brokers) as java, Transactor("confluent_kafka", brokers) as rdkafka:
             java.run("init p java 600000; begin p; send p t aborted; abort p; begin p; send p t java")
-            rdkafka.run("init p rd 600000; begin p; send p t rd; offset p g t 5; init q gone 5000; begin q; send q t abandoned")
+            rdkafka.run(
+                "init p rd 600000; begin p; send p t rd; offset p g t 5; init q gone 5000; begin q; send q t abandoned"
+            )
             for member in brokers.members:
                 member.kill()
             brokers.start()
@@ -153,15 +194,20 @@ class StreamsCount:
         self.start()
 
     def start(self):
-        self.process = process.launch([*LIBRARIES["java"]("count"), self.brokers.address, self.brokers.folder / "state"], self.log)
+        self.process = process.launch(
+            [*LIBRARIES["java"]("count"), self.brokers.address, self.brokers.folder / "state"], self.log
+        )
 
     def kill(self):
         self.process.kill()
         self.process.wait()
 
     def feed(self):
-        done = process.run(["kcat", "-P", "-K:", "-b", self.brokers.address, "-t", "words", "-X", "enable.idempotence=true"], 60,
-                           b"".join(b"key%d:x\n" % key for key in range(10)) * 20)
+        done = process.run(
+            ["kcat", "-P", "-K:", "-b", self.brokers.address, "-t", "words", "-X", "enable.idempotence=true"],
+            60,
+            b"".join(b"key%d:x\n" % key for key in range(10)) * 20,
+        )
         check_equal(done.returncode, 0, f"exit code of kcat: {done.stderr.decode()[-500:]}")
         self.rounds += 20
 
@@ -196,7 +242,11 @@ def streams_count_is_exact_under_kills(_):
             counts = collections.defaultdict(list)
             for key, count in map(str.split, application.output()):
                 counts[key].append(int(count))
-            check_equal(counts, {f"key{key}": list(range(1, application.rounds + 1)) for key in range(10)}, "each count, once and in order")
+            check_equal(
+                counts,
+                {f"key{key}": list(range(1, application.rounds + 1)) for key in range(10)},
+                "each count, once and in order",
+            )
             total = application.rounds * 10
             return f"{total} records, {len(application.output('read_uncommitted')) - total} aborted"
         finally:
@@ -205,6 +255,9 @@ def streams_count_is_exact_under_kills(_):
 
 def add_cases(cases):
     for library in PROGRAMS:
-        cases.add(f"transactions_{library}", lambda stack, library=library: commit_abort_and_fence(library, shared_brokers(stack)))
+        cases.add(
+            f"transactions_{library}",
+            lambda stack, library=library: commit_abort_and_fence(library, shared_brokers(stack)),
+        )
     for case in (kafka_tool, survive_a_restart_of_all_brokers, streams_count_is_exact_under_kills):
         cases.add(f"transactions_{case.__name__}", case)

@@ -1,4 +1,5 @@
 """Runs one process of librdkafka's test runner and reads its results."""
+
 import collections
 import contextlib
 import pathlib
@@ -50,7 +51,12 @@ def prepare_folder(job):
     for path in ("../src", "java", "fixtures"):  # the tests expect to run in their source folder
         with contextlib.suppress(FileExistsError):
             (work / path).symlink_to(job.source / "tests" / path)
-    properties = {"metadata.broker.list": job.setup.address, "broker.address.family": "v4", "test.timeout.multiplier": 2, **job.setup.properties}
+    properties = {
+        "metadata.broker.list": job.setup.address,
+        "broker.address.family": "v4",
+        "test.timeout.multiplier": 2,
+        **job.setup.properties,
+    }
     (work / "test.conf").write_text("".join(f"{key}={value}\n" for key, value in properties.items()))
     (work / "log").unlink(missing_ok=True)
     return work
@@ -59,10 +65,21 @@ def prepare_folder(job):
 def run_once(job, **more):
     work = prepare_folder(job)
     part = job.names[0].partition(" ")[2]
-    env = {"TESTS": job.names[0][:4], "TEST_KAFKA_VERSION": CLAIMED, "TEST_CONSUMER_GROUP_PROTOCOL": job.protocol,
-           "LD_LIBRARY_PATH": f"{job.source}/src:{job.source}/src-cpp", "BROKERS": job.setup.address, "KAFKA_HOME": str(node.Kafka.home),
-           "KAFKA_PATH": str(pathlib.Path(__file__).resolve().parent), **({"SUBTESTS": part} if part else {}), **job.setup.env, **more}
-    running = process.launch([job.source / "tests/test-runner", "-p1", "-L", "-s", job.setup.scenario], work / "log", env=env, cwd=work)
+    env = {
+        "TESTS": job.names[0][:4],
+        "TEST_KAFKA_VERSION": CLAIMED,
+        "TEST_CONSUMER_GROUP_PROTOCOL": job.protocol,
+        "LD_LIBRARY_PATH": f"{job.source}/src:{job.source}/src-cpp",
+        "BROKERS": job.setup.address,
+        "KAFKA_HOME": str(node.Kafka.home),
+        "KAFKA_PATH": str(pathlib.Path(__file__).resolve().parent),
+        **({"SUBTESTS": part} if part else {}),
+        **job.setup.env,
+        **more,
+    }
+    running = process.launch(
+        [job.source / "tests/test-runner", "-p1", "-L", "-s", job.setup.scenario], work / "log", env=env, cwd=work
+    )
     try:
         code = running.wait(DEADLINE_S)
     except subprocess.TimeoutExpired:

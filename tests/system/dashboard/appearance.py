@@ -1,4 +1,5 @@
 """Checks of how any page of the console looks: clipping, contrast in both themes, and the width of a phone."""
+
 from report import check, check_equal
 
 CONTRAST = """(() => {

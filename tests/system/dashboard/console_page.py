@@ -1,4 +1,5 @@
 """The console in a browser tab, used by its visible labels. Every step waits for its condition."""
+
 import base64
 import json
 import os
@@ -26,13 +27,17 @@ class ConsolePage:
 
     def until(self, expression, accept=bool):
         """The expression's value, once it is truthy and accepted."""
+
         def attempt():
             value = self.value(f"(() => {{ try {{ return {expression}; }} catch {{ return null; }} }})()")
             return value and accept(value) and value
+
         try:
             return process.wait_until(attempt, DEADLINE_S, expression, step_s=0.1)
         except process.DeadlineExceeded as late:
-            raise AssertionError(f"{late}; errors: {self.errors()}; the page shows {self.value('document.body.innerText')[:1500]!r}") from None
+            raise AssertionError(
+                f"{late}; errors: {self.errors()}; the page shows {self.value('document.body.innerText')[:1500]!r}"
+            ) from None
 
     def go(self, page, **query):
         self.call("Page.bringToFront")
@@ -46,14 +51,20 @@ class ConsolePage:
         self.until(f"document.querySelector({selector!r}).textContent.includes({json.dumps(text)})")
 
     def tile(self, title, value):
-        self.until(f"[...document.querySelectorAll('dt')].find(e => e.textContent === {title!r}).nextSibling.textContent === {value!r}")
+        self.until(
+            f"[...document.querySelectorAll('dt')].find(e => e.textContent === {title!r}).nextSibling.textContent === {value!r}"
+        )
 
     def rows(self, table, accept=bool):
-        return self.until(f"[...document.querySelectorAll('table[aria-label=\"{table}\"] tbody tr')].map(r => [...r.cells].map(c => c.textContent))",
-                          accept)
+        return self.until(
+            f"[...document.querySelectorAll('table[aria-label=\"{table}\"] tbody tr')].map(r => [...r.cells].map(c => c.textContent))",
+            accept,
+        )
 
     def click(self, text, method="click"):
-        self.until(f"![...{SCOPE}.querySelectorAll('a, button:enabled')].find(e => e.textContent === {json.dumps(text)}).{method}()")
+        self.until(
+            f"![...{SCOPE}.querySelectorAll('a, button:enabled')].find(e => e.textContent === {json.dumps(text)}).{method}()"
+        )
 
     def fill(self, **fields):
         for name, value in fields.items():
@@ -75,4 +86,6 @@ class ConsolePage:
         if folder := os.environ.get("SCREENSHOTS"):
             self.until("!document.getElementById('toast').textContent")
             pathlib.Path(folder).mkdir(parents=True, exist_ok=True)
-            pathlib.Path(folder, f"{name}.png").write_bytes(base64.b64decode(self.call("Page.captureScreenshot")["data"]))
+            pathlib.Path(folder, f"{name}.png").write_bytes(
+                base64.b64decode(self.call("Page.captureScreenshot")["data"])
+            )

@@ -1,4 +1,5 @@
 """cmake/FindCAF.cmake against the version headers of other CAF releases."""
+
 import pathlib
 
 import node
@@ -11,9 +12,15 @@ cases = Cases("caf_version")
 @cases.case
 def an_incompatible_caf_is_refused_by_name():
     for version, header, text in (
-            ("0.17.5", "config.hpp", "#define CAF_VERSION 1705"), ("0.18.0", "config.hpp", "#define CAF_VERSION 1800"),
-            ("1.1.0", "detail/build_config.hpp", "#define CAF_VERSION_MAJOR 1\n#define CAF_VERSION_MINOR 1\n#define CAF_VERSION_PATCH 0"),
-            ("of unknown version", "config.hpp", "")):
+        ("0.17.5", "config.hpp", "#define CAF_VERSION 1705"),
+        ("0.18.0", "config.hpp", "#define CAF_VERSION 1800"),
+        (
+            "1.1.0",
+            "detail/build_config.hpp",
+            "#define CAF_VERSION_MAJOR 1\n#define CAF_VERSION_MINOR 1\n#define CAF_VERSION_PATCH 0",
+        ),
+        ("of unknown version", "config.hpp", ""),
+    ):
         root = pathlib.Path(process.workdir("caf"))
         (root / "include/caf/detail").mkdir(parents=True)
         (root / "lib").mkdir()

@@ -1,4 +1,5 @@
 """A real etcd, API server and controller manager on loopback, and a kubelet that runs the image in namespaces."""
+
 import json
 import pathlib
 import secrets
@@ -29,16 +30,36 @@ class ControlPlane:
         self.folder, self.token = pathlib.Path(process.workdir("kubernetes")), secrets.token_hex()
         self.url, certificate = "https://127.0.0.1:6443", self.folder / "apiserver.crt"
         (self.folder / "tokens").write_text(f"{self.token},test,1,system:masters\n")
-        (self.folder / "kubeconfig").write_text(json.dumps({
-            "apiVersion": "v1", "kind": "Config", "current-context": "test", "users": [{"name": "test", "user": {"token": self.token}}],
-            "clusters": [{"name": "test", "cluster": {"server": self.url, "certificate-authority": str(certificate)}}],
-            "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}]}))
+        (self.folder / "kubeconfig").write_text(
+            json.dumps(
+                {
+                    "apiVersion": "v1",
+                    "kind": "Config",
+                    "current-context": "test",
+                    "users": [{"name": "test", "user": {"token": self.token}}],
+                    "clusters": [
+                        {"name": "test", "cluster": {"server": self.url, "certificate-authority": str(certificate)}}
+                    ],
+                    "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}],
+                }
+            )
+        )
         process.run(["openssl", "genrsa", "-out", self.folder / "accounts.key", 2048]).check_returncode()
         self.launch("etcd")
-        self.launch("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--bind-address=127.0.0.1", "--advertise-address=10.77.0.254",
-                    "--cert-dir=.", "--token-auth-file=tokens", "--service-account-key-file=accounts.key", "--service-account-issuer=test",
-                    "--service-account-signing-key-file=accounts.key", "--service-cluster-ip-range=10.78.0.0/24",
-                    "--disable-admission-plugins=ServiceAccount", "--endpoint-reconciler-type=none")
+        self.launch(
+            "kube-apiserver",
+            "--etcd-servers=http://127.0.0.1:2379",
+            "--bind-address=127.0.0.1",
+            "--advertise-address=10.77.0.254",
+            "--cert-dir=.",
+            "--token-auth-file=tokens",
+            "--service-account-key-file=accounts.key",
+            "--service-account-issuer=test",
+            "--service-account-signing-key-file=accounts.key",
+            "--service-cluster-ip-range=10.78.0.0/24",
+            "--disable-admission-plugins=ServiceAccount",
+            "--endpoint-reconciler-type=none",
+        )
 
         def is_ready():
             try:
@@ -46,9 +67,15 @@ class ControlPlane:
                 return self.call("GET", "/api/v1/namespaces/default")[0] == 200
             except OSError:
                 return False
+
         process.wait_until(is_ready, 300, "the API server", step_s=0.5)
-        self.launch("kube-controller-manager", "--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0",
-                    "--controllers=statefulset,disruption,garbagecollector")
+        self.launch(
+            "kube-controller-manager",
+            "--kubeconfig=kubeconfig",
+            "--leader-elect=false",
+            "--secure-port=0",
+            "--controllers=statefulset,disruption,garbagecollector",
+        )
         self.must("POST", "/api/v1/namespaces", {"metadata": {"name": NAMESPACE}})
 
     def launch(self, *argv):
@@ -56,9 +83,15 @@ class ControlPlane:
 
     def call(self, method, path, body=None):
         kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
-        request = urllib.request.Request(self.url + path, body and json.dumps(body).encode(), method=method,
-                                         headers={"Authorization": f"Bearer {self.token}", "Content-Type": kind})
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=self.tls))
+        request = urllib.request.Request(
+            self.url + path,
+            body and json.dumps(body).encode(),
+            method=method,
+            headers={"Authorization": f"Bearer {self.token}", "Content-Type": kind},
+        )
+        opener = urllib.request.build_opener(
+            urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=self.tls)
+        )
         try:
             with opener.open(request, timeout=60) as response:
                 return response.status, json.load(response)
@@ -80,7 +113,8 @@ class ControlPlane:
 
 
 class Kubelet:
-    """One thread for each ordinal. `before_stop(ordinal)` is called right before SIGTERM; containers in `broken` do not start."""
+    """One thread for each ordinal. `before_stop(ordinal)` is called right before SIGTERM; containers in `broken` do not
+    start."""
 
     def __init__(self, api, image, network, objects, before_stop):
         self.api, self.before_stop, self.broken, self.errors = api, before_stop, set(), []
@@ -102,7 +136,11 @@ class Kubelet:
                 if status != 200:
                     continue
                 if "nodeName" not in pod["spec"]:
-                    self.api.call("POST", f"{path}/binding", {"metadata": {"name": f"troupe-{ordinal}"}, "target": {"name": f"host-{ordinal}"}})
+                    self.api.call(
+                        "POST",
+                        f"{path}/binding",
+                        {"metadata": {"name": f"troupe-{ordinal}"}, "target": {"name": f"host-{ordinal}"}},
+                    )
                 elif "deletionTimestamp" in pod["metadata"]:
                     hook = self.terminate(ordinal, path, pod, hook)
                 else:
@@ -113,16 +151,24 @@ class Kubelet:
     def keep_running(self, ordinal, path, pod):
         if not self.runs(ordinal) and ordinal not in self.broken:
             self.containers[ordinal].start()
-        container, = pod["spec"]["containers"]
-        probe, ports = container["readinessProbe"]["httpGet"], {port["name"]: port["containerPort"] for port in container["ports"]}
+        (container,) = pod["spec"]["containers"]
+        probe, ports = (
+            container["readinessProbe"]["httpGet"],
+            {port["name"]: port["containerPort"] for port in container["ports"]},
+        )
         try:
             with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
-                    f"http://{host(ordinal + 1)}:{ports[probe['port']]}{probe['path']}", timeout=5):
+                f"http://{host(ordinal + 1)}:{ports[probe['port']]}{probe['path']}", timeout=5
+            ):
                 ready = "True"
         except OSError:
             ready = "False"
         if [one["status"] for one in pod["status"].get("conditions", []) if one["type"] == "Ready"] != [ready]:
-            condition = {"type": "Ready", "status": ready, "lastTransitionTime": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}
+            condition = {
+                "type": "Ready",
+                "status": ready,
+                "lastTransitionTime": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
+            }
             self.api.call("PATCH", f"{path}/status", {"status": {"phase": "Running", "conditions": [condition]}})
 
     def terminate(self, ordinal, path, pod, hook):

@@ -1,4 +1,6 @@
-"""Runs the last stage of the Containerfile as an engine would: as PID 1, with its user, on a read-only root and without capabilities."""
+"""Runs the last stage of the Containerfile as an engine would: as PID 1, with its user, on a read-only root and without
+capabilities."""
+
 import json
 import os
 import pathlib
@@ -22,7 +24,9 @@ class Image:
 
     def set_hosts(self, addresses):
         """Stands in for DNS."""
-        self.hosts.write_text("".join(f"{address} {name}\n" for name, address in {"localhost": "127.0.0.1", **addresses}.items()))
+        self.hosts.write_text(
+            "".join(f"{address} {name}\n" for name, address in {"localhost": "127.0.0.1", **addresses}.items())
+        )
 
     def volume(self, name, target):
         """A named volume starts as a copy of the image's directory."""
@@ -36,9 +40,16 @@ class Container:
         """`network`: a process whose network to join. `mounts`: {target: (source, "ro" or "rw")}."""
         self.image, self.hostname, self.network, self.env = image, hostname, network or os.getpid(), env or {}
         data = image.config["VOLUME"]
-        self.mounts = {"/etc/hosts": (image.hosts, "ro"), "/dev/null": ("/dev/null", "rw"), data: (image.volume(hostname, data), "rw"),
-                       **(mounts or {})}
-        self.command = [*(entrypoint or json.loads(image.config["ENTRYPOINT"])), *(command or json.loads(image.config["CMD"]))]
+        self.mounts = {
+            "/etc/hosts": (image.hosts, "ro"),
+            "/dev/null": ("/dev/null", "rw"),
+            data: (image.volume(hostname, data), "rw"),
+            **(mounts or {}),
+        }
+        self.command = [
+            *(entrypoint or json.loads(image.config["ENTRYPOINT"])),
+            *(command or json.loads(image.config["CMD"])),
+        ]
         self.log = image.folder / f"{hostname}.log"
         self.process = None
 
@@ -52,16 +63,51 @@ class Container:
 
     def argv(self, command):
         root, config = self.image.root, self.image.config
-        steps = [["hostname", self.hostname], ["mount", "--bind", "-o", "ro", root, root], ["mount", "-t", "proc", "proc", root / "proc"]]
+        steps = [
+            ["hostname", self.hostname],
+            ["mount", "--bind", "-o", "ro", root, root],
+            ["mount", "-t", "proc", "proc", root / "proc"],
+        ]
         for target, (source, mode) in self.mounts.items():
             point = root / target[1:]
             (point.mkdir if os.path.isdir(source) else point.touch)(exist_ok=True)
             steps.append(["mount", "--bind", "-o", mode, source, point])
         user, group = config["USER"].split(":")
-        steps.append(["exec", "env", "-i", *config["ENV"].split(), *(f"{key}={value}" for key, value in self.env.items()),
-                      "setpriv", "--no-new-privs", "unshare", "--root", root, "--wd", config["WORKDIR"], "--setuid", user, "--setgid", group, *command])
-        return ["nsenter", "-t", self.network, "--net", "unshare", "--mount", "--uts", "--pid", "--fork",
-                "sh", "-ec", "\n".join(shlex.join(map(str, step)) for step in steps)]
+        steps.append(
+            [
+                "exec",
+                "env",
+                "-i",
+                *config["ENV"].split(),
+                *(f"{key}={value}" for key, value in self.env.items()),
+                "setpriv",
+                "--no-new-privs",
+                "unshare",
+                "--root",
+                root,
+                "--wd",
+                config["WORKDIR"],
+                "--setuid",
+                user,
+                "--setgid",
+                group,
+                *command,
+            ]
+        )
+        return [
+            "nsenter",
+            "-t",
+            self.network,
+            "--net",
+            "unshare",
+            "--mount",
+            "--uts",
+            "--pid",
+            "--fork",
+            "sh",
+            "-ec",
+            "\n".join(shlex.join(map(str, step)) for step in steps),
+        ]
 
     def start(self):
         self.log.write_text("")
@@ -94,6 +140,7 @@ class Container:
         def holds():
             check(self.process.poll() is None, f"{self.hostname} exited with {self.process.returncode}")
             return condition()
+
         process.wait_until(holds, 90, f"{self.hostname}: {what}", step_s=0.1)
 
     def await_log(self, text):

@@ -1,4 +1,5 @@
 """The manifests against their schemas, and the alert rules and dashboard queries in Prometheus."""
+
 import json
 import pathlib
 import re
@@ -24,7 +25,8 @@ def passes(*argv, **options):
 
 
 def prometheus_tool(name):
-    """Debian's package is only unpacked, because installing it would start a server. Debian 13 has promtool in a package of its own."""
+    """Debian's package is only unpacked, because installing it would start a server. Debian 13 has promtool in a
+    package of its own."""
     program = pathlib.Path(shutil.which(name) or CACHE / "prometheus/usr/bin" / name)
     for package in ("prometheus", "promtool"):
         if not program.exists():
@@ -36,7 +38,9 @@ def prometheus_tool(name):
 
 @cases.case
 def the_compose_file_matches_the_specification():
-    passes(PYTHON_TOOLS / "check-jsonschema", "--builtin-schema", "vendor.compose-spec", DEPLOY / "compose/compose.yaml")
+    passes(
+        PYTHON_TOOLS / "check-jsonschema", "--builtin-schema", "vendor.compose-spec", DEPLOY / "compose/compose.yaml"
+    )
 
 
 @cases.case
@@ -49,7 +53,11 @@ def the_kubernetes_objects_match_the_api_schemas():
 @cases.case
 def every_alert_stays_quiet_and_fires_as_specified():
     tests = RULES.with_name("alerts_test.yaml")
-    check_equal(set(re.findall(r"- alertname: (\w+)", tests.read_text())), set(re.findall(r"- alert: (\w+)", RULES.read_text())), "tested alerts")
+    check_equal(
+        set(re.findall(r"- alertname: (\w+)", tests.read_text())),
+        set(re.findall(r"- alert: (\w+)", RULES.read_text())),
+        "tested alerts",
+    )
     passes(prometheus_tool("promtool"), "check", "rules", RULES)
     passes(prometheus_tool("promtool"), "test", "rules", tests)
 
@@ -70,17 +78,44 @@ def every_panel_has_data_on_a_real_cluster():
     with MonitoredCluster() as brokers:
         for member in brokers.members:
             passes(prometheus_tool("promtool"), "check", "metrics", input=scrape(member).encode())
-        (brokers.folder / "prometheus.yml").write_text(json.dumps({
-            "global": {"scrape_interval": "2s", "evaluation_interval": "2s"}, "rule_files": [str(RULES)],
-            "scrape_configs": [{"job_name": "troupe", "static_configs": [{"targets": [member.admin for member in brokers.members]}]}]}))
-        process.launch([prometheus_tool("prometheus"), "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb",
-                        f"--web.listen-address=127.0.0.1:{port}"], brokers.folder / "prometheus.log", cwd=brokers.folder)
+        (brokers.folder / "prometheus.yml").write_text(
+            json.dumps(
+                {
+                    "global": {"scrape_interval": "2s", "evaluation_interval": "2s"},
+                    "rule_files": [str(RULES)],
+                    "scrape_configs": [
+                        {
+                            "job_name": "troupe",
+                            "static_configs": [{"targets": [member.admin for member in brokers.members]}],
+                        }
+                    ],
+                }
+            )
+        )
+        process.launch(
+            [
+                prometheus_tool("prometheus"),
+                "--config.file=prometheus.yml",
+                "--storage.tsdb.path=tsdb",
+                f"--web.listen-address=127.0.0.1:{port}",
+            ],
+            brokers.folder / "prometheus.log",
+            cwd=brokers.folder,
+        )
         panels = json.loads((DEPLOY / "monitoring/grafana.json").read_text())["panels"]
         queries = [target["expr"] for panel in panels for target in panel.get("targets", [])]
         for query in [*queries, 'group_topic:troupe_group_lag:max{group="billing"} == 24']:
             process.wait_until(lambda query=query: has_data(query), 60, query, step_s=0.3)
-        rules = [rule for group in json.loads(admin_http.get(port, "/api/v1/rules")[2])["data"]["groups"] for rule in group["rules"]]
-        check_equal([rule["name"] for rule in rules if rule["health"] == "err" or rule.get("state") == "firing"], [], "broken or firing rules")
+        rules = [
+            rule
+            for group in json.loads(admin_http.get(port, "/api/v1/rules")[2])["data"]["groups"]
+            for rule in group["rules"]
+        ]
+        check_equal(
+            [rule["name"] for rule in rules if rule["health"] == "err" or rule.get("state") == "firing"],
+            [],
+            "broken or firing rules",
+        )
         return f"{len(queries)} queries"
 
 

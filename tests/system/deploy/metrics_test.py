@@ -1,4 +1,5 @@
 """The metrics of lag, rebalances, ISR changes, the quorum and placed actors, on real nodes."""
+
 import re
 
 import group_wire
@@ -24,7 +25,11 @@ def every_metric_in_the_alerts_dashboard_and_manual_exists(brokers):
     await_sum(brokers.members, 1, "troupe_balancer_state")  # from the controller's first round on
     text = "".join(map(scrape, brokers.members))
     served = {*re.findall(r"^\w+", text, re.M), *re.findall(r"^# TYPE (\w+)", text, re.M)}
-    for file in (DEPLOY / "monitoring/alerts.yaml", DEPLOY / "monitoring/grafana.json", node.ROOT / "docs/monitoring.md"):
+    for file in (
+        DEPLOY / "monitoring/alerts.yaml",
+        DEPLOY / "monitoring/grafana.json",
+        node.ROOT / "docs/monitoring.md",
+    ):
         named = set(re.findall(r"\b(?:troupe|process)_\w*[a-z]\b", file.read_text()))
         check(len(named) > 15, f"{file} names only {named}")
         check_equal(named - served, set(), f"unknown metrics in {file.name}")
@@ -37,6 +42,7 @@ def placed_actors_report_their_state(brokers):
     def is_counted():
         brokers.members[0].command("produce", "orders", input=b"x\n")
         return sum(values(brokers.members, "troupe_placed_actor_handled_total", actor="copier")) > 0
+
     process.wait_until(is_counted, 60, "handled records", step_s=0.2)
     brokers.members[0].command("actor", "pause", "copier")
     await_sum(brokers.members, 3, "troupe_placed_actor_paused", actor="copier")
@@ -52,14 +58,23 @@ def a_failover_shows_in_the_quorum_and_isr_metrics(brokers):
 
     def grows(name, amount):
         before = sum(values(others, name))
-        return lambda: process.wait_until(lambda: sum(values(others, name)) >= before + amount, 60, f"{name} + {amount}", step_s=0.1)
-    expected = [grows("troupe_isr_shrinks_total", 3), grows("troupe_leader_changes_total", 1), grows("troupe_quorum_elections_total", 2)]
+        return lambda: process.wait_until(
+            lambda: sum(values(others, name)) >= before + amount, 60, f"{name} + {amount}", step_s=0.1
+        )
+
+    expected = [
+        grows("troupe_isr_shrinks_total", 3),
+        grows("troupe_leader_changes_total", 1),
+        grows("troupe_quorum_elections_total", 2),
+    ]
     rejoined = grows("troupe_isr_expands_total", 3)
     victim.kill()
     for wait in expected:
         wait()
     for name in ("troupe_quorum_member_lag", "troupe_quorum_member_silence_seconds"):
-        process.wait_until(lambda name=name: any(values(others, name, member=victim.node_id, role="voter")), 60, name, step_s=0.1)
+        process.wait_until(
+            lambda name=name: any(values(others, name, member=victim.node_id, role="voter")), 60, name, step_s=0.1
+        )
     await_sum(others, 6, "troupe_group_committed_offset", group="billing")
     victim.start()
     rejoined()
@@ -78,7 +93,9 @@ def all_group_types_are_measured_within_the_label_limit(_):
         for member in ("a", "b"):
             group_wire.heartbeat(connection, "modern", member, 0, **group_wire.joining("jobs"))
         await_sum([broker], 2, "troupe_group_rebalances_total", group="modern")
-        check_equal(process.run(["kcat", "-b", broker.address, "-G", "classic", "-e", "jobs"], 60).stdout, b"x\n" * 6, "records")
+        check_equal(
+            process.run(["kcat", "-b", broker.address, "-G", "classic", "-e", "jobs"], 60).stdout, b"x\n" * 6, "records"
+        )
         await_sum([broker], 1, "troupe_group_rebalances_total", group="classic")
         share_wire.configure(connection, "jobs", {"share.auto.offset.reset": "earliest"})
         worker = share_wire.Member(broker, "jobs")

@@ -1,4 +1,5 @@
 """Rollouts, evictions and deletions of the StatefulSet. The cases share one cluster. Start it with rollout.sh."""
+
 import os
 import signal
 import time
@@ -31,12 +32,23 @@ class Site:
             self.api.create(manifest)
         self.await_settled()
         write(self.pods[0], 3)
-        self.pods[0].run("troupe", "topic", "create", "bulk", "--replication-factor", 3, "--config", "follower.replication.throttled.replicas=*")
+        self.pods[0].run(
+            "troupe",
+            "topic",
+            "create",
+            "bulk",
+            "--replication-factor",
+            3,
+            "--config",
+            "follower.replication.throttled.replicas=*",
+        )
         self.pods[0].run("troupe", "topic", "create", "single", "--replication-factor", 1)
 
     def in_sync(self, ordinal):
         with wire.Connection(9092, host=host(ordinal + 1)) as connection:
-            return set.intersection(*(set(isr) for topic in ("orders", "bulk") for _, isr in connection.in_sync(topic).values()))
+            return set.intersection(
+                *(set(isr) for topic in ("orders", "bulk") for _, isr in connection.in_sync(topic).values())
+            )
 
     def judge_stop(self, ordinal):
         others = set(range(3)) - {ordinal}
@@ -52,14 +64,20 @@ class Site:
         def holds():
             check_equal(self.kubelet.errors, [], "errors of the kubelet")
             return condition()
+
         process.wait_until(holds, 120, what, step_s=0.5)
 
     def await_settled(self):
         def is_settled():
             now, pods = self.api.must("GET", SET), self.api.pods().values()
             status = now["status"]
-            return (status.get("observedGeneration") == now["metadata"]["generation"] and status.get("readyReplicas") == 3
-                    and status.get("updatedReplicas") == 3 and not any("deletionTimestamp" in pod["metadata"] for pod in pods))
+            return (
+                status.get("observedGeneration") == now["metadata"]["generation"]
+                and status.get("readyReplicas") == 3
+                and status.get("updatedReplicas") == 3
+                and not any("deletionTimestamp" in pod["metadata"] for pod in pods)
+            )
+
         self.wait(is_settled, "three ready pods of the newest revision")
 
     def verdict(self):
@@ -70,7 +88,9 @@ class Site:
         return found
 
     def roll(self):
-        self.api.must("PATCH", SET, {"spec": {"template": {"metadata": {"annotations": {"restartedAt": str(time.time())}}}}})
+        self.api.must(
+            "PATCH", SET, {"spec": {"template": {"metadata": {"annotations": {"restartedAt": str(time.time())}}}}}
+        )
 
     def crash(self, ordinal):
         self.kubelet.broken.add(ordinal)

@@ -1,4 +1,5 @@
 """Nodes with several data directories."""
+
 import json
 import pathlib
 import struct
@@ -31,7 +32,7 @@ def _move_all(member, directory):
     with member.connect(30) as connection:
         r = connection.call(ALTER_REPLICA_LOG_DIRS, 1, struct.pack(">i", 1) + wire.string(str(directory)) + topics)
     r.number("i")
-    (_, codes), = r.array(lambda: (r.string(), r.array(lambda: (r.number("i"), r.number("h"))[1])))
+    ((_, codes),) = r.array(lambda: (r.string(), r.array(lambda: (r.number("i"), r.number("h"))[1])))
     check_equal(codes, [0] * 8, "the error codes of AlterReplicaLogDirs")
 
 
@@ -55,20 +56,27 @@ def a_second_disk_fails_under_load():
         writers.wait_for(500, 60)
         check_equal(_replicas(first), [4, 4], "replicas by directory")
         orders.give("write-eio")
-        process.wait_until(lambda: _replicas(first) == [8, 0] and _all_in_sync(cluster), 60, "recreated replicas", step_s=0.1)
+        process.wait_until(
+            lambda: _replicas(first) == [8, 0] and _all_in_sync(cluster), 60, "recreated replicas", step_s=0.1
+        )
         writers.wait_for(500, 60)
         health = json.loads(_page(first, "/health"))
         check_equal([one["online"] for one in health["directories"]], [True, False], "the directories in /health")
         check("Input/output error" in health["directories"][1]["failure"], f"/health says {health}")
         check(f'troupe_data_directory_online{{directory="{second_disk}"}} 0' in _page(first, "/metrics"), "the metric")
         status = first.tool("status", "--server", first.address)
-        check(status.returncode == 1 and f"{second_disk} has failed" in (status.stdout + status.stderr).decode(), str(status))
+        check(
+            status.returncode == 1 and f"{second_disk} has failed" in (status.stdout + status.stderr).decode(),
+            str(status),
+        )
 
         check_equal(first.stop(), 0, "exit code")
         orders.withdraw()
         first.start()
         _move_all(first, second_disk)
-        process.wait_until(lambda: _replicas(first) == [0, 8] and _all_in_sync(cluster), 60, "moved replicas", step_s=0.1)
+        process.wait_until(
+            lambda: _replicas(first) == [0, 8] and _all_in_sync(cluster), 60, "moved replicas", step_s=0.1
+        )
         writers.wait_for(500, 60)
         writers.end()
         first.tool("cluster", "elect", "--server", first.address)

@@ -1,8 +1,9 @@
 """A node with 512 MiB survives the loads of `make compare`, and its peak resident memory stays within its budget.
 
-If TROUPE_TEST_CGROUP names a directory of the memory controller (v1 or v2) that is delegated to the test, each node runs
-in a child cgroup limited to 512 MiB and derives its budget. Otherwise it gets the same budget as `memory_bytes`.
+If TROUPE_TEST_CGROUP names a directory of the memory controller (v1 or v2) that is delegated to the test, each node
+runs in a child cgroup limited to 512 MiB and derives its budget. Otherwise it gets the same budget as `memory_bytes`.
 """
+
 import concurrent.futures
 import contextlib
 import os
@@ -83,7 +84,10 @@ class SmallNodes(clusters.Several):
             pathlib.Path(f"/proc/{member.pid}/clear_refs").write_text("5")  # resets VmHWM
 
     def produce(self, topic, partitions, properties=None, **given):
-        given["properties"] = {"message.timeout.ms": 800_000, **(properties or {})}  # a backlog takes long on a slow machine
+        given["properties"] = {
+            "message.timeout.ms": 800_000,
+            **(properties or {}),
+        }  # a backlog takes long on a slow machine
         found = loads.load(self, "produce", topic, partitions, 900, messages=MEGABYTES * 1000, seconds=800, **given)
         check_equal(found["messages"], MEGABYTES * 1000, f"acknowledged records of {topic}")
         self.survived(topic)
@@ -126,11 +130,15 @@ def one_node_in_512_mib():
         nodes.consume("replay", "small-batches", 12)
         nodes.consume("fan-out", "small-batches", 12, "fan-out", program="compare-group-load")
         nodes.produce("json", 12, json=True, properties={"compression.type": "lz4"})
-        loads.lean(12, connections=1000, in_flight=1)(nodes, "connections", types.SimpleNamespace(seconds=max(1, MEGABYTES // 200)))
+        loads.lean(12, connections=1000, in_flight=1)(
+            nodes, "connections", types.SimpleNamespace(seconds=max(1, MEGABYTES // 200))
+        )
         nodes.survived("connections")
         large_requests_at_once(nodes)
         nodes.produce("partitions", 1000)
-        process.wait_until(lambda: nodes.metric('troupe_memory_pool_bytes{pool="requests"}') == 0, 60, "released request memory")
+        process.wait_until(
+            lambda: nodes.metric('troupe_memory_pool_bytes{pool="requests"}') == 0, 60, "released request memory"
+        )
         nodes.kill()
         nodes.members[0].start()
         nodes.consume("restart-and-replay", "partitions", 1000)
@@ -154,6 +162,7 @@ def three_nodes_in_512_mib():
             check(nodes.alive(), f"a node ended: {nodes.log_text()[-800:]}")
             state = nodes.cluster.ask(lambda connection: connection.in_sync("one-down"))
             return state and all(len(isr) == 3 for _, isr in state.values())
+
         process.wait_until(all_in_sync, 600, "the node to catch up", step_s=0.2)
         nodes.survived("catch-up")
         return nodes.summary()

@@ -1,4 +1,6 @@
-"""Faults that last, under load. No command is typed, writes go on, and nothing that was acknowledged is lost. See run.sh."""
+"""Faults that last, under load. No command is typed, writes go on, and nothing that was acknowledged is lost. See
+run.sh."""
+
 import contextlib
 import errno
 import json
@@ -47,7 +49,9 @@ class Load:
         longest = max((ms for _, ms in self.meter.new_gaps()), default=0)
         self.writers.end()
         verified = self.writers.verify()
-        check(longest <= GAP_TARGET_MS * leeway(cycles["failover"]), f"a partition acknowledged nothing for {longest} ms")
+        check(
+            longest <= GAP_TARGET_MS * leeway(cycles["failover"]), f"a partition acknowledged nothing for {longest} ms"
+        )
         return f"longest wait {longest} ms; {verified}"
 
 
@@ -116,7 +120,9 @@ def heals_a_full_disk(cycles):
     settings = {name: json.dumps(value) for name, value in SMALL.items()}
     with contextlib.ExitStack() as stack:
         disks = [stack.enter_context(LoopDisk(folder / f"disk{i}", 512)) for i in (1, 2, 3)]
-        made = stack.enter_context(cluster.Cluster(folder / "cluster", settings=settings, data=[d.mountpoint / "data" for d in disks]))
+        made = stack.enter_context(
+            cluster.Cluster(folder / "cluster", settings=settings, data=[d.mountpoint / "data" for d in disks])
+        )
         running = Load(made)
         victim = made.member(made.controller())
         other_file = victim.data.parent / "other-program.log"
@@ -153,7 +159,8 @@ def stall(members, stalled_s, running_s):
 
 @cases.case
 def heals_a_starved_cpu(cycles):
-    """First every node runs only a quarter of the time. Then one stalls for longer than its session, again and again."""
+    """First every node runs only a quarter of the time. Then one stalls for longer than its session, again and
+    again."""
     starved_s, fencings_max = 30, 4
     with cluster.Cluster(pathlib.Path(process.workdir("heal-cpu")) / "cluster") as made:
         made.create_topic("idle", 300)
@@ -168,7 +175,9 @@ def heals_a_starved_cpu(cycles):
                 while time.monotonic() < end:
                     running.goes_on()
             counts.append(fencings() - before)
-            check(counts[-1] <= fencings_max, f"{counts[-1]} fencings in {starved_s} s with {len(members)} starved nodes")
+            check(
+                counts[-1] <= fencings_max, f"{counts[-1]} fencings in {starved_s} s with {len(members)} starved nodes"
+            )
             whole(made, (*TOPICS, "idle"), DEADLINE_S)
         settled(made, TOPICS)
         return f"{counts[0]} fencings with all nodes starved, {counts[1]} with one; {running.verdict(cycles)}"
@@ -199,8 +208,8 @@ def voters(made):
 
 @cases.case
 def heals_a_lost_node(cycles):
-    """The active controller is lost with its disk, and a new node joins. It takes over the replicas and the vote, so that the
-    cluster survives the loss of a second node."""
+    """The active controller is lost with its disk, and a new node joins. It takes over the replicas and the vote, so
+    that the cluster survives the loss of a second node."""
     with cluster.Cluster(pathlib.Path(process.workdir("heal-lost")) / "cluster", settings=BALANCING) as made:
         running = Load(made)
         lost = made.member(made.controller())
@@ -212,7 +221,11 @@ def heals_a_lost_node(cycles):
 
         def is_replaced():
             partitions = made.partitions(*TOPICS)
-            return partitions and all(set(replicas) == set(isr) == living for _, replicas, isr in partitions) and voters(made) == living
+            return (
+                partitions
+                and all(set(replicas) == set(isr) == living for _, replicas, isr in partitions)
+                and voters(made) == living
+            )
 
         replaced = seconds_until(is_replaced, "the new node to hold all replicas and to vote")
         made.members[0].kill()

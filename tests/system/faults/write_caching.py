@@ -1,4 +1,5 @@
 """Topics with write.caching under load, with real processes. See run.sh."""
+
 import pathlib
 import random
 

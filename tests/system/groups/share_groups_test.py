@@ -1,4 +1,5 @@
 """Share groups at the level of the protocol. Also passes against Kafka: TROUPE_PEER=kafka."""
+
 import struct
 
 import admin_http
@@ -10,7 +11,18 @@ import share_wire
 import wire
 from report import Cases, Skip, check, check_equal, main
 from secure_node import CREATE_ACLS, TOPIC
-from share_wire import ACCEPT, REJECT, RELEASE, RENEW, Member, alter_offset, delete_offsets, describe, heartbeat, offsets
+from share_wire import (
+    ACCEPT,
+    REJECT,
+    RELEASE,
+    RENEW,
+    Member,
+    alter_offset,
+    delete_offsets,
+    describe,
+    heartbeat,
+    offsets,
+)
 
 cases = Cases("share-groups")
 DEAD_LETTERS = "errors.deadletterqueue.topic.name"
@@ -31,7 +43,9 @@ def queue(broker, name, *batch_sizes, configs=None, partitions=1):
         for partition in range(partitions):
             c.await_leadership(name, partition)
             for size in batch_sizes:
-                check_equal(c.produce(name, partition, wire.batch([b"job %d" % i for i in range(size)]))[0], 0, "produce")
+                check_equal(
+                    c.produce(name, partition, wire.batch([b"job %d" % i for i in range(size)]))[0], 0, "produce"
+                )
     return Member(broker, name)
 
 
@@ -41,11 +55,21 @@ def run(first, end, count=1):
 
 @cases.case
 def bad_heartbeats(broker, c):
-    bad = [("", "m", 0, ["t"]), ("g", "", 0, ["t"]), ("g", "m", 0, None), ("g", "m", 0, []), ("g", "m", -2), ("g", "m", 0, ["t"], "")]
+    bad = [
+        ("", "m", 0, ["t"]),
+        ("g", "", 0, ["t"]),
+        ("g", "m", 0, None),
+        ("g", "m", 0, []),
+        ("g", "m", -2),
+        ("g", "m", 0, ["t"], ""),
+    ]
     check_equal([heartbeat(c, *one).error for one in bad], [42] * len(bad), "invalid fields")
     m = queue(broker, "beats")
-    check_equal([heartbeat(c, *one).error for one in [("g", m.id, 1), ("beats", "other", 1), ("beats", m.id, m.epoch + 5)]], [69, 25, 110],
-                "no group, no member, a wrong epoch")
+    check_equal(
+        [heartbeat(c, *one).error for one in [("g", m.id, 1), ("beats", "other", 1), ("beats", m.id, m.epoch + 5)]],
+        [69, 25, 110],
+        "no group, no member, a wrong epoch",
+    )
 
 
 @cases.case
@@ -54,28 +78,66 @@ def a_group_has_one_kind(broker, c):
     check_equal(describe(c, "kind")[3:7:3], ("Stable", "simple"), "the description")
     m.leave()
     group_wire.heartbeat(c, "consumers", "m", 0, **group_wire.joining("kind"))
-    check_equal([heartbeat(c, "consumers", m.id, 0, ["kind"]).error, describe(c, "consumers")[0], alter_offset(c, "consumers", "kind", 0),
-                 group_wire.heartbeat(c, "kind", "m", 0, **group_wire.joining("kind")).error, c.commit_offset("kind", "kind", 0, 1)],
-                [69] * 5, "requests of the other kind")
+    check_equal(
+        [
+            heartbeat(c, "consumers", m.id, 0, ["kind"]).error,
+            describe(c, "consumers")[0],
+            alter_offset(c, "consumers", "kind", 0),
+            group_wire.heartbeat(c, "kind", "m", 0, **group_wire.joining("kind")).error,
+            c.commit_offset("kind", "kind", 0, 1),
+        ],
+        [69] * 5,
+        "requests of the other kind",
+    )
 
 
 @cases.case
 def sessions_count_their_requests(broker, _):
     m = queue(broker, "sessions", 1)
-    check_equal([m.fetch(epoch=1)[0], m.acknowledge(epoch=1), m.acknowledge(epoch=-1), m.acknowledge(epoch=0), m.fetch((0, 0, [ACCEPT]))[0]],
-                [122, 122, 122, 123, 42], "without a session")
+    check_equal(
+        [
+            m.fetch(epoch=1)[0],
+            m.acknowledge(epoch=1),
+            m.acknowledge(epoch=-1),
+            m.acknowledge(epoch=0),
+            m.fetch((0, 0, [ACCEPT]))[0],
+        ],
+        [122, 122, 122, 123, 42],
+        "without a session",
+    )
     m.take()
-    check_equal([m.fetch(epoch=9999)[0], m.acknowledge(epoch=9999), m.fetch(epoch=0)[0], m.acknowledge((0, 0, [ACCEPT])), m.fetch(renews=True)[0]],
-                [123, 123, 0, 0, 42], "with one")
+    check_equal(
+        [
+            m.fetch(epoch=9999)[0],
+            m.acknowledge(epoch=9999),
+            m.fetch(epoch=0)[0],
+            m.acknowledge((0, 0, [ACCEPT])),
+            m.fetch(renews=True)[0],
+        ],
+        [123, 123, 0, 0, 42],
+        "with one",
+    )
 
 
 @cases.case
 def bad_acknowledgements_change_nothing(broker, _):
     a, b = queue(broker, "bad", 3, 3), Member(broker, "bad", version=1)
     check_equal((a.take(records=2), b.take()), (run(0, 3), run(3, 6)), "whole batches")
-    malformed = [[(1, 0, [1])], [(0, 0, [])], [(0, 2, [1, 1])], [(0, 0, [9])], [(0, 0, [RENEW])], [(1, 2, [1]), (0, 0, [1])], [(7, 7, [1])]]
+    malformed = [
+        [(1, 0, [1])],
+        [(0, 0, [])],
+        [(0, 2, [1, 1])],
+        [(0, 0, [9])],
+        [(0, 0, [RENEW])],
+        [(1, 2, [1]), (0, 0, [1])],
+        [(7, 7, [1])],
+    ]
     check_equal([a.acknowledge(*one) for one in malformed], [42] * len(malformed), "malformed")
-    check_equal([a.acknowledge((0, 2, [ACCEPT]), (3, 3, [ACCEPT])), *(b.acknowledge((3, 3, [ACCEPT])) for _ in range(2))], [121, 0, 121], "not held")
+    check_equal(
+        [a.acknowledge((0, 2, [ACCEPT]), (3, 3, [ACCEPT])), *(b.acknowledge((3, 3, [ACCEPT])) for _ in range(2))],
+        [121, 0, 121],
+        "not held",
+    )
     check_equal([a.acknowledge((0, 2, [ACCEPT])) for _ in range(2)], [0, 0], "held, then below the start offset")
 
 
@@ -83,7 +145,13 @@ def bad_acknowledgements_change_nothing(broker, _):
 def accept_release_reject_and_renew(broker, c):
     m = queue(broker, "types", 6, configs={"share.delivery.count.limit": 2})
     check_equal(m.take(records=4, exact=True), run(0, 4), "record_limit")
-    check_equal(m.fetch((0, 3, [ACCEPT, RELEASE, REJECT, RENEW]), records=0, wait_ms=0, max_bytes=0, renews=True)[1][0].acknowledge_error, 0, "all four")
+    check_equal(
+        m.fetch((0, 3, [ACCEPT, RELEASE, REJECT, RENEW]), records=0, wait_ms=0, max_bytes=0, renews=True)[1][
+            0
+        ].acknowledge_error,
+        0,
+        "all four",
+    )
     check_equal(m.take(), [(1, 2), (4, 1), (5, 1)], "the released one and the rest")
     check_equal([m.acknowledge((1, 1, [RELEASE]), (4, 5, [ACCEPT])), m.poll()], [0, []], "at the limit")
     check_equal(offsets(c, "types")[1][0][1], 1, "the lag")
@@ -91,7 +159,9 @@ def accept_release_reject_and_renew(broker, c):
 
 @cases.case
 def renewal_can_be_disabled(broker, c):
-    m = queue(broker, "fixed", 1, configs={"share.renew.acknowledge.enable": "false", "consumer.assignment.interval.ms": 0})
+    m = queue(
+        broker, "fixed", 1, configs={"share.renew.acknowledge.enable": "false", "consumer.assignment.interval.ms": 0}
+    )
     check_equal((m.take(), m.acknowledge((0, 0, [RENEW]), renews=True)), (run(0, 1), 121), "renewing")
     error, message = c.set_config(group_wire.GROUP_RESOURCE, "fixed", "share.renew.acknowledge.enable", "no")
     check(error == 40 and message.endswith("true or false"), message)
@@ -147,15 +217,30 @@ def offsets_are_reset_and_deleted(broker, c):
     def reads_from(first):
         m = Member(broker, "reset")
         check_equal((m.take(), m.acknowledge((first, 4, [ACCEPT]))), (run(first, 5), 0), "the records")
-        check_equal([alter_offset(c, "reset", "reset", 2), delete_offsets(c, "reset", "reset"), delete_group()], [68] * 3, "with a member")
+        check_equal(
+            [alter_offset(c, "reset", "reset", 2), delete_offsets(c, "reset", "reset"), delete_group()],
+            [68] * 3,
+            "with a member",
+        )
         m.leave()
 
     queue(broker, "reset", 5).leave()
     reads_from(0)
-    check_equal([alter_offset(c, "reset", "reset", 2), alter_offset(c, "reset", "none", 2), delete_offsets(c, "reset", "none"),
-                 delete_offsets(c, "none", "reset")], [0, 3, 3, 69], "without members")
-    check_equal([offsets(c, "reset"), offsets(c, "reset", version=0), offsets(c, "none"), offsets(c, "reset", [("none", [0])])],
-                [(0, [(2, 3, 0)]), (0, [(2, 0)]), (0, []), (0, [(-1, -1, 0)])], "offsets")
+    check_equal(
+        [
+            alter_offset(c, "reset", "reset", 2),
+            alter_offset(c, "reset", "none", 2),
+            delete_offsets(c, "reset", "none"),
+            delete_offsets(c, "none", "reset"),
+        ],
+        [0, 3, 3, 69],
+        "without members",
+    )
+    check_equal(
+        [offsets(c, "reset"), offsets(c, "reset", version=0), offsets(c, "none"), offsets(c, "reset", [("none", [0])])],
+        [(0, [(2, 3, 0)]), (0, [(2, 0)]), (0, []), (0, [(-1, -1, 0)])],
+        "offsets",
+    )
     reads_from(2)
     check_equal((delete_offsets(c, "reset", "reset"), offsets(c, "reset")), (0, (0, [])), "deleted offsets")
     reads_from(0)
@@ -165,10 +250,18 @@ def offsets_are_reset_and_deleted(broker, c):
 
 @cases.case
 def the_start_is_chosen_by_config(broker, c):
-    for key, value in [("share.auto.offset.reset", "by_duration:1h"), ("share.isolation.level", "x"), ("share.delivery.count.limit", 11)]:
+    for key, value in [
+        ("share.auto.offset.reset", "by_duration:1h"),
+        ("share.isolation.level", "x"),
+        ("share.delivery.count.limit", 11),
+    ]:
         error, message = c.set_config(group_wire.GROUP_RESOURCE, "start", key, value)
         check(error == 40 and key in message, f"{key}={value}: {error} {message}")
-    check_equal(queue(broker, "old", 2, configs={"share.auto.offset.reset": "by_duration:P18000D"}).take(), run(0, 2), "by duration")
+    check_equal(
+        queue(broker, "old", 2, configs={"share.auto.offset.reset": "by_duration:P18000D"}).take(),
+        run(0, 2),
+        "by duration",
+    )
     m = queue(broker, "new", 2, configs={"share.auto.offset.reset": "latest"})
     check_equal(m.poll(wait_ms=1000), [], "old records")
     c.produce("new", 0, wire.batch([b"new"]))
@@ -178,39 +271,68 @@ def the_start_is_chosen_by_config(broker, c):
 @cases.case
 def acls_cover_the_group_and_its_topics(broker, c):
     def deny(resource):
-        c.call(CREATE_ACLS, 1, struct.pack(">ib", 1, resource) + wire.string("secret") + b"\3" + wire.string("User:*") + wire.string("*")
-               + bytes([ALL, DENY]))
+        c.call(
+            CREATE_ACLS,
+            1,
+            struct.pack(">ib", 1, resource)
+            + wire.string("secret")
+            + b"\3"
+            + wire.string("User:*")
+            + wire.string("*")
+            + bytes([ALL, DENY]),
+        )
 
     def errors():
         fetch_error, fetched = m.fetch()
         offsets_error, found = offsets(c, "secret", [("secret", [0])])
-        return [heartbeat(c, "secret", m.id, 0, ["secret"]).error, fetch_error or fetched[0].error, m.acknowledge((0, 0, [ACCEPT])),
-                describe(c, "secret")[0], offsets_error or found[0][2]]
+        return [
+            heartbeat(c, "secret", m.id, 0, ["secret"]).error,
+            fetch_error or fetched[0].error,
+            m.acknowledge((0, 0, [ACCEPT])),
+            describe(c, "secret")[0],
+            offsets_error or found[0][2],
+        ]
 
     m = queue(broker, "secret", 1)
     m.take()
     alter_offset(c, "idle", "secret", 0)
     deny(TOPIC)
     process.wait_until(lambda: offsets(c, "secret") == (0, []), 10, "the topic to be hidden")
-    check_equal([*errors(), alter_offset(c, "idle", "secret", 0), delete_offsets(c, "idle", "secret")], [29] * 7, "a denied topic")
+    check_equal(
+        [*errors(), alter_offset(c, "idle", "secret", 0), delete_offsets(c, "idle", "secret")],
+        [29] * 7,
+        "a denied topic",
+    )
     deny(GROUP)
     process.wait_until(lambda: describe(c, "secret")[0] == 30, 10, "the group to be denied")
-    check_equal([*errors(), alter_offset(c, "secret", "secret", 0), delete_offsets(c, "secret", "secret")], [30] * 7, "a denied group")
+    check_equal(
+        [*errors(), alter_offset(c, "secret", "secret", 0), delete_offsets(c, "secret", "secret")],
+        [30] * 7,
+        "a denied group",
+    )
     if node.PEER != "kafka":
-        check_equal(c.set_config(group_wire.GROUP_RESOURCE, "idle", DEAD_LETTERS, " secret")[0], 29, "dead letters for a denied topic")
+        check_equal(
+            c.set_config(group_wire.GROUP_RESOURCE, "idle", DEAD_LETTERS, " secret")[0],
+            29,
+            "dead letters for a denied topic",
+        )
 
 
 @cases.case
 def dead_letters_wait_for_their_topic(broker, c):
     needs_troupe()
-    check_equal(c.set_config(group_wire.GROUP_RESOURCE, "failing", DEAD_LETTERS, "__consumer_offsets")[0], 40, "an internal topic")
+    check_equal(
+        c.set_config(group_wire.GROUP_RESOURCE, "failing", DEAD_LETTERS, "__consumer_offsets")[0],
+        40,
+        "an internal topic",
+    )
     m = queue(broker, "failing", 2, configs={DEAD_LETTERS: "failed"})
     check_equal((m.take(), m.acknowledge((0, 1, [ACCEPT, REJECT]))), (run(0, 2), 0), "rejecting")
     process.wait_until(lambda: "cannot write to the dead-letter topic failed" in broker.log_text(), 10, "the warning")
     check_equal(offsets(c, "failing")[1], [(1, 1, 0)], "the record is kept")
     broker.create_topic("failed")
     process.wait_until(lambda: offsets(c, "failing")[1] == [(2, 0, 0)], 10, "the copy")
-    letter, = c.fetch_all("failed", 0)
+    (letter,) = c.fetch_all("failed", 0)
     check(letter.count == 1 and b"job 1" in letter.raw and b"__dlq.errors.offset\x021" in letter.raw, str(letter))
     check("troupe_share_dead_letters_total 1" in str(admin_http.get(ADMIN_PORT, "/metrics")), "the metric")
 
@@ -232,7 +354,9 @@ def dead_letters_resume_without_a_member(broker, _):
 @cases.case
 def a_disconnect_frees_its_session(broker, _):
     needs_troupe()
-    with node.Node(broker.folder / "limited", settings={"group_share_max_share_sessions": 1, "admin_listener": "off"}) as limited:
+    with node.Node(
+        broker.folder / "limited", settings={"group_share_max_share_sessions": 1, "admin_listener": "off"}
+    ) as limited:
         a, b = queue(limited, "full"), Member(limited, "full")
         check_equal((a.fetch()[0], b.fetch()[0]), (0, 133), "at the limit")
         a.connection.socket.close()
@@ -253,7 +377,10 @@ def state_survives_a_crash_of_an_upgraded_node(*_):
 
 
 if __name__ == "__main__":
-    one_broker = node.broker(process.workdir("share-groups"), settings={"offsets_topic_num_partitions": 1, "group_share_min_record_lock_duration_ms": 1000})
+    one_broker = node.broker(
+        process.workdir("share-groups"),
+        settings={"offsets_topic_num_partitions": 1, "group_share_min_record_lock_duration_ms": 1000},
+    )
     one_broker.settings |= {**one_broker.open_authorizer, "admin_listener": f"127.0.0.1:{ADMIN_PORT}"}
     with one_broker, one_broker.connect() as connection:
         main(cases, one_broker, connection)

@@ -1,4 +1,5 @@
 """`troupe link` from one node to a cluster of three."""
+
 import contextlib
 import threading
 
@@ -20,6 +21,7 @@ def writing(broker, topic):
     def write():
         while not done.wait(0.005):
             console_api.produce(broker, topic, ["more"])
+
     writer = threading.Thread(target=write)
     writer.start()
     try:
@@ -36,9 +38,13 @@ def mistakes_fail_at_create(source, target):
     check_contains(link("create", "--source", nobody, code=1), nobody)
     check_contains(link("create", "--source", "localhost", code=1), "HOST:PORT")
     check_contains(link("create", "--source", target.address, code=1), "is this cluster")
-    check_contains(link("create", "--source", source.address, "--source-config", "a.properties", code=1), "link_config_directory")
+    check_contains(
+        link("create", "--source", source.address, "--source-config", "a.properties", code=1), "link_config_directory"
+    )
     check_contains(link("create", "--source", source.address, "--replicas", 4, code=1), "3 are registered")
-    check_contains(link("create", "--source", source.address, "--topics", "*.eu", code=2), "write .* for any characters")
+    check_contains(
+        link("create", "--source", source.address, "--topics", "*.eu", code=2), "write .* for any characters"
+    )
     check_contains(link("create", "--source", source.address, "--dry-run"), "would create")
     check_equal(target.run("link", "list").text, "", "the links")
     for action in ("status", "pause", "resume", "promote", "failover", "repair", "failback", "delete"):
@@ -57,20 +63,37 @@ def topics_and_groups_move_one_at_a_time(source, target):
         source.produce(topic, [1, 2, 3], "-p", 0)
     for group in ("billing", ESCAPING_GROUP):
         source.commit(group, "shop.a", 2)
-    link = Link(target, "shop").create(source, r"shop\..{1,3},other", "--exclude-topics", ".*tmp", "--exclude-groups", "private").catch_up()
+    link = (
+        Link(target, "shop")
+        .create(source, r"shop\..{1,3},other", "--exclude-topics", ".*tmp", "--exclude-groups", "private")
+        .catch_up()
+    )
     check_equal(link.states(), {"shop.a": "mirroring", "shop.b": "mirroring"}, "the mirrors")
     check_equal(records(target, "shop.a"), records(source, "shop.a"), "the records")
     check_contains(target.run("topic", "describe", "shop.a").text, "read-only mirror of cluster link shop")
     check_contains(target.produce("shop.a", ["x"], "-p", 0, code=1).text, "read-only mirror")
     check_contains(target.run("topic", "delete-records", "shop.a", "--before", 1, code=1).text, "read-only mirror")
     check_contains(link("status", "--wait", "--group", "billing"), r"night\x1b[2Jshift")
-    check_equal(target.run("consume", "shop.a", "--group", "billing", "--until-end").text, "3\n", "what the group reads next")
+    check_equal(
+        target.run("consume", "shop.a", "--group", "billing", "--until-end").text, "3\n", "what the group reads next"
+    )
     source.commit("billing", "shop.b", 1)
-    check_contains(link("status", "--wait", "--group", "billing", code=1), "has run here, and is 1 offset(s) behind", "troupe group delete")
+    check_contains(
+        link("status", "--wait", "--group", "billing", code=1),
+        "has run here, and is 1 offset(s) behind",
+        "troupe group delete",
+    )
     target.run("group", "delete", "billing")
     link("status", "--wait", "--group", "billing")
-    check_equal(target.run("consume", "shop.b", "--group", "billing", "--until-end").text, "2\n3\n", "what it reads after going back")
-    link.until(lambda status: {group["name"]: group["state"] for group in status["groups"]} == {"billing": "moved", ESCAPING_GROUP: "synced"})
+    check_equal(
+        target.run("consume", "shop.b", "--group", "billing", "--until-end").text,
+        "2\n3\n",
+        "what it reads after going back",
+    )
+    link.until(
+        lambda status: {group["name"]: group["state"] for group in status["groups"]}
+        == {"billing": "moved", ESCAPING_GROUP: "synced"}
+    )
     check_contains(link("status", "--wait", "--group", "biling", code=1), "has no offsets")
     check_contains(link("status", "--wait", "--group", "private", code=1), "is not selected")
     check_contains(link("promote", "--topics", "shop", code=1), "no topic whose whole name matches 'shop'")
@@ -96,7 +119,9 @@ def promote_says_what_it_waits_for(source, target):
     link = Link(target, "busy").create(source, "busy").catch_up()
     with writing(source, "busy"):
         link.catch_up()
-        check_contains(link("promote", "--dry-run", code=1), "busy/0: producers are still writing", "nothing was promoted")
+        check_contains(
+            link("promote", "--dry-run", code=1), "busy/0: producers are still writing", "nothing was promoted"
+        )
     producer = transaction_wire.Producer(source, "busy").run(None)
     check_contains(link("promote", "--give-up", "2s", code=1), "a transaction is open")
     check_equal(producer.end(True), 0, "the commit")
@@ -141,8 +166,12 @@ def a_topology_declares_a_link_and_leaves_its_topics_alone(source, target):
     file = target.folder / "linked.toml"
     topics = '[[topic]]\nname = "plan.in"\npartitions = 4\n[[topic]]\nname = "plan.out"\n'
     entry = f'[[link]]\nname = "plan"\nsource = "{source.address}"\ntopics = "plan.*"\nsync_interval = "100ms"\n'
-    for mistake, message in ((entry.replace(source.address, "kafka1"), "HOST:PORT"), (entry + 'password = "x"', "source_config"),
-                             (entry + 'rate_limit = "fast"', "bytes a second"), (entry + entry, "defined twice")):
+    for mistake, message in (
+        (entry.replace(source.address, "kafka1"), "HOST:PORT"),
+        (entry + 'password = "x"', "source_config"),
+        (entry + 'rate_limit = "fast"', "bytes a second"),
+        (entry + entry, "defined twice"),
+    ):
         file.write_text(mistake)
         check_contains(target.run("apply", file, code=2).text, message)
     file.write_text(topics + entry)
@@ -175,5 +204,8 @@ def a_link_outlives_its_coordinator(source, target):
 
 if __name__ == "__main__":
     shared = {key: value for key, value in SETTINGS.items() if key != "admin_listener"}
-    with single_node("source") as one, cluster.Cluster(process.workdir("target"), settings={**shared, "group_initial_rebalance_delay_ms": 0}) as three:
+    with (
+        single_node("source") as one,
+        cluster.Cluster(process.workdir("target"), settings={**shared, "group_initial_rebalance_delay_ms": 0}) as three,
+    ):
         main(cases, one, three)

@@ -1,4 +1,5 @@
 """Repair, failover and failback between two nodes."""
+
 import json
 
 import process
@@ -41,8 +42,12 @@ def repair_skips_what_the_source_has_deleted(primary, standby):
     primary.produce("short", [4])
     primary.run("topic", "delete-records", "short", "--before", 4)
     link("resume")
-    check_contains(link("status", "--wait", code=1), "short/0: the source deleted offsets 2 to 3", "`troupe link repair short`")
-    check_contains(standby.run("status", "--admin", "none", code=1).text, "cluster link short: short/0: the source deleted")
+    check_contains(
+        link("status", "--wait", code=1), "short/0: the source deleted offsets 2 to 3", "`troupe link repair short`"
+    )
+    check_contains(
+        standby.run("status", "--admin", "none", code=1).text, "cluster link short: short/0: the source deleted"
+    )
     await_sum([standby], 1, "troupe_link_failed_partitions", link="short", topic="short")
     check_contains(link("promote", code=1), "the source deleted", "nothing was promoted")
     check_contains(link("repair", code=1), "2 to 3", "missing", "nothing was changed")
@@ -75,7 +80,10 @@ def a_local_topic_of_the_same_name_is_a_conflict(primary, standby):
     for broker in (primary, standby):
         broker.create_topic("both")
     link = Link(standby, "both")
-    check_contains(link("create", "--source", primary.address, "--topics", "both", "--sync-interval", "100ms"), "exists here already")
+    check_contains(
+        link("create", "--source", primary.address, "--topics", "both", "--sync-interval", "100ms"),
+        "exists here already",
+    )
     check_contains(link("promote", code=1), "exists here already")
     check_contains(link("failback", "--yes", code=1), "no topic can fail back")
     link("alter", "--exclude-topics", "both")
@@ -111,19 +119,36 @@ def failover_and_back(primary, standby):
     link("delete")
     back = Link(primary, "back").create(standby, "orders.*")
     check_contains(back("status", code=1), "`troupe link failback back`")
-    check_contains(back("failback", code=1), "2 to 6", "orders.state is deleted and copied again", "--export", "nothing was changed")
+    check_contains(
+        back("failback", code=1),
+        "2 to 6",
+        "orders.state is deleted and copied again",
+        "--export",
+        "nothing was changed",
+    )
     folder = primary.folder / "unsent"
     back("failback", "--export", folder, "--dry-run")
     check_contains(back("failback", "--export", folder, "--yes", code=1), "exists, so nothing was changed")
     check_equal(back.states(), {"orders": "conflict", "orders.state": "conflict"}, "the states")
     folder = primary.folder / "unsent-2"
     back("failback", "--export", folder, "--yes")
-    check_equal((exported(folder / "orders.jsonl"), exported(folder / "orders.state.jsonl")), (["unsent", "v"], ["2"]), "the export")
+    check_equal(
+        (exported(folder / "orders.jsonl"), exported(folder / "orders.state.jsonl")),
+        (["unsent", "v"], ["2"]),
+        "the export",
+    )
     back.catch_up()
-    check_equal((values(primary, "orders"), values(primary, "orders.state")), (["a", "b", "c"], ["1"]), "the records after the failback")
+    check_equal(
+        (values(primary, "orders"), values(primary, "orders.state")),
+        (["a", "b", "c"], ["1"]),
+        "the records after the failback",
+    )
     back("promote")
     primary.run("produce", "orders", "--input-format", "json", "--keep-partitions", folder / "orders.jsonl")
-    check_equal(*([{**record, "offset": 0} for record in part] for part in (records(primary, "orders")[3:], unsent)), "the replayed records")
+    check_equal(
+        *([{**record, "offset": 0} for record in part] for part in (records(primary, "orders")[3:], unsent)),
+        "the replayed records",
+    )
 
     back("delete")
     link.create(primary, "orders.*")
@@ -140,8 +165,15 @@ def an_export_sets_undecided_records_apart(primary, standby):
     transaction_wire.Producer(primary, "open").run(True, None)
     primary.produce("open", ["plain"])
     folder = primary.folder / "open"
-    check_contains(Link(primary, "open").create(standby, "open")("failback", "--export", folder, "--yes"), "follow an open transaction")
-    check_equal((exported(folder / "open.jsonl"), exported(folder / "open.undecided.json")), (["v"], ["v", "plain"]), "the export")
+    check_contains(
+        Link(primary, "open").create(standby, "open")("failback", "--export", folder, "--yes"),
+        "follow an open transaction",
+    )
+    check_equal(
+        (exported(folder / "open.jsonl"), exported(folder / "open.undecided.json")),
+        (["v"], ["v", "plain"]),
+        "the export",
+    )
 
 
 @cases.case
@@ -157,7 +189,9 @@ def a_failback_warns_of_older_records_on_one_side(primary, standby):
     back.catch_up()
     back("promote")
     back("delete")
-    check_contains(link.create(primary, "kept")("failback", "--dry-run"), "kept loses its oldest 2 offset(s)", "--keep-deleted")
+    check_contains(
+        link.create(primary, "kept")("failback", "--dry-run"), "kept loses its oldest 2 offset(s)", "--keep-deleted"
+    )
     link("alter", "--keep-deleted")
     check_contains(link("failback", "--yes"), "No record is known to be lost")
     link.catch_up()
@@ -170,14 +204,20 @@ def a_declared_link_waits_for_its_source(primary, _):
     primary.stop()
     late = single_node("late")
     file = late.folder / "late.toml"
-    file.write_text(f'[[link]]\nname = "late"\nsource = "{primary.address}"\ntopics = "late.*"\n'
-                    '[[topic]]\nname = "late.out"\n[[topic]]\nname = "other"\n')
+    file.write_text(
+        f'[[link]]\nname = "late"\nsource = "{primary.address}"\ntopics = "late.*"\n'
+        '[[topic]]\nname = "late.out"\n[[topic]]\nname = "other"\n'
+    )
     argv = late.argv()
     late.argv = lambda: [*argv, "--config", str(file)]
     with late:
-        process.wait_until(lambda: "other" in late.run("topic", "list").text, 60, "a topic that the link does not select")
+        process.wait_until(
+            lambda: "other" in late.run("topic", "list").text, 60, "a topic that the link does not select"
+        )
         primary.start()
-        process.wait_until(lambda: {"late.in", "late.out"} <= set(late.run("topic", "list").text.split()), 60, "the link's topics")
+        process.wait_until(
+            lambda: {"late.in", "late.out"} <= set(late.run("topic", "list").text.split()), 60, "the link's topics"
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """A link deletes nothing by itself, and reports what differs."""
+
 import shutil
 import time
 
@@ -8,7 +9,12 @@ from linked import Link, records, single_node, values
 from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("link safety")
-COMPACTED_SOON = {"cleanup.policy": "compact", "segment.ms": 1, "min.cleanable.dirty.ratio": 0, "delete.retention.ms": 100}
+COMPACTED_SOON = {
+    "cleanup.policy": "compact",
+    "segment.ms": 1,
+    "min.cleanable.dirty.ratio": 0,
+    "delete.retention.ms": 100,
+}
 
 
 def put(broker, topic, text):
@@ -26,6 +32,7 @@ def copy_of(broker, part=""):
         shutil.rmtree(broker.data / part)
         copy.rename(broker.data / part)
         broker.start()
+
     return put_back
 
 
@@ -44,6 +51,7 @@ def a_missed_tombstone_is_replaced_in_place(primary, standby):
     def is_removed():
         put(primary, "table", "roll=" + "1" * wire.FLUSHED_BYTES)
         return all(record["key"] != "erased" for record in records(primary, "table"))
+
     process.wait_until(is_removed, 60, "compaction of the source", step_s=0.1)
     link("resume")
     link.catch_up()("verify")
@@ -68,11 +76,19 @@ def a_source_that_is_put_back_fails_the_mirror(primary, standby):
     link("resume")
     link.until(lambda status: "shorter than the mirror" not in str(status["problems"]))
     for action in (["status", "--wait"], ["verify", "--sample"], ["promote"]):
-        check_contains(link(*action, code=1), "other records than the mirror from offset 1 on", "`troupe link repair again`")
+        check_contains(
+            link(*action, code=1), "other records than the mirror from offset 1 on", "`troupe link repair again`"
+        )
     check_equal(values(standby, "again"), ["a", "lost-1", "lost-2"], "the failed mirror")
-    check_equal(link.json("repair", "--yes")["group_offsets"], [{"group": "moved", "topic": "again", "partition": 0, "offset": 3, "becomes": 1}], "the groups")
+    check_equal(
+        link.json("repair", "--yes")["group_offsets"],
+        [{"group": "moved", "topic": "again", "partition": 0, "offset": 3, "becomes": 1}],
+        "the groups",
+    )
     link.catch_up()
-    check_equal((values(standby, "again"), offset_of(standby, "moved")), (["a", "new-1", "new-2"], 1), "the repaired mirror")
+    check_equal(
+        (values(standby, "again"), offset_of(standby, "moved")), (["a", "new-1", "new-2"], 1), "the repaired mirror"
+    )
 
 
 @cases.case
@@ -101,7 +117,11 @@ def nothing_is_deleted_where_that_is_disabled(primary, standby):
     back = Link(standby, "back").create(primary, "state")
     folder = standby.folder / "unsent"
     for how in ("--dry-run", "--yes"):
-        check_contains(back("failback", how, "--export", folder, code=1), "state would have to be deleted", "delete.topic.enable=false")
+        check_contains(
+            back("failback", how, "--export", folder, code=1),
+            "state would have to be deleted",
+            "delete.topic.enable=false",
+        )
         check_contains(Link(standby, "table")("delete", "--delete-mirrors", how, code=1), "delete.topic.enable=false")
     check_equal((values(standby, "state"), folder.exists()), (["1", "2"], False), "the records and the export")
     primary.run("topic", "delete", "state")
@@ -109,5 +129,8 @@ def nothing_is_deleted_where_that_is_disabled(primary, standby):
 
 
 if __name__ == "__main__":
-    with single_node("primary", log_retention_check_interval_ms=100) as first, single_node("standby", delete_topic_enable="false") as second:
+    with (
+        single_node("primary", log_retention_check_interval_ms=100) as first,
+        single_node("standby", delete_topic_enable="false") as second,
+    ):
         main(cases, first, second)

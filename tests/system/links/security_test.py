@@ -1,4 +1,5 @@
 """A link that logs in to its source with TLS and SCRAM, between nodes that enforce ACLs."""
+
 import pathlib
 
 import console_api
@@ -30,6 +31,7 @@ def allow(broker, user, *args):
 def a_wrong_login_or_file_fails_at_create(source, target, directory):
     def refusal(name):
         return Link(target, "wrong")("create", "--source", secured(source).address, "--source-config", name, code=1)
+
     write_login(directory / "wrong.properties", source, password="not-the-password")
     text = refusal("wrong.properties")
     check_contains(text.lower(), "authentication")
@@ -39,7 +41,10 @@ def a_wrong_login_or_file_fails_at_create(source, target, directory):
     outside = write_login(directory.parent / "outside.properties", source)
     for name in (outside, "../outside.properties"):
         check_contains(refusal(name), "outside link_config_directory")
-    check_contains(refusal(write_login(directory / "pinned.properties", source, f"bootstrap.servers={source.address}\n").name), "not among the bootstrap.servers")
+    check_contains(
+        refusal(write_login(directory / "pinned.properties", source, f"bootstrap.servers={source.address}\n").name),
+        "not among the bootstrap.servers",
+    )
     check_equal(target.run("link", "list").text, "", "the links")
 
 
@@ -50,7 +55,9 @@ def the_documented_permissions_are_enough(source, target, directory):
     source.commit("billing", "orders", 1)
     allow(source, "bob", "--topic", "orders", "--operation", "read")
     allow(source, "alice", "--topic", "*", "--operation", "read")
-    link = Link(target, "old").create(secured(source), "orders", "--source-config", write_login(directory / "old.properties", source).name)
+    link = Link(target, "old").create(
+        secured(source), "orders", "--source-config", write_login(directory / "old.properties", source).name
+    )
     link.until(lambda status: any("needs DescribeConfigs" in problem["message"] for problem in status["problems"]))
     check_contains(link("status"), "lacks Describe on the source cluster")
     allow(source, "alice", "--topic", "*", "--operation", "describe_configs")
@@ -76,7 +83,15 @@ def reading_needs_describe_and_changing_needs_alter(source, target, directory):
     check_contains(link(*create, code=1), "needs Alter on the cluster")
     Link(target, "guarded").create(source, "none")
     link("status", *login)
-    for action in (["pause"], ["alter", "--no-groups"], ["promote"], ["promote", "--dry-run"], ["failover", "--dry-run"], ["failover", "--yes"], ["delete"]):
+    for action in (
+        ["pause"],
+        ["alter", "--no-groups"],
+        ["promote"],
+        ["promote", "--dry-run"],
+        ["failover", "--dry-run"],
+        ["failover", "--yes"],
+        ["delete"],
+    ):
         check_contains(link(*action, *login, code=1), "needs Alter on the cluster")
     allow(target, "alice", "--cluster", "--operation", "alter")
     link("delete", *login)
@@ -85,5 +100,8 @@ def reading_needs_describe_and_changing_needs_alter(source, target, directory):
 if __name__ == "__main__":
     folder = pathlib.Path(process.workdir("link-configs"), "links")
     folder.mkdir()
-    with secure_node.SecureNode(**SECURED) as first, secure_node.SecureNode(**SECURED, link_config_directory=folder) as second:
+    with (
+        secure_node.SecureNode(**SECURED) as first,
+        secure_node.SecureNode(**SECURED, link_config_directory=folder) as second,
+    ):
         main(cases, first, second, folder)

@@ -1,4 +1,5 @@
 """The manual's steps after a disaster, as they are written. Only the paths of the Debian package are replaced."""
+
 import json
 import pathlib
 import shutil
@@ -21,15 +22,19 @@ SMALL = {"journal_file_bytes": '"32MiB"'}
 class Operator:
     def __init__(self, brokers):
         self.brokers = brokers
-        self.terminal = manual.Terminal(brokers.folder, f'troupe() {{ {node.BINARY} "$@"; }}; sudo() {{ "${{@:3}}"; }}; '
-                                                        f"export TROUPE_SERVER={brokers.address}")
+        self.terminal = manual.Terminal(
+            brokers.folder,
+            f'troupe() {{ {node.BINARY} "$@"; }}; sudo() {{ "${{@:3}}"; }}; export TROUPE_SERVER={brokers.address}',
+        )
 
     def steps(self, page, heading, member=None):
         """`member` takes the place of the node in the examples."""
         found = manual.commands(f"docs/{page}.md", heading)
         for command in found:
             line = command.line.replace("n1", member.name).replace("n4", member.name) if member else command.line
-            command.line = line.replace("/etc/troupe/troupe.toml", str(self.brokers.file)).replace("/var/lib/troupe", f"{self.brokers.folder}/lib")
+            command.line = line.replace("/etc/troupe/troupe.toml", str(self.brokers.file)).replace(
+                "/var/lib/troupe", f"{self.brokers.folder}/lib"
+            )
         return found
 
     def run(self, line):
@@ -41,12 +46,19 @@ class Operator:
     def await_status(self, accept, what):
         def is_accepted():
             shown = json.loads(self.run("troupe cluster status --json || true") or "null")
-            return shown and shown.get("quorum") and accept(sorted(one["node"] for one in shown["quorum"]["voters"]), shown)
+            return (
+                shown
+                and shown.get("quorum")
+                and accept(sorted(one["node"] for one in shown["quorum"]["voters"]), shown)
+            )
+
         process.wait_until(is_accepted, 60, what, step_s=0.2)
 
     def await_health(self, voters):
-        self.await_status(lambda found, shown: found == voters and shown["led"] and not shown["under_replicated"]["count"],
-                          f"the voters {voters} and replicas in sync")
+        self.await_status(
+            lambda found, shown: found == voters and shown["led"] and not shown["under_replicated"]["count"],
+            f"the voters {voters} and replicas in sync",
+        )
 
     def rejoin(self, member):
         check_equal(member.launch().process.wait(60), 1, f"exit code of the fenced node {member.name}")
@@ -76,7 +88,13 @@ class Operator:
 
 def packaged(nodes, **settings):
     folder = pathlib.Path(process.workdir("disaster"))
-    return cluster.Cluster(folder, nodes, SMALL | settings, data=[folder / f"lib/n{number}" for number in range(1, nodes + 1)], peers=nodes > 1)
+    return cluster.Cluster(
+        folder,
+        nodes,
+        SMALL | settings,
+        data=[folder / f"lib/n{number}" for number in range(1, nodes + 1)],
+        peers=nodes > 1,
+    )
 
 
 def wipe(member):
@@ -99,7 +117,11 @@ def restoring_from_the_object_store():
         operator.terminal.run(dry_run)
         for command in restores:
             check("The restore is complete" in operator.terminal.confirm(command), "no success")
-        check_equal([operator.values(topic) for topic in ("orders", "refunds", "orders-old")], [["0", "1", "2"]] * 3, "the records")
+        check_equal(
+            [operator.values(topic) for topic in ("orders", "refunds", "orders-old")],
+            [["0", "1", "2"]] * 3,
+            "the records",
+        )
         operator.run("troupe topic delete orders-old")
         brokers.produce_numbers("orders", [3])
         brokers.await_backup("orders")
@@ -118,11 +140,17 @@ def a_single_node_from_its_archive():
             operator.back_up()
             brokers.start()
             operator.run("echo lost | troupe produce orders")
-            check_equal(registry.register(f"lost-{lost_id}", avro_record(f"f{lost_id}")), lost_id, "the id after a plain restart")
+            check_equal(
+                registry.register(f"lost-{lost_id}", avro_record(f"f{lost_id}")),
+                lost_id,
+                "the id after a plain restart",
+            )
             operator.put_back()
             brokers.start()
             check_equal(operator.values("orders"), ["saved"], "the records")
-            check_equal(registry.register(f"next-{lost_id}", avro_record(f"g{lost_id}")), lost_id + 1_000_000, "the next id")
+            check_equal(
+                registry.register(f"next-{lost_id}", avro_record(f"g{lost_id}")), lost_id + 1_000_000, "the next id"
+            )
 
 
 @cases.case
@@ -130,8 +158,16 @@ def a_cluster_through_every_failure():
     with packaged(4) as brokers:
         operator, (n1, n2, n3, n4) = Operator(brokers), brokers.members
         for topic, replicas in (("orders", [2, 3]), ("kept", [1, 2, 3])):
-            check_equal(brokers.ask(lambda c, t=topic, r=replicas: c.reassign(brokers.create_topic(t, replicas=len(r)), 0, r)), 0, "reassign")
-            process.wait_until(lambda t=topic, r=replicas: [sorted(part) for part in brokers.partitions(t)[0][1:]] == [r, r], 30, "the move")
+            check_equal(
+                brokers.ask(lambda c, t=topic, r=replicas: c.reassign(brokers.create_topic(t, replicas=len(r)), 0, r)),
+                0,
+                "reassign",
+            )
+            process.wait_until(
+                lambda t=topic, r=replicas: [sorted(part) for part in brokers.partitions(t)[0][1:]] == [r, r],
+                30,
+                "the move",
+            )
             operator.run(f"echo a | troupe produce {topic}")
 
         wipe(n3)
@@ -142,7 +178,10 @@ def a_cluster_through_every_failure():
             process.pause(member.pid)  # so that none is fenced first
         for member in brokers.members:
             wipe(member) if member in (n2, n3) else member.kill()
-        check("orders/0" in operator.terminal.confirm(operator.steps("self-healing", "Recovering a lost majority")[0]), "the loss is not named")
+        check(
+            "orders/0" in operator.terminal.confirm(operator.steps("self-healing", "Recovering a lost majority")[0]),
+            "the loss is not named",
+        )
         n1.launch()
         operator.rejoin(n4)
         n2.launch()

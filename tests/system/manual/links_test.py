@@ -1,4 +1,6 @@
-"""Disaster recovery and failing back, with the commands of docs/cluster-links.md. Only the two addresses are replaced."""
+"""Disaster recovery and failing back, with the commands of docs/cluster-links.md. Only the two addresses are
+replaced."""
+
 import pathlib
 
 import linked
@@ -17,8 +19,10 @@ class Steps:
 
     def __init__(self, heading, terminal, primary, standby):
         self.terminal = terminal
-        self.lines = [command.line.replace("primary1:9092", primary.address).replace("standby1:9092", standby.address)
-                      for command in manual.commands("docs/cluster-links.md", heading)]
+        self.lines = [
+            command.line.replace("primary1:9092", primary.address).replace("standby1:9092", standby.address)
+            for command in manual.commands("docs/cluster-links.md", heading)
+        ]
 
     def through(self, words):
         """Runs them up to the next one with these words, and returns its output."""
@@ -34,7 +38,9 @@ def offsets(broker):
     found = {}
     for group in ("billing", "audit", "jobs"):
         described = broker.run("group", "describe", group, "--json").json
-        found[group] = {one["topic"]: one.get("committed_offset", one.get("start_offset")) for one in described["partitions"]}
+        found[group] = {
+            one["topic"]: one.get("committed_offset", one.get("start_offset")) for one in described["partitions"]
+        }
     return found
 
 
@@ -71,18 +77,39 @@ def a_failover_and_the_way_back(primary, standby):
 
     primary.start()
     listed = " ".join(back.through("--dry-run").split())
-    check_contains(listed, "orders 0 2 to 2 1 discarded", "audit orders 0 3 2", "jobs prices 0 2 1", "prices is deleted and copied again",
-         "Not copied from the source: users and passwords")
+    check_contains(
+        listed,
+        "orders 0 2 to 2 1 discarded",
+        "audit orders 0 3 2",
+        "jobs prices 0 2 1",
+        "prices is deleted and copied again",
+        "Not copied from the source: users and passwords",
+    )
     back.through("promote")
-    check_equal(offsets(primary), {"billing": {"orders": 4}, "audit": {"orders": 2, "prices": 1}, "jobs": {"orders": 2, "prices": 1}}, "the offsets")
-    check_equal([primary.registry.error("GET", f"/schemas/ids/{one}") for one in (first_schema, second_schema)], [0, 0], "the schemas")
+    check_equal(
+        offsets(primary),
+        {"billing": {"orders": 4}, "audit": {"orders": 2, "prices": 1}, "jobs": {"orders": 2, "prices": 1}},
+        "the offsets",
+    )
+    check_equal(
+        [primary.registry.error("GET", f"/schemas/ids/{one}") for one in (first_schema, second_schema)],
+        [0, 0],
+        "the schemas",
+    )
     check_contains(primary.log_text(), "to copy it again through link back, requested by User:ANONYMOUS at 127.0.0.1")
     back.through("status dr")
     check_equal(disaster.lines + back.lines, [], "the steps that are left")
     for broker in (primary, standby):
-        check_equal((values(broker, "orders"), values(broker, "prices")), (["a", "b", "c", "d", "unsent"], ["1", "1", "3"]), "the records")
+        check_equal(
+            (values(broker, "orders"), values(broker, "prices")),
+            (["a", "b", "c", "d", "unsent"], ["1", "1", "3"]),
+            "the records",
+        )
 
 
 if __name__ == "__main__":
-    with RegistryNode(process.workdir("primary"), **linked.SETTINGS) as first, RegistryNode(process.workdir("standby"), **linked.SETTINGS) as second:
+    with (
+        RegistryNode(process.workdir("primary"), **linked.SETTINGS) as first,
+        RegistryNode(process.workdir("standby"), **linked.SETTINGS) as second,
+    ):
         main(cases, first, second)

@@ -1,4 +1,5 @@
 """The commands of the README and of docs/concepts.md, as they are written."""
+
 import json
 import pathlib
 import re

@@ -1,4 +1,6 @@
-"""Checks docs/kafka-apis.md and docs/metrics.md against the code and a running cluster. With --write, rewrites their tables."""
+"""Checks docs/kafka-apis.md and docs/metrics.md against the code and a running cluster. With --write, rewrites their
+tables."""
+
 import dataclasses
 import difflib
 import re
@@ -76,8 +78,11 @@ def kafka_apis(brokers: MonitoredCluster) -> None:
     catalog = re.findall(r'api_info\{api_key::(\w+),\s*"(\w+)",\s*(\d+),\s*(\d+),', source("runtime/wire/catalog.cpp"))
     with brokers.members[0].connect() as connection:
         advertised = connection.api_versions()[1]
-    check_equal({keys[api]: int(high) for api, _, _, high in catalog}, {key: high for key, (_, high) in advertised.items()},
-                "the APIs and highest versions in catalog.cpp")
+    check_equal(
+        {keys[api]: int(high) for api, _, _, high in catalog},
+        {key: high for key, (_, high) in advertised.items()},
+        "the APIs and highest versions in catalog.cpp",
+    )
     rows = []
     for api, name, low, high in sorted(catalog, key=lambda row: keys[row[0]]):
         first = advertised[keys[api]][0]
@@ -87,7 +92,9 @@ def kafka_apis(brokers: MonitoredCluster) -> None:
 
 
 def add_metrics(text: str, found: dict[str, Metric]) -> None:
-    for name, meaning, kind, samples in re.findall(r"^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)\n((?:[^#].*\n)*)", text, re.M):
+    for name, meaning, kind, samples in re.findall(
+        r"^# HELP (\w+) (.*)\n# TYPE \w+ (\w+)\n((?:[^#].*\n)*)", text, re.M
+    ):
         metric = found.setdefault(name, Metric(kind, meaning, list(UNSAMPLED.get(name, []))))
         metric.is_sampled |= bool(samples) or name in UNSAMPLED
         for label in re.findall(r'[{,](\w+)="', samples):
@@ -101,7 +108,11 @@ def metrics_in_sources() -> set[str]:
 
 
 def section_of(name: str) -> str:
-    return next(title for title, prefixes in SECTIONS.items() if name.removeprefix("troupe_").startswith(tuple(prefixes.split(" "))))
+    return next(
+        title
+        for title, prefixes in SECTIONS.items()
+        if name.removeprefix("troupe_").startswith(tuple(prefixes.split(" ")))
+    )
 
 
 @cases.case
@@ -121,16 +132,24 @@ def metrics(brokers: MonitoredCluster) -> None:
         return not missing()
 
     admin = f"127.0.0.1:{process.free_port()}"
-    with SecureNode(admin_listener=admin, schema_registry_listener=f"127.0.0.1:{process.free_port()}") as one:  # what the cluster lacks
+    with SecureNode(
+        admin_listener=admin, schema_registry_listener=f"127.0.0.1:{process.free_port()}"
+    ) as one:  # what the cluster lacks
         scrape(one.admin_port)
     try:
         process.wait_until(is_complete, 30, "a sample of every metric", step_s=0.2)
     except process.DeadlineExceeded:
-        check(not missing(), f"no node reports {missing()}: make this test's cluster use them, or list their labels in UNSAMPLED")
+        check(
+            not missing(),
+            f"no node reports {missing()}: make this test's cluster use them, or list their labels in UNSAMPLED",
+        )
     sections = []
     for title in SECTIONS:
-        if rows := [[f"`{name}`", metric.kind, ", ".join(f"`{label}`" for label in metric.labels), metric.meaning]
-                    for name, metric in sorted(found.items()) if section_of(name) == title]:
+        if rows := [
+            [f"`{name}`", metric.kind, ", ".join(f"`{label}`" for label in metric.labels), metric.meaning]
+            for name, metric in sorted(found.items())
+            if section_of(name) == title
+        ]:
             sections.append(f"## {title}\n\n" + table(["Metric", "Type", "Labels", "Meaning"], rows))
     check_page("docs/metrics.md", "\n".join(sections))
 

@@ -1,4 +1,6 @@
-"""Applications that keep offsets and state themselves resume with exact results. Each emits a running count for every input record."""
+"""Applications that keep offsets and state themselves resume with exact results. Each emits a running count for every
+input record."""
+
 import collections
 import contextlib
 import pathlib
@@ -49,7 +51,9 @@ def running(command, folder):
         def read_alive():
             check(program.poll() is None, f"exit {program.returncode}: {log.read_text()[-4000:]}")
             return read()
+
         expect(read_alive, wanted, what)
+
     try:
         yield expect_alive
         program.stdin.close()
@@ -79,18 +83,32 @@ def move_application(kafka, name, command, link_options=()):
 
 @cases.case
 def streams_resumes_with_its_local_state(kafka):
-    move_application(kafka, "kept", lambda brokers, folder: [*java("StreamsCounts"), brokers.address, "kept", folder / "state"])
+    move_application(
+        kafka, "kept", lambda brokers, folder: [*java("StreamsCounts"), brokers.address, "kept", folder / "state"]
+    )
 
 
 @cases.case
 def streams_restores_its_state_from_mirrored_changelogs(kafka):
-    move_application(kafka, "restored", lambda brokers, folder: [*java("StreamsCounts"), brokers.address, "restored", folder / str(id(brokers))])
+    move_application(
+        kafka,
+        "restored",
+        lambda brokers, folder: [*java("StreamsCounts"), brokers.address, "restored", folder / str(id(brokers))],
+    )
 
 
 def flink(name, snapshot):
     def command(brokers, folder):
         saved = folder / "output"
-        return [*java("FlinkCounts", "flink"), brokers.address, name, snapshot, folder, *(saved.read_text().split() if saved.exists() else [])]
+        return [
+            *java("FlinkCounts", "flink"),
+            brokers.address,
+            name,
+            snapshot,
+            folder,
+            *(saved.read_text().split() if saved.exists() else []),
+        ]
+
     return command
 
 
@@ -108,13 +126,17 @@ def flink_resumes_from_a_checkpoint(kafka):
 def spark_resumes_from_a_checkpoint(kafka):
     def totals(brokers):
         spark = java("SparkCounts", "spark", "-Xmx768m", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED")
-        return sorted(word for word in output_of(*spark, brokers.address, "spark-in", folder) if word.startswith("total:"))
+        return sorted(
+            word for word in output_of(*spark, brokers.address, "spark-in", folder) if word.startswith("total:")
+        )
 
     folder = process.workdir("spark")
     create_topics(kafka, "spark")
     feed(kafka, "spark")
     check_equal(totals(kafka), [f"total:{word}=100" for word in WORDS], "totals on Kafka")
-    kafka.run("topic", "delete-records", "spark-in", "--before", 100)  # so that only the checkpoint can give the right totals
+    kafka.run(
+        "topic", "delete-records", "spark-in", "--before", 100
+    )  # so that only the checkpoint can give the right totals
     feed(kafka, "spark")
     with Destination() as target:
         target.link(kafka, "spark-in", "--no-groups")("promote")

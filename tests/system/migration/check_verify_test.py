@@ -1,4 +1,5 @@
 """`troupe link check` and `troupe link verify` between two Troupe nodes."""
+
 import shutil
 
 import node
@@ -22,7 +23,9 @@ def check_reports_what_will_not_carry_over():
         source.create_topic("tuned", 2, {"flush.ms": "5", "max.message.bytes": "200000000"})
         write(source, "plain", numbered(0, 100))
         code, report = report_of(target, "link", "check", "--source", source.address, "--topics", "plain")
-        check_equal((code, report["is_ready"], report["topics"], report["findings"]), (0, True, ["plain"], []), "a clean source")
+        check_equal(
+            (code, report["is_ready"], report["topics"], report["findings"]), (0, True, ["plain"], []), "a clean source"
+        )
         check(report["bytes"] > 0, f"the size: {report}")
 
         for topic in ("taken", "look_alike"):
@@ -33,18 +36,44 @@ def check_reports_what_will_not_carry_over():
         source.run("user", "create", "alice", "--generate")
         source.run("quota", "set", "--user", "alice", "producer_byte_rate=1000000")
         source.run("acl", "add", "--user", "alice", "--operation", "read", "--topic", "plain")
-        check_equal(sorted(findings(target, "--source", source.address, "--topics", ".*,orders*")), [
-            ("error", "conflict", "taken"), ("error", "mirror", "look.alike"), ("warning", "acl", ""), ("warning", "acl", "User:alice"),
-            ("warning", "config", "tuned"), ("warning", "group", "billing"), ("warning", "message_size", "tuned"),
-            ("warning", "open_transaction", "open"), ("warning", "quota", "user=alice"), ("warning", "selection", ""),
-            ("warning", "user", "alice")], "findings")
+        check_equal(
+            sorted(findings(target, "--source", source.address, "--topics", ".*,orders*")),
+            [
+                ("error", "conflict", "taken"),
+                ("error", "mirror", "look.alike"),
+                ("warning", "acl", ""),
+                ("warning", "acl", "User:alice"),
+                ("warning", "config", "tuned"),
+                ("warning", "group", "billing"),
+                ("warning", "message_size", "tuned"),
+                ("warning", "open_transaction", "open"),
+                ("warning", "quota", "user=alice"),
+                ("warning", "selection", ""),
+                ("warning", "user", "alice"),
+            ],
+            "findings",
+        )
         found = findings(target, "--source", source.address, "--topics", "plain", "--replicas", 3, "--acls", "User:a.*")
         check(("error", "brokers", "plain") in found and ("warning", "acl", "User:alice") not in found, str(found))
-        check_contains(target.run("link", "check", "--source", source.address, code=1).text, "error: taken: this cluster has a topic of that name already")
+        check_contains(
+            target.run("link", "check", "--source", source.address, code=1).text,
+            "error: taken: this cluster has a topic of that name already",
+        )
         check_contains(target.run("link", "check", "--source", target.address, code=1).text, "same cluster")
-        check_contains(target.run("link", "check", "--source", f"127.0.0.1:{process.free_port()}", code=1).text, "at the source")
-        check_contains(target.run("link", "check", "--source", source.address, "--source-config", "missing.properties", code=2).text, "missing.properties")
-        check_equal(sorted(name for name in target.ask(lambda c: c.metadata())[1] if name[0] != "_"), ["look_alike", "taken"], "nothing was created")
+        check_contains(
+            target.run("link", "check", "--source", f"127.0.0.1:{process.free_port()}", code=1).text, "at the source"
+        )
+        check_contains(
+            target.run(
+                "link", "check", "--source", source.address, "--source-config", "missing.properties", code=2
+            ).text,
+            "missing.properties",
+        )
+        check_equal(
+            sorted(name for name in target.ask(lambda c: c.metadata())[1] if name[0] != "_"),
+            ["look_alike", "taken"],
+            "nothing was created",
+        )
 
 
 @cases.case
@@ -61,9 +90,20 @@ def verify_names_the_first_difference():
         write(source.start(), "orders", numbered(10_000, 10_010))
         link = target.link(source, ".*")
         code, report = report_of(target, "link", "verify", "old")
-        check_equal((code, report["is_equal"], report["groups"], [(topic["name"], topic["records"]) for topic in report["topics"]]),
-                    (0, True, 1, [("orders", 10_010), ("payments", 3)]), "equal clusters")
-        check("No difference in 1 topic and 1 group, in a sample" in link("verify", "--sample", "--topics", "orders"), "a sample")
+        check_equal(
+            (
+                code,
+                report["is_equal"],
+                report["groups"],
+                [(topic["name"], topic["records"]) for topic in report["topics"]],
+            ),
+            (0, True, 1, [("orders", 10_010), ("payments", 3)]),
+            "equal clusters",
+        )
+        check(
+            "No difference in 1 topic and 1 group, in a sample" in link("verify", "--sample", "--topics", "orders"),
+            "a sample",
+        )
 
         link("pause")
         source.kill()
@@ -73,7 +113,11 @@ def verify_names_the_first_difference():
         source.run("topic", "alter", "payments", "--partitions", 2)
         source.create_topic("later")
         for options in ((), ("--sample",)):
-            check_equal(differences(*options), [("partitions", "payments", None), ("topic", "later", None), ("record", "orders", 10_000)], "differences")
+            check_equal(
+                differences(*options),
+                [("partitions", "payments", None), ("topic", "later", None), ("record", "orders", 10_000)],
+                "differences",
+            )
         check_contains(target.run("link", "verify", "old", code=1).text, "orders-0, offset 10000: the values differ")
         check_contains(target.run("link", "verify", "other", code=1).text, "no cluster link")
         check_contains(target.run("link", "verify", "old", "--source", target.address, code=1).text, "leads to cluster")
@@ -88,14 +132,23 @@ def verify_finds_configs_and_offsets_that_are_not_copied():
         expect(lambda: target.committed("billing", "orders"), 5, "the group's offset")
         # From here on the link reads an idle copy of the source, and the command reads the original.
         source.stop()
-        with node.Node(process.workdir("copy"), port=source.port, settings=source.settings,
-                       data=shutil.copytree(source.data, source.folder / "copy")):
+        with node.Node(
+            process.workdir("copy"),
+            port=source.port,
+            settings=source.settings,
+            data=shutil.copytree(source.data, source.folder / "copy"),
+        ):
             source.port = process.free_port()
             source.start().run("topic", "alter", "orders", "-o", "retention.ms=5000000")
             source.commit("billing", "orders", 8)
-            check_equal([one["message"] for one in link.differences("--source", source.address)],
-                        ["retention.ms is 5000000 at the source, but 604800000 at the mirror", "the offset is 8 at the source, but 5 at the mirror"],
-                        "differences")
+            check_equal(
+                [one["message"] for one in link.differences("--source", source.address)],
+                [
+                    "retention.ms is 5000000 at the source, but 604800000 at the mirror",
+                    "the offset is 8 at the source, but 5 at the mirror",
+                ],
+                "differences",
+            )
 
 
 main(cases)

@@ -1,4 +1,5 @@
 """Groups move without a gap or a repeat."""
+
 import functools
 import struct
 
@@ -16,8 +17,16 @@ cases = Cases("groups")
 
 
 def read_with_librdkafka(protocol, brokers, group, topic, count):
-    consumer = confluent_kafka.Consumer({"bootstrap.servers": brokers.address, "group.id": group, "group.protocol": protocol,
-                                         "auto.offset.reset": "earliest", "enable.auto.commit": False, "fetch.wait.max.ms": 20})
+    consumer = confluent_kafka.Consumer(
+        {
+            "bootstrap.servers": brokers.address,
+            "group.id": group,
+            "group.protocol": protocol,
+            "auto.offset.reset": "earliest",
+            "enable.auto.commit": False,
+            "fetch.wait.max.ms": 20,
+        }
+    )
     consumer.subscribe([topic])
     messages = consumer.consume(count, PATIENCE_S)
     consumer.commit(asynchronous=False)
@@ -32,7 +41,11 @@ def read_with_java(protocol, brokers, group, topic, count):
 @functools.cache
 def franz_go():
     binary = packages.CACHE / "go/franz"
-    done = process.run(["go", "build", "-buildvcs=false", "-o", binary, "./franz"], 900, cwd=node.ROOT / "tests/system/clients/outside/go")
+    done = process.run(
+        ["go", "build", "-buildvcs=false", "-o", binary, "./franz"],
+        900,
+        cwd=node.ROOT / "tests/system/clients/outside/go",
+    )
     check(done.returncode == 0, done.stderr.decode()[-1500:])
     return binary
 
@@ -41,15 +54,27 @@ def read_with_franz_go(brokers, group, topic, count):
     return output_of(franz_go(), brokers.address, group, topic, count)
 
 
-READERS = {"franz-go": read_with_franz_go, **{f"{name}-{protocol}": functools.partial(read, protocol) for protocol in ("classic", "consumer")
-                                              for name, read in (("java", read_with_java), ("librdkafka", read_with_librdkafka))}}
+READERS = {
+    "franz-go": read_with_franz_go,
+    **{
+        f"{name}-{protocol}": functools.partial(read, protocol)
+        for protocol in ("classic", "consumer")
+        for name, read in (("java", read_with_java), ("librdkafka", read_with_librdkafka))
+    },
+}
 
 
 def move_groups(kafka, target, topic, prepare):
-    """Each group reads at the source, then from the mirror, and then across the promotion. Each stops inside a batch."""
+    """Each group reads at the source, then from the mirror, and then across the promotion. Each stops inside a
+    batch."""
+
     def read(brokers, first, end):
         for name, reader in READERS.items():
-            check_equal(reader(brokers, f"{topic}-{name}", topic, end - first), [f"v{i}" for i in range(first, end)], f"what {name} reads")
+            check_equal(
+                reader(brokers, f"{topic}-{name}", topic, end - first),
+                [f"v{i}" for i in range(first, end)],
+                f"what {name} reads",
+            )
 
     write(kafka, topic, numbered(0, 100))
     link = target.link(kafka, topic)
@@ -77,7 +102,11 @@ def groups_move_from_a_source_with_lower_epochs(kafka):
         while leader_epoch(target, "lower") < leader_epoch(kafka, "lower") + 2:
             member.stop()
             member.start()
-            expect(lambda: target.led_by_somebody("lower", 1) and bounds(target, "lower"), (0, 100), "the mirror after a restart")
+            expect(
+                lambda: target.led_by_somebody("lower", 1) and bounds(target, "lower"),
+                (0, 100),
+                "the mirror after a restart",
+            )
 
     with Destination() as target:
         move_groups(kafka, target, kafka.create_topic("lower"), raise_epoch)
@@ -88,13 +117,26 @@ def offsets_follow_resets_until_the_group_has_moved(kafka):
     def metadata():
         """From OffsetFetch 5, because confluent-kafka reads past the end of the metadata."""
         with target.members[0].connect() as connection:
-            reader = connection.call(9, 5, wire.string("follows") + struct.pack(">i", 1) + wire.string("resets") + struct.pack(">ii", 1, 0))
+            reader = connection.call(
+                9, 5, wire.string("follows") + struct.pack(">i", 1) + wire.string("resets") + struct.pack(">ii", 1, 0)
+            )
         reader.number("i")
 
         def partition():
-            _, offset, epoch, text, _ = reader.number("i"), reader.number("q"), reader.number("i"), reader.string(), reader.number("h")
+            _, offset, epoch, text, _ = (
+                reader.number("i"),
+                reader.number("q"),
+                reader.number("i"),
+                reader.string(),
+                reader.number("h"),
+            )
             return offset, text, epoch
-        return [found for _, partitions in reader.array(lambda: (reader.string(), reader.array(partition))) for found in partitions]
+
+        return [
+            found
+            for _, partitions in reader.array(lambda: (reader.string(), reader.array(partition)))
+            for found in partitions
+        ]
 
     write(kafka, kafka.create_topic("resets"), numbered(0, 100))
     with Destination() as target:
@@ -115,9 +157,15 @@ def a_share_group_resumes_at_its_start_offset(kafka):
     write(kafka, kafka.create_topic("jobs"), numbered(0, 60))
     with kafka.connect() as connection:
         share_wire.configure(connection, "workers", {"share.auto.offset.reset": "earliest"})
-    check_equal(read_with_java("share", kafka, "workers", "jobs", 60), [f"v{i}" for i in range(60)], "jobs at the source")
+    check_equal(
+        read_with_java("share", kafka, "workers", "jobs", 60), [f"v{i}" for i in range(60)], "jobs at the source"
+    )
     write(kafka, "jobs", numbered(60, 70))
-    check_equal(read_with_java("share", kafka, "workers", "jobs", 10), [f"v{i}" for i in range(60, 70)], "further jobs at the source")
+    check_equal(
+        read_with_java("share", kafka, "workers", "jobs", 10),
+        [f"v{i}" for i in range(60, 70)],
+        "further jobs at the source",
+    )
     write(kafka, "jobs", numbered(70, 100))
     with kafka.connect() as connection:
         start = share_wire.offsets(connection, "workers")[1][0][0]  # Kafka's may be one acknowledgement behind
@@ -127,4 +175,8 @@ def a_share_group_resumes_at_its_start_offset(kafka):
         link.catch_up("--group", "workers")
         check_equal(link.differences(), [], "what `link verify` finds")
         link("promote")
-        check_equal(read_with_java("share", target, "workers", "jobs", 100 - start), [f"v{i}" for i in range(start, 100)], "jobs after the move")
+        check_equal(
+            read_with_java("share", target, "workers", "jobs", 100 - start),
+            [f"v{i}" for i in range(start, 100)],
+            "jobs after the move",
+        )

@@ -1,4 +1,5 @@
 """Runs the commands of docs/migrating.md."""
+
 import dataclasses
 import pathlib
 
@@ -9,7 +10,8 @@ from report import check, check_equal
 
 
 def follow(source, secure_address, add_user):
-    """`source.address` needs no login. `add_user(name)` returns the client properties of a new user; `admin` is a super user."""
+    """`source.address` needs no login. `add_user(name)` returns the client properties of a new user; `admin` is a super
+    user."""
     for topic in ("orders", "orders-eu", "unrelated"):
         write(source, source.create_topic(topic), numbered(0, 100))
     source.commit("billing", "orders", 60)

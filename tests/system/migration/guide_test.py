@@ -1,4 +1,5 @@
 """docs/migrating.md with Troupe as the source. `make migration` follows it with Kafka."""
+
 import guide
 import secure_node
 from linking import SMALL

@@ -1,4 +1,6 @@
-"""What the tests of a migration share: a destination cluster, its `troupe link` commands, and kcat as the independent judge."""
+"""What the tests of a migration share: a destination cluster, its `troupe link` commands, and kcat as the independent
+judge."""
+
 import pathlib
 import struct
 
@@ -8,7 +10,11 @@ import process
 import wire
 from report import check, check_equal, expect
 
-SMALL = {"offsets_topic_num_partitions": 1, "transaction_state_log_num_partitions": 1, "group_initial_rebalance_delay_ms": 0}
+SMALL = {
+    "offsets_topic_num_partitions": 1,
+    "transaction_state_log_num_partitions": 1,
+    "group_initial_rebalance_delay_ms": 0,
+}
 LEVELS = ("read_uncommitted", "read_committed")
 PATIENCE_S = 90
 
@@ -35,7 +41,9 @@ def numbered(first, end, prefix="v"):
 
 def records(brokers, topic, level="read_uncommitted"):
     """Every record with its partition, offset, timestamp and its type, key, value and headers."""
-    done = brokers.kcat("-C", "-t", topic, "-e", "-J", "-X", f"isolation.level={level}", "-Xcheck.crcs=true", "-Xfetch.wait.max.ms=20")
+    done = brokers.kcat(
+        "-C", "-t", topic, "-e", "-J", "-X", f"isolation.level={level}", "-Xcheck.crcs=true", "-Xfetch.wait.max.ms=20"
+    )
     found = [{**row, "broker": None} for row in done.rows]
     return sorted(found, key=lambda record: record["partition"])
 
@@ -65,7 +73,9 @@ def bounds(brokers, topic, partition=0):
 def leader_epoch(brokers, topic):
     """Of partition 0, from ListOffsets."""
     with brokers.connect_leader(topic) as connection:
-        response = connection.call(2, 4, struct.pack(">ibi", -1, 0, 1) + wire.string(topic) + struct.pack(">iiiq", 1, 0, -1, -1))
+        response = connection.call(
+            2, 4, struct.pack(">ibi", -1, 0, 1) + wire.string(topic) + struct.pack(">iiiq", 1, 0, -1, -1)
+        )
     return struct.unpack(">i", response.data[-4:])[0]
 
 
@@ -82,17 +92,33 @@ class Destination(cluster.Cluster):
 
     def link(self, source, topics, *options, name="old"):
         """Creates a link and waits until it has caught up. `source` is a cluster or an address."""
-        self.run("link", "create", name, "--source", getattr(source, "address", source), "--topics", topics, "--sync-interval", "200ms", *options)
+        self.run(
+            "link",
+            "create",
+            name,
+            "--source",
+            getattr(source, "address", source),
+            "--topics",
+            topics,
+            "--sync-interval",
+            "200ms",
+            *options,
+        )
         return Link(self, name).catch_up()
 
     def committed(self, group, topic):
-        answers = [self.ask(lambda connection: connection.committed_offset(group, topic, 0), of=[member]) for member in self.alive()]
+        answers = [
+            self.ask(lambda connection: connection.committed_offset(group, topic, 0), of=[member])
+            for member in self.alive()
+        ]
         return max(answer[1] for answer in answers if answer)
 
 
 class Link(linked.Link):
     def topic(self, name):
-        return next((topic for topic in self.status()["topics"] if topic["name"] == name), {"state": None, "partitions": [{}]})
+        return next(
+            (topic for topic in self.status()["topics"] if topic["name"] == name), {"state": None, "partitions": [{}]}
+        )
 
     def await_fault(self, topic, fault):
         """Returns the messages of the link's problems."""

@@ -1,4 +1,5 @@
 """`make migration`: cluster links from Apache Kafka. Arguments are parts of the names of cases."""
+
 import os
 import sys
 

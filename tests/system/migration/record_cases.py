@@ -1,4 +1,5 @@
 """Mirrors have the source's records at the source's offsets."""
+
 import time
 
 import confluent_kafka
@@ -13,8 +14,15 @@ COMPACTED = {"cleanup.policy": "compact", "segment.ms": "100", "min.cleanable.di
 
 
 def transactor(brokers, name, **settings):
-    producer = confluent_kafka.Producer({"bootstrap.servers": brokers.address, "transactional.id": name, "transaction.timeout.ms": 600_000,
-                                         "log_level": 0, **settings})
+    producer = confluent_kafka.Producer(
+        {
+            "bootstrap.servers": brokers.address,
+            "transactional.id": name,
+            "transaction.timeout.ms": 600_000,
+            "log_level": 0,
+            **settings,
+        }
+    )
     producer.init_transactions(PATIENCE_S)
     return producer
 
@@ -30,20 +38,37 @@ def transact(producer, topic, lines, commits):
 
 
 def write_varied(source, topic, first):
-    """Into two partitions: each codec, null and empty keys and values, repeated and null headers, and unordered timestamps."""
+    """Into two partitions: each codec, null and empty keys and values, repeated and null headers, and unordered
+    timestamps."""
     now_ms = int(time.time() * 1000)
     for codec in CODECS:
-        producer = confluent_kafka.Producer({"bootstrap.servers": source.address, "compression.type": codec, "enable.idempotence": True, "linger.ms": 200})
+        producer = confluent_kafka.Producer(
+            {
+                "bootstrap.servers": source.address,
+                "compression.type": codec,
+                "enable.idempotence": True,
+                "linger.ms": 200,
+            }
+        )
         for i in range(first, first + 100):
-            producer.produce(topic, partition=i % 2, key=(None, "", f"k{i}")[i % 3], value=(None, "", f"{codec}-{i}-" * 50, "é")[i % 4 or i % 3],
-                             timestamp=now_ms - i * 7919 % 1000, headers=[("h", "1"), ("h", None), ("codec", codec)][:i % 4])
+            producer.produce(
+                topic,
+                partition=i % 2,
+                key=(None, "", f"k{i}")[i % 3],
+                value=(None, "", f"{codec}-{i}-" * 50, "é")[i % 4 or i % 3],
+                timestamp=now_ms - i * 7919 % 1000,
+                headers=[("h", "1"), ("h", None), ("codec", codec)][: i % 4],
+            )
         check_equal(producer.flush(PATIENCE_S), 0, "unsent records")
 
 
 def write_interleaved(source, topic):
     """30 committed, 20 aborted and 5 plain records. A commit and an abort lie inside another producer's transaction."""
     before = len(values(source, topic))
-    outer, inner = transactor(source, f"{topic}-outer", **{"compression.type": "zstd"}), transactor(source, f"{topic}-inner")
+    outer, inner = (
+        transactor(source, f"{topic}-outer", **{"compression.type": "zstd"}),
+        transactor(source, f"{topic}-inner"),
+    )
     for commits in (False, True):
         transact(outer, topic, numbered(0, 10, f"outer-{commits}"), None)
         transact(inner, topic, numbered(10, 20, f"inner-{commits}"), not commits)
@@ -55,16 +80,20 @@ def write_interleaved(source, topic):
 
 def compact(source, topic, is_done):
     """Compacts a topic of Kafka until `is_done(records)`, and then stops its compaction."""
+
     def roll():
         write(source, topic, ["roll:x"])
         return is_done(records(source, topic))
+
     source.run("topic", "alter", topic, "-o", "min.compaction.lag.ms=0")
     expect(roll, True, f"compaction of {topic}")
     source.run("topic", "alter", topic, "-o", "min.compaction.lag.ms=86400000")
 
 
 def every_kind_of_record(source, prefix, nodes):
-    varied, stamped, aborts, compacted = topics = [f"{prefix}-{name}" for name in ("varied", "stamped", "aborts", "compacted")]
+    varied, stamped, aborts, compacted = topics = [
+        f"{prefix}-{name}" for name in ("varied", "stamped", "aborts", "compacted")
+    ]
     source.create_topic(varied, 2, {"retention.ms": "123456789"})
     source.create_topic(stamped, 1, {"message.timestamp.type": "LogAppendTime", "compression.type": "gzip"})
     source.create_topic(aborts)
@@ -90,7 +119,9 @@ def every_kind_of_record(source, prefix, nodes):
             expect(lambda topic=topic: bounds(target, topic), bounds(source, topic), f"the offsets of {topic}")
         with target.connect_leader(varied) as here, source.connect() as there:
             copied, original = (connection.fetch_all(varied, 0, 17) for connection in (here, there))
-        check_equal([batch.raw[61:] for batch in copied], [batch.raw[61:] for batch in original], "the compressed records")
+        check_equal(
+            [batch.raw[61:] for batch in copied], [batch.raw[61:] for batch in original], "the compressed records"
+        )
         check_equal({batch.attributes & 7 for batch in copied}, set(range(5)), "codecs")
         check("123456789" in target.run("topic", "describe", varied).text, "retention.ms is copied")
         expect(lambda: target.committed(f"{prefix}-group", stamped), 20, "the group's offset")
@@ -124,7 +155,11 @@ def kafka_2_8_is_a_source_except_for_old_message_formats(_):
 @cases.case
 def kafka_2_7_is_refused(_):
     with kafka_sources.old_kafka("2.7") as source, Destination() as target:
-        check_equal(list(findings(target, "--source", source.address)), [("error", "source_version", "")], "what `link check` finds")
+        check_equal(
+            list(findings(target, "--source", source.address)),
+            [("error", "source_version", "")],
+            "what `link check` finds",
+        )
         check_contains(target.run("link", "create", "old", "--source", source.address, code=1).text, "2.8")
 
 
@@ -138,7 +173,10 @@ def a_failover_inside_a_transaction_aborts_it(kafka):
     with Destination(3) as target:
         link = target.link(kafka, "half")
         check_equal(check_same_records(kafka, target, "half"), (3, 1), "records while the transaction is open")
-        check(("warning", "open_transaction", "half") in findings(target, "--source", kafka.address, "--topics", "half"), "`link check` reports it")
+        check(
+            ("warning", "open_transaction", "half") in findings(target, "--source", kafka.address, "--topics", "half"),
+            "`link check` reports it",
+        )
         check_contains(target.run("link", "promote", "old", "--give-up", "3s", code=1).text, "transaction")
         link("failover", "--yes")
         transact(transactor(target, "half"), "half", ["d:new"], True)
@@ -158,7 +196,9 @@ def a_new_producer_with_an_id_of_the_source_is_no_duplicate(kafka):
         def send(brokers, topic, value):
             with brokers.connect_leader(topic) as connection:
                 connection.await_leadership(topic, 0)
-                return connection.produce(topic, 0, wire.batch([value], first_time=int(time.time() * 1000), producer=producer))
+                return connection.produce(
+                    topic, 0, wire.batch([value], first_time=int(time.time() * 1000), producer=producer)
+                )
 
         for topic in topics:
             check_equal(send(kafka, kafka.create_topic(topic), b"old"), (0, 0), "the batch at the source")

@@ -1,4 +1,5 @@
 """Logins at the source, the link's permissions there, and ACLs."""
+
 import json
 
 import guide
@@ -12,7 +13,19 @@ cases = Cases("security")
 
 def permit_link(kafka, user, prefix):
     """The permissions that the manual names."""
-    kafka.run("acl", "add", "--user", user, "--prefixed", "--topic", prefix, "--operation", "read", "--operation", "describe-configs")
+    kafka.run(
+        "acl",
+        "add",
+        "--user",
+        user,
+        "--prefixed",
+        "--topic",
+        prefix,
+        "--operation",
+        "read",
+        "--operation",
+        "describe-configs",
+    )
     kafka.run("acl", "add", "--user", user, "--group", "*", "--cluster", "--operation", "describe")
 
 
@@ -20,25 +33,40 @@ def permit_link(kafka, user, prefix):
 def every_login_works_and_a_wrong_one_fails_at_create(kafka):
     kafka.add_user("link")
     permit_link(kafka, "link", "login-")
-    oauth = {**kafka.login("link", "OAUTHBEARER"), "sasl.oauthbearer.token.endpoint.url": kafka.provider.url,
-             "sasl.jaas.config": f'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId="link" '
-                                 f'clientSecret="{identity_provider.SECRET}";'}
-    logins = {"scram-256": kafka.login("link", "SCRAM-SHA-256", "SASL_PLAINTEXT"), "scram-512": kafka.login("link"),
-              "plain": kafka.login("link", "PLAIN"), "oauth": oauth,
-              "certificate": {"security.protocol": "SSL", "ssl.ca.location": kafka.authority.file, "ssl.keystore.type": "PEM",
-                              "ssl.keystore.location": kafka.authority.issue("link")}}
+    oauth = {
+        **kafka.login("link", "OAUTHBEARER"),
+        "sasl.oauthbearer.token.endpoint.url": kafka.provider.url,
+        "sasl.jaas.config": f'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required clientId="link" '
+        f'clientSecret="{identity_provider.SECRET}";',
+    }
+    logins = {
+        "scram-256": kafka.login("link", "SCRAM-SHA-256", "SASL_PLAINTEXT"),
+        "scram-512": kafka.login("link"),
+        "plain": kafka.login("link", "PLAIN"),
+        "oauth": oauth,
+        "certificate": {
+            "security.protocol": "SSL",
+            "ssl.ca.location": kafka.authority.file,
+            "ssl.keystore.type": "PEM",
+            "ssl.keystore.location": kafka.authority.issue("link"),
+        },
+    }
     with Destination() as target:
         links = {}
         for name, login in logins.items():
             write(kafka, kafka.create_topic(f"login-{name}"), numbered(0, 10))
             kafka.commit(f"login-{name}", f"login-{name}", 4)
             file = target.login_file(name, login)
-            links[name] = target.link(kafka.secure[login["security.protocol"]], f"login-{name}", "--source-config", file, name=name)
+            links[name] = target.link(
+                kafka.secure[login["security.protocol"]], f"login-{name}", "--source-config", file, name=name
+            )
         for name, link in links.items():  # meanwhile Kafka has demanded a new login on each connection
             write(kafka, f"login-{name}", numbered(10, 20))
             link.catch_up("--group", f"login-{name}")
             check_equal(check_same_records(kafka, target, f"login-{name}"), (20, 20), f"records with {name}")
-            check_equal(link.differences("--source-config", target.folder / name), [], f"what `link verify` finds with {name}")
+            check_equal(
+                link.differences("--source-config", target.folder / name), [], f"what `link verify` finds with {name}"
+            )
         untrusting = {key: value for key, value in logins["plain"].items() if not key.startswith("ssl.")}
         for cause, login in (("uthentication", kafka.login("link", password="wrong")), ("certificate", untrusting)):
             source = ("--source", kafka.secure["SASL_SSL"], "--source-config", target.login_file("wrong", login))
@@ -50,14 +78,33 @@ def every_login_works_and_a_wrong_one_fails_at_create(kafka):
 def check_names_missing_permissions_users_and_quotas(kafka):
     for topic in ("denied-read", "denied-configs", "denied-all"):
         kafka.create_topic(topic)
-    kafka.run("acl", "add", "--user", "weak", "--topic", "denied-read", "--operation", "describe", "--operation", "describe-configs")
+    kafka.run(
+        "acl",
+        "add",
+        "--user",
+        "weak",
+        "--topic",
+        "denied-read",
+        "--operation",
+        "describe",
+        "--operation",
+        "describe-configs",
+    )
     kafka.run("acl", "add", "--user", "weak", "--topic", "denied-configs", "--operation", "read")
     kafka.run("quota", "set", "--user", "weak", "producer_byte_rate=1000000")
     with Destination() as target:
-        source = ("--source", kafka.secure["SASL_SSL"], "--source-config", target.login_file("weak", kafka.add_user("weak")))
+        source = (
+            "--source",
+            kafka.secure["SASL_SSL"],
+            "--source-config",
+            target.login_file("weak", kafka.add_user("weak")),
+        )
         found = findings(target, *source, "--topics", "denied-read,denied-configs,denied-all")
-        check_equal(sorted(subject for severity, kind, subject in found if (severity, kind) == ("error", "permission")),
-                    ["denied-all", "denied-configs", "denied-read"], f"topics that the link cannot copy, of {found}")
+        check_equal(
+            sorted(subject for severity, kind, subject in found if (severity, kind) == ("error", "permission")),
+            ["denied-all", "denied-configs", "denied-read"],
+            f"topics that the link cannot copy, of {found}",
+        )
         check(("warning", "permission", "") in found, f"the cluster cannot be described: {found}")
         found = findings(target, "--source", kafka.address, "--topics", "denied-.*")
         for kind in ("user", "quota", "acl"):
@@ -83,7 +130,11 @@ def selected_acls_follow_the_source(kafka):
         target.link(kafka, "guarded", "--acls", "User:app-.*")
         expect(lambda: acls(target), sorted(selected + own), "the copied ACLs")
         kafka.run("acl", "remove", *reader)
-        expect(lambda: acls(target), sorted([acl for acl in selected if "app-reader" not in acl] + own), "the ACLs after a removal at the source")
+        expect(
+            lambda: acls(target),
+            sorted([acl for acl in selected if "app-reader" not in acl] + own),
+            "the ACLs after a removal at the source",
+        )
 
 
 @cases.case

@@ -1,4 +1,5 @@
 """Trouble at the source stops a mirror visibly, and never changes it silently."""
+
 import shutil
 
 import process
@@ -31,14 +32,24 @@ def an_unclean_election_fails_the_partition_until_it_is_repaired(kafka):
         third.stop()
         write(kafka, "unclean", numbered(100, 120, "lost"))
         link.catch_up()
-        check_equal(check_same_records(kafka, target, "unclean"), (120, 120), "records after a clean change of the leader")
+        check_equal(
+            check_same_records(kafka, target, "unclean"), (120, 120), "records after a clean change of the leader"
+        )
         second.stop()
         third.start()
         expect(leader, 3, "the unclean leader")
         write(kafka, "unclean", numbered(100, 130, "new"))
         check("100" in link.await_fault("unclean", "diverged"), link.problems())
-        check_equal(values(target, "unclean")[99:], ["v99", *(f"lost{i}" for i in range(100, 120))], "the mirror keeps its records")
-        check_equal([(one["kind"], one["offset"]) for one in link.differences() if one["kind"] == "record"], [("record", 100)], "what `link verify` finds")
+        check_equal(
+            values(target, "unclean")[99:],
+            ["v99", *(f"lost{i}" for i in range(100, 120))],
+            "the mirror keeps its records",
+        )
+        check_equal(
+            [(one["kind"], one["offset"]) for one in link.differences() if one["kind"] == "record"],
+            [("record", 100)],
+            "what `link verify` finds",
+        )
         check_equal(repair(link, kafka, "unclean"), 130, "records after the repair")
         kafka.run("topic", "delete", "unclean")
         third.stop()
@@ -108,7 +119,11 @@ def a_deleted_or_recreated_topic_fails_and_keeps_its_data(kafka):
         kafka.run("topic", "delete", "recreated")
         expect(lambda: link.topic("recreated")["state"], "failed", "the state after the deletion")
         write(kafka, kafka.create_topic("recreated"), numbered(0, 80, "new"))
-        expect(lambda: "again" in link.problems() or "recreated" in link.problems().replace("recreated", "", 1), True, "the new topic among the problems")
+        expect(
+            lambda: "again" in link.problems() or "recreated" in link.problems().replace("recreated", "", 1),
+            True,
+            "the new topic among the problems",
+        )
         check_equal((link.topic("recreated")["state"], records(target, "recreated")), ("failed", kept), "the mirror")
         check_equal([one["kind"] for one in link.differences()], ["topic"], "what `link verify` finds")
         check_equal(repair(link, kafka, "recreated"), 80, "records after the repair")
@@ -125,8 +140,12 @@ def a_compacted_mirror_that_missed_a_tombstone_gets_another(kafka):
         compact(kafka, "stale", lambda found: all(record["key"] != "k3" for record in found))
         check_equal([one["offset"] for one in link.differences()], [3], "what `link verify` finds")
         link("resume")
-        expect(lambda: link.topic("stale")["lag"] == 0 and [record["value"] for record in records(target, "stale") if record["key"] == "k3"][-1:] in ([], [None]),
-               True, "the deletion at the mirror")
+        expect(
+            lambda: link.topic("stale")["lag"] == 0
+            and [record["value"] for record in records(target, "stale") if record["key"] == "k3"][-1:] in ([], [None]),
+            True,
+            "the deletion at the mirror",
+        )
         check_equal(link.differences(), [], "what `link verify` finds afterwards")
 
 
@@ -136,13 +155,25 @@ def new_topics_partitions_and_configs_follow(kafka):
     with Destination() as target:
         link = target.link(kafka, "grows-.*")
         kafka.run("topic", "alter", "grows-first", "--partitions", 3, "-o", "max.message.bytes=2000000")
-        write(kafka, "grows-first", [f"big:{'x' * 1_500_000}", *numbered(0, 10)], "-Xmessage.max.bytes=2000000", partition=2)
+        write(
+            kafka,
+            "grows-first",
+            [f"big:{'x' * 1_500_000}", *numbered(0, 10)],
+            "-Xmessage.max.bytes=2000000",
+            partition=2,
+        )
         write(kafka, kafka.create_topic("grows-second"), numbered(0, 10))
         kafka.commit("grows", "grows-first", 4)
         with kafka.connect() as connection:
             check_equal(connection.commit_offset("grows", "grows-first", 2, 7), 0, "a commit to the new partition")
         link.catch_up("--group", "grows")
-        check_equal([check_same_records(kafka, target, f"grows-{name}")[0] for name in ("first", "second")], [21, 10], "records")
-        check_equal(target.ask(lambda connection: connection.committed_offset("grows", "grows-first", 2)), (0, 7), "the new partition's offset")
+        check_equal(
+            [check_same_records(kafka, target, f"grows-{name}")[0] for name in ("first", "second")], [21, 10], "records"
+        )
+        check_equal(
+            target.ask(lambda connection: connection.committed_offset("grows", "grows-first", 2)),
+            (0, 7),
+            "the new partition's offset",
+        )
         check("2000000" in target.run("topic", "describe", "grows-first").text, "max.message.bytes follows")
         check_equal(link.differences(), [], "what `link verify` finds")

@@ -1,4 +1,6 @@
-"""A native consumer shares a group with librdkafka, as its leader and as a follower. With KAFKA_HOME set, also with Java."""
+"""A native consumer shares a group with librdkafka, as its leader and as a follower. With KAFKA_HOME set, also with
+Java."""
+
 import functools
 import os
 import pathlib
@@ -18,16 +20,51 @@ def native(server, topic, assignor):
 
 def kcat(server, topic, assignor):
     strategy = [] if assignor == "default" else ["-X", f"partition.assignment.strategy={assignor}"]
-    return ["kcat", "-qu", "-b", server, *strategy, "-X", "auto.offset.reset=earliest", "-X", "heartbeat.interval.ms=100",
-            "-X", "auto.commit.interval.ms=50", "-X", "fetch.wait.max.ms=50", "-G", topic, topic]
+    return [
+        "kcat",
+        "-qu",
+        "-b",
+        server,
+        *strategy,
+        "-X",
+        "auto.offset.reset=earliest",
+        "-X",
+        "heartbeat.interval.ms=100",
+        "-X",
+        "auto.commit.interval.ms=50",
+        "-X",
+        "fetch.wait.max.ms=50",
+        "-G",
+        topic,
+        topic,
+    ]
 
 
 def java(server, topic, assignor):
-    settings = ["group.protocol=consumer"] if assignor == "default" else [
-        f"partition.assignment.strategy=org.apache.kafka.clients.consumer.{JAVA_ASSIGNORS[assignor]}", "heartbeat.interval.ms=100"]
-    return ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{node.Kafka.home}/libs/*",
-            "org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", server, "--topic", topic, "--group", topic,
-            "--from-beginning", *(word for setting in settings for word in ("--command-property", setting))]
+    settings = (
+        ["group.protocol=consumer"]
+        if assignor == "default"
+        else [
+            f"partition.assignment.strategy=org.apache.kafka.clients.consumer.{JAVA_ASSIGNORS[assignor]}",
+            "heartbeat.interval.ms=100",
+        ]
+    )
+    return [
+        "java",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-cp",
+        f"{node.Kafka.home}/libs/*",
+        "org.apache.kafka.tools.consumer.ConsoleConsumer",
+        "--bootstrap-server",
+        server,
+        "--topic",
+        topic,
+        "--group",
+        topic,
+        "--from-beginning",
+        *(word for setting in settings for word in ("--command-property", setting)),
+    ]
 
 
 def share_and_take_over(topic, clients, assignor, broker):
@@ -36,10 +73,16 @@ def share_and_take_over(topic, clients, assignor, broker):
     written = []
 
     def start(i):
-        return process.launch(clients[i](broker.address, topic, assignor), outputs[i], errors_path=broker.folder / "errors")
+        return process.launch(
+            clients[i](broker.address, topic, assignor), outputs[i], errors_path=broker.folder / "errors"
+        )
 
     def seen(i):
-        return [line for line in outputs[i].read_text().split() if line.startswith("value-")] if outputs[i].exists() else []
+        return (
+            [line for line in outputs[i].read_text().split() if line.startswith("value-")]
+            if outputs[i].exists()
+            else []
+        )
 
     def shares():
         """Writes a value to each partition; how many of them each member has printed."""
@@ -60,7 +103,7 @@ def share_and_take_over(topic, clients, assignor, broker):
     check_equal(shares()[1 - mine], 4, "partitions after the native member has left")
     members[1 - mine].kill()
     # The other client may fail to commit during a rebalance, which makes the native member repeat a value; not the reverse.
-    repeated = [value for value in seen(mine)[0 if mine == 0 else -2:] if (seen(0) + seen(1)).count(value) > 1]
+    repeated = [value for value in seen(mine)[0 if mine == 0 else -2 :] if (seen(0) + seen(1)).count(value) > 1]
     check_equal(repeated, [], "values that were printed again after the native member had them")
 
 
@@ -73,7 +116,11 @@ for other, strategy in PAIRINGS:
         cases.add(title, functools.partial(share_and_take_over, title, order, strategy))
 
 if __name__ == "__main__":
-    SETTINGS = {"group_initial_rebalance_delay_ms": 0, "offsets_topic_num_partitions": 2,
-                "group_consumer_heartbeat_interval_ms": 100, "group_consumer_min_heartbeat_interval_ms": 100}
+    SETTINGS = {
+        "group_initial_rebalance_delay_ms": 0,
+        "offsets_topic_num_partitions": 2,
+        "group_consumer_heartbeat_interval_ms": 100,
+        "group_consumer_min_heartbeat_interval_ms": 100,
+    }
     with node.Node(pathlib.Path(process.workdir("mixed-groups")), settings=SETTINGS) as running:
         main(cases, running)

@@ -1,4 +1,5 @@
 """The console's JSON API: the whole cluster from one node, changes, ACLs and bad input."""
+
 import contextlib
 import pathlib
 import time
@@ -17,17 +18,29 @@ from secure_node import PASSWORD, USER, SecureNode
 
 cases = Cases("console")
 LOGIN = f"{USER}:{PASSWORD}"
-WRITES = {"topics/create": {"name": "new"}, "topics/delete": {"name": "t"}, "topics/partitions": {"name": "t", "partitions": 2},
-          "configs/alter": {"type": "topic", "name": "t", "configs": {"retention.ms": "1"}}, "records/produce": {"topic": "t"},
-          "groups/reset": {"name": "g", "to": "latest"}, "groups/delete": {"name": "g"}, "transactions/abort": {"id": "x"},
-          **{f"actors/{verb}": {"name": "a"} for verb in ("pause", "resume", "restart")}}
+WRITES = {
+    "topics/create": {"name": "new"},
+    "topics/delete": {"name": "t"},
+    "topics/partitions": {"name": "t", "partitions": 2},
+    "configs/alter": {"type": "topic", "name": "t", "configs": {"retention.ms": "1"}},
+    "records/produce": {"topic": "t"},
+    "groups/reset": {"name": "g", "to": "latest"},
+    "groups/delete": {"name": "g"},
+    "transactions/abort": {"id": "x"},
+    **{f"actors/{verb}": {"name": "a"} for verb in ("pause", "resume", "restart")},
+}
 
 
 @contextlib.contextmanager
 def serving(is_secure=False, flags="", **settings):
     """(a node with the topic t, its console)"""
     port = process.free_port()
-    settings = {"admin_listener": f"127.0.0.1:{port}{flags}", **SMALL_INTERNAL_TOPICS, "offsets_topic_num_partitions": 1, **settings}
+    settings = {
+        "admin_listener": f"127.0.0.1:{port}{flags}",
+        **SMALL_INTERNAL_TOPICS,
+        "offsets_topic_num_partitions": 1,
+        **settings,
+    }
     with SecureNode(**settings) if is_secure else node.Node(process.workdir("console"), settings=settings) as one:
         one.create_topic("t")
         yield one, Console(port)
@@ -48,22 +61,41 @@ def one_node_shows_the_cluster_without_adding_traffic():
         for i in range(6):
             produce(made, "t", [str(i)], i % 3, time_ms=now_ms + i)
         topic = console.until(lambda body: body["records"] == 6, "topic", name="t")
-        check_equal(sorted((row["leader"], row["end"]) for row in topic["list"]), [(1, 2), (2, 2), (3, 2)], "partitions")
+        check_equal(
+            sorted((row["leader"], row["end"]) for row in topic["list"]), [(1, 2), (2, 2), (3, 2)], "partitions"
+        )
         first = console("records/search", topic="t", newest_first=True, limit=4)
         rest = console("records/search", topic="t", newest_first=True, **{key: first[key] for key in ("from", "to")})
         check_equal((values(first), values(rest), rest["remaining"]), (list("5432"), list("10"), 0), "two pages")
-        check_equal(values(console("records/search", topic="t", time_ms=first["records"][1]["timestamp_ms"])), list("45"), "from a time")
+        check_equal(
+            values(console("records/search", topic="t", time_ms=first["records"][1]["timestamp_ms"])),
+            list("45"),
+            "from a time",
+        )
         for number in (1, 2, 3):
             details = console("node", id=number)
-            counted = {one["labels"]["api"] for one in details["metrics"]["troupe_kafka_requests_total"] if one["value"]}
-            check_equal((details["node"]["node"], counted & {"Produce", "Fetch"}), (number, {"Produce"}), "counted requests")
+            counted = {
+                one["labels"]["api"] for one in details["metrics"]["troupe_kafka_requests_total"] if one["value"]
+            }
+            check_equal(
+                (details["node"]["node"], counted & {"Produce", "Fetch"}), (number, {"Produce"}), "counted requests"
+            )
         admin_http.get(port, "/v1/topics/t/records")
-        check(b'"fetched_bytes":0,"fetches":0' in admin_http.get(port, "/v1/topics")[2], "the topic counted the console's reads")
+        check(
+            b'"fetched_bytes":0,"fetches":0' in admin_http.get(port, "/v1/topics")[2],
+            "the topic counted the console's reads",
+        )
         made.member(3).kill()
         partial = console.until(lambda body: body["errors"], "records/search", topic="t")
         check(len(partial["records"]) == 4 and "no leader" in partial["errors"][0], partial)
-        console.until(lambda body: [(one["offline"], one["records"]) for one in body["topics"]] == [(1, None)], "topics")
-        check_equal(console.send("GET", "node?id=3"), (503, {"error": "node 3: it is not connected to this node"}), "a dead node")
+        console.until(
+            lambda body: [(one["offline"], one["records"]) for one in body["topics"]] == [(1, None)], "topics"
+        )
+        check_equal(
+            console.send("GET", "node?id=3"),
+            (503, {"error": "node 3: it is not connected to this node"}),
+            "a dead node",
+        )
 
 
 @cases.case
@@ -71,18 +103,38 @@ def records_and_transactions():
     with serving() as (one, console):
         large = "x" + "é" * 100_000 + "needle"
         console("records/produce", topic="t", key="k", value=large)
-        check_equal(console("records/produce", topic="t", headers=[["h", "Needle"], ["h", None]]), {"partition": 0, "offset": 1}, "written")
+        check_equal(
+            console("records/produce", topic="t", headers=[["h", "Needle"], ["h", None]]),
+            {"partition": 0, "offset": 1},
+            "written",
+        )
         check_equal(values(console("records/search", topic="t", filter="NEEDLE")), [large[:512], None], "matches")
-        check_equal(values(console("records/search", topic="t", filter="needle", field="headers")), [None], "in headers")
-        check_equal(values(console("records/search", topic="t", filter="^k$", regex=True, limit=1)), [large], "a whole record")
+        check_equal(
+            values(console("records/search", topic="t", filter="needle", field="headers")), [None], "in headers"
+        )
+        check_equal(
+            values(console("records/search", topic="t", filter="^k$", regex=True, limit=1)), [large], "a whole record"
+        )
         transaction_wire.Producer(one, "t").run(True, False, None)
         for uncommitted, offsets in ((False, [2]), (True, [6, 4, 2])):
             page = console("records/search", topic="t", offset=2, newest_first=True, uncommitted=uncommitted)
-            check_equal(([record["offset"] for record in page["records"]], page["errors"]), (offsets, []), f"uncommitted={uncommitted}")
-        check_equal([(row["state"], row["partitions"]) for row in console("transactions")["transactions"]], [("Ongoing", {"t": [0]})], "open")
+            check_equal(
+                ([record["offset"] for record in page["records"]], page["errors"]),
+                (offsets, []),
+                f"uncommitted={uncommitted}",
+            )
+        check_equal(
+            [(row["state"], row["partitions"]) for row in console("transactions")["transactions"]],
+            [("Ongoing", {"t": [0]})],
+            "open",
+        )
         console.refuses(404, "no such transactional id", "transactions/abort", id="other")
         console("transactions/abort", id="t-writer")
-        check_equal(values(console.until(lambda body: body["ends"] == {"0": 8}, "records/search", topic="t", offset=3)), [], "aborted")
+        check_equal(
+            values(console.until(lambda body: body["ends"] == {"0": 8}, "records/search", topic="t", offset=3)),
+            [],
+            "aborted",
+        )
 
 
 @cases.case
@@ -94,7 +146,9 @@ def groups_and_queues_are_reset():
         for name, share in (("g", "false"), ("q", "true")):
             planned = console("groups/reset", name=name, to="offset", value=99, dry_run=True)
             check_equal(planned["offsets"], [{"topic": "t", "partition": 0, "before": 3, "offset": 10}], "clamped")
-            console.until(lambda body: [group["lag"] for group in body["groups"]] == [7], "groups", share=share, topic="t")
+            console.until(
+                lambda body: [group["lag"] for group in body["groups"]] == [7], "groups", share=share, topic="t"
+            )
             console("groups/reset", name=name, to="earliest")
             console.until(lambda body: body["lag"] == 10, "group", name=name)
         group_wire.heartbeat(connection, "g", "m", 0, **group_wire.joining("t"))
@@ -115,7 +169,14 @@ def bad_input_is_named():
         console.refuses(400, "at most 32767 bytes", "groups/delete", name="g" * 40_000)
         console.refuses(400, "needs a 'value'", "groups/reset", name="g", to="offset")
         console.refuses(400, "internal topic", "topics/delete", name="__consumer_offsets")
-        console.refuses(400, "internal topic", "configs/alter", type="topic", name="__consumer_offsets", configs={"cleanup.policy": "delete"})
+        console.refuses(
+            400,
+            "internal topic",
+            "configs/alter",
+            type="topic",
+            name="__consumer_offsets",
+            configs={"cleanup.policy": "delete"},
+        )
         console.refuses(400, "RE2", "records/search", topic="t", filter="(", regex=True)
         console.refuses(404, "no partition 7", "records/produce", topic="t", partition=7)
         console.refuses(404, "no topic 'n'", "records/produce", topic="n")
@@ -129,19 +190,42 @@ def bad_input_is_named():
 @cases.case
 def configs_take_units_and_a_dry_run_warns():
     with serving() as (_, console):
+
         def configs_of(kind, name):
             return {row["name"]: row["value"] for row in console("configs", type=kind, name=name)["configs"]}
+
         console("topics/create", name="n", configs={"segment_bytes": "64MiB", "cleanup.policy": "Compact"})
-        check_equal([configs_of("topic", "n")[name] for name in ("segment.bytes", "cleanup.policy")], ["67108864", "compact"], "created")
+        check_equal(
+            [configs_of("topic", "n")[name] for name in ("segment.bytes", "cleanup.policy")],
+            ["67108864", "compact"],
+            "created",
+        )
         for kind, name, key in (("topic", "t", "retention.ms"), ("broker", "1", "log.retention.ms")):
             console("configs/alter", type=kind, name=name, configs={key: "3d"})
             console.until(lambda body: "259200000" in str(body), "configs", type=kind, name=name)
-            warnings = [console("configs/alter", type=kind, name=name, configs={key: value}, dry_run=True)["warnings"] for value in ("7", "4d")]
-            check_equal(warnings, [[f"{key}=7 discards records older than 7ms. They cannot be restored."], []], "warnings")
+            warnings = [
+                console("configs/alter", type=kind, name=name, configs={key: value}, dry_run=True)["warnings"]
+                for value in ("7", "4d")
+            ]
+            check_equal(
+                warnings, [[f"{key}=7 discards records older than 7ms. They cannot be restored."], []], "warnings"
+            )
             check_equal(configs_of(kind, name)[key], "259200000", "after a dry run")
-        check_equal(len(console("topics/create", name="m", configs={"retention.ms": "7"}, dry_run=True)["warnings"]), 1, "a new topic")
+        check_equal(
+            len(console("topics/create", name="m", configs={"retention.ms": "7"}, dry_run=True)["warnings"]),
+            1,
+            "a new topic",
+        )
         console.refuses(404, "'m'", "topic", name="m")
-        console.refuses(400, "3 parsecs", "configs/alter", type="topic", name="t", configs={"retention.ms": "3 parsecs"}, dry_run=True)
+        console.refuses(
+            400,
+            "3 parsecs",
+            "configs/alter",
+            type="topic",
+            name="t",
+            configs={"retention.ms": "3 parsecs"},
+            dry_run=True,
+        )
 
 
 @cases.case
@@ -149,7 +233,9 @@ def anonymous_changes_need_loopback():
     with serving(admin_allowed_hosts="*") as (_, console):
         for headers in ({"Host": "rebound.example"}, {"X-Forwarded-For": "192.0.2.1"}):
             Console(console.port, headers=headers).refuses(403, "need a login", "topics/delete", name="t")
-        Console(console.port, "nobody:x", {"Host": "rebound.example"}).refuses(401, "invalid credentials", "topics/delete", name="t")
+        Console(console.port, "nobody:x", {"Host": "rebound.example"}).refuses(
+            401, "invalid credentials", "topics/delete", name="t"
+        )
     for settings, words in (({"flags": ",insecure"}, "need a login"), ({"admin_read_only": "true"}, "admin_read_only")):
         with serving(**settings) as (_, console):
             for route, arguments in WRITES.items():
@@ -161,32 +247,54 @@ def anonymous_changes_need_loopback():
 @cases.case
 def the_users_acls_apply():
     audit = pathlib.Path(process.workdir("audit")) / "audit.log"
-    with serving(True, ",insecure", authorizer_enable="true", super_users="User:ANONYMOUS", audit_log_file=audit) as (one, root):
+    with serving(True, ",insecure", authorizer_enable="true", super_users="User:ANONYMOUS", audit_log_file=audit) as (
+        one,
+        root,
+    ):
         produce(one, "t", ["secret"])
         one.commit("g", one.create_topic("hidden"), 0)
         one.allow(USER, secure_node.DESCRIBE, secure_node.TOPIC, "t")
         console = Console(root.port, LOGIN)
         console.until(lambda body: [topic["name"] for topic in body["topics"]] == ["t"], "topics", internal="true")
-        reads = {"records/search": {"topic": "t"}, "topic": {"name": "hidden"}, "group": {"name": "g"}, "acls": {}, "users": {}, "quotas": {},
-                 "configs": {"type": "topic", "name": "t"}, "actor": {"name": "a"}}
+        reads = {
+            "records/search": {"topic": "t"},
+            "topic": {"name": "hidden"},
+            "group": {"name": "g"},
+            "acls": {},
+            "users": {},
+            "quotas": {},
+            "configs": {"type": "topic", "name": "t"},
+            "actor": {"name": "a"},
+        }
         for route, arguments in {**reads, **WRITES}.items():
             console.refuses(403, "AUTHORIZATION_FAILED", route, **arguments)
         for route in ("cluster", "node"):
             console.refuses(403, "Describe on the cluster", route)
         check_equal(["hidden" in str(who("topology")) for who in (root, console)], [True, False], "who sees the topic")
-        check_equal(([acl["name"] for acl in root("acls")["acls"]], root("users")["users"][0]["user"]), (["t"], USER), "ACLs and users")
+        check_equal(
+            ([acl["name"] for acl in root("acls")["acls"]], root("users")["users"][0]["user"]),
+            (["t"], USER),
+            "ACLs and users",
+        )
         all_operations = 2
         one.allow(USER, all_operations, secure_node.TOPIC, "t")
         console.until(lambda page: values(page) == ["secret"], "records/search", topic="t")
         console("topics/delete", name="t")
-    check(any("DeleteTopics" in line and USER in line and "denied" not in line for line in audit.read_text().splitlines()), "the audit log")
+    check(
+        any(
+            "DeleteTopics" in line and USER in line and "denied" not in line for line in audit.read_text().splitlines()
+        ),
+        "the audit log",
+    )
 
 
 @cases.case
 def insecure_does_not_open_a_secured_node():
     class LoginOnly(SecureNode):
         def argv(self):
-            return [word for word in super().argv() if word != self.address and word != "--listen" and "=SSL:" not in word]
+            return [
+                word for word in super().argv() if word != self.address and word != "--listen" and "=SSL:" not in word
+            ]
 
         def answers(self):
             return True
@@ -203,7 +311,10 @@ def insecure_does_not_open_a_secured_node():
 def the_users_quotas_apply():
     with serving(True) as (one, root):
         console = Console(root.port, LOGIN)
-        for quota, route, arguments in (("producer_byte_rate", "records/produce", {"value": "x" * 100_000}), ("consumer_byte_rate", "records/search", {})):
+        for quota, route, arguments in (
+            ("producer_byte_rate", "records/produce", {"value": "x" * 100_000}),
+            ("consumer_byte_rate", "records/search", {}),
+        ):
             secure_node.set_quota(one, "user", USER, quota, 1_000)
             console.until(lambda body, name=quota: name in str(body), "quotas")
             console(route, topic="t", **arguments)

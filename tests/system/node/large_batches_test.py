@@ -2,6 +2,7 @@
 
 Run alone: TROUPE_BIN=build/release/troupe tests/system/node/large_batches_test.py [part of a case's name ...]
 """
+
 import os
 import pathlib
 import sys
@@ -54,8 +55,12 @@ def recovered_replicated_and_repaired(cluster):
     crash(cluster)
     cluster.start()
     check_equal(stored(cluster, topic), digest(values), "records after kill -9 of all nodes")
-    process.wait_until(lambda: any(values[-1][-64:] in path.read_bytes() for path in segments(absent)), 90,
-                       "the third replica to catch up", 1)
+    process.wait_until(
+        lambda: any(values[-1][-64:] in path.read_bytes() for path in segments(absent)),
+        90,
+        "the third replica to catch up",
+        1,
+    )
     check_equal(cluster.stop(), 0, "exit code")
     for member in cluster.members:
         if member is not absent:
@@ -74,12 +79,25 @@ def recovered_replicated_and_repaired(cluster):
 
 @cases.case
 def compressed_and_compacted(cluster):
-    topic = cluster.create_topic("compacted", configs={**UNLIMITED, "cleanup.policy": "compact", "segment.ms": "1",
-                                                       "min.cleanable.dirty.ratio": "0"})
+    topic = cluster.create_topic(
+        "compacted",
+        configs={**UNLIMITED, "cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"},
+    )
     last = "x" * wire.FLUSHED_BYTES
     kept = noise(10 * MIB) + b"x" * (70 * MIB)
-    cluster.run("produce", topic, "-k", ":", "--compression", "zstd", "--batch-size", "99MiB",
-            "--linger", "60s", input=b"a:old\nb:" + kept)
+    cluster.run(
+        "produce",
+        topic,
+        "-k",
+        ":",
+        "--compression",
+        "zstd",
+        "--batch-size",
+        "99MiB",
+        "--linger",
+        "60s",
+        input=b"a:old\nb:" + kept,
+    )
     cluster.produce(topic, ["a:new"], "-k", ":")
     cluster.produce(topic, ["c:" + last], "-k", ":")
     process.wait_until(lambda: stored(cluster, topic) == digest([kept, b"new", last.encode()]), 90, "compaction", 1)
@@ -92,6 +110,11 @@ def beyond_the_request_limit(cluster):
 
 
 if __name__ == "__main__":
-    settings = {"journal_file_bytes": '"32MiB"', "journal_files": 2, "cache_bytes": '"1MiB"', "log_retention_check_interval_ms": 500}
+    settings = {
+        "journal_file_bytes": '"32MiB"',
+        "journal_files": 2,
+        "cache_bytes": '"1MiB"',
+        "log_retention_check_interval_ms": 500,
+    }
     with Cluster(process.workdir("large-batches"), settings=settings) as started:
         main(cases, started)

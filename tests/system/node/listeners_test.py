@@ -1,4 +1,5 @@
 """Health, host names, port 0 and file descriptors of real nodes, and client-chosen text in their output."""
+
 import contextlib
 import json
 import os
@@ -169,8 +170,16 @@ def accepting_pauses_while_no_descriptor_is_free():
 @cases.case
 def client_text_is_escaped():
     name, shown = "a\x1b[2J\nb\u009b", r"a\x1b[2J\nb\xc2\x9b"
-    join = (wire.header(JOIN_GROUP, 0, client=name) + wire.string(name) + struct.pack(">i", 60_000) + wire.string("")
-            + wire.string(name) + struct.pack(">i", 1) + wire.string(name) + struct.pack(">i", 0))
+    join = (
+        wire.header(JOIN_GROUP, 0, client=name)
+        + wire.string(name)
+        + struct.pack(">i", 60_000)
+        + wire.string("")
+        + wire.string(name)
+        + struct.pack(">i", 1)
+        + wire.string(name)
+        + struct.pack(">i", 0)
+    )
 
     def joined():
         client.call(wire.FIND_COORDINATOR, 0, wire.string(name))

@@ -1,4 +1,5 @@
 """Offsets in transactions: verification, and their state across compaction and kill -9."""
+
 import struct
 import time
 
@@ -33,6 +34,7 @@ class Committer(Producer):
         def matches():
             data = connection.call(OFFSET_FETCH, 7, body).data
             return data[-2] == 0 and struct.unpack(">q5xh5x", data[-20:]) == offset_and_error
+
         with self.broker.connect() as connection:
             process.wait_until(matches, 30, f"{offset_and_error} for {self.topic}")
 
@@ -40,7 +42,13 @@ class Committer(Producer):
 def commit_filler(broker):
     with broker.connect() as c:
         c.call(group_wire.FIND_COORDINATOR, 0, wire.string("filler"))
-        check_equal(retried(lambda: c.call(group_wire.OFFSET_COMMIT, 2, group_wire.commit_body("filler", "filler", 1)).data[-1]), 0, "a commit")
+        check_equal(
+            retried(
+                lambda: c.call(group_wire.OFFSET_COMMIT, 2, group_wire.commit_body("filler", "filler", 1)).data[-1]
+            ),
+            0,
+            "a commit",
+        )
 
 
 @cases.case
@@ -69,7 +77,11 @@ def offsets_survive_compaction_and_a_crash(broker):
 
         def is_compacted():
             commit_filler(broker)
-            return {batch.base_offset - first for batch in c.fetch_all(OFFSETS, 0) if batch.count} & {0, 2, 4, 6} == {2, 6}
+            return {batch.base_offset - first for batch in c.fetch_all(OFFSETS, 0) if batch.count} & {0, 2, 4, 6} == {
+                2,
+                6,
+            }
+
         process.wait_until(is_compacted, 60, "the replaced and the aborted offset to be removed", step_s=0.2)
     broker.kill()
     broker.start()
@@ -80,7 +92,12 @@ def offsets_survive_compaction_and_a_crash(broker):
 
 
 if __name__ == "__main__":
-    settings = {**SETTINGS, "admin_listener": "off", "offsets_topic_num_partitions": 1, "log_retention_check_interval_ms": 100}
+    settings = {
+        **SETTINGS,
+        "admin_listener": "off",
+        "offsets_topic_num_partitions": 1,
+        "log_retention_check_interval_ms": 100,
+    }
     with node.Node(process.workdir("pending-offsets"), settings=settings) as shared:
         shared.create_topic("filler")
         commit_filler(shared)

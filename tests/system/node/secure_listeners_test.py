@@ -1,4 +1,5 @@
 """TLS, SASL, connection limits and network threads of real nodes."""
+
 import base64
 import contextlib
 import http.client
@@ -43,7 +44,9 @@ def is_served(connect, *args):
 
 def https_status(one, path, password=None, context=None):
     headers = {"Authorization": b"Basic " + base64.b64encode(f"{USER}:{password}".encode())} if password else {}
-    client = http.client.HTTPSConnection("127.0.0.1", one.admin_port, timeout=20, context=context or one.authority.context())
+    client = http.client.HTTPSConnection(
+        "127.0.0.1", one.admin_port, timeout=20, context=context or one.authority.context()
+    )
     with contextlib.closing(client):
         client.request("GET", path, headers=headers)
         response = client.getresponse()
@@ -53,8 +56,10 @@ def https_status(one, path, password=None, context=None):
 
 
 def cpu_ns_by_thread(one):
-    return {(task / "comm").read_text().strip(): int((task / "schedstat").read_text().split()[0])
-            for task in pathlib.Path(f"/proc/{one.pid}/task").iterdir()}
+    return {
+        (task / "comm").read_text().strip(): int((task / "schedstat").read_text().split()[0])
+        for task in pathlib.Path(f"/proc/{one.pid}/task").iterdir()
+    }
 
 
 @cases.case
@@ -62,11 +67,23 @@ def kcat_round_trips_over_each_protocol():
     seeded = random.Random(1)
     data = b"".join(seeded.randbytes(seeded.choice([5, 3_000, 200_000])).hex().encode() + b"\n" for _ in range(100))
     with SecureNode(num_network_threads=3) as one:
-        for (protocol, port), mechanism in zip(one.ports.items(), ["PLAIN", "SCRAM-SHA-512", "SCRAM-SHA-256"], strict=True):
+        for (protocol, port), mechanism in zip(
+            one.ports.items(), ["PLAIN", "SCRAM-SHA-512", "SCRAM-SHA-256"], strict=True
+        ):
             properties = secure_node.client_properties(protocol, one.authority, mechanism)
-            kcat = ["kcat", "-b", f"127.0.0.1:{port}", "-t", one.create_topic(protocol), *(f"-X{k}={v}" for k, v in properties.items())]
+            kcat = [
+                "kcat",
+                "-b",
+                f"127.0.0.1:{port}",
+                "-t",
+                one.create_topic(protocol),
+                *(f"-X{k}={v}" for k, v in properties.items()),
+            ]
             check_equal(process.run([*kcat, "-P"], input=data).returncode, 0, protocol)
-            check(process.run([*kcat, "-C", "-e", "-q", "-Xfetch.wait.max.ms=20"]).stdout == data, f"{protocol}: the records differ")
+            check(
+                process.run([*kcat, "-C", "-e", "-q", "-Xfetch.wait.max.ms=20"]).stdout == data,
+                f"{protocol}: the records differ",
+            )
         with one.connect_to("SSL") as late_reader:  # more than the socket's buffers take
             sent = [late_reader.send(wire.FETCH, 4, wire.fetch_body("SSL", 0, 0, max_bytes=1 << 25)) for _ in range(3)]
             check(is_served(one.connect_to, "SSL"), "another client")
@@ -80,13 +97,21 @@ def failed_logins_close_and_log_one_line():
         stalled = [wire.Connection(one.ports["SSL"]), one.connect_to("SASL_SSL")]
         for _ in range(3):
             with one.connect_to("SASL_SSL") as client:
-                check_equal((log_in(client, "not-the-password"), client.closed()), (SASL_AUTHENTICATION_FAILED, True), "login")
+                check_equal(
+                    (log_in(client, "not-the-password"), client.closed()), (SASL_AUTHENTICATION_FAILED, True), "login"
+                )
             check(not is_served(wire.Connection, one.ports["SSL"]), "plaintext on a TLS port")
             with one.connect_to("SASL_PLAINTEXT") as client:
                 client.socket.sendall(struct.pack(">i", 524_289))
                 check(client.closed(), "a large frame before login")
         check(all(client.closed() for client in stalled), "stalled logins")
-        for text in ["as 'alice': PLAIN", "it does not speak TLS", "524289 bytes", "TLS handshake timed out", "SASL exchange timed out"]:
+        for text in [
+            "as 'alice': PLAIN",
+            "it does not speak TLS",
+            "524289 bytes",
+            "TLS handshake timed out",
+            "SASL exchange timed out",
+        ]:
             check_logged_once(one, text)
         check("not-the-password" not in one.log_text(), "the password is in the log")
 
@@ -96,18 +121,31 @@ def client_certificates_name_the_principal():
     with SecureNode(ssl_client_auth="required", ssl_principal_mapping_rules="RULE:^CN=app-(.*)$/$1/", **ACLS) as one:
         trusted = one.authority
         one.allow("bob", secure_node.READ, secure_node.TOPIC, one.create_topic("t"))
-        bad = [None, trusted.issue("app-old", days=-1), tls_files.Authority().issue("app-bob"), trusted.issue("unmapped")]
+        bad = [
+            None,
+            trusted.issue("app-old", days=-1),
+            tls_files.Authority().issue("app-bob"),
+            trusted.issue("unmapped"),
+        ]
         for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
-            contexts = [trusted.context(identity) for identity in [trusted.issue("app-bob"), trusted.issue("app-eve"), *bad]]
+            contexts = [
+                trusted.context(identity) for identity in [trusted.issue("app-bob"), trusted.issue("app-eve"), *bad]
+            ]
             for context in contexts:
                 context.minimum_version = context.maximum_version = version
-            check_equal([is_served(one.connect_to, "SSL", context) for context in contexts], [True] * 2 + [False] * 4, version)
+            check_equal(
+                [is_served(one.connect_to, "SSL", context) for context in contexts], [True] * 2 + [False] * 4, version
+            )
             errors = [one.connect_to("SSL", context).metadata(["t"])[1]["t"][0] for context in contexts[:2]]
             check_equal(errors, [0, TOPIC_AUTHORIZATION_FAILED], "bob and eve")
         check_logged_once(one, "certificate has expired")
         handshake = process.run(["openssl", "s_client", "-connect", f"127.0.0.1:{one.ports['SSL']}"]).stdout.decode()
         check(re.search(rf"Acceptable client certificate CA names\n.*{trusted.folder.name}", handshake), handshake)
-        check_equal([https_status(one, "/v1/topics/t/records", context=context) for context in contexts[:3]], [200, 403, 401], "HTTPS")
+        check_equal(
+            [https_status(one, "/v1/topics/t/records", context=context) for context in contexts[:3]],
+            [200, 403, 401],
+            "HTTPS",
+        )
 
 
 @cases.case
@@ -115,38 +153,64 @@ def an_issuing_authority_is_an_anchor_and_a_deny_holds_in_either_spelling():
     root = tls_files.Authority()
     issuing, sibling = tls_files.Authority(root), tls_files.Authority(root)
     with SecureNode(ssl_client_auth="required", ssl_ca_file=issuing.file, **ACLS) as one:
+
         def error_for(subject):
-            return one.connect_to("SSL", one.authority.context(issuing.issue("client", subject=subject))).metadata(["t"])[1]["t"][0]
+            return one.connect_to("SSL", one.authority.context(issuing.issue("client", subject=subject))).metadata(
+                ["t"]
+            )[1]["t"][0]
 
         one.allow("*", secure_node.DESCRIBE, secure_node.TOPIC, one.create_topic("t"))
         for denied in ("CN=a,2.5.4.5=#130131", "CN=a,serialNumber=2"):
             one.allow(denied, secure_node.DESCRIBE, secure_node.TOPIC, "t", secure_node.DENY)
-        check_equal([error_for(f"/serialNumber={n}/CN=a") for n in (1, 2, 3)], [TOPIC_AUTHORIZATION_FAILED] * 2 + [0], "errors")
+        check_equal(
+            [error_for(f"/serialNumber={n}/CN=a") for n in (1, 2, 3)], [TOPIC_AUTHORIZATION_FAILED] * 2 + [0], "errors"
+        )
         check_equal(error_for("/"), 0, "an empty subject")
         for other in (root, sibling):
-            check(not is_served(one.connect_to, "SSL", one.authority.context(other.issue("client"))), "another authority's client")
+            check(
+                not is_served(one.connect_to, "SSL", one.authority.context(other.issue("client"))),
+                "another authority's client",
+            )
 
 
 @cases.case
 def a_node_and_the_command_line_read_java_stores():
     stores = node.ROOT / "tests/fuzz/corpus/key_store"
-    with SecureNode(ssl_certificate_file=stores / "keytool.jks", ssl_keystore_password="storepass", ssl_key_password="keypass",
-                    ssl_ca_file=stores / "keytool.p12", ssl_truststore_password="storepass", ssl_client_auth="required") as one:
+    with SecureNode(
+        ssl_certificate_file=stores / "keytool.jks",
+        ssl_keystore_password="storepass",
+        ssl_key_password="keypass",
+        ssl_ca_file=stores / "keytool.p12",
+        ssl_truststore_password="storepass",
+        ssl_client_auth="required",
+    ) as one:
         (one.folder / "trusted").mkdir()
         (one.folder / "trusted/ca.pem").write_bytes((stores / "ca.pem").read_bytes())
         process.run(["openssl", "rehash", one.folder / "trusted"])
         for trust in (f"ssl.truststore.location={stores}/keytool.jks", "ssl.ca.location=trusted"):
             (one.folder / "client.properties").write_text(
-                f"security.protocol=SSL\nssl.keystore.location={stores}/rc2.p12\nssl.keystore.password=storepass\n{trust}\n")
-            troupe("topic", "list", "-b", f"127.0.0.1:{one.ports['SSL']}", "--command-config",
-                                one.folder / "client.properties")
+                f"security.protocol=SSL\nssl.keystore.location={stores}/rc2.p12\nssl.keystore.password=storepass\n{trust}\n"
+            )
+            troupe(
+                "topic",
+                "list",
+                "-b",
+                f"127.0.0.1:{one.ports['SSL']}",
+                "--command-config",
+                one.folder / "client.properties",
+            )
 
 
 @cases.background
 def a_renewal_waits_until_it_is_valid_and_shows_in_the_metrics():
     with SecureNode(admin_listener=f"127.0.0.1:{process.free_port()}") as one:
+
         def days_left():
-            found = re.findall(rb'^troupe_listener_certificate_expiry_seconds{listener="\w+"} (.*)', admin_http.get(one.admin_port, "/metrics")[2], re.M)
+            found = re.findall(
+                rb'^troupe_listener_certificate_expiry_seconds{listener="\w+"} (.*)',
+                admin_http.get(one.admin_port, "/metrics")[2],
+                re.M,
+            )
             return [round((float(value) - time.time()) / 86_400) for value in found]
 
         check_equal(days_left(), [60, 60], "days")
@@ -170,9 +234,14 @@ def a_wildcard_takes_ipv6_in_a_kafka_file_and_not_in_toml():
     authority = tls_files.Authority()
     for name, quote, takes_ipv6 in (("server.properties", "", True), ("node.toml", '"', False)):
         one = node.Node(process.workdir("wildcard"))
-        settings = {"listeners": f"SASL_SSL://0.0.0.0:{one.port}", "advertised.listeners": f"SASL_SSL://localhost:{one.port}",
-                    "ssl.keystore.location": authority.issue("server"), "log.dirs": one.data, "admin.listener": "off",
-                    "journal.file.bytes": "32MiB"}
+        settings = {
+            "listeners": f"SASL_SSL://0.0.0.0:{one.port}",
+            "advertised.listeners": f"SASL_SSL://localhost:{one.port}",
+            "ssl.keystore.location": authority.issue("server"),
+            "log.dirs": one.data,
+            "admin.listener": "off",
+            "journal.file.bytes": "32MiB",
+        }
         (one.folder / name).write_text("".join(f"{key}={quote}{value}{quote}\n" for key, value in settings.items()))
         one.argv = [node.BINARY, "node", str(one.folder / name)].copy
         one.launch()
@@ -187,7 +256,11 @@ def a_wildcard_takes_ipv6_in_a_kafka_file_and_not_in_toml():
 def invalid_requests_are_logged_once():
     with SecureNode() as one:
         for attempt in range(3):
-            for frame in (struct.pack(">i", 200_000_000 + attempt), secure_node.sized(struct.pack(">hhih", 3, 99, 1, -1) + b"\0"), b"\x16\x03\x01\x02\x00"):
+            for frame in (
+                struct.pack(">i", 200_000_000 + attempt),
+                secure_node.sized(struct.pack(">hhih", 3, 99, 1, -1) + b"\0"),
+                b"\x16\x03\x01\x02\x00",
+            ):
                 with one.connect() as client:
                     client.socket.sendall(frame)
                     check(client.closed(), frame)
@@ -222,8 +295,11 @@ def a_node_without_a_usable_certificate_does_not_start():
 def a_cluster_advertises_by_listener_name_and_reloads_peer_certificates():
     authority = tls_files.Authority()
     identity = f'"{authority.folder}/{{name}}.pem"'
-    nodes = cluster.Cluster(process.workdir("named"), nodes=2, settings={
-        "tls_ca_file": f'"{authority.file}"', "tls_certificate_file": identity, "tls_key_file": identity})
+    nodes = cluster.Cluster(
+        process.workdir("named"),
+        nodes=2,
+        settings={"tls_ca_file": f'"{authority.file}"', "tls_certificate_file": identity, "tls_key_file": identity},
+    )
     first, second = nodes.members
     ports, admin_port = {1: nodes.fresh_port(), 2: nodes.fresh_port()}, nodes.fresh_port()
     first.admin = f"127.0.0.1:{admin_port}"
@@ -231,10 +307,16 @@ def a_cluster_advertises_by_listener_name_and_reloads_peer_certificates():
 
     def issue_all(by, days):
         for member in nodes.members:
-            by.issue(member.name, days, f"IP:127.0.0.1,URI:urn:troupe:node:{member.node_id}").replace(authority.folder / f"{member.name}.pem")
+            by.issue(member.name, days, f"IP:127.0.0.1,URI:urn:troupe:node:{member.node_id}").replace(
+                authority.folder / f"{member.name}.pem"
+            )
 
     def expiry():
-        return float(re.search(rb"^troupe_peer_certificate_expiry_seconds (.*)", admin_http.get(admin_port, "/metrics")[2], re.M)[1])
+        return float(
+            re.search(
+                rb"^troupe_peer_certificate_expiry_seconds (.*)", admin_http.get(admin_port, "/metrics")[2], re.M
+            )[1]
+        )
 
     for member, step in [(first, 1), (second, -1)]:  # the order does not matter
         listeners = [f"--listen={member.address}", f"--listen=ssl://127.0.0.1:{ports[member.node_id]},name=outside"]
@@ -257,7 +339,11 @@ def a_cluster_advertises_by_listener_name_and_reloads_peer_certificates():
 def logins_stay_off_the_network_threads():
     with SecureNode(num_network_threads=2, num_io_threads=3) as one, one.connect_to("SASL_SSL") as client:
         before = cpu_ns_by_thread(one)
-        check({"network-0", "network-1", "login-0", "peer-io", "disk", "flusher", "raft_driver", "admin_pages", "http-0"} <= set(before), before)
+        check(
+            {"network-0", "network-1", "login-0", "peer-io", "disk", "flusher", "raft_driver", "admin_pages", "http-0"}
+            <= set(before),
+            before,
+        )
         check_equal(sum(name.startswith("worker-") for name in before), 3 + 4, "workers, with those on standby")
         for _ in range(30):
             check_equal((log_in(client), log_in(one.connect_to("SASL_SSL"))), (0, 0), "a re-authentication and a login")
@@ -305,8 +391,17 @@ def a_failed_admin_login_is_delayed():
 
 @cases.case
 def the_admin_listener_checks_users_and_acls():
-    paths = ["/health", "/metrics", "/", "/v1/overview", "/v1/topics/t", "/v1/topics/t/records", "/v1/topics/missing/records"]
+    paths = [
+        "/health",
+        "/metrics",
+        "/",
+        "/v1/overview",
+        "/v1/topics/t",
+        "/v1/topics/t/records",
+        "/v1/topics/missing/records",
+    ]
     with SecureNode(**ACLS) as one:
+
         def await_statuses(password, wanted):
             process.wait_until(lambda: [https_status(one, path, password) for path in paths] == wanted, 10, wanted, 0.2)
 

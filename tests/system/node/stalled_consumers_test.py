@@ -2,6 +2,7 @@
 
 Run alone: TROUPE_BIN=build/release/troupe tests/system/node/stalled_consumers_test.py
 """
+
 import contextlib
 import os
 import pathlib
@@ -47,9 +48,14 @@ def others_get_full_responses_and_the_stalled_lose_nothing(broker):
         process.wait_until(lambda: fetch() == expected, 30, "a full response beside the stalled consumers")
         for connection in stalled:
             for correlation in range(1, 4):
-                check(expected.startswith(records_of(connection.answer_to(correlation), topic)), "a response has other records")
+                check(
+                    expected.startswith(records_of(connection.answer_to(correlation), topic)),
+                    "a response has other records",
+                )
 
 
 if __name__ == "__main__":
-    with node.Node(process.workdir("stalled-consumers"), settings={"memory_bytes": "256MiB", "cache_bytes": "1MiB"}) as started:
+    with node.Node(
+        process.workdir("stalled-consumers"), settings={"memory_bytes": "256MiB", "cache_bytes": "1MiB"}
+    ) as started:
         main(cases, started)

@@ -1,4 +1,5 @@
 """Transactions over the raw protocol: invalid requests, isolation, recovery, repair, compaction and metrics."""
+
 import struct
 
 import admin_http
@@ -11,13 +12,21 @@ from report import Cases, check, check_equal, expect, main
 from transaction_wire import CONTROL, TRANSACTIONAL, Producer
 
 cases = Cases("transactions")
-INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, INVALID_MAPPING, INVALID_TIMEOUT, INVALID_RECORD, PRODUCER_FENCED = 47, 48, 49, 50, 87, 90
+INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, INVALID_MAPPING, INVALID_TIMEOUT, INVALID_RECORD, PRODUCER_FENCED = (
+    47,
+    48,
+    49,
+    50,
+    87,
+    90,
+)
 DESCRIBE_PRODUCERS, LIST_TRANSACTIONS = 61, 66
 SETTINGS = {"transaction_state_log_num_partitions": 1}
 
 
 def read_committed(broker, topic):
-    """(high watermark, last stable offset, first offsets of aborted transactions, offsets of the records and markers)"""
+    """(high watermark, last stable offset, first offsets of aborted transactions, offsets of the records and
+    markers)"""
     body = struct.pack(">iiiibi", -1, 0, 0, 1 << 20, 1, 1) + wire.string(topic) + struct.pack(">iiqi", 1, 0, 0, 1 << 20)
     with broker.connect_leader(topic) as connection:
         r = connection.call(wire.FETCH, 4, body)
@@ -65,7 +74,9 @@ def a_fenced_producer_changes_nothing(broker):
     zombie = Producer(broker, broker.create_topic("fenced")).run(None)
     Producer(broker, "fenced")
     check_equal([zombie.add(), zombie.end(True)], [PRODUCER_FENCED] * 2, "the coordinator's errors")
-    check_equal([zombie.end(True, version=1), zombie.produce()], [INVALID_PRODUCER_EPOCH] * 2, "an old EndTxn, and Produce")
+    check_equal(
+        [zombie.end(True, version=1), zombie.produce()], [INVALID_PRODUCER_EPOCH] * 2, "an old EndTxn, and Produce"
+    )
     check_equal(read_committed(broker, "fenced"), (2, 2, [0], [0, 1]), "the log")
 
 
@@ -73,11 +84,22 @@ def a_fenced_producer_changes_nothing(broker):
 def a_duration_filter_also_lists_completed_transactions(broker):
     def is_listed(duration_ms):
         with broker.connect() as connection:  # no tagged fields, no filters by state or producer
-            return b"timed-writer" in connection.call(LIST_TRANSACTIONS, 1, b"\0\1\1" + struct.pack(">qb", duration_ms, 0)).data
+            return (
+                b"timed-writer"
+                in connection.call(LIST_TRANSACTIONS, 1, b"\0\1\1" + struct.pack(">qb", duration_ms, 0)).data
+            )
+
     Producer(broker, broker.create_topic("timed")).run(True)
-    process.wait_until(lambda: broker.command("transaction", "describe", "timed-writer")[0]["state"] == "CompleteCommit", 10, "the commit")
+    process.wait_until(
+        lambda: broker.command("transaction", "describe", "timed-writer")[0]["state"] == "CompleteCommit",
+        10,
+        "the commit",
+    )
     check_equal([is_listed(0), is_listed(3_600_000)], [True, False], "ListTransactions")
-    check("timed-writer" not in str(broker.command("transaction", "list", "--older-than=1ms")), "--older-than lists a completed transaction")
+    check(
+        "timed-writer" not in str(broker.command("transaction", "list", "--older-than=1ms")),
+        "--older-than lists a completed transaction",
+    )
 
 
 @cases.case
@@ -106,16 +128,29 @@ def transactions_survive_restarts_and_a_lost_checkpoint(broker):
 
     def metrics():
         lines = admin_http.get(port, "/metrics")[2].decode().splitlines()
-        return {line.split()[0]: float(line.split()[1]) for line in lines if "transaction" in line and "{" not in line and line[0] != "#"}
+        return {
+            line.split()[0]: float(line.split()[1])
+            for line in lines
+            if "transaction" in line and "{" not in line and line[0] != "#"
+        }
+
     with node.Node(broker.folder / "restarts", settings={**SETTINGS, "admin_listener": f"127.0.0.1:{port}"}) as one:
         producer = Producer(one, one.create_topic("t")).run(True, False, None)
         seen = metrics()
-        check_equal([seen["troupe_" + name] for name in ("open_transactions", "transactions_committed_total", "transactions_aborted_total")],
-                    [1, 1, 1], "metrics")
+        check_equal(
+            [
+                seen["troupe_" + name]
+                for name in ("open_transactions", "transactions_committed_total", "transactions_aborted_total")
+            ],
+            [1, 1, 1],
+            "metrics",
+        )
         for stop in (one.kill, one.stop, lambda: (one.stop(), lose_checkpoint(one))):
             stop()
             await_read(one.start(), "t", (5, 4, [2], [0, 1, 2, 3]))
-        process.wait_until(lambda: metrics()["troupe_oldest_open_transaction_age_seconds"] > 0, 10, "the age of the transaction")
+        process.wait_until(
+            lambda: metrics()["troupe_oldest_open_transaction_age_seconds"] > 0, 10, "the age of the transaction"
+        )
         check_equal(producer.end(True), 0, "the commit")
         process.wait_until(lambda: metrics()["troupe_open_transactions"] == 0, 10, "the end of the transaction")
         check_equal(read_committed(one, "t")[:2], (6, 6), "the high watermark and the last stable offset")
@@ -123,28 +158,40 @@ def transactions_survive_restarts_and_a_lost_checkpoint(broker):
 
 @cases.case
 def compaction_removes_aborted_records_and_old_markers(broker):
-    configs = {"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0", "delete.retention.ms": "0"}
+    configs = {
+        "cleanup.policy": "compact",
+        "segment.ms": "1",
+        "min.cleanable.dirty.ratio": "0",
+        "delete.retention.ms": "0",
+    }
     producer = Producer(broker, broker.create_topic("compacted", configs=configs)).run(True, False, True)
 
     def is_compacted():
-        check_equal((producer.add(), producer.produce(b"x" * wire.FLUSHED_BYTES), producer.end(False)), (0, 0, 0), "an abort")
+        check_equal(
+            (producer.add(), producer.produce(b"x" * wire.FLUSHED_BYTES), producer.end(False)), (0, 0, 0), "an abort"
+        )
         return read_committed(broker, "compacted")[3][:2] == [4, 5]
+
     process.wait_until(is_compacted, 60, "only the last committed record and its marker to be left", step_s=0.3)
-    check(2 not in read_committed(broker, "compacted")[2], "an aborted transaction is listed after its marker was removed")
+    check(
+        2 not in read_committed(broker, "compacted")[2], "an aborted transaction is listed after its marker was removed"
+    )
 
 
 @cases.case
 def a_marker_that_was_corrupt_at_recovery_counts_after_its_repair(broker):
     with cluster.Cluster(broker.folder / "repair", settings=SETTINGS) as nodes:
         producer = Producer(nodes, nodes.create_topic("t"))
-        check_equal((producer.add(), producer.produce(b"aborted" * 50_000), producer.end(False)), (0, 0, 0), "the abort")
+        check_equal(
+            (producer.add(), producer.produce(b"aborted" * 50_000), producer.end(False)), (0, 0, 0), "the abort"
+        )
         check_equal((producer.add(), producer.produce(b"x" * 350_000), producer.end(True)), (0, 0, 0), "the commit")
         await_read(nodes, "t", (4, 4, [0], [0, 1, 2, 3]))
         victim = nodes.member(nodes.leaders("t")[0])
         victim.stop()
         segment = max(victim.data.glob("topics/*/0/*.log"), key=lambda path: path.stat().st_size)
         data = bytearray(segment.read_bytes())
-        data[data.rindex(b"aborted") + 75] ^= 0xff
+        data[data.rindex(b"aborted") + 75] ^= 0xFF
         segment.write_bytes(data)
         lose_checkpoint(victim)
         victim.start()
@@ -153,6 +200,7 @@ def a_marker_that_was_corrupt_at_recovery_counts_after_its_repair(broker):
         def leads():
             nodes.run("cluster", "elect-leaders", "t", code=None)
             return nodes.leaders("t")[0] == victim.node_id
+
         process.wait_until(leads, 60, "the preferred leader", step_s=0.2)
         await_read(nodes, "t", (4, 4, [0], [0, 1, 2, 3]))
 
@@ -167,7 +215,12 @@ def every_replica_describes_its_producers(broker):
                 r = connection.call(DESCRIBE_PRODUCERS, 0, b"\0\2\2t\2" + struct.pack(">ibb", 0, 0, 0))
             r.take(13)
             return r.number("h"), struct.pack(">q", producer.identity[0]) in r.data
-        expect(lambda: sorted(map(described, nodes.members)), [(0, True), (0, True), (6, False)], "two replicas and another broker")
+
+        expect(
+            lambda: sorted(map(described, nodes.members)),
+            [(0, True), (0, True), (6, False)],
+            "two replicas and another broker",
+        )
 
 
 @cases.case
@@ -183,5 +236,8 @@ def data_of_the_first_release_needs_the_upgrade(_):
 
 
 if __name__ == "__main__":
-    with node.Node(process.workdir("transactions"), settings={**SETTINGS, "admin_listener": "off", "log_retention_check_interval_ms": 200}) as shared:
+    with node.Node(
+        process.workdir("transactions"),
+        settings={**SETTINGS, "admin_listener": "off", "log_retention_check_interval_ms": 200},
+    ) as shared:
         main(cases, shared)

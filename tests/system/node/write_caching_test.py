@@ -1,4 +1,5 @@
 """A single node that is killed with cached records, as the command line shows it."""
+
 import node
 import process
 from report import Cases, check, check_equal, main
@@ -34,7 +35,10 @@ def a_group_that_was_stopped_skips_nothing():
             check("was truncated" in warnings, f"no warning: {warnings}")
             check_equal(broker.stop(), 0, "the exit code")
             broker.start()
-        check("acknowledged records from offset 1 on may be lost" in broker.log_text(), "the node does not report the loss")
+        check(
+            "acknowledged records from offset 1 on may be lost" in broker.log_text(),
+            "the node does not report the loss",
+        )
 
 
 if __name__ == "__main__":

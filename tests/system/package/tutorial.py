@@ -1,4 +1,6 @@
-"""Follows docs/tutorial.md from an empty folder: tutorial.py FOLDER [CMAKE_OPTION...]. The options say where Troupe is."""
+"""Follows docs/tutorial.md from an empty folder: tutorial.py FOLDER [CMAKE_OPTION...]. The options say where Troupe
+is."""
+
 import pathlib
 import re
 import shlex
@@ -12,7 +14,9 @@ import process  # noqa: E402
 from report import check, check_equal  # noqa: E402
 
 PAGE = "docs/tutorial.md"
-BUILD_SETTINGS = f"export CMAKE_GENERATOR=Ninja CMAKE_CXX_COMPILER_LAUNCHER=ccache CCACHE_BASEDIR={shlex.quote(str(ROOT))}"
+BUILD_SETTINGS = (
+    f"export CMAKE_GENERATOR=Ninja CMAKE_CXX_COMPILER_LAUNCHER=ccache CCACHE_BASEDIR={shlex.quote(str(ROOT))}"
+)
 
 
 def create_files(folder):
@@ -47,12 +51,16 @@ def follow(folder, options):
         elif words[1] == "apply":
             terminal.run(command)
             describe = manual.Command("build/orders actor describe counter")
-            process.wait_until(lambda describe=describe: "with-leader" in terminal.run(describe), 60, "the new placement", step_s=0.2)
+            process.wait_until(
+                lambda describe=describe: "with-leader" in terminal.run(describe), 60, "the new placement", step_s=0.2
+            )
         else:
             terminal.run(command)
     plan = manual.Command("build/orders plan orders.toml --check && echo matches || true")
     # A restarted node is ready shortly before it is unfenced, and until then the plan lists it as missing.
-    process.wait_until(lambda: terminal.run(plan).endswith("matches\n"), 60, "the cluster to match its file", step_s=0.2)
+    process.wait_until(
+        lambda: terminal.run(plan).endswith("matches\n"), 60, "the cluster to match its file", step_s=0.2
+    )
     code = up.interrupt()
     check(code == 0, f"up exited with {code}: {up.log.read_text()[-2000:]}")
 

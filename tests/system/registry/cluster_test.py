@@ -1,4 +1,5 @@
 """The schema registry in a cluster. FAILOVERS sets how often its leader is killed."""
+
 import concurrent.futures
 import http.client
 import itertools
@@ -25,7 +26,8 @@ def register_until(stop, brokers, writer, acknowledged):
         subject = choose([f"shared-{number % 5}", f"own-{writer}"])
         try:
             status, answer = choose(brokers.members).registry.call(
-                "POST", f"/subjects/{subject}/versions", {"schema": avro_record(f"f{number}?")})
+                "POST", f"/subjects/{subject}/versions", {"schema": avro_record(f"f{number}?")}
+            )
         except (OSError, http.client.HTTPException):
             continue  # that node is down
         check(status == 200, f"a living node must retry through the failover: {answer}")
@@ -41,6 +43,7 @@ def concurrent_registrations_survive_kill_9():
         def await_progress():
             goal = len(acknowledged) + 60
             process.wait_until(lambda: len(acknowledged) >= goal or any(w.done() for w in writers), 60, "registrations")
+
         try:
             for _ in range(FAILOVERS):
                 await_progress()
@@ -59,10 +62,20 @@ def concurrent_registrations_survive_kill_9():
             stored = {(one["subject"], one["version"]): one for one in member.registry.ok("GET", "/schemas")}
             for subject, version, schema_id, number in acknowledged:
                 one = stored.get((subject, version))
-                check(one and one["id"] == schema_id and f'"f{number}"' in one["schema"], f"{subject} {version} {schema_id} is now {one}")
+                check(
+                    one and one["id"] == schema_id and f'"f{number}"' in one["schema"],
+                    f"{subject} {version} {schema_id} is now {one}",
+                )
             pairs = {(one["id"], one["schema"]) for one in stored.values()}
-            check(len(pairs) == len(dict(pairs)) == len({schema for _, schema in pairs}), "ids and schemas must match one to one")
-            check_equal(len({(one["subject"], one["id"]) for one in stored.values()}), len(stored), "versions without a duplicate")
+            check(
+                len(pairs) == len(dict(pairs)) == len({schema for _, schema in pairs}),
+                "ids and schemas must match one to one",
+            )
+            check_equal(
+                len({(one["subject"], one["id"]) for one in stored.values()}),
+                len(stored),
+                "versions without a duplicate",
+            )
         return f"{len(acknowledged)} acknowledged"
 
 
@@ -73,21 +86,31 @@ def every_node_serves_and_validates():
         check_equal(controller.ok("GET", "/subjects"), [], "subjects at first")
         schema_id = controller.register("orders-value", avro_record("a"))
         for member in brokers.members * 3:
-            check_equal(member.registry.ok("GET", f"/schemas/ids/{schema_id}")["id"], schema_id, "a read after the acknowledgment")
+            check_equal(
+                member.registry.ok("GET", f"/schemas/ids/{schema_id}")["id"],
+                schema_id,
+                "a read after the acknowledgment",
+            )
         brokers.create_topic("orders", 3, configs={"confluent.value.schema.validation": "true"})
         brokers.registry_leader().kill()
         process.wait_until(lambda: brokers.led_by_somebody("orders", 3), 30, "new leaders")
         for partition in range(3):
             with brokers.connect_leader("orders", partition) as connection:
                 connection.await_leadership("orders", partition)
-                codes = [connection.produce("orders", partition, wire.batch([framed(one)]))[0] for one in (schema_id, 99)]
+                codes = [
+                    connection.produce("orders", partition, wire.batch([framed(one)]))[0] for one in (schema_id, 99)
+                ]
                 check_equal(codes, [0, 87], "a valid and an unknown id")
         for member in brokers.alive() * 3:  # fills the caches
             member.registry.ok("GET", f"/schemas/ids/{schema_id}")
         controller.ok("DELETE", "/subjects/orders-value")
         controller.ok("DELETE", "/subjects/orders-value?permanent=true")
-        process.wait_until(lambda: all(m.registry.error("GET", f"/schemas/ids/{schema_id}") == 40403 for m in brokers.alive()), 10,
-                           "the caches to drop a deleted id", step_s=0.1)
+        process.wait_until(
+            lambda: all(m.registry.error("GET", f"/schemas/ids/{schema_id}") == 40403 for m in brokers.alive()),
+            10,
+            "the caches to drop a deleted id",
+            step_s=0.1,
+        )
 
 
 @cases.case
@@ -100,8 +123,12 @@ def an_unclean_election_reuses_no_id():
         lost.kill()
         lagging.start()
         process.wait_until(lambda: brokers.leaders(TOPIC) == {0: -1}, 30, "the topic to have no leader")
-        process.wait_until(lambda: lagging.run("cluster", "elect-leaders", TOPIC, "--unclean", code=None).returncode == 0,
-                           30, "the election", step_s=0.1)
+        process.wait_until(
+            lambda: lagging.run("cluster", "elect-leaders", TOPIC, "--unclean", code=None).returncode == 0,
+            30,
+            "the election",
+            step_s=0.1,
+        )
         check_equal(registry.register("next-value", avro_record("c")), 100_002, "the next id")
         check_equal(registry.error("GET", "/schemas/ids/2"), 40403, "the lost id")
 

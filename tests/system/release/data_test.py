@@ -1,4 +1,5 @@
 """Data directories that the releases wrote open whole and take writes."""
+
 import functools
 import json
 
@@ -23,7 +24,11 @@ def check_producer_state(broker, producer, written):
     with broker.connect_leader("idempotent") as c:
         c.await_leadership("idempotent", 0)
         for sequence in (written - 1, written):
-            check_equal(c.produce("idempotent", 0, stored_state.idempotent_batch(producer, sequence)), (0, sequence), "error and offset")
+            check_equal(
+                c.produce("idempotent", 0, stored_state.idempotent_batch(producer, sequence)),
+                (0, sequence),
+                "error and offset",
+            )
         check_equal(c.new_producer()[0] > producer[0], True, "a new producer id is above the release's")
 
 

@@ -1,10 +1,12 @@
-"""Records the fixtures in data/RELEASE from that release. Run it when a fixture must cover more, never to make a test pass.
+"""Records the fixtures in data/RELEASE from that release. Run it when a fixture must cover more, never to make a test
+pass.
 
   tests/system/upgrade/build_release.sh 0.3.0
   make -C build/released/0.3.0 install PREFIX="$PWD/build/released/0.3.0/prefix"
   TROUPE_BIN="$(realpath build/released/0.3.0/program)" PYTHONPATH=tests/support \\
     python3 tests/system/release/make_fixtures.py 0.3.0 build/released/0.3.0 [part of a fixture's name ...]
 """
+
 import functools
 import json
 import os
@@ -28,8 +30,25 @@ os.environ["TROUPE_TEST_PORTS"] = "30000-30999"
 
 
 def pack(name, folder, paths):
-    subprocess.run(["tar", "--create", "--xz", "--sparse", "--hole-detection=raw", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",
-                    "--file", DATA / f"{name}.tar.xz", "--directory", folder, *(path.relative_to(folder) for path in paths)], check=True)
+    subprocess.run(
+        [
+            "tar",
+            "--create",
+            "--xz",
+            "--sparse",
+            "--hole-detection=raw",
+            "--sort=name",
+            "--owner=0",
+            "--group=0",
+            "--numeric-owner",
+            "--file",
+            DATA / f"{name}.tar.xz",
+            "--directory",
+            folder,
+            *(path.relative_to(folder) for path in paths),
+        ],
+        check=True,
+    )
 
 
 def record(part, lines):
@@ -45,27 +64,53 @@ def data_directories(name):
         services = stored_services.populate(broker) if RELEASE == released.THIRD else None
         with broker.connect_leader("idempotent") as c:
             for sequence in range(8):
-                check_equal(c.produce("idempotent", 0, stored_state.idempotent_batch(producer, sequence)), (0, sequence), "write")
+                check_equal(
+                    c.produce("idempotent", 0, stored_state.idempotent_batch(producer, sequence)),
+                    (0, sequence),
+                    "write",
+                )
         expected = broker.folder / "expected.json"
-        expected.write_text(json.dumps({"producer": producer, "features": features, "services": services,
-                                        "state": stored_state.observe(nodes[0])}, indent=1))
+        expected.write_text(
+            json.dumps(
+                {
+                    "producer": producer,
+                    "features": features,
+                    "services": services,
+                    "state": stored_state.observe(nodes[0]),
+                },
+                indent=1,
+            )
+        )
         if name.endswith("stopped"):
             check_equal(broker.stop(), 0, "exit code")
     for one in nodes:  # leaving the block has killed them
         check(not stored_state.in_segments(one, b"number 7"), "the last records must be in the journal alone")
     for file in broker.folder.rglob("*.journal"):
         subprocess.run(["fallocate", "--dig-holes", file], check=True)
-    pack(name, broker.folder, [expected, *(directory for one in nodes for directory in released.data_directories(one)),
-                               *broker.folder.glob("store"), *broker.folder.glob("source/data")])
+    pack(
+        name,
+        broker.folder,
+        [
+            expected,
+            *(directory for one in nodes for directory in released.data_directories(one)),
+            *broker.folder.glob("store"),
+            *broker.folder.glob("source/data"),
+        ],
+    )
 
 
 for fixture in released.DATA_FIXTURES:
     fixtures.add(fixture, functools.partial(data_directories, fixture))
-fixtures.add("sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.*")), SOURCE / "config/topologies"]))
+fixtures.add(
+    "sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.*")), SOURCE / "config/topologies"])
+)
 fixtures.add("package", lambda: record("package", surface.package(SOURCE / "prefix")))
 fixtures.add("command_line", lambda: record("command_line", surface.command_line(RELEASE)))
 # Only what every run shows: a key that depends on timing is no promise.
-fixtures.add("running_cluster", lambda: record("running_cluster", set.intersection(*(set(surface.running_cluster(RELEASE)) for _ in range(5)))))
+fixtures.add(
+    "running_cluster",
+    lambda: record("running_cluster", set.intersection(*(set(surface.running_cluster(RELEASE)) for _ in range(5)))),
+)
 
 if __name__ == "__main__":
     sys.exit(fixtures.run(only=sys.argv[3:]))

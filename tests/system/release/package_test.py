@@ -1,7 +1,8 @@
 """The installed package has the releases' files and CMake targets, and their examples build against it and run.
 
-  package_test.py PREFIX WORK_DIRECTORY CMAKE [CMAKE_ARGUMENT ...]
+package_test.py PREFIX WORK_DIRECTORY CMAKE [CMAKE_ARGUMENT ...]
 """
+
 import filecmp
 import functools
 import pathlib
@@ -16,8 +17,10 @@ from report import Cases
 
 PREFIX, WORK = map(pathlib.Path, sys.argv[1:3])
 CMAKE, *CMAKE_ARGUMENTS = sys.argv[3:]
-LATER_EXAMPLES = {released.SECOND: ("count_orders", "event_sourcing", "message_queue", "microservices"),
-                  released.THIRD: ("client_actors", "shop", "typed_records")}
+LATER_EXAMPLES = {
+    released.SECOND: ("count_orders", "event_sourcing", "message_queue", "microservices"),
+    released.THIRD: ("client_actors", "shop", "typed_records"),
+}
 cases = Cases("release-package")
 
 
@@ -28,7 +31,7 @@ def files_and_targets():
 
 def drop_unchanged(examples, release):
     """An example that the next release has unchanged is built and run with that one."""
-    for following in released.RELEASES[released.RELEASES.index(release) + 1:][:1]:
+    for following in released.RELEASES[released.RELEASES.index(release) + 1 :][:1]:
         later = released.unpack("sources", following) / "examples"
         for source in list(examples.glob("*.cpp")):
             names = [file.name for file in examples.glob(f"{source.stem}.*")]
@@ -41,8 +44,18 @@ def examples_build(release):
     shutil.rmtree(work, ignore_errors=True)
     shutil.copytree(released.unpack("sources", release), work)
     drop_unchanged(work / "examples", release)
-    run(CMAKE, *CMAKE_ARGUMENTS, "-S", pathlib.Path(__file__).parent / "examples", "-B", work / "build", f"-DCMAKE_PREFIX_PATH={PREFIX}",
-        f"-DEXAMPLES={work / 'examples'}", f"-DRELEASE={release.removesuffix('.0')}", deadline_s=550)
+    run(
+        CMAKE,
+        *CMAKE_ARGUMENTS,
+        "-S",
+        pathlib.Path(__file__).parent / "examples",
+        "-B",
+        work / "build",
+        f"-DCMAKE_PREFIX_PATH={PREFIX}",
+        f"-DEXAMPLES={work / 'examples'}",
+        f"-DRELEASE={release.removesuffix('.0')}",
+        deadline_s=550,
+    )
     run(CMAKE, "--build", work / "build", "--parallel", 1, deadline_s=550)  # ctest runs other tests beside this one
 
 
@@ -50,10 +63,19 @@ def examples_run(release):
     work = WORK / release
     later = [example for since, examples in LATER_EXAMPLES.items() if since <= release for example in examples]
     checkers = dict.fromkeys(("hello", "embedded_node", "realtime_analytics", "test_your_actor", *later), work)
-    checkers["log_aggregation"] = node.ROOT  # the first release's checker may rotate a file before the program has opened it
+    checkers["log_aggregation"] = (
+        node.ROOT
+    )  # the first release's checker may rotate a file before the program has opened it
     for example, tree in checkers.items():
         if any(work.glob(f"examples/{example}*.cpp")):
-            run(sys.executable, tree / "examples/check.py", example, work / "build", PREFIX / "bin/troupe", deadline_s=550)
+            run(
+                sys.executable,
+                tree / "examples/check.py",
+                example,
+                work / "build",
+                PREFIX / "bin/troupe",
+                deadline_s=550,
+            )
 
 
 for version in released.RELEASES:

@@ -1,7 +1,9 @@
 """What the data fixtures hold since 0.2.0: transactions, a queue, users, ACLs, quotas and an actor's state.
 
-The nodes must run the counter's example. Transactions time out and their ids expire as a fixture ages, so the checks hold either way.
+The nodes must run the counter's example. Transactions time out and their ids expire as a fixture ages, so the checks
+hold either way.
 """
+
 import collections
 
 import process
@@ -28,14 +30,23 @@ def security(one):
 
 
 def take_jobs(one, count, *flags):
-    return [row["value"] for row in one.command("consume", "jobs", "--queue", "--group", "workers", "--count", count, *flags)]
+    return [
+        row["value"]
+        for row in one.command("consume", "jobs", "--queue", "--group", "workers", "--count", count, *flags)
+    ]
 
 
 def count_orders(one, counter, earlier):
     """Sends ORDERS again, and checks that the actor continues from its state and counts each order once."""
     one.produce("orders", [f"{name}:1" for name in ORDERS], "-k", ":")
-    expected = sorted((name, counter.output.format(n + 1)) for name, total in collections.Counter(ORDERS * (earlier + 1)).items() for n in range(total))
-    process.wait_until(lambda: len(committed(one, counter.topic)) >= len(expected), 90, "the actor's outputs", step_s=0.3)
+    expected = sorted(
+        (name, counter.output.format(n + 1))
+        for name, total in collections.Counter(ORDERS * (earlier + 1)).items()
+        for n in range(total)
+    )
+    process.wait_until(
+        lambda: len(committed(one, counter.topic)) >= len(expected), 90, "the actor's outputs", step_s=0.3
+    )
     check_equal(sorted(committed(one, counter.topic)), expected, "the actor's outputs")
 
 
@@ -55,7 +66,11 @@ def populate(broker, counter):
     check_equal(take_jobs(first, 1, "--acknowledge", "release"), ["3"], "a released job")
     writer = transaction_wire.Producer(broker, broker.create_topic("ledger"))
     for value, commits in ((b"committed", True), (b"aborted", False), (b"committed too", True), (b"open", None)):
-        check_equal((writer.add(), writer.produce(value), 0 if commits is None else writer.end(commits)), (0, 0, 0), "a transaction")
+        check_equal(
+            (writer.add(), writer.produce(value), 0 if commits is None else writer.end(commits)),
+            (0, 0, 0),
+            "a transaction",
+        )
     return {"security": security(first), "transactional producer": writer.identity}
 
 
@@ -65,10 +80,15 @@ def check_restored(broker, counter, expected):
     check_equal(take_jobs(first, 3), ["3", "4", "5"], "unfinished jobs")
     count_orders(first, counter, 1)
     writer = transaction_wire.Producer(broker, "ledger")
-    check(list(writer.identity) > expected["transactional producer"], f"the release's producer is not fenced by {writer.identity}")
+    check(
+        list(writer.identity) > expected["transactional producer"],
+        f"the release's producer is not fenced by {writer.identity}",
+    )
     check_equal((writer.add(), writer.produce(b"new"), writer.end(True)), (0, 0, 0), "a new transaction")
     process.wait_until(lambda: len(committed(first, "ledger")) >= 3, 30, "the new transaction's marker", step_s=0.1)
-    check_equal([value for _, value in committed(first, "ledger")], ["committed", "committed too", "new"], "committed records")
+    check_equal(
+        [value for _, value in committed(first, "ledger")], ["committed", "committed too", "new"], "committed records"
+    )
     check_equal(len(values(first, "ledger")), 5, "all records")
 
 
@@ -76,9 +96,13 @@ def check_login(one):
     """Starts a stopped single node with a SASL listener: the stored password logs in, and the stored ACLs apply."""
     address = f"127.0.0.1:{process.free_port()}"
     properties = one.folder / "alice.properties"
-    properties.write_text("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"
-                          f"sasl.username=alice\nsasl.password={PASSWORD.decode()}\n")
+    properties.write_text(
+        "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"
+        f"sasl.username=alice\nsasl.password={PASSWORD.decode()}\n"
+    )
     one.process = process.launch([*one.argv(), f"--listen=SASL_PLAINTEXT://{address}"], one.log)
-    done = one.tool("topic", "list", "--server", address, "--command-config", properties, "--wait", "20s", deadline_s=60)
+    done = one.tool(
+        "topic", "list", "--server", address, "--command-config", properties, "--wait", "20s", deadline_s=60
+    )
     check_equal((done.returncode, done.stdout.split()), (0, [b"jobs"]), f"topics that alice sees ({done.stderr})")
     check_equal(one.stop(), 0, "exit code")

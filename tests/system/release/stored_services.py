@@ -2,6 +2,7 @@
 
 stored_state compares the records of these topics.
 """
+
 import process
 import released
 import stored_state
@@ -17,12 +18,19 @@ def archive(broker, value):
     nodes = released.nodes_of(broker)
     (before,) = nodes[0].command("topic", "offsets", "archive")
     nodes[0].produce("archive", [value])
-    process.wait_until(lambda: released.tier_status(nodes[0], "archive").get("local_start", 0) > before["end_offset"]
-                       and not any(stored_state.in_segments(one, value.encode()) for one in nodes), 60, "local retention", step_s=0.2)
+    process.wait_until(
+        lambda: released.tier_status(nodes[0], "archive").get("local_start", 0) > before["end_offset"]
+        and not any(stored_state.in_segments(one, value.encode()) for one in nodes),
+        60,
+        "local retention",
+        step_s=0.2,
+    )
 
 
 def schemas(one):
-    return {path: one.registry.ok("GET", path) for path in ("/schemas?deleted=true", "/subjects", "/config/orders-value")}
+    return {
+        path: one.registry.ok("GET", path) for path in ("/schemas?deleted=true", "/subjects", "/config/orders-value")
+    }
 
 
 def populate(broker):
@@ -46,21 +54,35 @@ def populate(broker):
         first.command("link", "status", "old", "--wait", "--group", "couriers")
         check_equal(source.stop(), 0, "exit code of the source")
     for one in nodes:
-        check(all(any(directory.glob("topics/*/*/*.log")) for directory in released.data_directories(one)), "segments in both directories")
+        check(
+            all(any(directory.glob("topics/*/*/*.log")) for directory in released.data_directories(one)),
+            "segments in both directories",
+        )
     return {"schemas": schemas(first)}
 
 
 def check_schemas(one, expected):
     check_equal(schemas(one), expected, "schemas")
-    check_equal(one.registry.error("POST", "/subjects/orders-value/versions", {"schema": avro_record("c")}), 409, "an incompatible schema")
-    check(one.registry.register("orders-value", avro_record("a", "c?")) > max(row["id"] for row in expected["/schemas?deleted=true"]),
-          "a new schema's id is above the release's")
+    check_equal(
+        one.registry.error("POST", "/subjects/orders-value/versions", {"schema": avro_record("c")}),
+        409,
+        "an incompatible schema",
+    )
+    check(
+        one.registry.register("orders-value", avro_record("a", "c?"))
+        > max(row["id"] for row in expected["/schemas?deleted=true"]),
+        "a new schema's id is above the release's",
+    )
 
 
 def check_store(broker):
     first = released.nodes_of(broker)[0]
     first.command("restore", "--from", released.store_url(broker), "--topic", "archive", "--as", "copy", "--yes")
-    check_equal(first.values("copy"), ["archived first", "archived second"], "records that are restored from the release's objects")
+    check_equal(
+        first.values("copy"),
+        ["archived first", "archived second"],
+        "records that are restored from the release's objects",
+    )
     archive(broker, "archived third")
     run(first.binary, "tier", "verify", "--from", released.store_url(broker), "--topic", "archive", "--full")
 

@@ -1,4 +1,6 @@
-"""What scripts and programs can rely on, as lines of text. data/RELEASE/PART.txt holds a release's; none may disappear."""
+"""What scripts and programs can rely on, as lines of text. data/RELEASE/PART.txt holds a release's; none may
+disappear."""
+
 import functools
 import json
 import re
@@ -12,56 +14,202 @@ from commands import troupe
 from report import check
 from schema_registry import avro_record
 
-ROUTES = ("/", "/index.html", "/health", "/health/live", "/health/ready", "/metrics", "/metrics?detail=partitions", "/v1/overview",
-          "/v1/cluster", "/v1/topics", "/v1/topics?limit=1", "/v1/topics/orders", "/v1/topics/orders/records", "/v1/topics/missing",
-          "/v1/partitions", "/v1/partitions?limit=1", "/v1/replicas", "/v1/replicas?limit=1", "/v1/connections", "/v1/disk",
-          "/v1/supervision", "/v1/events", "/missing")
+ROUTES = (
+    "/",
+    "/index.html",
+    "/health",
+    "/health/live",
+    "/health/ready",
+    "/metrics",
+    "/metrics?detail=partitions",
+    "/v1/overview",
+    "/v1/cluster",
+    "/v1/topics",
+    "/v1/topics?limit=1",
+    "/v1/topics/orders",
+    "/v1/topics/orders/records",
+    "/v1/topics/missing",
+    "/v1/partitions",
+    "/v1/partitions?limit=1",
+    "/v1/replicas",
+    "/v1/replicas?limit=1",
+    "/v1/connections",
+    "/v1/disk",
+    "/v1/supervision",
+    "/v1/events",
+    "/missing",
+)
 # Commands run in this order, in the cluster's folder, with --json.
 ONLINE = (
-    "topic create orders spare -p 3 -r 3 -o retention.ms=1d", "topic create orders", "topic create orders --if-not-exists",
-    "topic create trial --dry-run", "topic list", "topic describe orders --options", "topic describe missing",
-    "topic alter spare -p 4 -o segment.bytes=2MiB --reset retention.ms", "topic alter spare -o no.such.config=1",
-    "produce orders -k : -H trace=1", "produce orders -p 0 -z zstd", "produce orders -p 9", "consume orders -o beginning -e",
-    "consume orders -g billing -o beginning -e", "consume missing -e", "topic offsets orders --at @0", "group list",
-    "group describe billing", "group describe missing", "group reset-offsets billing --to beginning", "group delete billing",
-    "group delete missing", "topic delete-records orders -p 0 --before 1", "cluster reassign spare -r 2 --dry-run",
-    "cluster reassign spare -r 2", "topic delete spare", "topic delete missing", "topic delete missing --if-exists",
-    "bench produce --seconds 0.5 --warmup 0 --rate 100", "bench consume", "bench latency --seconds 0.5 --warmup 0 --rate 100")
+    "topic create orders spare -p 3 -r 3 -o retention.ms=1d",
+    "topic create orders",
+    "topic create orders --if-not-exists",
+    "topic create trial --dry-run",
+    "topic list",
+    "topic describe orders --options",
+    "topic describe missing",
+    "topic alter spare -p 4 -o segment.bytes=2MiB --reset retention.ms",
+    "topic alter spare -o no.such.config=1",
+    "produce orders -k : -H trace=1",
+    "produce orders -p 0 -z zstd",
+    "produce orders -p 9",
+    "consume orders -o beginning -e",
+    "consume orders -g billing -o beginning -e",
+    "consume missing -e",
+    "topic offsets orders --at @0",
+    "group list",
+    "group describe billing",
+    "group describe missing",
+    "group reset-offsets billing --to beginning",
+    "group delete billing",
+    "group delete missing",
+    "topic delete-records orders -p 0 --before 1",
+    "cluster reassign spare -r 2 --dry-run",
+    "cluster reassign spare -r 2",
+    "topic delete spare",
+    "topic delete missing",
+    "topic delete missing --if-exists",
+    "bench produce --seconds 0.5 --warmup 0 --rate 100",
+    "bench consume",
+    "bench latency --seconds 0.5 --warmup 0 --rate 100",
+)
 STATUS = ("status --admin ADMIN", "cluster status", "group describe live")
 # These run as they are written.
-MEMBERSHIP = ("cluster unregister 1", "cluster remove-controller 77", "cluster remove-controller 3", "cluster add-controller 3")
-ON_FILES = ("log verify data --json", "log dump data --json", "log dump data --records --json", "log dump data --journal --json",
-            "log verify missing")
-OFFLINE = ("--version", "man", "completion bash", "no-such-command", "topic create", "topic list --no-such-flag", "config list --json",
-           "config list --markdown", "config check wrong.toml --json", "config check missing.toml", "node wrong.toml --check",
-           "node config/topologies/single.toml --check")
+MEMBERSHIP = (
+    "cluster unregister 1",
+    "cluster remove-controller 77",
+    "cluster remove-controller 3",
+    "cluster add-controller 3",
+)
+ON_FILES = (
+    "log verify data --json",
+    "log dump data --json",
+    "log dump data --records --json",
+    "log dump data --journal --json",
+    "log verify missing",
+)
+OFFLINE = (
+    "--version",
+    "man",
+    "completion bash",
+    "no-such-command",
+    "topic create",
+    "topic list --no-such-flag",
+    "config list --json",
+    "config list --markdown",
+    "config check wrong.toml --json",
+    "config check missing.toml",
+    "node wrong.toml --check",
+    "node config/topologies/single.toml --check",
+)
 # Since 0.2.0. app.toml declares APPLICATION.
 LATER_ONLINE = (
-    "plan app.toml", "apply app.toml", "actor list", "actor describe mirror", "actor describe missing", "actor pause mirror",
-    "actor resume mirror", "actor restart mirror", "user create alice --generate", "user create alice --generate", "user list",
-    "user delete alice", "quota set --user bob producer_byte_rate=10MiB", "quota list", "quota delete --user bob",
-    "group config workers --config share.auto.offset.reset=earliest", "consume orders --queue -g workers -c 1", "group describe workers",
-    "transaction list", "transaction describe missing", "cluster config alter --config log.retention.bytes=1GiB",
-    "cluster config describe", "cluster upgrade --dry-run", "cluster elect-leaders")
-LATER_ROUTES = ("/v2/session", "/v2/cluster", "/v2/topology", "/v2/users", "/v2/quotas", "/v2/node?id=1", "/v2/topics",
-                "/v2/topic?name=orders", "/v2/topic?name=missing", "/v2/configs?type=topic&name=orders", "/v2/groups",
-                "/v2/group?name=live", "/v2/actor?name=mirror", "/v2/transactions")
+    "plan app.toml",
+    "apply app.toml",
+    "actor list",
+    "actor describe mirror",
+    "actor describe missing",
+    "actor pause mirror",
+    "actor resume mirror",
+    "actor restart mirror",
+    "user create alice --generate",
+    "user create alice --generate",
+    "user list",
+    "user delete alice",
+    "quota set --user bob producer_byte_rate=10MiB",
+    "quota list",
+    "quota delete --user bob",
+    "group config workers --config share.auto.offset.reset=earliest",
+    "consume orders --queue -g workers -c 1",
+    "group describe workers",
+    "transaction list",
+    "transaction describe missing",
+    "cluster config alter --config log.retention.bytes=1GiB",
+    "cluster config describe",
+    "cluster upgrade --dry-run",
+    "cluster elect-leaders",
+)
+LATER_ROUTES = (
+    "/v2/session",
+    "/v2/cluster",
+    "/v2/topology",
+    "/v2/users",
+    "/v2/quotas",
+    "/v2/node?id=1",
+    "/v2/topics",
+    "/v2/topic?name=orders",
+    "/v2/topic?name=missing",
+    "/v2/configs?type=topic&name=orders",
+    "/v2/groups",
+    "/v2/group?name=live",
+    "/v2/actor?name=mirror",
+    "/v2/transactions",
+)
 # Since 0.3.0. STORE is the object store's URL, and SOURCE a node with the topic "shipments".
 THIRD_ONLINE = (
-    "topic create archive -o remote.storage.enable=true -o write.caching=true", "produce archive", "tier status", "tier status archive",
-    "tier status missing", "topic describe archive", "tier verify --from STORE --topic archive --full",
-    "restore --from STORE --topic archive --as restored --dry-run", "restore --from STORE --topic archive --as restored --yes",
-    "restore --from STORE --topic missing --as other --yes", "schema register orders-value order.avsc", "schema check orders-value order.avsc",
-    "schema list", "schema list orders-value", "schema get orders-value", "schema get missing", "schema compatibility orders-value",
-    "schema register spare-value order.avsc", "schema delete spare-value", "link check --source SOURCE", "link create old --source SOURCE",
-    "link create old --source SOURCE", "link status old --wait", "link status missing", "link list", "link verify old", "link pause old",
-    "link resume old", "link alter old --rate-limit 10MiB", "link status old --wait", "link failover old --dry-run", "actor tell mirror a b",
-    "actor get mirror a", "cluster pin orders", "cluster moves", "cluster unpin orders", "cluster drain 3 --dry-run", "cluster undrain 3",
-    "cluster ok-to-stop 3 --wait 30s")
-THIRD_ROUTES = ("/health/caught-up", "/health/ok-to-stop", "/v2/links", "/v2/link?name=old", "/v2/subjects", "/v2/subject?name=orders-value",
-                "/v2/schema?id=1", "/v2/topic?name=archive")
-REGISTRY_ROUTES = ("/subjects", "/subjects/orders-value/versions", "/subjects/orders-value/versions/latest", "/subjects/missing/versions",
-                   "/schemas", "/schemas/ids/1", "/schemas/ids/1/versions", "/schemas/types", "/config", "/mode", "/contexts")
+    "topic create archive -o remote.storage.enable=true -o write.caching=true",
+    "produce archive",
+    "tier status",
+    "tier status archive",
+    "tier status missing",
+    "topic describe archive",
+    "tier verify --from STORE --topic archive --full",
+    "restore --from STORE --topic archive --as restored --dry-run",
+    "restore --from STORE --topic archive --as restored --yes",
+    "restore --from STORE --topic missing --as other --yes",
+    "schema register orders-value order.avsc",
+    "schema check orders-value order.avsc",
+    "schema list",
+    "schema list orders-value",
+    "schema get orders-value",
+    "schema get missing",
+    "schema compatibility orders-value",
+    "schema register spare-value order.avsc",
+    "schema delete spare-value",
+    "link check --source SOURCE",
+    "link create old --source SOURCE",
+    "link create old --source SOURCE",
+    "link status old --wait",
+    "link status missing",
+    "link list",
+    "link verify old",
+    "link pause old",
+    "link resume old",
+    "link alter old --rate-limit 10MiB",
+    "link status old --wait",
+    "link failover old --dry-run",
+    "actor tell mirror a b",
+    "actor get mirror a",
+    "cluster pin orders",
+    "cluster moves",
+    "cluster unpin orders",
+    "cluster drain 3 --dry-run",
+    "cluster undrain 3",
+    "cluster ok-to-stop 3 --wait 30s",
+)
+THIRD_ROUTES = (
+    "/health/caught-up",
+    "/health/ok-to-stop",
+    "/v2/links",
+    "/v2/link?name=old",
+    "/v2/subjects",
+    "/v2/subject?name=orders-value",
+    "/v2/schema?id=1",
+    "/v2/topic?name=archive",
+)
+REGISTRY_ROUTES = (
+    "/subjects",
+    "/subjects/orders-value/versions",
+    "/subjects/orders-value/versions/latest",
+    "/subjects/missing/versions",
+    "/schemas",
+    "/schemas/ids/1",
+    "/schemas/ids/1/versions",
+    "/schemas/types",
+    "/config",
+    "/mode",
+    "/contexts",
+)
 APPLICATION = """topic = [{name = "copies", partitions = 3}]
 actor = [{name = "mirror", type = "copy", inputs = ["orders"], outputs = ["copies"]}]
 """
@@ -69,9 +217,13 @@ JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int
 
 
 def check_superset(part, lines, releases=released.RELEASES):
-    recorded = {line for release in releases for line in (released.DATA / release / f"{part}.txt").read_text().splitlines()}
+    recorded = {
+        line for release in releases for line in (released.DATA / release / f"{part}.txt").read_text().splitlines()
+    }
     missing = sorted(recorded - set(lines))
-    check(recorded and not missing, f"{len(missing)} of {len(recorded)} released lines are gone:\n" + "\n".join(missing))
+    check(
+        recorded and not missing, f"{len(missing)} of {len(recorded)} released lines are gone:\n" + "\n".join(missing)
+    )
     return f"{len(recorded)} lines"
 
 
@@ -119,7 +271,10 @@ def command_line(release):
         yield "option of a {of}: {name} ({unit})".format(**row)
     folder = released.unpack("sources", release)
     (folder / "wrong.toml").write_text("no_such_option = 1\n")
-    for line in (*OFFLINE, *(f"config check {file.relative_to(folder)}" for file in folder.glob("config/topologies/*.toml"))):
+    for line in (
+        *OFFLINE,
+        *(f"config check {file.relative_to(folder)}" for file in folder.glob("config/topologies/*.toml")),
+    ):
         yield from outcome(line, line, folder)
     folder = released.unpack("single-killed", release)
     for line in ON_FILES:
@@ -157,8 +312,13 @@ def services(brokers, commands):
     for line in THIRD_ONLINE:
         yield from commands([line])
         if line.startswith("produce"):
-            process.wait_until(lambda: any(brokers.folder.glob("store/*/cluster/*"))
-                               and released.tier_status(first, "archive")["tiered_end"] > 0, 60, "the upload", step_s=0.2)
+            process.wait_until(
+                lambda: any(brokers.folder.glob("store/*/cluster/*"))
+                and released.tier_status(first, "archive")["tiered_end"] > 0,
+                60,
+                "the upload",
+                step_s=0.2,
+            )
     yield from routes(first, THIRD_ROUTES)
     for route in REGISTRY_ROUTES:
         status, answer = first.registry.call("GET", route)
@@ -173,6 +333,7 @@ def late_metrics(brokers):
     def has_all():
         seen.update(line for one in brokers.members for line in routes(one, ["/metrics"]))
         return {"metric troupe_group_info has the label group", "metric troupe_balancer_state is a gauge"} <= seen
+
     process.wait_until(has_all, 60, "the metrics of the groups and the balancer", step_s=0.5)
     return seen
 
@@ -180,7 +341,9 @@ def late_metrics(brokers):
 def running_cluster(release):
     """Exit codes, JSON keys, routes, metrics and Kafka APIs of three nodes: healthy, with one down, and stopped."""
     folder = process.workdir("surface")
-    brokers = cluster.Cluster(folder, settings={**released.SETTINGS, "tls_directory": f'"{folder}/certs"', "log_format": '"json"'}, admin=True)
+    brokers = cluster.Cluster(
+        folder, settings={**released.SETTINGS, "tls_directory": f'"{folder}/certs"', "log_format": '"json"'}, admin=True
+    )
     first, second, third = brokers.members
     source = released.link_source(brokers)
     if release == released.THIRD:
@@ -200,7 +363,9 @@ def running_cluster(release):
             yield from (f"Kafka API {key} version {version}" for version in range(low, high + 1))
         yield from commands(ONLINE)
         log = brokers.folder / "member.log"
-        consumer = process.launch([node.BINARY, "consume", "orders", "-g", "live", "-o", "beginning", "-b", first.address], log)
+        consumer = process.launch(
+            [node.BINARY, "consume", "orders", "-g", "live", "-o", "beginning", "-b", first.address], log
+        )
         process.wait_until(lambda: b"value" in log.read_bytes(), 30, "the group member's first record")
         released.await_settled(brokers)
         yield from commands(STATUS)
@@ -227,7 +392,9 @@ def running_cluster(release):
         for member in (first, second):
             yield from routes(member)
     yield from commands(["topic list"], " (stopped)")
-    yield from json_keys(json.loads(next(row for row in first.log_text().splitlines() if row.startswith("{"))), "log line: $")
+    yield from json_keys(
+        json.loads(next(row for row in first.log_text().splitlines() if row.startswith("{"))), "log line: $"
+    )
 
 
 def package(prefix):

@@ -1,4 +1,6 @@
-"""Today's commands, flags, exit codes, options, JSON keys, routes, metrics and Kafka APIs include all of the releases'."""
+"""Today's commands, flags, exit codes, options, JSON keys, routes, metrics and Kafka APIs include all of the
+releases'."""
+
 import released
 import surface
 from report import Cases, main
@@ -8,7 +10,9 @@ cases = Cases("release-surface")
 
 @cases.case
 def command_line():
-    return ", ".join(surface.check_superset("command_line", surface.command_line(one), [one]) for one in released.RELEASES)
+    return ", ".join(
+        surface.check_superset("command_line", surface.command_line(one), [one]) for one in released.RELEASES
+    )
 
 
 @cases.case

@@ -1,4 +1,5 @@
 """Which registry the command line and the console use, and which credentials it gets."""
+
 import base64
 import contextlib
 import http.server
@@ -13,10 +14,19 @@ from report import Cases, check, check_equal, main
 from schema_samples import MONEY, SchemaCommands, SchemaNode
 
 cases = Cases("schema_access")
-RESPONSES = {"/subjects": ["open-value", "secret-value"], "/schemas/ids/1": {"schema": json.dumps(MONEY)},
-             "/schemas/ids/1/versions": [{"subject": "secret-value", "version": 1}],
-             "/subjects/open-value/versions": [1], "/subjects/open-value/versions/1/referencedby": "not a list",
-             "/subjects/open-value/versions/latest": {"subject": "open-value", "version": 1, "id": 1, "schema": json.dumps(MONEY)}}
+RESPONSES = {
+    "/subjects": ["open-value", "secret-value"],
+    "/schemas/ids/1": {"schema": json.dumps(MONEY)},
+    "/schemas/ids/1/versions": [{"subject": "secret-value", "version": 1}],
+    "/subjects/open-value/versions": [1],
+    "/subjects/open-value/versions/1/referencedby": "not a list",
+    "/subjects/open-value/versions/latest": {
+        "subject": "open-value",
+        "version": 1,
+        "id": 1,
+        "schema": json.dumps(MONEY),
+    },
+}
 
 
 @contextlib.contextmanager
@@ -36,6 +46,7 @@ def external_registry():
 
         def log_message(self, *_):
             pass
+
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
         threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
         yield f"http://127.0.0.1:{server.server_port}", logins
@@ -46,7 +57,12 @@ class GuardedNode(SchemaCommands, secure_node.SecureNode):
     """alice is a super user, and bob may use the topic open."""
 
     def __init__(self, **settings):
-        super().__init__(authorizer_enable="true", super_users="User:alice;User:ANONYMOUS", **console_api.SMALL_INTERNAL_TOPICS, **settings)
+        super().__init__(
+            authorizer_enable="true",
+            super_users="User:alice;User:ANONYMOUS",
+            **console_api.SMALL_INTERNAL_TOPICS,
+            **settings,
+        )
         self.settings["admin_listener"] = f"127.0.0.1:{self.admin_port}"
 
     def start(self):
@@ -71,11 +87,17 @@ def the_built_in_registry_gets_the_users_login_and_applies_acls():
         broker.run_as("bob", "schema", "register", "secret-key", money, code=1)
         check_equal(broker.run_as("bob", "schema", "list").out, "open-value\n", "bob's subjects")
         broker.run_as("bob", "produce", "open", "--schema", "open-value", input='{"cents": 5}\n')
-        check_equal(broker.run_as("bob", "consume", "open", "--from-beginning", "-e", "-d").out, '{"cents":5}\n', "bob's record")
+        check_equal(
+            broker.run_as("bob", "consume", "open", "--from-beginning", "-e", "-d").out, '{"cents":5}\n', "bob's record"
+        )
         check_equal([one["subject"] for one in broker.bob("subjects")["subjects"]], ["open-value"], "in the console")
         broker.bob.refuses(403, "secret-value", "subject", name="secret-value")
         check(broker.bob.request("schema", {"id": 1})[0] in (403, 404), "bob sees the secret schema by its id")
-        check_equal(broker.bob("records/search", topic="open")["records"][0]["value"]["decoded"]["json"], '{"cents":5}', "the record")
+        check_equal(
+            broker.bob("records/search", topic="open")["records"][0]["value"]["decoded"]["json"],
+            '{"cents":5}',
+            "the record",
+        )
 
 
 @cases.case
@@ -87,18 +109,42 @@ def an_external_registry_gets_only_its_own_login():
         logins.clear()
         broker.run_as("alice", *args, **options)
         return set(logins)
-    with external_registry() as (url, logins), GuardedNode(schema_registry_url=url.replace("//", "//node:pw@")) as broker:
+
+    with (
+        external_registry() as (url, logins),
+        GuardedNode(schema_registry_url=url.replace("//", "//node:pw@")) as broker,
+    ):
         check_equal(logins_of("schema", "list"), {None}, "named by the brokers")
         check_equal(logins_of("schema", "list", "--registry", url), {None}, "named by a flag")
-        check_equal(logins_of("schema", "list", env={"TROUPE_SCHEMA_REGISTRY": url}), {None}, "named by the environment")
-        check_equal(logins_of("schema", "list", lines=f"schema.registry.url={url}\n"), {None}, "named by the properties")
-        check_equal(logins_of("schema", "list", lines="basic.auth.credentials.source=SASL_INHERIT\n", code=1), set(), "SASL_INHERIT")
+        check_equal(
+            logins_of("schema", "list", env={"TROUPE_SCHEMA_REGISTRY": url}), {None}, "named by the environment"
+        )
+        check_equal(
+            logins_of("schema", "list", lines=f"schema.registry.url={url}\n"), {None}, "named by the properties"
+        )
+        check_equal(
+            logins_of("schema", "list", lines="basic.auth.credentials.source=SASL_INHERIT\n", code=1),
+            set(),
+            "SASL_INHERIT",
+        )
         own = "basic.auth.user.info=carol:pw\n"
-        check_equal(logins_of("produce", "open", "--schema", "open-value", lines=own, input='{"cents": 5}\n'), {basic("carol:pw")}, "its own login")
-        check_equal(logins_of("schema", "list", "--registry", url, lines=own + "schema.registry.url=http://127.0.0.1:1\n"), {None}, "another URL's login")
+        check_equal(
+            logins_of("produce", "open", "--schema", "open-value", lines=own, input='{"cents": 5}\n'),
+            {basic("carol:pw")},
+            "its own login",
+        )
+        check_equal(
+            logins_of("schema", "list", "--registry", url, lines=own + "schema.registry.url=http://127.0.0.1:1\n"),
+            {None},
+            "another URL's login",
+        )
         logins.clear()
         check_equal([one["subject"] for one in broker.bob("subjects")["subjects"]], ["open-value"], "bob's subjects")
-        check_equal(broker.bob("records/search", topic="open", where="cents=5")["records"][0]["value"]["decoded"]["schema_id"], 1, "the record")
+        check_equal(
+            broker.bob("records/search", topic="open", where="cents=5")["records"][0]["value"]["decoded"]["schema_id"],
+            1,
+            "the record",
+        )
         broker.bob.refuses(403, "Describe", "schema", id=1)
         broker.bob.refuses(400, "url", "subjects", url=url)
         check_equal(set(logins), {basic("node:pw")}, "the console's login")
@@ -116,7 +162,16 @@ def an_unreachable_registry_loses_no_record():
         check_equal(broker.run(*member, "--registry", url).out, '{"cents":5}\n', "the second run")
         page = console_api.Console(broker.admin_port)("records/search", topic="open", where="cents=5")
         check("could not be decoded" in page["errors"][0], page)
-        broker.produce_json("keyed", [{"key": {"cents": 5}, "value": "x"}], "--input-format", "json", "--key-schema", "open-value", "--registry", url)
+        broker.produce_json(
+            "keyed",
+            [{"key": {"cents": 5}, "value": "x"}],
+            "--input-format",
+            "json",
+            "--key-schema",
+            "open-value",
+            "--registry",
+            url,
+        )
         page = console_api.Console(broker.admin_port)("records/search", topic="keyed", where="key.cents=5")
         check(any("could not be decoded" in error for error in page["errors"]), page)
 
@@ -124,7 +179,10 @@ def an_unreachable_registry_loses_no_record():
 @cases.case
 def a_dry_run_fails_if_it_cannot_read_the_references():
     with external_registry() as (url, _):
-        check("not a list" in troupe("schema", "delete", "open-value", "--dry-run", "--registry", url, code=1).err, "the cause")
+        check(
+            "not a list" in troupe("schema", "delete", "open-value", "--dry-run", "--registry", url, code=1).err,
+            "the cause",
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """[[schema]] in topologies."""
+
 import json
 import pathlib
 
@@ -74,11 +75,15 @@ def pruning_keeps_what_is_in_use(broker):
 
 @cases.case
 def mistakes_are_located(broker):
-    for old, new, words in [('"money.avsc"', '"none.avsc"', "cannot read"), ('subject = "money" }', 'subject = "a-orders" }', "a-orders -> a-orders"),
-                            ('name = "shop.Money", ', "", "needs a 'name'"), ('"a-orders"', '"money"', "defined twice"),
-                            ('file = "money.avsc"', 'text = "{"\nformat = "avro"', "'money' is invalid"),
-                            ('file = "money.avsc"', 'path = "money.avsc"', "unknown key 'path'"),
-                            ('"money.avsc"', '"money.avsc"\ncompatibility = "strict"', "not a compatibility level")]:
+    for old, new, words in [
+        ('"money.avsc"', '"none.avsc"', "cannot read"),
+        ('subject = "money" }', 'subject = "a-orders" }', "a-orders -> a-orders"),
+        ('name = "shop.Money", ', "", "needs a 'name'"),
+        ('"a-orders"', '"money"', "defined twice"),
+        ('file = "money.avsc"', 'text = "{"\nformat = "avro"', "'money' is invalid"),
+        ('file = "money.avsc"', 'path = "money.avsc"', "unknown key 'path'"),
+        ('"money.avsc"', '"money.avsc"\ncompatibility = "strict"', "not a compatibility level"),
+    ]:
         err = troupe("config", "check", write(broker, text=SHOP.replace(old, new)), code=1).err
         check(words in err and "shop.toml" in err and "at line" in err, err)
     err = broker.run("plan", write(broker, text=SHOP.replace('"money" }', '"cash" }')), code=2).err
@@ -90,16 +95,24 @@ def up_registers_them_and_they_outlast_a_broker(_):
     folder, port = pathlib.Path(process.workdir("up")), process.free_ports(9)
     (folder / "money.avsc").write_text(json.dumps(MONEY))
     (folder / "order.avsc").write_text(json.dumps(order()))
-    (folder / "c.toml").write_text(f"kafka_port = {port}\npeer_port = {port + 3}\nadmin_listener = 'off'\ndata_directory = '{folder}/data'\n"
-                                   f"schema_registry_listener = '127.0.0.1:{port + 6}'\n[[node]]\ncount = 3\n{SHOP}")
+    (folder / "c.toml").write_text(
+        f"kafka_port = {port}\npeer_port = {port + 3}\nadmin_listener = 'off'\ndata_directory = '{folder}/data'\n"
+        f"schema_registry_listener = '127.0.0.1:{port + 6}'\n[[node]]\ncount = 3\n{SHOP}"
+    )
     first = process.launch([node.BINARY, "node", folder / "c.toml", "--name", "n1"], folder / "n1.log")
     others = process.launch([node.BINARY, "up", folder / "c.toml", "--nodes", "n2,n3"], folder / "up.log")
     try:
-        process.wait_until(lambda: any("schema a-orders: created" in (folder / log).read_text() for log in ("n1.log", "up.log")), 60, "the schemas")
+        process.wait_until(
+            lambda: any("schema a-orders: created" in (folder / log).read_text() for log in ("n1.log", "up.log")),
+            60,
+            "the schemas",
+        )
         first.terminate()
         first.wait(60)
         servers = ",".join(f"127.0.0.1:{port + i}" for i in range(3))
-        check_equal(troupe("schema", "list", "-b", servers, "--timeout", "30s").out.split(), ["a-orders", "money"], "subjects")
+        check_equal(
+            troupe("schema", "list", "-b", servers, "--timeout", "30s").out.split(), ["a-orders", "money"], "subjects"
+        )
     finally:
         first.kill()
         others.terminate()

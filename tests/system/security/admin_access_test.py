@@ -1,4 +1,5 @@
 """What the admin listener of each node role requires, for each way of securing a cluster."""
+
 import base64
 import contextlib
 import functools
@@ -64,16 +65,32 @@ class Nodes(cluster.Cluster):
             member.role = role
 
     def configure(self, listeners, everywhere, on_brokers, flag=""):
-        lines = toml({"bootstrap_user": USER, "bootstrap_password_file": str(self.folder / "password"), "journal_file_bytes": "32MiB",
-                      **SMALL_INTERNAL_TOPICS, **certificates(), **everywhere})
+        lines = toml(
+            {
+                "bootstrap_user": USER,
+                "bootstrap_password_file": str(self.folder / "password"),
+                "journal_file_bytes": "32MiB",
+                **SMALL_INTERNAL_TOPICS,
+                **certificates(),
+                **everywhere,
+            }
+        )
         for member in self.members:
-            options = {"name": member.name, "id": member.node_id, "roles": member.role, "data_directory": str(member.data),
-                       "peer_listener": f"127.0.0.1:{member.peer_port}", "admin_listener": member.admin + flag}
+            options = {
+                "name": member.name,
+                "id": member.node_id,
+                "roles": member.role,
+                "data_directory": str(member.data),
+                "peer_listener": f"127.0.0.1:{member.peer_port}",
+                "admin_listener": member.admin + flag,
+            }
             lines += ["[[node]]", *toml(options)]
             if member.role in ("broker", "both"):
                 lines += toml(on_brokers)
                 for protocol in listeners:
-                    listener = {"host": "127.0.0.1", "port": self.fresh_port()} | ({"protocol": protocol} if protocol else {})
+                    listener = {"host": "127.0.0.1", "port": self.fresh_port()} | (
+                        {"protocol": protocol} if protocol else {}
+                    )
                     lines += ["[[node.listeners]]", *toml(listener)]
         self.file.write_text("\n".join(lines) + "\n")
         return self
@@ -93,16 +110,27 @@ def status(member, path, headers=None):
 
 def await_ready(*members):
     for member in members:
-        process.wait_until(lambda one=member: status(one, "/health/ready") == 200, 60, f"{member.role} to be ready", 0.05)
+        process.wait_until(
+            lambda one=member: status(one, "/health/ready") == 200, 60, f"{member.role} to be ready", 0.05
+        )
 
 
 def anonymous(member):
     """The statuses, once none is 503."""
+
     def attempt():
         console = Console(member.admin_port)
-        api = [console.send("POST", "records/search", '{"topic": "t"}')[0], console.send("POST", "topics/delete", '{"name": "t"}')[0]]
-        seen = [status(member, "/metrics"), status(member, "/v1/cluster"), *api]  # the API is closed until the rules are known
+        api = [
+            console.send("POST", "records/search", '{"topic": "t"}')[0],
+            console.send("POST", "topics/delete", '{"name": "t"}')[0],
+        ]
+        seen = [
+            status(member, "/metrics"),
+            status(member, "/v1/cluster"),
+            *api,
+        ]  # the API is closed until the rules are known
         return 503 not in seen and seen
+
     return process.wait_until(attempt, 60, f"the rules of {member.role}", 0.05)
 
 
@@ -112,7 +140,9 @@ def every_role_agrees(listeners, everywhere, on_brokers, outcomes):
             await_ready(*nodes.members)
             for member in nodes.members:
                 check_equal(anonymous(member), wanted, f"{member.role}{flag}")
-                process.wait_until(lambda one=member: status(one, "/v1/cluster", LOGIN) == 200, 20, f"a login on {member.role}", 0.05)
+                process.wait_until(
+                    lambda one=member: status(one, "/v1/cluster", LOGIN) == 200, 20, f"a login on {member.role}", 0.05
+                )
 
 
 for name, way in WAYS.items():
@@ -124,8 +154,11 @@ def brokers_of_release_0_2_are_followed():
     """Their rules are found out through the Kafka protocol. Where that leaves a doubt, a login is required."""
     if not (released := os.environ.get("TROUPE_0_2_BIN")):
         raise Skip("TROUPE_0_2_BIN does not name the binary of 0.2.0")
-    stricter = {"optional_client_certificates": NEEDS_LOGIN, "sasl_and_acls_on_brokers": (NEEDS_LOGIN[0], [401] * 4),
-                "sasl_and_acls_on_every_node": (NEEDS_LOGIN[0], [401] * 4)}
+    stricter = {
+        "optional_client_certificates": NEEDS_LOGIN,
+        "sasl_and_acls_on_brokers": (NEEDS_LOGIN[0], [401] * 4),
+        "sasl_and_acls_on_every_node": (NEEDS_LOGIN[0], [401] * 4),
+    }
     for name, (*options, outcomes) in WAYS.items():
         for flag, wanted in zip(("", ",insecure"), stricter.get(name, outcomes), strict=True):
             nodes = Nodes(("both", "worker")).configure(*options, flag)
@@ -143,15 +176,23 @@ def a_controller_is_closed_while_no_broker_has_reported():
         nodes.configure([None], {}, {})
         running.push(nodes)
         await_ready(controller.launch())
-        check_equal([status(controller, path) for path in ("/v1/overview", "/v2/topics")], [200, 503], "before the first broker")
+        check_equal(
+            [status(controller, path) for path in ("/v1/overview", "/v2/topics")], [200, 503], "before the first broker"
+        )
         await_ready(broker.launch())
         check_equal(anonymous(controller), OPEN[0], "an open cluster")
         broker.kill()
         check_equal(status(controller, "/v1/cluster"), 200, "by the broker's last report")
         controller.kill()
         await_ready(controller.launch())
-        process.wait_until(lambda: status(controller, "/v1/cluster", LOGIN) == 200 and status(controller, "/metrics") == 503, 20, "the metadata")
-        check_equal([status(controller, path) for path in ("/v1/cluster", "/v2/topics", "/")], [503] * 3, "without a report")
+        process.wait_until(
+            lambda: status(controller, "/v1/cluster", LOGIN) == 200 and status(controller, "/metrics") == 503,
+            20,
+            "the metadata",
+        )
+        check_equal(
+            [status(controller, path) for path in ("/v1/cluster", "/v2/topics", "/")], [503] * 3, "without a report"
+        )
         await_ready(broker.launch())
         check_equal(anonymous(controller), OPEN[0], "with the broker back")
         broker.kill()
@@ -168,7 +209,9 @@ def a_large_bearer_token_is_accepted():
         for groups in (500, 3000):
             token = provider.token(USER, groups=[f"group-{i:04}" for i in range(groups)])
             session = Console(port, headers={"Authorization": f"Bearer {token}"})("session")
-            check_equal((session["principal"], len(token) > 9000), (f"User:{USER}", True), f"a token of {len(token)} bytes")
+            check_equal(
+                (session["principal"], len(token) > 9000), (f"User:{USER}", True), f"a token of {len(token)} bytes"
+            )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """The command line, and so the C++ client, with each mechanism; client.properties; OAuth keys; the audit log."""
+
 import base64
 import hashlib
 import json
@@ -38,15 +39,35 @@ def properties_files_in_other_forms(provider):
     with login_node(provider) as broker:
         one = login(broker, "SASL_SSL", "SCRAM-SHA-512")
         text = one["properties"]
-        for variant in ("\ufeff" + text.replace("\n", " \r\n"), text.replace("=SASL_SSL", " : sasl_ssl").replace(" required ", " required \\\n   ").rstrip(),
-                        text + f"sasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.token.endpoint.url={provider.url}\n"
-                               f"sasl.oauthbearer.client.id={USER}\nsasl.oauthbearer.client.secret={SECRET}"):
+        for variant in (
+            "\ufeff" + text.replace("\n", " \r\n"),
+            text.replace("=SASL_SSL", " : sasl_ssl").replace(" required ", " required \\\n   ").rstrip(),
+            text + f"sasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.token.endpoint.url={provider.url}\n"
+            f"sasl.oauthbearer.client.id={USER}\nsasl.oauthbearer.client.secret={SECRET}",
+        ):
             check_equal(produce(broker, one, variant), "ok", variant)
-        for line in ("security.protocol=TLS", "sasl.mechanism=GSSAPI", "ssl.truststore.location=missing", 'sasl.jaas.config=password="hunter2'):
+        for line in (
+            "security.protocol=TLS",
+            "sasl.mechanism=GSSAPI",
+            "ssl.truststore.location=missing",
+            'sasl.jaas.config=password="hunter2',
+        ):
             error = produce(broker, one, text + line)
             check(f"client.properties:7: {line.split('=')[0]}" in error and "hunter2" not in error, error)
         one = login(broker, "SSL")
-        process.run(["openssl", "pkcs12", "-export", "-in", one["identity"], "-out", broker.folder / "id.p12", "-passout", "pass:store"])
+        process.run(
+            [
+                "openssl",
+                "pkcs12",
+                "-export",
+                "-in",
+                one["identity"],
+                "-out",
+                broker.folder / "id.p12",
+                "-passout",
+                "pass:store",
+            ]
+        )
         text = one["properties"] + "ssl.keystore.location=id.p12\nssl.keystore.password="
         check_equal(produce(broker, one, text + "store"), "ok", "PKCS #12")
         check("check its password" in produce(broker, one, text + "wrong"), "a wrong store password")
@@ -86,11 +107,15 @@ def oauth_follows_redirects_and_takes_large_tokens(provider):
 
 @cases.case
 def a_node_with_incomplete_security_does_not_start(provider):
-    for settings, words in (({"sasl_enabled_mechanisms": "GSSAPI"}, "not supported"), ({"sasl_enabled_mechanisms": "OAUTHBEARER"}, "jwks_endpoint_url"),
-                            ({**provider.node_settings(), "sasl_oauthbearer_expected_issuer": ""}, "expected_issuer"),
-                            ({**provider.node_settings(), "sasl_oauthbearer_jwks_endpoint_url": provider.key}, "not a JSON object"),
-                            ({"super_users": "admin"}, "User:NAME"), ({"bootstrap_user": "a", "bootstrap_password_file": "/dev/null"}, "is empty"),
-                            ({"audit_log_file": provider.key / "x"}, "audit_log_file")):
+    for settings, words in (
+        ({"sasl_enabled_mechanisms": "GSSAPI"}, "not supported"),
+        ({"sasl_enabled_mechanisms": "OAUTHBEARER"}, "jwks_endpoint_url"),
+        ({**provider.node_settings(), "sasl_oauthbearer_expected_issuer": ""}, "expected_issuer"),
+        ({**provider.node_settings(), "sasl_oauthbearer_jwks_endpoint_url": provider.key}, "not a JSON object"),
+        ({"super_users": "admin"}, "User:NAME"),
+        ({"bootstrap_user": "a", "bootstrap_password_file": "/dev/null"}, "is empty"),
+        ({"audit_log_file": provider.key / "x"}, "audit_log_file"),
+    ):
         done = process.run(node.Node(process.workdir("refused"), settings={"admin_listener": "off", **settings}).argv())
         check(done.returncode and words in (done.stdout + done.stderr).decode(), f"{settings}: {done}")
 
@@ -99,11 +124,15 @@ def a_node_with_incomplete_security_does_not_start(provider):
 def certificates_of_the_cert_command_work(provider):
     folder = process.workdir("certs")
     troupe("cert", "authority", folder)
-    options = [line.split(" = ") for line in troupe("cert", "server", folder, "--host", "127.0.0.1").out.splitlines()[1:]]
+    options = [
+        line.split(" = ") for line in troupe("cert", "server", folder, "--host", "127.0.0.1").out.splitlines()[1:]
+    ]
     with login_node(provider, **{key: json.loads(value) for key, value in options}) as broker:
         one = login(broker, "SSL")
         for user, expected in ((USER, "ok"), ("bob", "AUTHORIZATION_FAILED")):
-            outcome = produce(broker, one, troupe("cert", "client", folder, "--user", user).out + f"bootstrap.servers={one['server']}")
+            outcome = produce(
+                broker, one, troupe("cert", "client", folder, "--user", user).out + f"bootstrap.servers={one['server']}"
+            )
             check(expected in outcome, outcome)
 
 
@@ -122,12 +151,21 @@ def the_audit_log_is_one_chain_across_rotations_and_restarts(provider):
     check(len(files) > 1, "the log was not rotated")
     previous = b""
     for line in b"".join(path.read_bytes() for path in files).splitlines():
-        check_equal(base64.b64decode(json.loads(line)["previous"]), hashlib.sha256(previous).digest(), "hash of the previous line")
+        check_equal(
+            base64.b64decode(json.loads(line)["previous"]),
+            hashlib.sha256(previous).digest(),
+            "hash of the previous line",
+        )
         check(b"hunter2" not in line, line)
         previous = line
     events = [event for path in files for event in audit_events(path)]
-    for wanted in ({"event": "login", "principal": "User:alice", "method": "PLAIN"}, {"event": "login_failed", "host": "127.0.0.1"},
-                   {"event": "denied", "name": "forbidden"}, {"event": "change", "api": "CreateAcls"}, {"errors": ["INVALID_CONFIG"]}):
+    for wanted in (
+        {"event": "login", "principal": "User:alice", "method": "PLAIN"},
+        {"event": "login_failed", "host": "127.0.0.1"},
+        {"event": "denied", "name": "forbidden"},
+        {"event": "change", "api": "CreateAcls"},
+        {"errors": ["INVALID_CONFIG"]},
+    ):
         check(any(wanted.items() <= event.items() for event in events), f"no {wanted} in {events}")
 
 
@@ -143,7 +181,10 @@ def denials_cannot_flood_the_audit_log(provider):
     denied = sum(event["event"] == "denied" for event in events)
     check(1_000 <= denied < 2_000, f"{denied} denials")
     check(denied + sum(event.get("count", 0) for event in events) >= len(names), "the others are counted")
-    check(not any(event["event"] == "change" and event["api"] == "DeleteTopics" for event in events), "a denied request is no change")
+    check(
+        not any(event["event"] == "change" and event["api"] == "DeleteTopics" for event in events),
+        "a denied request is no change",
+    )
 
 
 @cases.case

@@ -1,4 +1,5 @@
 """The procedures of docs/security.md on three nodes: securing a running cluster, and replacing a lost password."""
+
 import json
 
 import process
@@ -20,18 +21,29 @@ class MigratingCluster(Cluster):
         self.secure = {member: self.fresh_port() for member in self.members}
 
     def restart(self, members, anonymous):
-        """One at a time, with SASL_SSL and ACLs. `anonymous` adds the PLAINTEXT listener and makes its clients super users."""
+        """One at a time, with SASL_SSL and ACLs. `anonymous` adds the PLAINTEXT listener and makes its clients super
+        users."""
         for member in members:
             check_equal(member.stop(), 0, "exit code")
             users = ["User:admin", *(["User:ANONYMOUS"] if anonymous else [])]
-            member.lines = ["authorizer_enable = true", f"super_users = {json.dumps(users)}", f'ssl_certificate_file = "{self.certificate}"']
+            member.lines = [
+                "authorizer_enable = true",
+                f"super_users = {json.dumps(users)}",
+                f'ssl_certificate_file = "{self.certificate}"',
+            ]
             self.write()
             ports = {**({"PLAINTEXT": member.port} if anonymous else {}), "SASL_SSL": self.secure[member]}
-            listeners = ", ".join(f'{{protocol = "{protocol}", host = "127.0.0.1", port = {port}}}' for protocol, port in ports.items())
-            self.file.write_text(self.file.read_text().replace(f'listen = "{member.address}"', f"listeners = [{listeners}]"))
+            listeners = ", ".join(
+                f'{{protocol = "{protocol}", host = "127.0.0.1", port = {port}}}' for protocol, port in ports.items()
+            )
+            self.file.write_text(
+                self.file.read_text().replace(f'listen = "{member.address}"', f"listeners = [{listeners}]")
+            )
             member.log.unlink()
             member.launch()
-            process.wait_until(lambda m=member: "node: ready" in m.log_text() or not m.alive(), 60, f"the restart of {member.name}")
+            process.wait_until(
+                lambda m=member: "node: ready" in m.log_text() or not m.alive(), 60, f"the restart of {member.name}"
+            )
             check(member.alive(), member.log_text())
 
     def set_password(self, verb, user, password, member):
@@ -40,8 +52,12 @@ class MigratingCluster(Cluster):
 
     def login(self, user, password):
         path = self.folder / f"{password}.properties"
-        settings = {**client_properties("SASL_SSL", self.authority), "sasl.username": user, "sasl.password": password,
-                    "bootstrap.servers": ",".join(f"127.0.0.1:{port}" for port in self.secure.values())}
+        settings = {
+            **client_properties("SASL_SSL", self.authority),
+            "sasl.username": user,
+            "sasl.password": password,
+            "bootstrap.servers": ",".join(f"127.0.0.1:{port}" for port in self.secure.values()),
+        }
         path.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
         return "--command-config", path
 
@@ -64,8 +80,11 @@ def a_running_cluster_is_secured_and_a_lost_password_replaced():
         check(not any(member.answers() for member in cluster.members), "a PLAINTEXT listener is still open")
         troupe("produce", "orders", *alice, input=b"secured\n")
         check("authoriz" in troupe("user", "list", *alice, code=1).text.lower(), "alice is no administrator")
-        check_equal(troupe("consume", "orders", "--from", "beginning", "--until-end", *admin).out.split(),
-                    ["open", "old-listener", "new-listener", "secured"], "records")
+        check_equal(
+            troupe("consume", "orders", "--from", "beginning", "--until-end", *admin).out.split(),
+            ["open", "old-listener", "new-listener", "secured"],
+            "records",
+        )
 
         cluster.restart(cluster.members[-1:], anonymous=True)
         cluster.set_password("alter", "admin", "new-secret", cluster.members[-1])

@@ -1,4 +1,5 @@
 """Clusters that share a directory as their object store, for the tests of `troupe restore` and `troupe tier`."""
+
 import pathlib
 import shutil
 import struct
@@ -40,9 +41,21 @@ def date_snapshots(folder, age_s):
 class StoreCluster(cluster.Cluster):
     def __init__(self, store, nodes=1, program=None, **settings):
         self.store, self.url = store, f"file://{store}"
-        super().__init__(process.workdir("cluster"), nodes, {
-            **({"object_store": f'"{self.url}"'} if store else {}), "remote_upload_interval_ms": 200, "offsets_topic_num_partitions": 2,
-            "transaction_state_log_num_partitions": 1, "log_retention_check_interval_ms": 200, "group_initial_rebalance_delay_ms": 0, **settings}, program=program, peers=nodes > 1)
+        super().__init__(
+            process.workdir("cluster"),
+            nodes,
+            {
+                **({"object_store": f'"{self.url}"'} if store else {}),
+                "remote_upload_interval_ms": 200,
+                "offsets_topic_num_partitions": 2,
+                "transaction_state_log_num_partitions": 1,
+                "log_retention_check_interval_ms": 200,
+                "group_initial_rebalance_delay_ms": 0,
+                **settings,
+            },
+            program=program,
+            peers=nodes > 1,
+        )
 
     def json(self, *arguments, **options):
         return self.command(*arguments, **options)[0]
@@ -86,12 +99,21 @@ class StoreCluster(cluster.Cluster):
         own, began_ms = self.store / self.cluster_id(), time.time() * 1000
         for topic in topics:
             self.await_heads(topic, self.folder_of(topic).parent)
-        process.wait_until(lambda: any(int(path.stem.split("-")[1]) > began_ms for path in own.glob("cluster/*.snapshot")),
-                           30, "a new snapshot", step_s=0.05)
+        process.wait_until(
+            lambda: any(int(path.stem.split("-")[1]) > began_ms for path in own.glob("cluster/*.snapshot")),
+            30,
+            "a new snapshot",
+            step_s=0.05,
+        )
 
     def await_heads(self, topic, folder):
         def has_head(one):
             heads = sorted(folder.glob(f"{one['partition']}/heads/*.head"))
             # A head has the start and the end as two adjacent 64-bit integers.
-            return heads and "log_end" in one and struct.pack(">qq", one["start"], one["log_end"]) in heads[-1].read_bytes()
+            return (
+                heads
+                and "log_end" in one
+                and struct.pack(">qq", one["start"], one["log_end"]) in heads[-1].read_bytes()
+            )
+
         process.wait_until(lambda: all(map(has_head, self.tiers(topic))), 90, f"the upload of {topic}", step_s=0.1)

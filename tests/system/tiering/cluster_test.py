@@ -1,4 +1,5 @@
 """Tiered topics on three nodes with a file:// store."""
+
 import pathlib
 import signal
 
@@ -23,11 +24,22 @@ def brokers_that_do_not_share_the_directory_keep_their_segments(_):
         topic = brokers.create_tiered_topic("kept", 3)
         for partition in range(3):
             brokers.produce_numbers(topic, partition=partition)
-        process.wait_until(lambda: all("has written nothing to this object store" in member.log_text() for member in brokers.members), 30,
-                           "every broker to report it", step_s=0.2)
+        process.wait_until(
+            lambda: all("has written nothing to this object store" in member.log_text() for member in brokers.members),
+            30,
+            "every broker to report it",
+            step_s=0.2,
+        )
         check_equal(monitored.values(brokers.members, "troupe_tier_store_shared"), [0, 0, 0], "the metric")
-        check_equal([brokers.offset(topic, tiered.EARLIEST_LOCAL, partition) for partition in range(3)], [0, 0, 0], "the local starts")
-        check(any("give every node the same object_store" in text for text in brokers.store_problems()), "the console does not warn")
+        check_equal(
+            [brokers.offset(topic, tiered.EARLIEST_LOCAL, partition) for partition in range(3)],
+            [0, 0, 0],
+            "the local starts",
+        )
+        check(
+            any("give every node the same object_store" in text for text in brokers.store_problems()),
+            "the console does not warn",
+        )
         check_equal(list(brokers.folder.glob("private/**/*.data")), [], "uploads that only one broker can read")
 
         brokers.members[2].stop()
@@ -51,7 +63,9 @@ def up_and_plan_take_a_tiered_topic_from_the_file(_):
     cluster = process.launch([node.BINARY, "up", file, "--data", folder / "data"], folder / "up.log")
     try:
         server = Listener(f"127.0.0.1:{port}")
-        process.wait_until(lambda: server.run("topic", "describe", "history", code=None).returncode == 0, 30, "the topic", step_s=0.1)
+        process.wait_until(
+            lambda: server.run("topic", "describe", "history", code=None).returncode == 0, 30, "the topic", step_s=0.1
+        )
         server.produce("history", ["x"])
         process.wait_until(lambda: list(folder.glob("store/*/*/0/*.data")), 30, "an upload", step_s=0.1)
         file.write_text(file.read_text() + 'local.retention.ms = "1h"\n')

@@ -1,4 +1,5 @@
 """The object store under a cluster that goes back in time, has a clone, or deletes a topic by mistake."""
+
 import json
 import shutil
 
@@ -23,6 +24,7 @@ def await_status(brokers, code, text, *command):
     def has_it():
         done = brokers.run(*(command or ("status", "--admin", "none")), code=None)
         return done.returncode == code and text in done.text
+
     process.wait_until(has_it, 60, f"exit code {code} with {text!r}", step_s=0.2)
 
 
@@ -107,7 +109,9 @@ def two_histories_are_both_kept():
         check_contains(upkeep(older, "repair", "--yes"), "No record is lost")
         check_equal(values(older, "events"), [*range(10), *range(100, 105)], "the records of this history")
         await_status(older, 1, f"--writer {writer}")
-        check_contains(troupe("tier", "verify", "--from", older.url).out, f"another history up to offset 19, by writer {writer}")
+        check_contains(
+            troupe("tier", "verify", "--from", older.url).out, f"another history up to offset 19, by writer {writer}"
+        )
         older.restore("--topic", "events", "--as", "lost", "--writer", writer)
         check_contains(upkeep(older, "clean", "--yes"), "Removed")
         await_status(older, 0, "good")
@@ -132,7 +136,9 @@ def a_clone_removes_nothing_and_both_say_so():
         await_status(production, 0, "troupe tier clean")
         production.stop()
         check_equal(values(production.start(), "idle"), list(range(10)), "the records after a restart")
-        check_contains(troupe("restore", "--from", production.url, "--dry-run", "--timeout", "100ms", code=2).text, "--writer")
+        check_contains(
+            troupe("restore", "--from", production.url, "--dry-run", "--timeout", "100ms", code=2).text, "--writer"
+        )
         production.restore("--topic", "events", "--as", "copy")
         check_equal(values(production, "copy"), list(range(20)), "the records that a restore gets")
         upkeep(production, "clean", "--yes")
@@ -166,7 +172,10 @@ def a_deleted_topic_comes_back():
         brokers.restore("--topic", "prices", "--deleted", "--as", "old-prices")
         for topic in ("events", "old-prices"):
             check_equal(values(brokers, topic), list(range(10)), f"the records of {topic}")
-        check_contains(brokers.run("restore", "--from", brokers.url, "--topic", "plain", "--yes", code=1).text, "nothing of a deleted topic 'plain'")
+        check_contains(
+            brokers.run("restore", "--from", brokers.url, "--topic", "plain", "--yes", code=1).text,
+            "nothing of a deleted topic 'plain'",
+        )
 
 
 @cases.case
@@ -199,7 +208,9 @@ def interleave(brokers, topic):
 
 def await_first_record(brokers, topic):
     folder = brokers.folder_of(topic)
-    process.wait_until(lambda: any(b".list" in path.read_bytes() for path in folder.glob("heads/*.head")), 30, "the upload", step_s=0.1)
+    process.wait_until(
+        lambda: any(b".list" in path.read_bytes() for path in folder.glob("heads/*.head")), 30, "the upload", step_s=0.1
+    )
 
 
 @cases.case
@@ -219,7 +230,11 @@ def a_restored_topic_has_the_marker_of_its_last_transaction():
 def a_mirror_that_loads_its_backup_leaves_the_markers_to_its_source():
     for is_source_lost in (False, True):
         with StoreCluster(None) as source, StoreCluster(new_store()) as standby:
-            link = linked.Link(standby, "dr").create(source, source.add_topic("table", COMPACTED), "--no-groups").catch_up()
+            link = (
+                linked.Link(standby, "dr")
+                .create(source, source.add_topic("table", COMPACTED), "--no-groups")
+                .catch_up()
+            )
             older = copy_disk(standby)
             second = interleave(source, "table")
             await_first_record(standby, "table")

@@ -1,4 +1,5 @@
 """A tiered topic that is larger than its broker's disk."""
+
 import pathlib
 
 import process
@@ -14,7 +15,10 @@ UNLIMITED = {"local.retention.bytes": -2, "segment.bytes": 8 << 20}
 
 @cases.case
 def uploaded_data_leaves_first_and_an_outage_leaves_no_gap(folder):
-    with small_disks.small_disk(folder / "disk") as disk, tiered.TieredCluster(folder / "one", 1, data=[disk / "data"]) as broker:
+    with (
+        small_disks.small_disk(folder / "disk") as disk,
+        tiered.TieredCluster(folder / "one", 1, data=[disk / "data"]) as broker,
+    ):
         topic = broker.create_tiered_topic("history", configs=UNLIMITED)
         plain = broker.create_topic("plain", replicas=1)
         broker.produce_numbers(plain)
@@ -26,7 +30,9 @@ def uploaded_data_leaves_first_and_an_outage_leaves_no_gap(folder):
         with broker.store_unavailable():
             uploaded = broker.offset(topic, tiered.LATEST)
             lines = tiered.lines_of(range(uploaded, uploaded + DISK_RECORDS))
-            check_contains(broker.refused("produce", topic, "--delivery-timeout", "5s", input=lines), "the disk is full")
+            check_contains(
+                broker.refused("produce", topic, "--delivery-timeout", "5s", input=lines), "the disk is full"
+            )
             check(broker.offset(topic, tiered.EARLIEST_LOCAL) <= uploaded, "records were removed before their upload")
         broker.await_offload(topic, uploaded)
         later = range(2 * DISK_RECORDS, 2 * DISK_RECORDS + 10)

@@ -1,4 +1,5 @@
 """What `troupe restore` says and refuses before it acts, and that its advice works."""
+
 import re
 import shutil
 
@@ -57,10 +58,17 @@ def records_never_decode_with_another_schema():
     shutil.rmtree(schemas)
     shutil.copytree(earlier, schemas)
     with with_registry(store) as target:
-        check_equal(target.registry.register("people-value", avro_record("age")), 1, "the id of a client that was not stopped")
+        check_equal(
+            target.registry.register("people-value", avro_record("age")), 1, "the id of a client that was not stopped"
+        )
         for flags in ((), ("--dry-run",), ("--topic", "orders")):
-            refusal, = target.restore(*flags, code=1)["problems"]
-            check_contains(refusal, "to other schemas: 1;", "without schema_registry_listener", "records of orders may decode wrongly")
+            (refusal,) = target.restore(*flags, code=1)["problems"]
+            check_contains(
+                refusal,
+                "to other schemas: 1;",
+                "without schema_registry_listener",
+                "records of orders may decode wrongly",
+            )
         check_equal(target.run("topic", "list").out.split(), [TOPIC], "the topics after a refusal")
         target.restore("--topic", "orders", "--as", "bytes", "--without-schemas")
         settings = target.settings
@@ -82,13 +90,20 @@ def a_link_is_named_and_can_be_created_again():
         primary.create_topic("orders")
         primary.produce("orders", ["a"])
         with StoreCluster(store) as source:
-            before = linked.Link(source, "up").create(primary, "orders|it's", "--no-groups", "--rate-limit", "1MiB").catch_up().status()
+            before = (
+                linked.Link(source, "up")
+                .create(primary, "orders|it's", "--no-groups", "--rate-limit", "1MiB")
+                .catch_up()
+                .status()
+            )
             source.await_backup()
         with StoreCluster(store) as target:
-            note, = (one for one in target.restore()["notes"] if "link 'up'" in one)
+            (note,) = (one for one in target.restore()["notes"] if "link 'up'" in one)
             check_contains(note, "clients can write to")
             follow(target, note)
-            check_equal(linked.Link(target, "up").catch_up().status()["settings"], before["settings"], "the link's settings")
+            check_equal(
+                linked.Link(target, "up").catch_up().status()["settings"], before["settings"], "the link's settings"
+            )
             check_equal(linked.values(target, "orders"), ["a"], "the mirror")
 
 
@@ -103,10 +118,14 @@ def a_dry_run_fails_as_the_restore_would():
     with StoreCluster(store) as target:
         target.produce_numbers(target.add_topic("a_b"), [1])
         check_contains(target.restore("--dry-run", code=1)["problems"][0], "differs from the topic a_b")
-        member = process.launch([node.BINARY, "consume", "a_b", "-g", "readers", "--server", target.address], target.folder / "member.log")
+        member = process.launch(
+            [node.BINARY, "consume", "a_b", "-g", "readers", "--server", target.address], target.folder / "member.log"
+        )
         process.wait_until(lambda: "Stable" in target.run("group", "list", "--json").out, 30, "the member", step_s=0.1)
         for flags in (("--dry-run",), ()):
-            check_contains(target.restore(*flags, code=1)["problems"][0], "group 'readers' are not restored while it has members")
+            check_contains(
+                target.restore(*flags, code=1)["problems"][0], "group 'readers' are not restored while it has members"
+            )
         check_equal(target.run("topic", "list").out.split(), ["a_b"], "the topics after a refusal")
         member.terminate()
         member.wait(30)

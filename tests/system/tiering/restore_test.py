@@ -1,4 +1,5 @@
 """`troupe restore` between real clusters that share a directory as their object store."""
+
 import shutil
 import struct
 
@@ -29,17 +30,25 @@ def start_counter(brokers, partitions):
 
 def await_count(brokers, total):
     """Waits until the counter has handled all its inputs, and checks that it has counted each once."""
+
     def is_idle():
         status = brokers.json("actor", "describe", "counter")
         return status["state"] == "running" and status["lag"] == 0
+
     process.wait_until(is_idle, 40, "the counter", step_s=0.1)
-    counts = [int(line.split()[-1]) for line in brokers.run("actor", "get", "counter", "--store", "totals").out.splitlines()]
+    counts = [
+        int(line.split()[-1]) for line in brokers.run("actor", "get", "counter", "--store", "totals").out.splitlines()
+    ]
     check_equal(sum(counts), total, "the counter's total")
 
 
 def from_coordinator(brokers, request):
     """The result of the broker whose (error, result) has no error."""
-    return process.wait_until(lambda: [found for error, found in (brokers.ask(request, of=[m]) for m in brokers.alive()) if not error], 20, "a coordinator")[0]
+    return process.wait_until(
+        lambda: [found for error, found in (brokers.ask(request, of=[m]) for m in brokers.alive()) if not error],
+        20,
+        "a coordinator",
+    )[0]
 
 
 def committed(brokers, group, topic):
@@ -48,21 +57,38 @@ def committed(brokers, group, topic):
 
 def commit_in_transaction(writer, group, offset, commits):
     identity = struct.pack(">qh", *writer.identity)
-    body = writer.name + wire.string(group) + identity + struct.pack(">i", 1) + wire.string(writer.topic) + struct.pack(">iiqh", 1, 0, offset, 0)
+    body = (
+        writer.name
+        + wire.string(group)
+        + identity
+        + struct.pack(">i", 1)
+        + wire.string(writer.topic)
+        + struct.pack(">iiqh", 1, 0, offset, 0)
+    )
     check_equal(writer.ask(ADD_OFFSETS_TO_TXN, 0, identity + wire.string(group)), 0, "AddOffsetsToTxn")
 
     def commit(connection):
         reader = connection.call(TXN_OFFSET_COMMIT, 0, body)
         *_, error = reader.take(8), reader.string(), reader.take(8), reader.number("h")
         return error, None
+
     from_coordinator(writer.broker, commit)
     check_equal(writer.end(commits), 0, "EndTxn")
 
 
 def epoch_end(brokers, topic, epoch):
     with brokers.connect_leader(topic) as connection:
-        reader = connection.call(OFFSET_FOR_LEADER_EPOCH, 2, struct.pack(">i", 1) + wire.string(topic) + struct.pack(">iiii", 1, 0, -1, epoch))
-    _, _, _, _, error, _, found, end = (reader.number("i"), reader.number("i"), reader.string(), *map(reader.number, "ihiiq"))
+        reader = connection.call(
+            OFFSET_FOR_LEADER_EPOCH,
+            2,
+            struct.pack(">i", 1) + wire.string(topic) + struct.pack(">iiii", 1, 0, -1, epoch),
+        )
+    _, _, _, _, error, _, found, end = (
+        reader.number("i"),
+        reader.number("i"),
+        reader.string(),
+        *map(reader.number, "ihiiq"),
+    )
     check_equal(error, 0, "OffsetForLeaderEpoch")
     return found, end
 
@@ -95,14 +121,19 @@ def fill(source):
     source.run("quota", "set", "--user", secure_node.USER, "consumer_byte_rate=50MiB")
     await_count(source, 300)
     source.await_backup("orders", "payments", "prices", "counter-changelog", OFFSETS)
-    expected = {(topic, level): source.records(topic, level) for topic in ("orders", "payments", "prices") for level in LEVELS}
+    expected = {
+        (topic, level): source.records(topic, level) for topic in ("orders", "payments", "prices") for level in LEVELS
+    }
     for name in ("payments", "prices"):
         transaction_wire.Producer(source, name).run(None)
     return expected
 
 
 def settings_of(brokers):
-    return [brokers.run(*command, "--json").out for command in (("acl", "list"), ("user", "list"), ("quota", "list"), ("group", "config", "workers"))]
+    return [
+        brokers.run(*command, "--json").out
+        for command in (("acl", "list"), ("user", "list"), ("quota", "list"), ("group", "config", "workers"))
+    ]
 
 
 def share_start(brokers):
@@ -118,40 +149,89 @@ def check_login(brokers):
     member.argv = lambda: argv
     member.start()
     properties = brokers.folder / "client.properties"
-    properties.write_text("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"
-                          f"sasl.username={secure_node.USER}\nsasl.password={secure_node.PASSWORD}\n")
-    check_equal(troupe("topic", "list", "--server", f"127.0.0.1:{port}", "--wait", "10s", "--command-config", properties).out.split(), ["payments"],
-                "the topics that the restored user sees")
+    properties.write_text(
+        "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"
+        f"sasl.username={secure_node.USER}\nsasl.password={secure_node.PASSWORD}\n"
+    )
+    check_equal(
+        troupe(
+            "topic", "list", "--server", f"127.0.0.1:{port}", "--wait", "10s", "--command-config", properties
+        ).out.split(),
+        ["payments"],
+        "the topics that the restored user sees",
+    )
 
 
 @cases.case
 def a_lost_cluster_and_then_its_successor():
     store = new_store()
     with StoreCluster(store, 3, PROGRAM, **SECURED) as source:
-        expected, settings, position, started = fill(source), settings_of(source), committed(source, "billing", "payments"), share_start(source)
+        expected, settings, position, started = (
+            fill(source),
+            settings_of(source),
+            committed(source, "billing", "payments"),
+            share_start(source),
+        )
         with source.connect_leader("payments") as connection:
             batches = connection.fetch_all("payments", 0, 1)[:-1]
     check(len({batch.leader_epoch for batch in batches}) > 1, "the source had only one epoch")
     with StoreCluster(store, 3, PROGRAM, **SECURED) as target:
         text = target.run("restore", "--from", target.url, "--yes").out
-        check_contains(text, "come back empty: order-counts", "The restore is complete", "group offsets", "while the source runs", "troupe tier own")
+        check_contains(
+            text,
+            "come back empty: order-counts",
+            "The restore is complete",
+            "group offsets",
+            "while the source runs",
+            "troupe tier own",
+        )
         for (topic, level), records in expected.items():
             check_equal(target.records(topic, level), records, f"{topic} with {level}")
-        check_equal([len(isr) for _, _, isr in target.partitions("orders", "counter-changelog")], [3] * 6, "the in-sync replicas")
-        check_equal((settings_of(target), share_start(target)), (settings, started), "security, group configs and the share group")
+        check_equal(
+            [len(isr) for _, _, isr in target.partitions("orders", "counter-changelog")],
+            [3] * 6,
+            "the in-sync replicas",
+        )
+        check_equal(
+            (settings_of(target), share_start(target)),
+            (settings, started),
+            "security, group configs and the share group",
+        )
         check_equal(target.configs("orders")["leader.replication.throttled.replicas"], "", "the throttle")
         check_equal(target.configs("order-counts")["retention.ms"], str(36 * 3600_000), "the cluster's default")
-        check_equal((committed(target, "billing", "payments"), committed(target, "ahead", "order-counts")), (position, 0), "the offsets")
-        check_equal([committed(target, group, "payments") for group in ("etl", "deleted")], [7, -1], "transactions and tombstones")
+        check_equal(
+            (committed(target, "billing", "payments"), committed(target, "ahead", "order-counts")),
+            (position, 0),
+            "the offsets",
+        )
+        check_equal(
+            [committed(target, group, "payments") for group in ("etl", "deleted")],
+            [7, -1],
+            "transactions and tombstones",
+        )
         for epoch, end in {batch.leader_epoch: batch.next_offset for batch in batches}.items():
-            check(epoch_end(target, "payments", epoch) == (epoch, end) or epoch == batches[-1].leader_epoch, f"the end of epoch {epoch}")
-        check(epoch_end(target, "payments", batches[-1].leader_epoch)[1] >= batches[-1].next_offset, "the last epoch is truncated")
+            check(
+                epoch_end(target, "payments", epoch) == (epoch, end) or epoch == batches[-1].leader_epoch,
+                f"the end of epoch {epoch}",
+            )
+        check(
+            epoch_end(target, "payments", batches[-1].leader_epoch)[1] >= batches[-1].next_offset,
+            "the last epoch is truncated",
+        )
         resumed = target.kcat("-G", "billing", "-e", "-q", "-X", "auto.offset.reset=error", "-f", r"%o\n", "payments")
-        check_equal(list(map(int, resumed.stdout.split())), [one[1] for one in expected["payments", "read_committed"] if one[1] >= position], "kcat")
+        check_equal(
+            list(map(int, resumed.stdout.split())),
+            [one[1] for one in expected["payments", "read_committed"] if one[1] >= position],
+            "kcat",
+        )
         for name in ("payments", "prices"):
             transaction_wire.Producer(target, name).run(True)
             target.produce_numbers(name, range(3))
-            check_equal(len(target.records(name, "read_committed")), len(expected[name, "read_committed"]) + 4, f"{name} after new writes")
+            check_equal(
+                len(target.records(name, "read_committed")),
+                len(expected[name, "read_committed"]) + 4,
+                f"{name} after new writes",
+            )
         target.produce_numbers("orders", range(50))
         await_count(target, 350)
         check_equal(set(target.restore()["added"].values()), {0}, "what a second run adds")
@@ -198,7 +278,10 @@ def an_interrupted_restore_continues_with_a_node_down():
             source.produce_numbers(source.add_topic(name, configs, 3), range(60))
         source.run("group", "reset-offsets", "readers", "--topic", "prices", "--to", 2)
         source.await_backup("events", "prices", OFFSETS)
-        expected, hidden = [source.records(name) for name in ("events", "prices")], next(source.folder_of("prices").glob("*.data"))
+        expected, hidden = (
+            [source.records(name) for name in ("events", "prices")],
+            next(source.folder_of("prices").glob("*.data")),
+        )
     with StoreCluster(store, 3, broker_session_timeout_ms=2000, broker_heartbeat_interval_ms=200) as target:
         first = target.restore_with_late_damage(hidden)
         check_contains(first, hidden.name, "put it back", "remote.log.copy.disable=true", "delete the topic")
@@ -206,7 +289,11 @@ def an_interrupted_restore_continues_with_a_node_down():
         flip_byte(hidden, DATA_BYTE)
         process.wait_until(lambda: target.brokers() == 2, 30, "the fencing of the node", step_s=0.1)
         added = target.restore()["added"]
-        check_equal((added["topics"], added["offsets"], committed(target, "readers", "prices")), (0, 3, 2), "what the second run adds")
+        check_equal(
+            (added["topics"], added["offsets"], committed(target, "readers", "prices")),
+            (0, 3, 2),
+            "what the second run adds",
+        )
         check_equal([target.records(name) for name in ("events", "prices")], expected, "the records")
         target.restore("--topic", "events", "--as", "again")
         check_equal(target.records("again"), expected[0], "a topic that is created with a node down")
@@ -221,7 +308,12 @@ def a_live_source_and_who_deletes_its_objects():
             for first in (0, 10):
                 source.produce_numbers(name, range(first, first + 10))
                 source.await_backup(name)
-        records, folder, kept, own = source.records("events"), source.folder_of("events"), source.folder_of("kept"), source.cluster_id()
+        records, folder, kept, own = (
+            source.records("events"),
+            source.folder_of("events"),
+            source.folder_of("kept"),
+            source.cluster_id(),
+        )
         source.restore(f"--cluster={own}", "--topic", "kept", "--as", "copy")
         check_equal(source.records("copy"), source.records("kept"), "the copy of a live topic")
         check_contains(source.own("--yes", "--force", code=1), "topic 'kept' also uses")
@@ -234,11 +326,22 @@ def a_live_source_and_who_deletes_its_objects():
         source.await_backup("events")
         target.restore("--topic", "events", "--as", "later")
         text = target.own("--yes", "--force", code=1)
-        check_contains(text, "'events' is refused: topic 'later' also uses", "'later' is refused: topic 'events' also uses", "Nothing was changed")
-        process.wait_until(lambda: not oldest.exists() and not any(copy.glob("*.list")), 30, "the source's removals", step_s=0.1)
+        check_contains(
+            text,
+            "'events' is refused: topic 'later' also uses",
+            "'later' is refused: topic 'events' also uses",
+            "Nothing was changed",
+        )
+        process.wait_until(
+            lambda: not oldest.exists() and not any(copy.glob("*.list")), 30, "the source's removals", step_s=0.1
+        )
         check_equal(target.records("later"), records[10:], "a topic that was restored while the source deleted")
         with target.connect_leader("events") as connection:
-            check_equal(process.wait_until(lambda: connection.fetch("events", 0, 0)[0], 20, "an error"), 56, "a fetch of what the source deleted")
+            check_equal(
+                process.wait_until(lambda: connection.fetch("events", 0, 0)[0], 20, "an error"),
+                56,
+                "a fetch of what the source deleted",
+            )
         check_equal(len(source.records("kept")), 20, "the original of a deleted copy")
 
         source.stop()
@@ -249,13 +352,25 @@ def a_live_source_and_who_deletes_its_objects():
         check_contains(target.own("--topic", "kept", "--force", "--dry-run"), kept.parent.name)
         date_snapshots(store / own, 16 * 60)
         check_contains(target.own("--topic", "kept", code=1), "add --yes")
-        check_equal(target.configs("kept")["remote.log.delete.restored"], "false", "ownership after refusals and a dry run")
+        check_equal(
+            target.configs("kept")["remote.log.delete.restored"], "false", "ownership after refusals and a dry run"
+        )
         check_contains(target.own("--topic", "kept", "--yes"), "on 1 topic")
-        check_contains(target.restore("--topic", "kept", "--as", "twin", "--skip-damaged", code=1)["problems"][0], "topic 'kept' owns")
-        (target.folder / "kept.toml").write_text('[[topic]]\nname = "kept"\nremote.storage.enable = true\nretention.ms = -1\n')
+        check_contains(
+            target.restore("--topic", "kept", "--as", "twin", "--skip-damaged", code=1)["problems"][0],
+            "topic 'kept' owns",
+        )
+        (target.folder / "kept.toml").write_text(
+            '[[topic]]\nname = "kept"\nremote.storage.enable = true\nretention.ms = -1\n'
+        )
         target.run("apply", target.folder / "kept.toml")
         target.run("topic", "delete-records", "kept", "--before", 10)
-        process.wait_until(lambda: len(list(kept.glob("*.data"))) == 1 and not any(later.glob("*.list")), 30, "the removals by the owner", step_s=0.1)
+        process.wait_until(
+            lambda: len(list(kept.glob("*.data"))) == 1 and not any(later.glob("*.list")),
+            30,
+            "the removals by the owner",
+            step_s=0.1,
+        )
         check_equal(sorted(folder.glob("*.data")), objects, "the source's objects without an owner")
         check_equal(len(target.records("kept")), 10, "the topic that owns its objects")
         text = target.run("restore", "--from", target.url, "--topic", "kept", "--yes").out
@@ -277,11 +392,17 @@ def mistakes_and_damage():
     check_contains(plan, "assumes an empty cluster", "remote_backup_users", "Nothing was changed")
     check_equal(sorted(store.rglob("*")), before, "the store after a dry run")
     for arguments, code, message in (
-            (["--from", url, "--yes"], 1, "--server"), ([], 2, "--from is required"), (["--from", store], 2, "file:///DIRECTORY"),
-            (["--from", f"{url}-typo", "--dry-run"], 1, "check --from"), (["--from", f"{url}/no/folder", "--dry-run"], 1, "check --from"),
-            (["--from", url, "--as", "x"], 2, "exactly one --topic"),
-            (["--from", url, "--topic", OFFSETS], 2, "internal topic"), (["--from", url, "--topic", "a", "--as", "a b"], 2, "'a b' is not"),
-            (["--from", url, "--dry-run", "--topic", "nothing"], 1, "no topic 'nothing'"), (["--from", url, "--dry-run", "--cluster", "x"], 1, "only of")):
+        (["--from", url, "--yes"], 1, "--server"),
+        ([], 2, "--from is required"),
+        (["--from", store], 2, "file:///DIRECTORY"),
+        (["--from", f"{url}-typo", "--dry-run"], 1, "check --from"),
+        (["--from", f"{url}/no/folder", "--dry-run"], 1, "check --from"),
+        (["--from", url, "--as", "x"], 2, "exactly one --topic"),
+        (["--from", url, "--topic", OFFSETS], 2, "internal topic"),
+        (["--from", url, "--topic", "a", "--as", "a b"], 2, "'a b' is not"),
+        (["--from", url, "--dry-run", "--topic", "nothing"], 1, "no topic 'nothing'"),
+        (["--from", url, "--dry-run", "--cluster", "x"], 1, "only of"),
+    ):
         check_contains(troupe("restore", *arguments, "--server", down, code=code).text, message)
     for other, message in ((None, "the cluster has no object store"), (new_store(), "copy the source's folder")):
         with StoreCluster(other) as wrong:
@@ -292,14 +413,29 @@ def mistakes_and_damage():
     flip_byte(max(store.glob("*/cluster/*.snapshot")), -1)
     with StoreCluster(store) as target:
         target.produce_numbers(target.add_topic("taken"), [7])
-        check_contains(target.run("restore", "--from", f"{url}-typo", code=1).text, f"no backup at {url}-typo: check --from; the cluster's object_store is {url}")
+        check_contains(
+            target.run("restore", "--from", f"{url}-typo", code=1).text,
+            f"no backup at {url}-typo: check --from; the cluster's object_store is {url}",
+        )
         check_contains(target.run("restore", "--from", url, code=1).text, "--yes")
         check_equal(target.run("topic", "list").out.split(), ["taken"], "the topics without a confirmation")
         text = troupe("restore", "--config", target.file, "--yes", code=1).text
-        check_contains(text, "an older snapshot is used", "'taken' already exists", "broken/0 is damaged", "broken/2 is damaged", "too new",
-                     "no authorizer", "incomplete")
+        check_contains(
+            text,
+            "an older snapshot is used",
+            "'taken' already exists",
+            "broken/0 is damaged",
+            "broken/2 is damaged",
+            "too new",
+            "no authorizer",
+            "incomplete",
+        )
         check("continues it" not in text, f"advice that cannot help: {text}")
-        check_equal((target.run("topic", "list").out.split(), len(target.records("taken"))), (["fine", "taken"], 1), "what is restored despite that")
+        check_equal(
+            (target.run("topic", "list").out.split(), len(target.records("taken"))),
+            (["fine", "taken"], 1),
+            "what is restored despite that",
+        )
         target.run("topic", "delete", "taken")
         target.restore("--skip-damaged")
         check_equal((len(target.records("taken")), {one[0] for one in target.records("broken")}), (20, {1}), "the rest")

@@ -1,4 +1,6 @@
-"""What must hold with every kind of object store. Each scenario takes a running tiered.TieredCluster of three nodes and leaves it running."""
+"""What must hold with every kind of object store. Each scenario takes a running tiered.TieredCluster of three nodes and
+leaves it running."""
+
 import shutil
 
 import monitored
@@ -17,7 +19,9 @@ def scenario(function):
 
 
 def alter(brokers, topic, configs):
-    brokers.command("topic", "alter", topic, *(word for key, value in configs.items() for word in ("-o", f"{key}={value}")))
+    brokers.command(
+        "topic", "alter", topic, *(word for key, value in configs.items() for word in ("-o", f"{key}={value}"))
+    )
 
 
 @scenario
@@ -32,8 +36,19 @@ def clients_read_across_the_local_start(brokers):
         check_records(brokers.consume_with_kcat(topic, start=start), ALL[start:])
     check_records(brokers.consume(topic).stdout, ALL)
     times = [int(line) for line in brokers.consume_with_kcat(topic, "-f", r"%T\n").split()]
-    for wanted in (1, times[local_start // 2], times[local_start - 1], times[local_start - 1] + 1, times[-1], times[-1] + 1):
-        check_equal(brokers.offset(topic, wanted), next((at for at, time in enumerate(times) if time >= wanted), -1), f"the offset at {wanted}")
+    for wanted in (
+        1,
+        times[local_start // 2],
+        times[local_start - 1],
+        times[local_start - 1] + 1,
+        times[-1],
+        times[-1] + 1,
+    ):
+        check_equal(
+            brokers.offset(topic, wanted),
+            next((at for at, time in enumerate(times) if time >= wanted), -1),
+            f"the offset at {wanted}",
+        )
     brokers.command("topic", "delete-records", topic, "--before", 7)
     check_equal(brokers.offset(topic, 1), 7, "a time search below the log start")
     check_records(brokers.consume_with_kcat(topic), ALL[7:])
@@ -55,7 +70,9 @@ def one_queue_consumer_is_served_from_many_remote_partitions(brokers):
     topic = brokers.create_tiered_topic("many", partitions)
     for partition in range(partitions):
         brokers.offload(topic, range(partition * RECORDS, (partition + 1) * RECORDS), partition)
-    taken = brokers.run("consume", topic, "--queue", "-g", "many", "--from-beginning", "-c", partitions * RECORDS).stdout
+    taken = brokers.run(
+        "consume", topic, "--queue", "-g", "many", "--from-beginning", "-c", partitions * RECORDS
+    ).stdout
     check_records(b"".join(sorted(taken.splitlines(True))), range(partitions * RECORDS))
 
 
@@ -65,7 +82,9 @@ def read_committed_skips_aborted_records_in_the_store(brokers):
     topic = brokers.create_tiered_topic("transactions")
     writer = transaction_wire.Producer(brokers, topic).run(True, None)
     brokers.produce_numbers(topic)
-    process.wait_until(lambda: brokers.offset(topic, LATEST_TIERED) == 1, 30, "the upload up to the open transaction", step_s=0.05)
+    process.wait_until(
+        lambda: brokers.offset(topic, LATEST_TIERED) == 1, 30, "the upload up to the open transaction", step_s=0.05
+    )
     check_equal(writer.end(False), 0, "the abort")
     writer.run(True)
     brokers.await_offload(topic, 2)
@@ -91,7 +110,9 @@ def a_new_leader_serves_and_continues_the_uploads(brokers):
 def a_replaced_broker_copies_only_the_tail(brokers):
     numbers = range(7 * RECORDS)
     topic = brokers.offload(brokers.create_tiered_topic("replaced"), numbers)
-    process.wait_until(lambda: brokers.metric("troupe_topic_log_size_bytes", topic=topic) < 9e6, 30, "local retention", step_s=0.1)
+    process.wait_until(
+        lambda: brokers.metric("troupe_topic_log_size_bytes", topic=topic) < 9e6, 30, "local retention", step_s=0.1
+    )
     victim = brokers.member(brokers.leaders(topic)[0])
     victim.kill()
     shutil.rmtree(victim.data)
@@ -99,6 +120,7 @@ def a_replaced_broker_copies_only_the_tail(brokers):
 
     def copied_bytes():
         return sum(monitored.values([victim], "troupe_topic_log_size_bytes", topic=topic))
+
     process.wait_until(copied_bytes, 60, "the copy", step_s=0.05)
     brokers.await_in_sync(topic)
     check(sum(monitored.values([victim], "troupe_journal_written_bytes_total")) < 20e6, "the history was copied")
@@ -113,8 +135,12 @@ def an_outage_keeps_local_data_and_leaves_no_gap(brokers):
     topic = brokers.offload(brokers.create_tiered_topic("outage"))
     with brokers.store_unavailable():
         brokers.produce_numbers(topic, range(RECORDS, 3 * RECORDS))
-        process.wait_until(lambda: brokers.metric("troupe_tier_failing_partitions", topic=topic), 30, "a failed upload", step_s=0.1)
-        process.wait_until(lambda: brokers.metric("troupe_tier_upload_lag_seconds", topic=topic) > 1, 30, "the upload lag", step_s=0.1)
+        process.wait_until(
+            lambda: brokers.metric("troupe_tier_failing_partitions", topic=topic), 30, "a failed upload", step_s=0.1
+        )
+        process.wait_until(
+            lambda: brokers.metric("troupe_tier_upload_lag_seconds", topic=topic) > 1, 30, "the upload lag", step_s=0.1
+        )
         check(brokers.metric("troupe_tier_pending_bytes", topic=topic) > RECORDS * 1000, "too few bytes are pending")
         check_records(brokers.consume_with_kcat(topic, start=RECORDS), range(RECORDS, 3 * RECORDS))
         check(brokers.offset(topic, EARLIEST_LOCAL) <= RECORDS, "records were removed before their upload")
@@ -128,8 +154,12 @@ def an_outage_keeps_local_data_and_leaves_no_gap(brokers):
 def a_damaged_or_missing_object_is_neither_served_nor_skipped(brokers):
     def flip_a_bit(key, content):
         brokers.objects.put(key, content[:500] + bytes([content[500] ^ 1]) + content[501:])
-    harms = {"flipped": flip_a_bit, "truncated": lambda key, content: brokers.objects.put(key, content[:-10]),
-             "missing": lambda key, _: brokers.objects.delete(key)}
+
+    harms = {
+        "flipped": flip_a_bit,
+        "truncated": lambda key, content: brokers.objects.put(key, content[:-10]),
+        "missing": lambda key, _: brokers.objects.delete(key),
+    }
     for topic in harms:
         brokers.produce_numbers(brokers.create_tiered_topic(topic))
     originals = {}
@@ -140,14 +170,32 @@ def a_damaged_or_missing_object_is_neither_served_nor_skipped(brokers):
         harm(key, originals[key])
         before = brokers.metric("troupe_tier_damaged_reads_total")
         with brokers.connect_leader(topic) as connection:
-            check_equal(connection.fetch(topic, 0, 0, max_wait_ms=5000)[::2], (KAFKA_STORAGE_ERROR, []), f"a fetch of the {topic} object")
-            check_equal(connection.list_offset(topic, 0, 1)[0], KAFKA_STORAGE_ERROR, f"a time search in the {topic} object")
+            check_equal(
+                connection.fetch(topic, 0, 0, max_wait_ms=5000)[::2],
+                (KAFKA_STORAGE_ERROR, []),
+                f"a fetch of the {topic} object",
+            )
+            check_equal(
+                connection.list_offset(topic, 0, 1)[0], KAFKA_STORAGE_ERROR, f"a time search in the {topic} object"
+            )
         check(brokers.metric("troupe_tier_damaged_reads_total") > before, f"the {topic} object was not counted")
-        process.wait_until(lambda key=key: key.rpartition("/")[2] in str(brokers.store_problems()), 30, f"the name of the {topic} object", step_s=0.2)
+        process.wait_until(
+            lambda key=key: key.rpartition("/")[2] in str(brokers.store_problems()),
+            30,
+            f"the name of the {topic} object",
+            step_s=0.2,
+        )
     broker = brokers.alive()[0]
     log = broker.log.with_name("consume.log")
-    waiting = process.launch([broker.binary, "consume", "missing", "--from", "beginning", "--until-end", "--server", broker.address], log)
-    process.wait_until(lambda: "cannot read from the object store: missing/0" in log.read_text(), 30, "a warning of troupe consume", step_s=0.2)
+    waiting = process.launch(
+        [broker.binary, "consume", "missing", "--from", "beginning", "--until-end", "--server", broker.address], log
+    )
+    process.wait_until(
+        lambda: "cannot read from the object store: missing/0" in log.read_text(),
+        30,
+        "a warning of troupe consume",
+        step_s=0.2,
+    )
     for key, content in originals.items():
         brokers.objects.put(key, content)
     check_equal(waiting.wait(30), 0, "troupe consume, once the object is back")
@@ -168,10 +216,18 @@ def tiering_is_enabled_on_old_data_disabled_and_enabled(brokers):
     check_records(brokers.consume_with_kcat(topic), range(2 * RECORDS))
     check_equal(brokers.offset(topic, LATEST_TIERED), RECORDS - 1, "the last tiered offset while copying is disabled")
 
-    check_contains(brokers.refused("topic", "alter", topic, "-o", "remote.storage.enable=false"), "remote.log.delete.on.disable")
+    check_contains(
+        brokers.refused("topic", "alter", topic, "-o", "remote.storage.enable=false"), "remote.log.delete.on.disable"
+    )
     start, topic_id = brokers.offset(topic, EARLIEST_LOCAL), brokers.topic_id(topic)
-    alter(brokers, topic, {"remote.storage.enable": "false", "remote.log.delete.on.disable": "true", "remote.log.copy.disable": "false"})
-    process.wait_until(lambda: not brokers.objects_of(topic_id, ".data"), 30, "the removal of the data objects", step_s=0.2)
+    alter(
+        brokers,
+        topic,
+        {"remote.storage.enable": "false", "remote.log.delete.on.disable": "true", "remote.log.copy.disable": "false"},
+    )
+    process.wait_until(
+        lambda: not brokers.objects_of(topic_id, ".data"), 30, "the removal of the data objects", step_s=0.2
+    )
     check_records(brokers.consume_with_kcat(topic), range(start, 2 * RECORDS))
 
     alter(brokers, topic, TIERED)
@@ -183,7 +239,9 @@ def tiering_is_enabled_on_old_data_disabled_and_enabled(brokers):
 def retention_and_deletion_empty_the_store(brokers):
     expired, deleted = (brokers.offload(brokers.create_tiered_topic(name)) for name in ("expired", "deleted"))
     expired_id, deleted_id = brokers.topic_id(expired), brokers.topic_id(deleted)
-    check(brokers.objects_of(expired_id, ".data") and brokers.objects_of(deleted_id, ".data"), "nothing is in the store")
+    check(
+        brokers.objects_of(expired_id, ".data") and brokers.objects_of(deleted_id, ".data"), "nothing is in the store"
+    )
     alter(brokers, expired, {"retention.ms": 1})
     brokers.command("topic", "delete", deleted)
     process.wait_until(lambda: not brokers.objects_of(expired_id, ".data"), 30, "retention in the store", step_s=0.2)

@@ -1,4 +1,6 @@
-"""`make tiering`: clusters with real S3 servers on loopback. Arguments select cases by name; --sample is MinIO with TLS alone."""
+"""`make tiering`: clusters with real S3 servers on loopback. Arguments select cases by name; --sample is MinIO with TLS
+alone."""
+
 import contextlib
 import functools
 import pathlib
@@ -19,16 +21,22 @@ JAVA_TOOL = node.ROOT / "tests/system/clients/outside/java_tool.py"
 
 def mistakes_are_named_at_startup(brokers, server):
     def refused(changes, *parts, env=None):
-        one = node.Node(process.workdir("refused"), settings={**server.node_options(), "admin_listener": "off", **changes})
+        one = node.Node(
+            process.workdir("refused"), settings={**server.node_options(), "admin_listener": "off", **changes}
+        )
         done = process.run(one.argv(), env=env)
         said = (done.stdout + done.stderr).decode()
-        check(done.returncode and all(part in said for part in parts), f"expected {parts}; exit {done.returncode}: {said[-600:]}")
+        check(
+            done.returncode and all(part in said for part in parts),
+            f"expected {parts}; exit {done.returncode}: {said[-600:]}",
+        )
         check(server.secret[:-4] not in said, "the secret key is in the output")
 
     def with_wrong(text):
         file = brokers.folder / "wrong-credentials"
         file.write_text(server.credentials_file.read_text().replace(text, text[:-4] + "zzzz"))
         return {"object_store_credentials_file": file}
+
     refused({"object_store": "s3://absent/cluster"}, "bucket", "object_store")
     refused(with_wrong(server.key), "unknown access key id")
     refused(with_wrong(server.secret), "wrong secret access key")
@@ -49,7 +57,9 @@ def a_hung_put_is_given_up_and_leaves_no_orphan(brokers, _):
         hang()
         try:
             brokers.produce_numbers(topic, range(round_number * RECORDS, (round_number + 1) * RECORDS))
-            process.wait_until(lambda: brokers.metric("troupe_tier_failing_partitions", topic=topic), 30, "the timeout", step_s=0.1)
+            process.wait_until(
+                lambda: brokers.metric("troupe_tier_failing_partitions", topic=topic), 30, "the timeout", step_s=0.1
+            )
         finally:
             brokers.link.heal()
         brokers.await_offload(topic, round_number * RECORDS)
@@ -59,6 +69,7 @@ def a_hung_put_is_given_up_and_leaves_no_orphan(brokers, _):
     def has_only_footers_more():
         sizes = brokers.objects_of(topic_id, ".data").values()
         return sum(sizes) - size_bytes < 200 * len(sizes)
+
     process.wait_until(has_only_footers_more, 120, "the removal of the orphans", step_s=0.3)
 
 
@@ -71,15 +82,32 @@ def kafkas_tools_show_the_tiered_offsets(brokers, _):
         done = process.run([sys.executable, JAVA_TOOL, node.Kafka.home / "libs", brokers.address, *arguments], 120)
         check_equal(done.returncode, 0, f"{arguments}: {done.stderr.decode()[-800:]}")
         return done.stdout.decode().strip()
+
     topic = brokers.create_topic("tools", configs={"segment.bytes": 1 << 20})
-    tool("configs", "--alter", "--topic", topic, "--add-config", "remote.storage.enable=true,local.retention.bytes=1048576")
+    tool(
+        "configs",
+        "--alter",
+        "--topic",
+        topic,
+        "--add-config",
+        "remote.storage.enable=true,local.retention.bytes=1048576",
+    )
     brokers.offload(topic)
     check("remote.storage.enable=true" in tool("configs", "--describe", "--topic", topic), "the topic's config")
-    check("remote.log.storage.system.enable=true" in tool("configs", "--describe", "--broker", 1, "--all"), "the broker's config")
-    for time, offset in {"earliest": 0, "earliest-local": brokers.offset(topic, tiered.EARLIEST_LOCAL), "latest-tiered": RECORDS - 1,
-                         "earliest-pending-upload": RECORDS}.items():
+    check(
+        "remote.log.storage.system.enable=true" in tool("configs", "--describe", "--broker", 1, "--all"),
+        "the broker's config",
+    )
+    for time, offset in {
+        "earliest": 0,
+        "earliest-local": brokers.offset(topic, tiered.EARLIEST_LOCAL),
+        "latest-tiered": RECORDS - 1,
+        "earliest-pending-upload": RECORDS,
+    }.items():
         check_equal(tool("get-offsets", "--topic", topic, "--time", time), f"{topic}:0:{offset}", time)
-    check_records(tool("console-consumer", "--topic", topic, "--from-beginning", "--max-messages", RECORDS).encode() + b"\n", ALL)
+    check_records(
+        tool("console-consumer", "--topic", topic, "--from-beginning", "--max-messages", RECORDS).encode() + b"\n", ALL
+    )
 
 
 def run_with(name, is_sample, only):
@@ -93,7 +121,9 @@ def run_with(name, is_sample, only):
     with contextlib.ExitStack() as stack:
         server = stack.enter_context(SERVERS[name](process.workdir("server")))
         proxy = stack.enter_context(object_stores.Proxy(server.port))
-        brokers = tiered.TieredCluster(process.workdir("tiering"), settings={"object_store_timeout_ms": 2000}, server=server, proxy=proxy)
+        brokers = tiered.TieredCluster(
+            process.workdir("tiering"), settings={"object_store_timeout_ms": 2000}, server=server, proxy=proxy
+        )
         return cases.run(stack.enter_context(brokers), server, only=only)
 
 

@@ -1,4 +1,5 @@
 """troupe plan, apply and actor against real processes."""
+
 import concurrent.futures
 import fcntl
 import os
@@ -26,8 +27,10 @@ class Deployment:
         self.file, self.port, self.running = self.folder / "c.toml", process.free_ports(10), []
         self.env = {"TROUPE_SERVER": f"127.0.0.1:{self.port}"}
         self.overlay = self.folder / "local.toml"
-        self.overlay.write_text(f"kafka_port = {self.port}\npeer_port = {self.port + 5}\nadmin_listener = 'off'\n"
-                                f"offsets_topic_num_partitions = 3\ndata_directory = '{self.folder}/data'\n")
+        self.overlay.write_text(
+            f"kafka_port = {self.port}\npeer_port = {self.port + 5}\nadmin_listener = 'off'\n"
+            f"offsets_topic_num_partitions = 3\ndata_directory = '{self.folder}/data'\n"
+        )
         self.file.write_text(text)
 
     def __enter__(self):
@@ -39,7 +42,12 @@ class Deployment:
             one.wait()
 
     def argv(self, command, *args):
-        return [node.BINARY, command, *([self.file, "--overlay", self.overlay] if command in ("up", "plan", "apply") else []), *args]
+        return [
+            node.BINARY,
+            command,
+            *([self.file, "--overlay", self.overlay] if command in ("up", "plan", "apply") else []),
+            *args,
+        ]
 
     def launch(self, *args, until="", **more):
         log = self.folder / f"{len(self.running)}.log"
@@ -57,12 +65,15 @@ class Deployment:
         return [f"{one['action']} {one['name']}" + "!" * one["discards_data"] for one in self.json("plan")]
 
     def read(self, topic):
-        return self.run("consume", topic, "--from", "beginning", "--until-end", "--isolation", "read_committed").out.splitlines()
+        return self.run(
+            "consume", topic, "--from", "beginning", "--until-end", "--isolation", "read_committed"
+        ).out.splitlines()
 
     def await_actor(self, name="copier", **expected):
         def reached():
             status = self.json("actor", "describe", name)[0]
             return status if all(status[key] == value for key, value in expected.items()) else None
+
         return process.wait_until(reached, 60, f"actor {name} with {expected}", 0.2)
 
     def replicas(self):
@@ -81,7 +92,9 @@ def changes_are_planned_applied_and_confirmed():
         site.run("produce", "in", input=b"one\n")
         site.await_actor(state="running", lag=0)
 
-        site.file.write_text("num_partitions = 2\n[[node]]\n[[topic]]\nname = 'in'\npartitions = 5\nretention.ms = '1h'\n")
+        site.file.write_text(
+            "num_partitions = 2\n[[node]]\n[[topic]]\nname = 'in'\npartitions = 5\nretention.ms = '1h'\n"
+        )
         planned = ["update in", "update in!", "delete copier!", "delete out!", "restart n1"]
         check("--yes" in site.run("apply", "--prune", code=1).text, "no hint at --yes")
         for typed, code, left in (b"no\n", 1, planned), (b"yes\n", 0, planned[2:]):
@@ -91,22 +104,30 @@ def changes_are_planned_applied_and_confirmed():
             check_equal((applying.wait(30), site.plan()), (code, left), f"after {typed}")
         check_equal(site.read("out"), ["one"], "records without --prune")
         site.run("apply", "--prune", "--yes")
-        check_equal((site.plan(), site.json("actor", "list"), site.json("group", "list")), (["restart n1"], [], []), "after --prune")
+        check_equal(
+            (site.plan(), site.json("actor", "list"), site.json("group", "list")),
+            (["restart n1"], [], []),
+            "after --prune",
+        )
 
 
 @cases.case
 def errors_have_a_line_and_change_nothing():
     start = "[[node]]\n[[topic]]\nname = 'new'\n"
-    errors = {TOPICS + COPY.replace("'copy'", "'cpy'"): "unknown actor type 'cpy' at line 11",
-              TOPICS + COPY.replace("['in']", "['gone']"): "missing topic 'gone' at line 12",
-              TOPICS + COPY + "options.filter = '('": "is invalid at line 14",
-              "partitions = ${TROUPE_NOT_SET}": "variable TROUPE_NOT_SET is not set at line 4"}
+    errors = {
+        TOPICS + COPY.replace("'copy'", "'cpy'"): "unknown actor type 'cpy' at line 11",
+        TOPICS + COPY.replace("['in']", "['gone']"): "missing topic 'gone' at line 12",
+        TOPICS + COPY + "options.filter = '('": "is invalid at line 14",
+        "partitions = ${TROUPE_NOT_SET}": "variable TROUPE_NOT_SET is not set at line 4",
+    }
     with Deployment("") as site:
+
         def check_refused(command):
             for text, message in errors.items():
                 site.file.write_text(start + text)
                 said = site.run(command, code=2).text
                 check(message in said and str(site.file) in said, said)
+
         check_refused("up")
         check(not (site.folder / "data").exists(), "a node was started")
         site.file.write_text("[[node]]\n" + TOPICS)
@@ -150,7 +171,9 @@ def up_only_creates_topics_if_the_file_has_an_error():
         first = site.launch("up", until="topic out: created")
         first.terminate()
         first.wait(40)
-        site.file.write_text("[[node]]\n" + TOPICS.replace("4", "2") + "retention.ms = -1\n" + COPY + "[[topic]]\nname = 'zzz'\n")
+        site.file.write_text(
+            "[[node]]\n" + TOPICS.replace("4", "2") + "retention.ms = -1\n" + COPY + "[[topic]]\nname = 'zzz'\n"
+        )
         site.launch("up", until="topic zzz: created")
         site.file.write_text("[[node]]\n" + TOPICS + "retention.ms = -1\n" + COPY + "[[topic]]\nname = 'zzz'\n")
         check_equal(site.plan(), ["update out", "create copier"], "left for apply")
@@ -168,10 +191,14 @@ def taking_over_a_group_needs_confirmation():
 @cases.case
 def actors_on_a_worker_are_paused_resumed_and_restarted():
     files = pathlib.Path(process.workdir("files"))
-    text = (f"[[node]]\n[[node]]\nname = 'w2'\nroles = 'worker'\nfile_directories = '{files}'\n" + TOPICS + COPY
-            + "nodes = ['w2']\noptions = { filter = '^a', exclude = 'z', key_filter = 'k' }\n"
-            "[[actor]]\nname = 'sink'\ntype = 'file_sink'\ninputs = ['out']\nnodes = ['w2']\nrestart = 'never'\n"
-            "options = { path = 'later/{partition}.txt', key_separator = '=' }\n")
+    text = (
+        f"[[node]]\n[[node]]\nname = 'w2'\nroles = 'worker'\nfile_directories = '{files}'\n"
+        + TOPICS
+        + COPY
+        + "nodes = ['w2']\noptions = { filter = '^a', exclude = 'z', key_filter = 'k' }\n"
+        "[[actor]]\nname = 'sink'\ntype = 'file_sink'\ninputs = ['out']\nnodes = ['w2']\nrestart = 'never'\n"
+        "options = { path = 'later/{partition}.txt', key_separator = '=' }\n"
+    )
     with Deployment(text) as site:
         site.launch("up", until="actor sink: created")
         site.await_actor(state="running", nodes=["w2"])
@@ -225,15 +252,22 @@ def grow_and_drain(site):
     added.kill()
     process.wait_until(lambda: site.plan() == ["update 4", "update 5"], 30, "both to be fenced", 0.2)
     site.run("apply")
-    check_equal((list(site.replicas()), len(site.json("cluster", "status")[0]["quorum"]["voters"])), ([1, 2, 3], 3), "brokers, voters")
+    check_equal(
+        (list(site.replicas()), len(site.json("cluster", "status")[0]["quorum"]["voters"])),
+        ([1, 2, 3], 3),
+        "brokers, voters",
+    )
 
 
 def kill_apply_in_its_first_step(site):
-    """Its output pipe has room for the plan but not for the line that ends a step, so it cannot start the second one."""
+    """Its output pipe has room for the plan but not for the line that ends a step, so it cannot start the second
+    one."""
     room = len(site.run("plan").out) + len("[1/3] reassign")
     reader, writer = os.pipe()
     os.write(writer, bytes(fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 1) - room))
-    applying = process.launch(site.argv("apply"), f"/proc/self/fd/{writer}", site.env, errors_path=site.folder / "apply.log")
+    applying = process.launch(
+        site.argv("apply"), f"/proc/self/fd/{writer}", site.env, errors_path=site.folder / "apply.log"
+    )
     process.wait_until(lambda: site.replicas()[4], 60, "the reassignment to start")
     applying.kill()
     check_equal(applying.wait(), -signal.SIGKILL, "how apply ended")
@@ -243,12 +277,19 @@ def kill_apply_in_its_first_step(site):
 
 @cases.case
 def three_brokers_grow_to_five_and_drain_to_three_under_load():
-    text = "transaction_state_log_num_partitions = 3\n[[node]]\ncount = 3\n" + TOPICS + COPY + "guarantee = 'exactly-once'\n"
+    text = (
+        "transaction_state_log_num_partitions = 3\n[[node]]\ncount = 3\n"
+        + TOPICS
+        + COPY
+        + "guarantee = 'exactly-once'\n"
+    )
     with Deployment(text) as site, concurrent.futures.ThreadPoolExecutor() as pool:
         site.launch("up", until="actor copier: created")
         site.await_actor(state="running")
         stop = threading.Event()
-        sent = pool.submit(produce_until, stop, site.launch("produce", "in", "--key-separator", ":", stdin=subprocess.PIPE))
+        sent = pool.submit(
+            produce_until, stop, site.launch("produce", "in", "--key-separator", ":", stdin=subprocess.PIPE)
+        )
         try:
             grow_and_drain(site)
         finally:

@@ -1,7 +1,9 @@
 """Runs examples/log_pipeline on this machine's licence texts, kills nodes, rotates the log and compares the output.
 
-Part of `make demo`. TROUPE_BIN names the program (default build/release/troupe). Exits with 0 only if the output is exact.
+Part of `make demo`. TROUPE_BIN names the program (default build/release/troupe). Exits with 0 only if the output is
+exact.
 """
+
 import concurrent.futures
 import json
 import os
@@ -28,13 +30,16 @@ def node_running(actor: str) -> str | None:
 
 def is_in_sync() -> bool:
     status = json.loads(troupe("cluster", "status", "--json", code=None).out or "{}")
-    return sum(not broker["fenced"] for broker in status.get("brokers", [])) == 3 and not status["under_replicated"]["count"]
+    return (
+        sum(not broker["fenced"] for broker in status.get("brokers", [])) == 3
+        and not status["under_replicated"]["count"]
+    )
 
 
 def write_log(path: pathlib.Path, lines: list[bytes]) -> None:
     with path.open("ab", buffering=0) as log:
         for start in range(0, len(lines), 10):
-            log.write(b"".join(lines[start:start + 10]))
+            log.write(b"".join(lines[start : start + 10]))
             time.sleep(0.01)
 
 
@@ -54,20 +59,31 @@ def stream_and_kill(work: pathlib.Path, lines: list[bytes], actor: str) -> None:
 def main() -> int:
     work = pathlib.Path(process.workdir("pipeline"))
     port = process.free_ports(6)
-    os.environ.update(LOG_DIR=str(work), PATTERN=PATTERN, KAFKA_PORT=str(port), PEER_PORT=str(port + 3),
-                      TROUPE_SERVER=",".join(f"127.0.0.1:{port + i}" for i in range(3)))
+    os.environ.update(
+        LOG_DIR=str(work),
+        PATTERN=PATTERN,
+        KAFKA_PORT=str(port),
+        PEER_PORT=str(port + 3),
+        TROUPE_SERVER=",".join(f"127.0.0.1:{port + i}" for i in range(3)),
+    )
     texts = sorted(pathlib.Path("/usr/share/common-licenses").iterdir())
     lines = [line + b"\n" for path in texts for line in path.read_bytes().splitlines()]
     print(f"\n== A log pipeline from a topology file\n{troupe('topology', 'draw', PIPELINE).out}")
     up = process.launch([BINARY, "up", PIPELINE, "--data", work / "data"], work / "up.log")
     share = len(lines) // len(VICTIMS) + 1
     for number, actor in enumerate(VICTIMS):
-        stream_and_kill(work, lines[number * share:][:share], actor)
-    expected = {work / "archive.log": b"".join(lines),
-                work / "alerts.log": b"".join(line for line in lines if re.search(PATTERN.encode(), line))}
+        stream_and_kill(work, lines[number * share :][:share], actor)
+    expected = {
+        work / "archive.log": b"".join(lines),
+        work / "alerts.log": b"".join(line for line in lines if re.search(PATTERN.encode(), line)),
+    }
     try:
-        process.wait_until(lambda: all(path.exists() and path.stat().st_size >= len(text) for path, text in expected.items()),
-                           60, "the output", 0.1)
+        process.wait_until(
+            lambda: all(path.exists() and path.stat().st_size >= len(text) for path, text in expected.items()),
+            60,
+            "the output",
+            0.1,
+        )
         process.wait_until(is_in_sync, 60, "all replicas to be in sync", 0.2)
     finally:
         print(f"\n{troupe('actor', 'list', code=None).out}")
@@ -76,8 +92,10 @@ def main() -> int:
     for path, text in expected.items():
         found = path.read_bytes()
         failures += found != text
-        print(f"{path.name}: {len(found.splitlines())} of {len(text.splitlines())} lines, "
-              + ("identical to the expected text" if found == text else "WRONG"))
+        print(
+            f"{path.name}: {len(found.splitlines())} of {len(text.splitlines())} lines, "
+            + ("identical to the expected text" if found == text else "WRONG")
+        )
     print(f"troupe up exited with {up.returncode}")
     return min(failures, 1)
 

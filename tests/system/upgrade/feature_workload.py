@@ -1,4 +1,5 @@
 """The workload of an upgrade from 0.2.0 or later: also transactions, an actor with state, a queue and users."""
+
 import collections
 
 import process
@@ -41,6 +42,7 @@ class OrderWriter(Client):
                     raise
                 return False
             return True
+
         process.wait_until(attempt, 120, "the end of a transaction")
 
 
@@ -72,18 +74,26 @@ class FeatureWorkload(Workload):
 
     def verify_users(self):
         for member in self.brokers.members:
-            process.wait_until(lambda one=member: sorted(row["user"] for row in one.command("user", "list")) == self.users, 30,
-                               f"all users on {member.name}", step_s=0.2)
+            process.wait_until(
+                lambda one=member: sorted(row["user"] for row in one.command("user", "list")) == self.users,
+                30,
+                f"all users on {member.name}",
+                step_s=0.2,
+            )
 
     def counts(self):
-        rows = self.brokers.members[0].command("consume", self.counter.topic, "--from-beginning", "-e", "--isolation", "read_committed")
+        rows = self.brokers.members[0].command(
+            "consume", self.counter.topic, "--from-beginning", "-e", "--isolation", "read_committed"
+        )
         return sorted((row["key"], row["value"]) for row in rows)
 
     def finish(self):
         summary = super().finish()
         self.orders.stop()
         self.administer()
-        expected = sorted((key, self.counter.output.format(n + 1)) for key, total in self.orders.totals.items() for n in range(total))
+        expected = sorted(
+            (key, self.counter.output.format(n + 1)) for key, total in self.orders.totals.items() for n in range(total)
+        )
         check(expected, "no transaction was committed")
         process.wait_until(lambda: len(self.counts()) >= len(expected), 120, "the actor to catch up", step_s=0.5)
         check_equal(self.counts(), expected, "the actor's running totals")

@@ -1,4 +1,6 @@
-"""A rolling upgrade of three nodes under load: forward, back, forward, then finalized. run.sh starts it with a release and its program."""
+"""A rolling upgrade of three nodes under load: forward, back, forward, then finalized. run.sh starts it with a release
+and its program."""
+
 import hashlib
 import random
 import sys
@@ -19,13 +21,21 @@ RELEASE, OLD = sys.argv[1:]
 NEW = released.program(RELEASE)
 IS_FIRST = RELEASE == released.FIRST
 VERSION = {OLD: "old", NEW: "new"}
-RELEASED_LEVEL, WORKLOAD = {released.FIRST: (7, Workload), released.SECOND: (8, FeatureWorkload), released.THIRD: (9, ServiceWorkload)}[RELEASE]
+RELEASED_LEVEL, WORKLOAD = {
+    released.FIRST: (7, Workload),
+    released.SECOND: (8, FeatureWorkload),
+    released.THIRD: (9, ServiceWorkload),
+}[RELEASE]
 LARGE_VALUE = random.Random(1).randbytes(10_000_000)  # 0.1.0 stores batches of up to 8 MiB
 
 
 def file_digests(member):
-    return {(path, hashlib.sha256(path.read_bytes()).hexdigest())
-            for folder in released.data_directories(member) for path in folder.rglob("*") if path.is_file() and path.name != "lock"}
+    return {
+        (path, hashlib.sha256(path.read_bytes()).hexdigest())
+        for folder in released.data_directories(member)
+        for path in folder.rglob("*")
+        if path.is_file() and path.name != "lock"
+    }
 
 
 class Upgrade:
@@ -40,7 +50,10 @@ class Upgrade:
 
     def report(self, what):
         versions = " ".join(VERSION[m.binary] for m in self.brokers.members)
-        print(f"ok {time.monotonic() - self.began:5.0f} s  {versions}, controller {self.controller().name}: {what}", flush=True)
+        print(
+            f"ok {time.monotonic() - self.began:5.0f} s  {versions}, controller {self.controller().name}: {what}",
+            flush=True,
+        )
 
     def stop(self, member, crash):
         if crash:
@@ -51,7 +64,9 @@ class Upgrade:
 
     def restart(self, member, binary, crash=False):
         self.stop(member, crash)
-        if all(m.binary == NEW for m in self.brokers.alive()):  # the release cannot place a replica on a broker that is down
+        if all(
+            m.binary == NEW for m in self.brokers.alive()
+        ):  # the release cannot place a replica on a broker that is down
             self.create_topic(self.brokers.alive()[0])
         self.start(member, binary)
 
@@ -77,7 +92,11 @@ class Upgrade:
             member.command("topic", "delete-records", topic, "--before", 1)
             del self.topics[topic][0]
             member.command("group", "reset-offsets", topic, "--topic", topic, "--to", 2)
-            check_equal([r["value"] for r in member.command("consume", topic, "--group", topic, "--count", 1)], ["c"], "after a reset")
+            check_equal(
+                [r["value"] for r in member.command("consume", topic, "--group", topic, "--count", 1)],
+                ["c"],
+                "after a reset",
+            )
             member.command("group", "delete", topic)
             for replicas in (2, 3):
                 member.command("cluster", "reassign", topic, "--replication-factor", replicas)
@@ -85,7 +104,9 @@ class Upgrade:
             member.command("topic", "alter", f"{topic}-deleted", "--partitions", 2, "--option", "retention.ms=1h")
             (found,) = member.command("topic", "describe", f"{topic}-deleted")
             check_equal(len(found["partitions"]), 2, "partitions of an altered topic")
-            check_equal({o["name"]: o["value"] for o in found["options"]}["retention.ms"], "3600000", "an altered config")
+            check_equal(
+                {o["name"]: o["value"] for o in found["options"]}["retention.ms"], "3600000", "an altered config"
+            )
             member.command("topic", "delete", f"{topic}-deleted")
         self.workload.administer()
         self.finalizing_is_refused()
@@ -96,8 +117,10 @@ class Upgrade:
         for member in self.brokers.members:
             done = process.run([NEW, "cluster", "upgrade", "--server", member.address], 60)
             message = done.stderr.decode()
-            check(done.returncode == 1 and (member.binary == OLD or any(name in message for name in old)),
-                  f"cluster upgrade through {member.name} with old {old}: exit {done.returncode}: {message}")
+            check(
+                done.returncode == 1 and (member.binary == OLD or any(name in message for name in old)),
+                f"cluster upgrade through {member.name} with old {old}: exit {done.returncode}: {message}",
+            )
 
     def roll(self, binary, crash_first=False):
         """The controller goes last, and restarts once before that, so that both versions lead a mixed cluster."""
@@ -118,15 +141,24 @@ class Upgrade:
             check_equal([value for _, _, value in read_all(self.brokers, topic)], values, f"records of {topic}")
         for member in self.brokers.alive():
             names = {row["topic"] for row in member.command("topic", "list")}
-            check_equal({name for name in names if name.startswith("topic-")}, set(self.topics), f"topics that {member.name} knows")
+            check_equal(
+                {name for name in names if name.startswith("topic-")},
+                set(self.topics),
+                f"topics that {member.name} knows",
+            )
 
     def write_large_record(self):
         """(error of raising the topic's limit, its message, error of the write)"""
-        outcome = self.brokers.ask(lambda c: c.set_config(wire.TOPIC_RESOURCE, "topic-0", "max.message.bytes", 50_000_000))
+        outcome = self.brokers.ask(
+            lambda c: c.set_config(wire.TOPIC_RESOURCE, "topic-0", "max.message.bytes", 50_000_000)
+        )
         self.workload.advance()
         try:
-            send(Producer(client_settings(self.brokers, enable_idempotence=True, message_max_bytes=20_000_000)), "topic-0",
-                 [(None, LARGE_VALUE)])
+            send(
+                Producer(client_settings(self.brokers, enable_idempotence=True, message_max_bytes=20_000_000)),
+                "topic-0",
+                [(None, LARGE_VALUE)],
+            )
         except KafkaException as error:
             return *outcome, error.args[0].code()
         self.topics["topic-0"].append(LARGE_VALUE)
@@ -136,7 +168,11 @@ class Upgrade:
         if not IS_FIRST:
             return
         config_error, message, write_error = self.write_large_record()
-        check_equal((config_error, write_error), (KafkaError.INVALID_CONFIG, KafkaError.MSG_SIZE_TOO_LARGE), "errors before finalizing")
+        check_equal(
+            (config_error, write_error),
+            (KafkaError.INVALID_CONFIG, KafkaError.MSG_SIZE_TOO_LARGE),
+            "errors before finalizing",
+        )
         check("metadata.version" in message, f"the refusal does not name the feature level: {message}")
         self.report("a record of 10 MB is refused")
 
@@ -162,7 +198,10 @@ class Upgrade:
             before, member.binary = file_digests(member), OLD
             done = process.run(member.argv(), 60)
             message = (done.stdout + done.stderr).decode()
-            check(done.returncode > 0 and "metadata.version" in message, f"the old binary: exit {done.returncode}: {message[-800:]}")
+            check(
+                done.returncode > 0 and "metadata.version" in message,
+                f"the old binary: exit {done.returncode}: {message[-800:]}",
+            )
             check_equal(file_digests(member) ^ before, set(), "files that the old binary changed")
             self.verify_topics()
             self.start(member, NEW)
@@ -194,7 +233,10 @@ def main():
             check_equal(brokers.stop(), 0, "exit code of the nodes")
     except Exception:
         for member in brokers.members:
-            print(f"--- end of the log of {member.name} ({VERSION[member.binary]})\n{member.log_text()[-2000:]}", file=sys.stderr)
+            print(
+                f"--- end of the log of {member.name} ({VERSION[member.binary]})\n{member.log_text()[-2000:]}",
+                file=sys.stderr,
+            )
         raise
     for member in brokers.members:
         released.verify_files(member)

@@ -1,4 +1,6 @@
-"""The workload of an upgrade from 0.3.0 or later: also a tiered and a cached topic, a link, schemas, and entities on disk."""
+"""The workload of an upgrade from 0.3.0 or later: also a tiered and a cached topic, a link, schemas, and entities on
+disk."""
+
 import process
 import released
 from confluent_kafka import Producer
@@ -21,7 +23,9 @@ class NumberWriter(Client):
         return 5
 
     def verify(self, brokers):
-        check_equal(read_all(brokers, self.topic), [(n, None, b"%d" % n) for n in range(self.count)], f"records of {self.topic}")
+        check_equal(
+            read_all(brokers, self.topic), [(n, None, b"%d" % n) for n in range(self.count)], f"records of {self.topic}"
+        )
 
 
 class ServiceWorkload(FeatureWorkload):
@@ -31,8 +35,13 @@ class ServiceWorkload(FeatureWorkload):
         super().__init__(brokers)
         self.source = released.link_source(brokers)
         self.source.binary = brokers.members[0].binary
-        self.numbers = [NumberWriter(brokers, "archive", {"remote.storage.enable": "true", "local.retention.ms": 2000, "segment.ms": 2000}),
-                        NumberWriter(brokers, "clicks", {"write.caching": "true"}), NumberWriter(self.source.start(), "shipments")]
+        self.numbers = [
+            NumberWriter(
+                brokers, "archive", {"remote.storage.enable": "true", "local.retention.ms": 2000, "segment.ms": 2000}
+            ),
+            NumberWriter(brokers, "clicks", {"write.caching": "true"}),
+            NumberWriter(self.source.start(), "shipments"),
+        ]
         brokers.members[0].command("link", "create", "old", "--source", self.source.address)
         self.schemas = {}  # by id
 
@@ -46,13 +55,19 @@ class ServiceWorkload(FeatureWorkload):
         for member in self.brokers.members:
             self.orders.totals["asked"] += 1
             (answer,) = member.command("actor", "ask", "counter", "asked", 1, "--timeout", "60s")
-            check_equal(answer["reply"], f"{self.orders.totals['asked']} in stock", f"the entity's reply through {member.name}")
+            check_equal(
+                answer["reply"], f"{self.orders.totals['asked']} in stock", f"the entity's reply through {member.name}"
+            )
             schema = avro_record(f"field{len(self.schemas)}?")
             schema_id = member.registry.register("orders-value", schema)
             check(schema_id not in self.schemas, f"the schema id {schema_id} was given out twice")
             self.schemas[schema_id] = schema.replace(" ", "")
         for member in self.brokers.members:
-            check_equal({row["id"]: row["schema"] for row in member.registry.ok("GET", "/schemas")}, self.schemas, f"schemas on {member.name}")
+            check_equal(
+                {row["id"]: row["schema"] for row in member.registry.ok("GET", "/schemas")},
+                self.schemas,
+                f"schemas on {member.name}",
+            )
 
     def is_uploaded(self):
         row = released.tier_status(self.brokers.members[0], "archive")

@@ -1,4 +1,5 @@
 """Clients that run through the whole upgrade. Any error that reaches the application fails the test."""
+
 import threading
 
 import failover
@@ -13,14 +14,27 @@ TABLE_CONFIGS = {"cleanup.policy": "compact", "segment.ms": 1000, "min.cleanable
 
 
 def client_settings(brokers, **more):
-    return {"bootstrap.servers": brokers.address, "reconnect.backoff.max.ms": 500, "log_level": 0,
-            **{key.replace("_", "."): value for key, value in more.items()}}
+    return {
+        "bootstrap.servers": brokers.address,
+        "reconnect.backoff.max.ms": 500,
+        "log_level": 0,
+        **{key.replace("_", "."): value for key, value in more.items()},
+    }
 
 
 def read_all(brokers, topic):
     """[(offset, key, value)] of partition 0."""
-    consumer = Consumer(client_settings(brokers, group_id="unused", enable_auto_commit=False, enable_partition_eof=True, check_crcs=True,
-                                        auto_offset_reset="earliest", fetch_wait_max_ms=20))
+    consumer = Consumer(
+        client_settings(
+            brokers,
+            group_id="unused",
+            enable_auto_commit=False,
+            enable_partition_eof=True,
+            check_crcs=True,
+            auto_offset_reset="earliest",
+            fetch_wait_max_ms=20,
+        )
+    )
     consumer.assign([TopicPartition(topic, 0, 0)])
     records = []
     while (message := consumer.poll(60)) is not None and not message.error():
@@ -92,7 +106,11 @@ class TableWriter(Client):
         """Returns the number of stored records. Safe while writing goes on."""
         acknowledged, stored = self.count, read_all(self.brokers, TABLE)
         offsets = [offset for offset, _, _ in stored]
-        check_equal(stored, [(offset, *self.record(offset)) for offset in sorted(set(offsets))], "records of the compacted topic")
+        check_equal(
+            stored,
+            [(offset, *self.record(offset)) for offset in sorted(set(offsets))],
+            "records of the compacted topic",
+        )
         latest = {self.record(offset)[0]: offset for offset in range(max(acknowledged, offsets[-1] + 1))}
         check_equal(set(latest.values()) - set(offsets), set(), "latest records missing from the compacted topic")
         return len(stored)
@@ -102,10 +120,20 @@ class GroupMember(Client):
     """Reads the writers' topic in a group and commits what it has read."""
 
     def __init__(self, brokers):
-        self.consumer = Consumer(client_settings(brokers, group_id="readers", enable_auto_commit=False, auto_offset_reset="earliest",
-                                                 heartbeat_interval_ms=500, check_crcs=True))
+        self.consumer = Consumer(
+            client_settings(
+                brokers,
+                group_id="readers",
+                enable_auto_commit=False,
+                auto_offset_reset="earliest",
+                heartbeat_interval_ms=500,
+                check_crcs=True,
+            )
+        )
         self.seen, self.assigned = [], 0
-        self.consumer.subscribe([load.TOPIC], on_assign=lambda _, partitions: setattr(self, "assigned", len(partitions)))
+        self.consumer.subscribe(
+            [load.TOPIC], on_assign=lambda _, partitions: setattr(self, "assigned", len(partitions))
+        )
         super().__init__()
 
     def step(self):
@@ -143,14 +171,19 @@ class Workload:
         self.advance()
         self.writers.end()
         self.table.stop()
-        process.wait_until(lambda: sum(m.progress() for m in self.members) >= self.writers.acknowledged(), 120, "the group to catch up")
+        process.wait_until(
+            lambda: sum(m.progress() for m in self.members) >= self.writers.acknowledged(), 120, "the group to catch up"
+        )
         for member in self.members:
             member.stop()
         consumer, partitions = self.members[0].consumer, [TopicPartition(load.TOPIC, p) for p in range(PARTITIONS)]
         ends = [row["end_offset"] for row in self.brokers.members[0].command("topic", "offsets", load.TOPIC)]
         check_equal([p.offset for p in consumer.committed(partitions, 30)], ends, "committed offsets")
-        check_equal(sorted(place for m in self.members for place in m.seen),
-                    [(p, offset) for p, end in enumerate(ends) for offset in range(end)], "records that the group has read")
+        check_equal(
+            sorted(place for m in self.members for place in m.seen),
+            [(p, offset) for p, end in enumerate(ends) for offset in range(end)],
+            "records that the group has read",
+        )
         for member in self.members:
             member.consumer.close()
         process.wait_until(lambda: self.table.verify() < self.table.count / 2, 60, "compaction", step_s=1)

@@ -1,4 +1,5 @@
 """aiokafka: aiokafka_client.py BROKERS"""
+
 import asyncio
 import os
 import sys
@@ -45,12 +46,17 @@ async def create(admin, topic, partitions):
 
 async def send(topic, records, **settings):
     async with AIOKafkaProducer(bootstrap_servers=BROKERS, acks="all", linger_ms=5, **settings) as producer:
-        pending = [await producer.send(topic, value, key, partition, stamp, headers) for partition, key, value, headers, stamp in records]
+        pending = [
+            await producer.send(topic, value, key, partition, stamp, headers)
+            for partition, key, value, headers, stamp in records
+        ]
         return [written.offset for written in await asyncio.gather(*pending)]
 
 
 def consumer(*topics, auto_offset_reset="earliest", **settings):
-    return AIOKafkaConsumer(*topics, bootstrap_servers=BROKERS, auto_offset_reset=auto_offset_reset, enable_auto_commit=False, **settings)
+    return AIOKafkaConsumer(
+        *topics, bootstrap_servers=BROKERS, auto_offset_reset=auto_offset_reset, enable_auto_commit=False, **settings
+    )
 
 
 async def write_and_read(topic, partitions, **settings):
@@ -98,14 +104,20 @@ async def refusals(admin):
     same(await creation_error(admin, "no/slash", 1, 1), errors.InvalidTopicError, "an invalid name")
     same(await creation_error(admin, "aio-replicas", 1, 9), errors.InvalidReplicationFactorError, "nine replicas")
     same(await deletion_error(admin, "aio-missing"), errors.UnknownTopicOrPartitionError, "a missing topic")
-    await fails(errors.MessageSizeTooLargeError, send(topic, [(0, None, bytes(3_000_000), [], NOW_MS)], max_request_size=8_000_000))
+    await fails(
+        errors.MessageSizeTooLargeError,
+        send(topic, [(0, None, bytes(3_000_000), [], NOW_MS)], max_request_size=8_000_000),
+    )
 
 
 async def configs(admin):
-    resource = ConfigResource(ConfigResourceType.TOPIC, await create(admin, "aio-configs", 1), {"retention.ms": "5000000"})
+    resource = ConfigResource(
+        ConfigResourceType.TOPIC, await create(admin, "aio-configs", 1), {"retention.ms": "5000000"}
+    )
 
     async def retention():
         return [entry[1] for entry in (await admin.describe_configs([resource]))[0].resources[0][4]]
+
     await becomes(retention, ["604800000"])
     await admin.alter_configs([resource])
     await becomes(retention, ["5000000"])
@@ -135,8 +147,16 @@ async def groups(admin):
         async with consumer(topic, group_id="aio-group", heartbeat_interval_ms=300) as second:
             await share(first, second)
         await share(first)
-    same(sorted((r.partition, r.offset) for r in seen), [(p, o) for p in range(4) for o in range(100)], "each record once")
-    same([at.offset for at in (await admin.list_consumer_group_offsets("aio-group")).values()], [100] * 4, "committed offsets")
+    same(
+        sorted((r.partition, r.offset) for r in seen),
+        [(p, o) for p in range(4) for o in range(100)],
+        "each record once",
+    )
+    same(
+        [at.offset for at in (await admin.list_consumer_group_offsets("aio-group")).values()],
+        [100] * 4,
+        "committed offsets",
+    )
     same([group[0] for group in await admin.list_consumer_groups()], ["aio-group"], "groups")
 
 
@@ -156,6 +176,7 @@ def run(check, *args, **settings):
             await asyncio.wait_for(check(admin, *args, **settings), 60)
         finally:
             await admin.close()
+
     checks.run(", ".join([check.__name__, *args]), lambda: asyncio.run(with_admin()))
 
 

@@ -2,6 +2,7 @@
 
 With PIDS, the process ids of brokers 1, 2 and so on, the last check kills a coordinator.
 """
+
 import os
 import signal
 import sys
@@ -44,8 +45,18 @@ class Group:
             self.revocations += 1
 
     def add(self, config=None, topics=None):
-        member = kafka.Consumer({**SERVERS, "group.id": self.name, "group.protocol": "consumer", "enable.auto.commit": False, **(config or {})})
-        member.subscribe(topics or [self.name], self.assigned, self.revoked, lambda _, lost: same(lost, [], "lost partitions"))
+        member = kafka.Consumer(
+            {
+                **SERVERS,
+                "group.id": self.name,
+                "group.protocol": "consumer",
+                "enable.auto.commit": False,
+                **(config or {}),
+            }
+        )
+        member.subscribe(
+            topics or [self.name], self.assigned, self.revoked, lambda _, lost: same(lost, [], "lost partitions")
+        )
         self.members.append(member)
         return member
 
@@ -93,7 +104,11 @@ def regex_and_range():
         group.settle([3, 3])
         create("regex-2", 6)
         group.settle([6, 6])
-        same([group.owners["regex", p] for p in range(6)], [group.owners["regex-2", p] for p in range(6)], "co-partitioning")
+        same(
+            [group.owners["regex", p] for p in range(6)],
+            [group.owners["regex-2", p] for p in range(6)],
+            "co-partitioning",
+        )
         same(group.describe().partition_assignor, "range", "the assignor")
 
 

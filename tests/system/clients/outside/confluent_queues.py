@@ -2,6 +2,7 @@
 
 PIDS has the process ids of brokers 1 to 3; the last check kills one.
 """
+
 import os
 import signal
 import sys
@@ -18,20 +19,31 @@ admin = AdminClient(SERVERS)
 
 def queue(name, partitions, count, configs=None):
     """A topic with the values 0 to count - 1, and a group of the same name that reads it from the start."""
-    changes = [ConfigEntry(key, value, incremental_operation=AlterConfigOpType.SET)
-               for key, value in {"share.auto.offset.reset": "earliest", **(configs or {})}.items()]
+    changes = [
+        ConfigEntry(key, value, incremental_operation=AlterConfigOpType.SET)
+        for key, value in {"share.auto.offset.reset": "earliest", **(configs or {})}.items()
+    ]
     group = ConfigResource("group", name, incremental_configs=changes)
     admin.incremental_alter_configs([group])[group].result()
     admin.create_topics([NewTopic(name, partitions)])[name].result()
-    producer = kafka.Producer({**SERVERS, "enable.idempotence": True, "batch.num.messages": 10, "compression.type": "lz4"})
+    producer = kafka.Producer(
+        {**SERVERS, "enable.idempotence": True, "batch.num.messages": 10, "compression.type": "lz4"}
+    )
     for value in range(count):
         producer.produce(name, str(value), partition=value % partitions)
     same(producer.flush(60), 0, "unsent records")
 
 
 def join(name):
-    member = kafka.ShareConsumer({**SERVERS, "group.id": name, "share.acknowledgement.mode": "explicit", "max.poll.records": 20,
-                                  "fetch.wait.max.ms": 100})
+    member = kafka.ShareConsumer(
+        {
+            **SERVERS,
+            "group.id": name,
+            "share.acknowledgement.mode": "explicit",
+            "max.poll.records": 20,
+            "fetch.wait.max.ms": 100,
+        }
+    )
     member.subscribe([name])
     return member
 
@@ -64,7 +76,11 @@ def members_share_a_partition():
                 done += acknowledge(second, take(second))
             same(sorted(held + done), list(range(200)), "the records of both")
         again = take(second)
-        same((values(again), {record.delivery_count() for record in again}), (held, {2}), "what the first held when it closed")
+        same(
+            (values(again), {record.delivery_count() for record in again}),
+            (held, {2}),
+            "what the first held when it closed",
+        )
 
 
 def failed_records_become_dead_letters():
@@ -77,19 +93,25 @@ def failed_records_become_dead_letters():
         while len(letters) < 2:
             acknowledge(reader, records := take(reader))
             letters |= {record.value(): dict(record.headers())["__dlq.errors.message"] for record in records}
-    same((sorted(seen), letters), ([0, 1, 1, 2], {b"1": b"delivery limit reached", b"2": b"rejected"}), "deliveries and dead letters")
+    same(
+        (sorted(seen), letters),
+        ([0, 1, 1, 2], {b"1": b"delivery limit reached", b"2": b"rejected"}),
+        "deliveries and dead letters",
+    )
 
 
 def confirmed_records_stay_finished_after_a_failover():
     queue("failover", 3, 900)
     seen, confirmed = set(), set()
     with join("failover") as member:
+
         def work_until(count):
             while len(seen) < count:
                 records = take(member)
                 same(confirmed & set(values(records)), set(), "confirmed records that came again")
                 seen.update(values(records))
                 confirmed.update(acknowledge(member, records))
+
         work_until(200)
         os.kill(int(os.environ["PIDS"].split(",")[0]), signal.SIGKILL)
         work_until(900)
@@ -98,6 +120,10 @@ def confirmed_records_stay_finished_after_a_failover():
 
 print(f"librdkafka {kafka.libversion()[0]}")
 checks = Checks()
-for case in (members_share_a_partition, failed_records_become_dead_letters, confirmed_records_stay_finished_after_a_failover):
+for case in (
+    members_share_a_partition,
+    failed_records_become_dead_letters,
+    confirmed_records_stay_finished_after_a_failover,
+):
     checks.run(case.__name__, case)
 checks.end()

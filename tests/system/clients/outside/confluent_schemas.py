@@ -1,4 +1,5 @@
 """confluent-kafka's serializers. See ../schemas.py for the arguments and commands."""
+
 import pathlib
 import sys
 
@@ -12,7 +13,9 @@ from google.protobuf import descriptor_pb2, json_format, message_factory
 
 BROKERS, URLS, FOLDER, DESCRIPTORS = sys.argv[1:]
 ORDER = {"id": 7, "customer": {"name": "Zoë"}}
-Order = message_factory.GetMessages(descriptor_pb2.FileDescriptorSet.FromString(pathlib.Path(DESCRIPTORS).read_bytes()).file)["shop.Order"]
+Order = message_factory.GetMessages(
+    descriptor_pb2.FileDescriptorSet.FromString(pathlib.Path(DESCRIPTORS).read_bytes()).file
+)["shop.Order"]
 SETTINGS = {"url": URLS, "retries.wait.ms": 50}
 registry = SchemaRegistryClient(SETTINGS)
 producer = Producer({"bootstrap.servers": BROKERS, "enable.idempotence": True})
@@ -23,26 +26,38 @@ def order_schema(kind, extension, reference):
     customer = Schema(pathlib.Path(FOLDER, subject).read_text(), kind)
     registry.register_schema(subject, customer)
     version = registry.lookup_schema(subject, customer).version
-    return Schema(pathlib.Path(FOLDER, f"order.{extension}").read_text(), kind, [SchemaReference(reference, subject, version)])
+    return Schema(
+        pathlib.Path(FOLDER, f"order.{extension}").read_text(), kind, [SchemaReference(reference, subject, version)]
+    )
 
 
 def write(suffix, place="prefix"):
     conf = {"schema.id.serializer": header_schema_id_serializer} if place == "header" else {}
-    serializers = {"avro": (AvroSerializer(registry, order_schema("AVRO", "avsc", "shop.Customer"), conf=conf), ORDER),
-                   "json": (JSONSerializer(order_schema("JSON", "json", "customer.json"), registry, conf=conf), ORDER),
-                   "protobuf": (ProtobufSerializer(Order, registry, conf), json_format.ParseDict(ORDER, Order()))}
+    serializers = {
+        "avro": (AvroSerializer(registry, order_schema("AVRO", "avsc", "shop.Customer"), conf=conf), ORDER),
+        "json": (JSONSerializer(order_schema("JSON", "json", "customer.json"), registry, conf=conf), ORDER),
+        "protobuf": (ProtobufSerializer(Order, registry, conf), json_format.ParseDict(ORDER, Order())),
+    }
     errors = []
     for kind, (serializer, value) in serializers.items():
         context = SerializationContext(f"{kind}-{suffix}", MessageField.VALUE, [])
-        producer.produce(context.topic, serializer(value, context), headers=context.headers, on_delivery=lambda error, _: errors.append(error))
+        producer.produce(
+            context.topic,
+            serializer(value, context),
+            headers=context.headers,
+            on_delivery=lambda error, _: errors.append(error),
+        )
     producer.flush(60)
     assert errors == [None] * 3, errors
 
 
 def read(suffix, count):
     fresh = SchemaRegistryClient(SETTINGS)
-    deserializers = {"avro": AvroDeserializer(fresh), "json": JSONDeserializer(None, schema_registry_client=fresh),
-                     "protobuf": ProtobufDeserializer(Order, schema_registry_client=fresh)}
+    deserializers = {
+        "avro": AvroDeserializer(fresh),
+        "json": JSONDeserializer(None, schema_registry_client=fresh),
+        "protobuf": ProtobufDeserializer(Order, schema_registry_client=fresh),
+    }
     consumer = Consumer({"bootstrap.servers": BROKERS, "group.id": "unused", "enable.auto.commit": False})
     consumer.assign([TopicPartition(f"{kind}-{suffix}", 0, 0) for kind in deserializers])
     records = consumer.consume(3 * int(count), 60)

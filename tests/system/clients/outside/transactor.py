@@ -1,4 +1,5 @@
 """Runs the steps of ../transactions.py from standard input: transactor.py confluent_kafka|kafka_python BROKERS"""
+
 import importlib
 import sys
 
@@ -29,7 +30,9 @@ class Steps:
 
 class Confluent(Steps):
     def producer(self, transactional_id, timeout_ms):
-        return kafka.Producer({"bootstrap.servers": BROKERS, "transactional.id": transactional_id, "transaction.timeout.ms": timeout_ms})
+        return kafka.Producer(
+            {"bootstrap.servers": BROKERS, "transactional.id": transactional_id, "transaction.timeout.ms": timeout_ms}
+        )
 
     def send(self, name, topic, value):
         errors = []
@@ -41,10 +44,19 @@ class Confluent(Steps):
 
     def offset(self, name, group, topic, offset):
         consumer = kafka.Consumer({"bootstrap.servers": BROKERS, "group.id": group})
-        self.producers[name].send_offsets_to_transaction([kafka.TopicPartition(topic, 0, int(offset))], consumer.consumer_group_metadata())
+        self.producers[name].send_offsets_to_transaction(
+            [kafka.TopicPartition(topic, 0, int(offset))], consumer.consumer_group_metadata()
+        )
 
     def values(self, topic, isolation):
-        consumer = kafka.Consumer({"bootstrap.servers": BROKERS, "group.id": "reader", "enable.auto.commit": False, "isolation.level": isolation})
+        consumer = kafka.Consumer(
+            {
+                "bootstrap.servers": BROKERS,
+                "group.id": "reader",
+                "enable.auto.commit": False,
+                "isolation.level": isolation,
+            }
+        )
         consumer.assign([kafka.TopicPartition(topic, 0, 0)])
         while True:
             yield consumer.poll().value()
@@ -52,7 +64,9 @@ class Confluent(Steps):
 
 class KafkaPython(Steps):
     def producer(self, transactional_id, timeout_ms):
-        return kafka.KafkaProducer(bootstrap_servers=BROKERS.split(","), transactional_id=transactional_id, transaction_timeout_ms=timeout_ms)
+        return kafka.KafkaProducer(
+            bootstrap_servers=BROKERS.split(","), transactional_id=transactional_id, transaction_timeout_ms=timeout_ms
+        )
 
     def send(self, name, topic, value):
         self.producers[name].send(topic, value.encode(), partition=0).get()
@@ -62,7 +76,9 @@ class KafkaPython(Steps):
         self.producers[name].send_offsets_to_transaction(offsets, group)
 
     def values(self, topic, isolation):
-        consumer = kafka.KafkaConsumer(bootstrap_servers=BROKERS.split(","), auto_offset_reset="earliest", isolation_level=isolation)
+        consumer = kafka.KafkaConsumer(
+            bootstrap_servers=BROKERS.split(","), auto_offset_reset="earliest", isolation_level=isolation
+        )
         consumer.assign([kafka.TopicPartition(topic, 0)])
         return (record.value for record in consumer)
 
