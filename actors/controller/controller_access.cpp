@@ -23,8 +23,8 @@ constexpr std::int64_t search_patience_ns = 700 * ns_per_ms;
 
 /// The part in the tag of a request that the local controller serves for another node.
 constexpr std::uint32_t foreign_part = 1;
-/// The part in the tag of this actor's own report_links.
-constexpr std::uint32_t links_part = 2;
+/// The part in the tag of this actor's own report_connections.
+constexpr std::uint32_t connections_part = 2;
 
 /// Who is asked the second time refuses a change of the voters that is done: and a leader that is removed hands over
 /// before its answer arrives.
@@ -32,7 +32,7 @@ bool is_asked_once(const metadata::command& what) { return std::holds_alternativ
 
 /// A leader of an older release would drop a newer command without a reply.
 std::int16_t protocol_of(const metadata::command& what) {
-  if (std::holds_alternative<metadata::report_links>(what))
+  if (std::holds_alternative<metadata::report_connections>(what))
     return peer_protocol::release_0_3;
   return std::holds_alternative<metadata::update_features>(what) ? peer_protocol::features : peer_protocol::initial;
 }
@@ -110,10 +110,10 @@ void controller_access_state::answer(std::uint64_t id, controller_reply reply) {
 
 void controller_access_state::on_reply(controller_reply& reply) {
   auto id = reply.tag.request;
-  if (reply.tag.part == links_part) {
-    links_in_flight_ = false;
-    links_changed_ |= reply.code == errc::timed_out;
-    report_links();
+  if (reply.tag.part == connections_part) {
+    connections_in_flight_ = false;
+    connections_changed_ |= reply.code == errc::timed_out;
+    report_connections();
   } else if (reply.tag.part != foreign_part) {
     calls_->complete(settings_.self, id, std::move(reply));
   } else if (auto foreign = foreign_.extract(id)) {
@@ -140,7 +140,7 @@ void controller_access_state::on_leader(const quorum_leader& message) {
     return;
   raft_leader_ = message.leader;
   if (std::exchange(term_, message.term) != message.term)
-    leader_ = raft::no_node; // the same node in a new term needs the links again
+    leader_ = raft::no_node; // the same node in a new term needs the connections again
   turn_to(raft_leader_);
 }
 
@@ -163,8 +163,8 @@ void controller_access_state::turn_to(node_id leader) {
     return;
   leader_ = leader;
   progress_ns_ = settings_.clock->monotonic_ns();
-  links_changed_ = true;
-  report_links();
+  connections_changed_ = true;
+  report_connections();
   for (auto next = questions_.begin(); next != questions_.end();) {
     auto& [id, question] = *next++;
     auto waits = question.asked != raft::no_node && is_asked_once(question.request.what);
@@ -197,14 +197,15 @@ void controller_access_state::look_again(look_at_questions message) {
 
 // --- the other nodes ---
 
-/// One report is in flight at a time, so that none overtakes another. The active controller knows its own links.
-void controller_access_state::report_links() {
-  if (!settings_.reports_links || !links_changed_ || links_in_flight_
+/// One report is in flight at a time, so that none overtakes another. The active controller knows its own connections.
+void controller_access_state::report_connections() {
+  if (!settings_.reports_links || !connections_changed_ || connections_in_flight_
       || !calls_->peers().speaks(leader_, peer_protocol::release_0_3))
     return;
-  links_changed_ = false;
-  links_in_flight_ = true;
-  controller_request request{{0, links_part}, metadata::report_links{settings_.self, calls_->peers().nodes()}, self_};
+  connections_changed_ = false;
+  connections_in_flight_ = true;
+  controller_request request{
+      {0, connections_part}, metadata::report_connections{settings_.self, calls_->peers().nodes()}, self_};
   ask(request);
 }
 
@@ -248,9 +249,9 @@ void controller_access_state::answer_peer(const foreign_question& to, const cont
 
 // Answers that were under way from there do not come any more.
 void controller_access_state::on_peer_status(const peer_status& status) {
-  links_changed_ |= status.connected || calls_->peers().contains(status.node);
+  connections_changed_ |= status.connected || calls_->peers().contains(status.node);
   calls_->on(status);
-  report_links();
+  report_connections();
   if (status.connected) {
     self_->send(settings_.local, node_heard{status.node, true, 0, status.incarnation.value(), status.features});
     return;

@@ -77,7 +77,7 @@ private:
   void on_answer(node_id from, std::uint64_t id, result<controller_reply> reply);
   void turn_to(node_id leader);
   void arm();
-  void report_links();
+  void report_connections();
 
   controller_access_actor::pointer self_;
   controller_access_settings settings_;
@@ -89,8 +89,8 @@ private:
   std::map<std::uint64_t, foreign_question> foreign_;
   std::optional<peer_calls<controller_reply>> calls_; ///< one for each attempt to get a question answered
   raft::term term_;
-  bool links_changed_ = false; ///< or the controller has, since the last report
-  bool links_in_flight_ = false;
+  bool connections_changed_ = false; ///< or the controller has, since the last report
+  bool connections_in_flight_ = false;
   std::uint64_t next_id_ = 1;
   std::uint64_t alarm_ = 0;
   bool armed_ = false;

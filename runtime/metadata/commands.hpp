@@ -110,10 +110,12 @@ struct report_sickness {
 
 /// The nodes that a node is connected with, sent after each change and to each new active controller. Answered with a
 /// fencing_reply. Since peer protocol 6.
-struct report_links {
+struct report_connections {
   node_id node;
   std::vector<node_id> connected;
 };
+/// Its name in release 0.3.0.
+using report_links = report_connections;
 
 /// Forgets a broker for good. Errors: unknown_broker; invalid_request: it is alive.
 struct unregister_broker {
@@ -476,7 +478,7 @@ using command =
     std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
                  create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
                  alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
-                 update_features, alter_security, report_sickness, report_replicas, report_links, move_replicas,
+                 update_features, alter_security, report_sickness, report_replicas, report_connections, move_replicas,
                  alter_placement, report_load, describe_moves, register_unsynced_broker, commit_tiers, restore_topic,
                  alter_link, sync_link, commit_mirrors>;
 using reply =

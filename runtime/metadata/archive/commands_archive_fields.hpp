@@ -116,8 +116,8 @@ void serialize(Archive& archive, report_sickness& r, unsigned version) {
 }
 
 template <class Archive>
-void serialize(Archive& archive, report_links& r, unsigned version) {
-  fields<report_links>(archive, version, r.node, r.connected);
+void serialize(Archive& archive, report_connections& r, unsigned version) {
+  fields<report_connections>(archive, version, r.node, r.connected);
 }
 
 template <class Archive>
@@ -426,7 +426,7 @@ TROUPE_ARCHIVED_CLASS(unfence_broker, 1)
 TROUPE_ARCHIVED_CLASS(fencing_reply, 1)
 TROUPE_ARCHIVED_CLASS(report_room, 1)
 TROUPE_ARCHIVED_CLASS(report_sickness, 1)
-TROUPE_ARCHIVED_CLASS(report_links, 1)
+TROUPE_ARCHIVED_CLASS(report_connections, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker, 1)
 TROUPE_ARCHIVED_CLASS(unregister_broker_reply, 1)
 TROUPE_ARCHIVED_CLASS(in_sync_member, 1)

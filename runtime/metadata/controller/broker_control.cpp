@@ -187,7 +187,7 @@ fencing_reply broker_control::decide(const report_room& what) {
   return {};
 }
 
-fencing_reply broker_control::decide(const report_links& what) {
+fencing_reply broker_control::decide(const report_connections& what) {
   liveness_.network().take(what);
   return {};
 }

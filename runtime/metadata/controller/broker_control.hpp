@@ -28,7 +28,7 @@ public:
   unregister_broker_reply decide(const unregister_broker& what);
   fencing_reply decide(const report_room& what);
   fencing_reply decide(const report_sickness& what);
-  fencing_reply decide(const report_links& what);
+  fencing_reply decide(const report_connections& what);
 
 private:
   error check_registration(const register_broker& what) const;

@@ -46,7 +46,7 @@ void network_watch::set_connected(node_id node, bool connected) {
   }
 }
 
-void network_watch::take(const report_links& report) {
+void network_watch::take(const report_connections& report) {
   if (reaches(self_, report.node))
     peers_[report.node] = {report.connected.begin(), report.connected.end()};
 }

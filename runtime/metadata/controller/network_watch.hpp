@@ -22,7 +22,7 @@ public:
   /// A connection of this node came or went.
   void set_connected(node_id node, bool connected);
   void set_voters(std::vector<node_id> voters) { voters_ = std::move(voters); }
-  void take(const report_links& report);
+  void take(const report_connections& report);
   /// This node leads the quorum from now on.
   void arm();
 

@@ -23,7 +23,7 @@ struct fake_controller_state {
 controller_internal::behavior_type fake_controller(controller_internal::pointer self, fake_controller_state* state) {
   return {
       [self, state](const controller_request& m) {
-        if (const auto* report = std::get_if<metadata::report_links>(&m.what)) {
+        if (const auto* report = std::get_if<metadata::report_connections>(&m.what)) {
           state->links[report->node] = report->connected;
           self->send(m.reply_to, controller_reply{m.tag, errc::none, metadata::fencing_reply{}, {}});
           return;

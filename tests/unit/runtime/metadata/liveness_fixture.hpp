@@ -62,7 +62,7 @@ public:
 
   void report_all() {
     for (auto node : all) {
-      report_links report{node_id{node}, {}};
+      report_connections report{node_id{node}, {}};
       for (auto other : all)
         if (other != node && !cuts_.contains({node, other}))
           report.connected.push_back(node_id{other});

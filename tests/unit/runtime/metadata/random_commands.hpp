@@ -73,7 +73,7 @@ public:
     case 20:
       return report_replicas{node(), epoch(), {{id(), partition_id{number()}, replica_state::lost}}};
     case 21:
-      return report_links{node(), list([this] { return node(); })};
+      return report_connections{node(), list([this] { return node(); })};
     default:
       return balancing_command(kind);
     }
