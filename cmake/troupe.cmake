@@ -56,6 +56,8 @@ function(troupe_library room)
   add_library(${target} STATIC ${arg_SOURCES})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
   troupe_group_sources(${target})
+  # Released headers keep their former includes for other programs, whose code may rely on them.
+  target_compile_definitions(${target} PRIVATE TROUPE_NO_TRANSITIVE_INCLUDES)
   if(room MATCHES "^(actors/|cli)")
     troupe_precompile(${target} optimized)
   endif()

@@ -1,5 +1,6 @@
 // The producer's mailbox, with the send gate before it, and its message handlers.
 #include "actors/client/producer_actor.hpp"
+#include "actors/interface/controller_messages.hpp"
 #include "runtime/base/option_check.hpp"
 #include <troupe/blocking.hpp>
 

@@ -1,5 +1,7 @@
 #include "actors/client/producer_actor.hpp"
 
+#include "actors/interface/controller_messages.hpp"
+
 #include <troupe/blocking.hpp>
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 #include "actors/client/producer_topics.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <spdlog/spdlog.h>

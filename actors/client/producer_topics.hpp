@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/client/producer_core.hpp"
+#include "runtime/metadata/commands.hpp"
 #include <troupe/cluster_access.hpp>
 
 #include <map>

@@ -1,6 +1,7 @@
 #include "actors/controller/balancer_metrics.hpp"
 
 #include "runtime/metadata/partition_queries.hpp"
+#include "runtime/metadata/records.hpp"
 
 namespace troupe {
 

@@ -4,7 +4,7 @@
 // subscriber's mailbox. A subscriber that is further behind gets the newest image next, with the merged delta.
 #pragma once
 
-#include "actors/interface/controller_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 
 #include <map>
 #include <vector>

@@ -3,6 +3,7 @@
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/link_state.hpp"
 
 #include <algorithm>
 

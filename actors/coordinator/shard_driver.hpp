@@ -5,7 +5,7 @@
 #include "actors/coordinator/moment.hpp"
 #include "actors/coordinator/shard_log.hpp"
 #include "actors/interface/broker_lease.hpp"
-#include "actors/interface/controller_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/supervisor.hpp"
 

@@ -8,6 +8,7 @@
 #include "actors/coordinator/shard_directory.hpp"
 #include "actors/coordinator/shard_driver.hpp"
 #include "actors/interface/broker_view.hpp"
+#include "actors/interface/controller_messages.hpp"
 #include "actors/supervision/supervisor.hpp"
 
 #include <functional>

@@ -2,8 +2,8 @@
 // Both in one immutable value, so that a topic is never seen before its partitions can be reached.
 #pragma once
 
-#include "actors/interface/controller_messages.hpp"
 #include "actors/interface/group_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "actors/interface/share_reply.hpp"
 #include "actors/interface/transaction_messages.hpp"

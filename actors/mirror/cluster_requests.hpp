@@ -3,6 +3,7 @@
 
 #include "actors/mirror/link_environment.hpp"
 #include "actors/scheduler/posted_job.hpp"
+#include "runtime/metadata/link_settings.hpp"
 #include "runtime/wire/metadata.hpp"
 #include <troupe/kafka_request.hpp>
 

@@ -1,4 +1,5 @@
 // Runs the sync rounds of one link, one after the other, and publishes their reports.
+#include "actors/interface/controller_messages.hpp"
 #include "actors/mirror/sync_round.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "runtime/mirror/link_board.hpp"

@@ -1,4 +1,5 @@
 // The actor around a fetch_core.
+#include "actors/interface/controller_messages.hpp"
 #include "actors/interface/mirror_messages.hpp"
 #include "actors/mirror/cluster_requests.hpp"
 #include "actors/scheduler/deadline_timer.hpp"

@@ -1,4 +1,5 @@
 // Starts and stops a broker's link actors as the metadata require, and checks new sources.
+#include "actors/interface/controller_messages.hpp"
 #include "actors/mirror/source_probe.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"

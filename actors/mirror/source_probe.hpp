@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/mirror/cluster_requests.hpp"
+#include "runtime/metadata/link_state.hpp"
 
 namespace troupe::mirror {
 

@@ -1,5 +1,6 @@
 #include "actors/mirror/sync_round.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/mirror/acl_plan.hpp"

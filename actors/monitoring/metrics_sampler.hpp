@@ -2,7 +2,7 @@
 // that this node coordinates. A scrape reads the last result and so never waits for another node.
 #pragma once
 
-#include "actors/interface/controller_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metrics/group_table.hpp"
 #include "runtime/monitoring/actor_metrics.hpp"

@@ -5,7 +5,7 @@
 #include "actors/node/peer_book.hpp"
 #include "actors/peer/peer_settings.hpp"
 #include "config/node_options.hpp"
-#include "runtime/metadata/records.hpp"
+#include "runtime/metadata/image.hpp"
 #include "runtime/raft/core.hpp"
 
 #include <map>

@@ -2,7 +2,7 @@
 // the others are: peer_book.hpp decides.
 #pragma once
 
-#include "actors/interface/controller_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 #include "actors/node/peer_book.hpp"
 
 #include <optional>

@@ -4,7 +4,7 @@
 
 #include "actors/admin/admin_environment.hpp"
 #include "actors/http/server.hpp"
-#include "actors/interface/controller_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 
 namespace troupe::registry {
 

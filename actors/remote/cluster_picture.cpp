@@ -1,5 +1,7 @@
 #include "actors/remote/cluster_picture.hpp"
 
+#include "runtime/metadata/records.hpp"
+
 #include <algorithm>
 
 namespace troupe::remote {

@@ -1,5 +1,6 @@
 #include "actors/tier/tier_manager.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/tier/actor_store.hpp"
 #include "runtime/tier/cluster_keeper.hpp"

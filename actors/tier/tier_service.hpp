@@ -3,6 +3,7 @@
 
 #include "actors/storage/disk_messages.hpp"
 #include "runtime/memory/byte_semaphore.hpp"
+#include "runtime/metadata/commands.hpp"
 #include "runtime/tier/remote_reader.hpp"
 #include "runtime/tier/tier_ports.hpp"
 

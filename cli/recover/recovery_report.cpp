@@ -4,6 +4,7 @@
 #include "cli/common/text_table.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>

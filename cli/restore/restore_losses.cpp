@@ -1,6 +1,7 @@
 #include "cli/restore/restore_losses.hpp"
 
 #include "cli/restore/topic_planning.hpp"
+#include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 

@@ -4,6 +4,7 @@
 #include "cli/restore/saved_offsets.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/restored_origin.hpp"
+#include "runtime/metadata/security_types.hpp"
 #include "runtime/registry/state.hpp"
 
 #include <set>

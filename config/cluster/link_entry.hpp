@@ -1,7 +1,7 @@
 // A topology's [[link]] entry.
 #pragma once
 
-#include "runtime/metadata/link_state.hpp"
+#include "runtime/metadata/link_settings.hpp"
 
 #include <map>
 #include <optional>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/interface/broker_view.hpp"
-#include "actors/interface/controller_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/random.hpp"
 

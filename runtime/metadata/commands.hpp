@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
+#include "runtime/metadata/compiled_variant.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
 #include "runtime/metadata/link_commands.hpp"
 #include "runtime/metadata/records.hpp"
@@ -57,9 +58,6 @@ struct register_broker_reply {
   broker_epoch epoch;
   bool is_older_copy = false; // the broker's directory
 };
-
-/// The listener at which other nodes reach a broker.
-constexpr std::string_view peer_listener = "PEER";
 
 /// A broker is alive (KIP-631).
 struct broker_heartbeat {
@@ -161,12 +159,6 @@ struct alter_partition_reply {
   };
   error what; // unknown_broker, stale_broker_epoch: no items
   std::vector<item> partitions;
-};
-
-struct named_partition {
-  std::string topic;
-  partition_id partition;
-  friend auto operator<=>(const named_partition&, const named_partition&) = default;
 };
 
 /// The numbers are Kafka's (KIP-460).
@@ -474,18 +466,24 @@ struct restore_topic {
 };
 
 /// The position in these lists is the tag on the wire (commands_archive.hpp): new ones go to the end.
-using command =
-    std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
-                 create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
-                 alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
-                 update_features, alter_security, report_sickness, report_replicas, report_connections, move_replicas,
-                 alter_placement, report_load, describe_moves, register_unsynced_broker, commit_tiers, restore_topic,
-                 alter_link, sync_link, commit_mirrors>;
-using reply =
-    std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply, delete_topics_reply,
-                 create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply, broker_heartbeat_reply,
-                 unregister_broker_reply, alter_partition_reply, elect_leaders_reply, alter_reassignments_reply,
-                 describe_quorum_reply, change_quorum_reply, update_features_reply, alter_security_reply,
-                 alter_placement_reply, describe_moves_reply, link_reply>;
+struct command
+    : compiled_variant<
+          std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
+                       create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
+                       alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
+                       update_features, alter_security, report_sickness, report_replicas, report_connections,
+                       move_replicas, alter_placement, report_load, describe_moves, register_unsynced_broker,
+                       commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors>> {
+  using compiled_variant::compiled_variant;
+};
+struct reply
+    : compiled_variant<
+          std::variant<form_cluster_reply, register_broker_reply, fencing_reply, create_topics_reply,
+                       delete_topics_reply, create_partitions_reply, alter_configs_reply, allocate_producer_ids_reply,
+                       broker_heartbeat_reply, unregister_broker_reply, alter_partition_reply, elect_leaders_reply,
+                       alter_reassignments_reply, describe_quorum_reply, change_quorum_reply, update_features_reply,
+                       alter_security_reply, alter_placement_reply, describe_moves_reply, link_reply>> {
+  using compiled_variant::compiled_variant;
+};
 
 } // namespace troupe::metadata

@@ -1,6 +1,7 @@
 #include "runtime/metadata/image.hpp"
 
 #include "runtime/metadata/features.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -12,6 +13,11 @@ const endpoint* broker::find_endpoint(std::string_view listener) const {
   auto found = std::find_if(endpoints.begin(), endpoints.end(), [&](auto& e) { return e.listener == listener; });
   return found == endpoints.end() ? nullptr : &*found;
 }
+
+bool operator==(const partition&, const partition&) = default;
+bool operator==(const topic&, const topic&) = default;
+
+bool topic::is_mirror() const { return mirror && mirror->is_read_only(); }
 
 const partition* topic::find_partition(partition_id partition) const {
   auto index = static_cast<std::size_t>(partition.value());

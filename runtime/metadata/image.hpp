@@ -2,17 +2,30 @@
 // image that shares with the old one all that did not change, and a delta that names what did.
 #pragma once
 
+#include "runtime/base/bytes.hpp"
+#include "runtime/base/error.hpp"
+#include "runtime/metadata/basic_types.hpp"
 #include "runtime/metadata/metadata_version.hpp"
+#include "runtime/metadata/moves.hpp"
 #include "runtime/metadata/persistent_map.hpp"
-#include "runtime/metadata/records.hpp"
+#include "runtime/metadata/shared_state.hpp"
+#include "runtime/metadata/sickness.hpp"
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 namespace troupe::metadata {
+
+// Only code that looks into a feature's state includes its header.
+struct tier_state;      // tier_state.hpp
+struct cluster_link;    // link_state.hpp
+struct topic_mirror;    // link_state.hpp
+struct mirror_progress; // link_state.hpp
+class security_image;   // security_image.hpp
 
 struct broker {
   node_id node;
@@ -51,7 +64,7 @@ struct partition {
   move_cause cause = move_cause::manual; ///< of the reassignment in progress
   /// Of `last_known_elr`: they have lost only their write cache. The last one to have been in the ISR comes first.
   std::vector<node_id> unsynced = {};
-  shared_tier_state tier = {};
+  shared_state<tier_state> tier = {};
   shared_state<mirror_progress> mirror = {};
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
@@ -59,7 +72,7 @@ struct partition {
   std::int32_t replication_factor() const {
     return static_cast<std::int32_t>(replicas.size()) - static_cast<std::int32_t>(adding.size());
   }
-  friend bool operator==(const partition&, const partition&) = default;
+  friend bool operator==(const partition&, const partition&);
 };
 
 /// What a topic sets itself; everything else comes from the defaults (topic_config.hpp).
@@ -76,10 +89,10 @@ struct topic {
   shared_state<topic_mirror> mirror = {}; ///< stays after a promotion
 
   /// Whether a cluster link writes it, and no client may.
-  bool is_mirror() const { return mirror && mirror->is_read_only(); }
+  bool is_mirror() const;
   /// Nothing if there is no such partition.
   const partition* find_partition(partition_id id) const;
-  friend bool operator==(const topic&, const topic&) = default;
+  friend bool operator==(const topic&, const topic&);
 };
 
 using topic_ptr = std::shared_ptr<const topic>;
@@ -96,7 +109,6 @@ using actor_table = std::map<std::string, config_overrides, std::less<>>;
 
 using link_table = std::map<std::string, std::shared_ptr<const cluster_link>, std::less<>>;
 
-class security_image;
 class metadata_image;
 using image_ptr = std::shared_ptr<const metadata_image>;
 
@@ -248,3 +260,7 @@ bytes encode_snapshot(const metadata_image& image);
 result<image_ptr> decode_snapshot(std::string_view data);
 
 } // namespace troupe::metadata
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include "runtime/metadata/records.hpp"
+#endif

@@ -4,6 +4,7 @@
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/node_list.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 

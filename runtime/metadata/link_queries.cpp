@@ -1,6 +1,7 @@
 #include "runtime/metadata/link_queries.hpp"
 
 #include "runtime/base/crc32c.hpp"
+#include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/security_image.hpp"
 
 #include <algorithm>

@@ -2,6 +2,8 @@
 #pragma once
 
 #include "runtime/metadata/configs/topic_config.hpp"
+#include "runtime/metadata/link_settings.hpp"
+#include "runtime/metadata/security_types.hpp"
 
 namespace troupe::metadata {
 

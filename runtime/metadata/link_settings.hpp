@@ -1,16 +1,37 @@
-// The rules for a cluster link's name and settings.
+// A cluster link's settings, and the rules for them and its name.
 #pragma once
 
 #include "runtime/base/error.hpp"
-#include "runtime/metadata/link_state.hpp"
 
+#include <cstdint>
 #include <memory>
+#include <string>
+#include <vector>
 
 namespace re2 {
 class RE2;
 }
 
 namespace troupe::metadata {
+
+constexpr std::size_t links_max = 100;
+
+/// What an operator chooses. Patterns are regular expressions that match a whole name.
+struct link_settings {
+  std::string source{};        ///< "HOST:PORT,HOST:PORT"
+  std::string source_config{}; ///< a client.properties file in every broker's link_config_directory; empty: none
+  std::vector<std::string> topics{".*"};
+  std::vector<std::string> excluded_topics{};
+  std::vector<std::string> groups{".*"};
+  std::vector<std::string> excluded_groups{};
+  std::vector<std::string> acl_principals{}; ///< whose ACLs are copied
+  std::int64_t bytes_per_second = 0;         ///< for the whole link; 0: no limit
+  std::int16_t replication_factor = -1;      ///< of new mirrors; -1: this cluster's default
+  bool keeps_deleted = false;                ///< the source's log start and later retention changes are not followed
+  std::int64_t sync_interval_ms = 1'000;     ///< between two rounds of copying topics, configs, groups and ACLs
+
+  bool operator==(const link_settings&) const = default;
+};
 
 /// Error invalid_request, here and below.
 result<void> validate_link_name(std::string_view name);
@@ -31,3 +52,7 @@ private:
 };
 
 } // namespace troupe::metadata
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include "runtime/metadata/link_state.hpp"
+#endif

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/base/types.hpp"
+#include "runtime/metadata/link_settings.hpp"
 #include "runtime/metadata/security_types.hpp"
 
 #include <string>
@@ -9,25 +10,7 @@
 
 namespace troupe::metadata {
 
-constexpr std::size_t links_max = 100;
 constexpr std::size_t link_acls_max = 10'000;
-
-/// What an operator chooses. Patterns are regular expressions that match a whole name.
-struct link_settings {
-  std::string source{};        ///< "HOST:PORT,HOST:PORT"
-  std::string source_config{}; ///< a client.properties file in every broker's link_config_directory; empty: none
-  std::vector<std::string> topics{".*"};
-  std::vector<std::string> excluded_topics{};
-  std::vector<std::string> groups{".*"};
-  std::vector<std::string> excluded_groups{};
-  std::vector<std::string> acl_principals{}; ///< whose ACLs are copied
-  std::int64_t bytes_per_second = 0;         ///< for the whole link; 0: no limit
-  std::int16_t replication_factor = -1;      ///< of new mirrors; -1: this cluster's default
-  bool keeps_deleted = false;                ///< the source's log start and later retention changes are not followed
-  std::int64_t sync_interval_ms = 1'000;     ///< between two rounds of copying topics, configs, groups and ACLs
-
-  bool operator==(const link_settings&) const = default;
-};
 
 /// What a broker has learned from a link's source.
 struct link_source {

@@ -1,7 +1,6 @@
 // Questions about the partitions of an image.
 #pragma once
 
-#include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/image.hpp"
 
 #include <functional>
@@ -38,3 +37,7 @@ std::vector<reassignment> ongoing_reassignments(const metadata_image& image,
                                                 const std::optional<std::vector<named_partition>>& of = std::nullopt);
 
 } // namespace troupe::metadata
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include "runtime/metadata/commands.hpp"
+#endif

@@ -16,6 +16,8 @@
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include "runtime/metadata/basic_types.hpp"
+#include "runtime/metadata/compiled_variant.hpp"
 #include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/moves.hpp"
 #include "runtime/metadata/security_types.hpp"
@@ -29,26 +31,6 @@
 #include <vector>
 
 namespace troupe::metadata {
-
-/// Grows with every registration of a broker: what an older one says is fenced off.
-using broker_epoch = named<struct broker_epoch_tag, std::int64_t>;
-/// Drawn at random by each process that registers as a broker: tells a restart from a repeated registration.
-using broker_incarnation = named<struct broker_incarnation_tag, std::uint64_t>;
-/// Counts the changes of one partition's state.
-using partition_epoch = named<struct partition_epoch_tag, std::int32_t>;
-/// The index of the last metadata log entry that is part of an image; 0 is "nothing yet".
-using metadata_version = named<struct metadata_version_tag, std::uint64_t>;
-
-constexpr node_id no_leader{-1};
-
-/// Where clients reach a broker, one for each listener.
-struct endpoint {
-  std::string listener; // the listener's name
-  std::string host;
-  std::uint16_t port = 0;
-
-  friend bool operator==(const endpoint&, const endpoint&) = default;
-};
 
 struct cluster_record {
   std::string cluster_id;
@@ -140,9 +122,6 @@ struct producer_ids_record {
   producer_id next;
   friend bool operator==(const producer_ids_record&, const producer_ids_record&) = default;
 };
-
-/// Stands for all brokers in a broker_config_record.
-constexpr node_id every_broker{-1};
 
 /// An option that is set while brokers run. Without a value: back to what the broker's own configuration
 /// says.
@@ -309,15 +288,18 @@ struct store_writer_record {
 };
 
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
-using record =
-    std::variant<cluster_record, feature_level_record, register_broker_record, fence_broker_record,
-                 unfence_broker_record, topic_record, partition_record, partition_change_record, remove_topic_record,
-                 topic_config_record, producer_ids_record, broker_config_record, shut_down_broker_record,
-                 unregister_broker_record, broker_epoch_record, broker_room_record, actor_record, group_config_record,
-                 acl_record, credential_record, quota_record, client_metrics_record, excluded_brokers_record,
-                 broker_sickness_record, offline_replicas_record, broker_drain_record, broker_absence_record,
-                 partition_placement_record, move_settings_record, unsynced_replicas_record, tier_record,
-                 retired_topic_record, link_record, topic_mirror_record, mirror_progress_record, store_writer_record>;
+struct record
+    : compiled_variant<std::variant<
+          cluster_record, feature_level_record, register_broker_record, fence_broker_record, unfence_broker_record,
+          topic_record, partition_record, partition_change_record, remove_topic_record, topic_config_record,
+          producer_ids_record, broker_config_record, shut_down_broker_record, unregister_broker_record,
+          broker_epoch_record, broker_room_record, actor_record, group_config_record, acl_record, credential_record,
+          quota_record, client_metrics_record, excluded_brokers_record, broker_sickness_record, offline_replicas_record,
+          broker_drain_record, broker_absence_record, partition_placement_record, move_settings_record,
+          unsynced_replicas_record, tier_record, retired_topic_record, link_record, topic_mirror_record,
+          mirror_progress_record, store_writer_record>> {
+  using compiled_variant::compiled_variant;
+};
 
 /// Never fails for records that controller_core made.
 bytes encode(std::span<const record> records);

@@ -1,5 +1,7 @@
 #include "runtime/metadata/security_image.hpp"
 
+#include "runtime/metadata/records.hpp"
+
 namespace troupe::metadata {
 
 namespace {

@@ -1,11 +1,14 @@
 // The ACLs, users and quotas of a metadata image. Copies share their storage, and a change costs O(log n).
 #pragma once
 
+#include "runtime/base/error.hpp"
+#include "runtime/metadata/basic_types.hpp"
 #include "runtime/metadata/persistent_map.hpp"
-#include "runtime/metadata/records.hpp"
+#include "runtime/metadata/security_types.hpp"
 
 #include <map>
 #include <tuple>
+#include <vector>
 
 namespace troupe::metadata {
 
@@ -58,3 +61,7 @@ class metadata_image;
 error check_security_level(const metadata_image& image);
 
 } // namespace troupe::metadata
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include "runtime/metadata/records.hpp"
+#endif

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "runtime/base/types.hpp"
+#include "runtime/metadata/basic_types.hpp"
 #include "runtime/metadata/shared_state.hpp"
 
 #include <string>
@@ -15,10 +16,6 @@ enum class tier_kind : std::uint8_t {
   tiered, ///< the store is part of the log: replicas may remove their records below `end`
   backup, ///< the store has a copy of a compacted log
 };
-
-/// Tells copies of one cluster apart in the object store. The controller draws a new one whenever all brokers have
-/// restarted, which is how every copy begins. 0: the cluster is below metadata.version 10.
-using writer_token = named<struct writer_token_tag, std::uint32_t>;
 
 /// From `first_sequence` on, a partition's commits were made under this token.
 struct tier_writer {

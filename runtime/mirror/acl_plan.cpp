@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/link_settings.hpp"
+#include "runtime/metadata/link_state.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
 #include <set>

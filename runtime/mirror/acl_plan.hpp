@@ -3,6 +3,7 @@
 
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/link_settings.hpp"
+#include "runtime/metadata/security_types.hpp"
 #include "runtime/wire/acls.hpp"
 
 namespace troupe::mirror {

@@ -1,6 +1,7 @@
 #include "runtime/mirror/descriptions.hpp"
 
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/link_state.hpp"
 
 #include <set>
 

@@ -1,5 +1,7 @@
 #include "runtime/mirror/link_board.hpp"
 
+#include "runtime/metadata/link_state.hpp"
+
 namespace troupe::mirror {
 
 std::map<std::string, link_board::partition_reports> link_board::partitions() const {

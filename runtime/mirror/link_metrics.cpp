@@ -1,6 +1,7 @@
 #include "runtime/mirror/link_metrics.hpp"
 
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/link_state.hpp"
 #include "runtime/metrics/partition_table.hpp"
 
 #include <algorithm>

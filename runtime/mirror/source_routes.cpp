@@ -2,6 +2,7 @@
 
 #include "runtime/base/backoff.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/metadata/link_state.hpp"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 // often, so its delays are not blamed on a disk.
 #pragma once
 
-#include "runtime/metadata/records.hpp"
+#include "runtime/metadata/image.hpp"
 
 #include <bitset>
 #include <cstdint>

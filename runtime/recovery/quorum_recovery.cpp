@@ -1,6 +1,7 @@
 #include "runtime/recovery/quorum_recovery.hpp"
 
 #include "runtime/metadata/features.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/raft/membership.hpp"
 #include "runtime/raft/recovery.hpp"
 #include "runtime/recovery/markers.hpp"

@@ -1,5 +1,7 @@
 #include "runtime/tier/snapshot_writer.hpp"
 
+#include "runtime/metadata/records.hpp"
+
 #include <algorithm>
 #include <ranges>
 

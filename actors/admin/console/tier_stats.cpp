@@ -1,5 +1,6 @@
 #include "actors/admin/console/tier_stats.hpp"
 
+#include "runtime/metadata/tier_state.hpp"
 #include "runtime/tier/tier_board.hpp"
 
 #include <nlohmann/json.hpp>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "runtime/base/limits.hpp"
-#include "runtime/metadata/records.hpp"
+#include "runtime/metadata/image.hpp"
 #include "runtime/security/principal.hpp"
 
 #include <set>

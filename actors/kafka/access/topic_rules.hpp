@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/kafka/access/partition_errors.hpp"
+#include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"

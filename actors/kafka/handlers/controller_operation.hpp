@@ -2,6 +2,7 @@
 // request does, too.
 #pragma once
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/kafka/server/operation.hpp"
 #include "runtime/wire/error_code.hpp"
 

@@ -1,5 +1,6 @@
 // Metadata: topics, partitions and brokers from the image; topics that are not there are created if the client and the
 // node's configuration allow it.
+#include "actors/interface/controller_messages.hpp"
 #include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/cluster_facts.hpp"
 #include "actors/kafka/handlers/topic_lookup.hpp"

@@ -1,5 +1,7 @@
 #include "actors/kafka/handlers/producer_ids.hpp"
 
+#include "actors/interface/controller_messages.hpp"
+
 namespace troupe::kafka {
 
 namespace {

@@ -2,7 +2,7 @@
 // is never given twice, in this or any later life of the node.
 #pragma once
 
-#include "actors/interface/controller_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 
 #include <vector>
 

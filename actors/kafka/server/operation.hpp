@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/interface/broker_view.hpp"
-#include "actors/interface/controller_messages.hpp"
 #include "actors/interface/group_messages.hpp"
+#include "actors/interface/metadata_messages.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "actors/kafka/server/any_reply.hpp"
 #include "runtime/base/bytes.hpp"

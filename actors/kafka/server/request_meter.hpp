@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/kafka/server/dispatch_table.hpp"
+#include "runtime/metadata/security_types.hpp"
 
 namespace troupe::kafka {
 

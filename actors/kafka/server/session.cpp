@@ -1,5 +1,6 @@
 #include "actors/kafka/server/session.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/kafka/server/authenticator.hpp"
 #include "actors/kafka/server/dispatch_table.hpp"
 #include "actors/kafka/server/request_meter.hpp"

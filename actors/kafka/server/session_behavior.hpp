@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/interface/broker_view.hpp"
+#include "actors/interface/controller_messages.hpp"
 
 #include <utility>
 

@@ -4,7 +4,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
-#include "runtime/metadata/records.hpp"
+#include "runtime/metadata/image.hpp"
 
 #include <cstdint>
 #include <map>

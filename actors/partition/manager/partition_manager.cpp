@@ -1,5 +1,6 @@
 #include "actors/partition/manager/partition_manager.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/supervision/tree.hpp"
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 // The partition manager's part in replication: it tells partitions their roles, takes what other nodes send to the one
 // that it is for, and carries leaders' proposals to the controller.
+#include "actors/interface/controller_messages.hpp"
 #include "actors/partition/manager/partition_manager.hpp"
 #include "actors/supervision/routing_actor.hpp"
 #include "runtime/metadata/partition_queries.hpp"

@@ -1,5 +1,7 @@
 #include "actors/partition/manager/proposal_desk.hpp"
 
+#include "actors/interface/controller_messages.hpp"
+
 namespace troupe {
 
 namespace {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "actors/storage/disk_messages.hpp"
+#include "runtime/metadata/commands.hpp"
 
 #include <map>
 #include <optional>

@@ -1,5 +1,6 @@
 #include "actors/partition/manager/replica_directories.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/scheduler/blocking_section.hpp"
 #include "runtime/metadata/node_list.hpp"
 

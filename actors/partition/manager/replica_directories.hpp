@@ -6,6 +6,7 @@
 #include "actors/storage/replica_mover.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/directories/directory_board.hpp"
+#include "runtime/metadata/commands.hpp"
 
 #include <map>
 #include <set>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/metadata/configs/topic_config.hpp"
+#include "runtime/metadata/tier_state.hpp"
 
 namespace troupe::metadata {
 

@@ -97,3 +97,8 @@ private:
 };
 
 } // namespace troupe::metadata
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include "runtime/metadata/controller/balancer.hpp"
+#include "runtime/metadata/controller/partition_change.hpp"
+#endif

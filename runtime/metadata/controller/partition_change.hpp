@@ -18,6 +18,7 @@
 
 #include "runtime/metadata/configs/replica_rules.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/records.hpp"
 
 #include <optional>
 #include <type_traits>

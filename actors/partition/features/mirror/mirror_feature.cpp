@@ -3,6 +3,7 @@
 #include "actors/partition/leader/leader_role.hpp"
 #include "actors/partition/log/log_truncation.hpp"
 #include "actors/partition/repair/transaction_rescan.hpp"
+#include "runtime/metadata/link_state.hpp"
 
 #include <spdlog/fmt/fmt.h>
 
