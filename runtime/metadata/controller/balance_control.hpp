@@ -23,7 +23,7 @@ private:
   error check_target(const std::vector<node_id>& target, const partition& known, bool may_change_factor) const;
   /// Without a cause, the assignment is made by hand and pins the partition.
   error reassign_one(const alter_reassignments::item& wanted, bool may_change_factor, std::optional<move_cause> cause,
-                     change_round& round);
+                     partition_round& round);
   alter_reassignments_reply reassign(const alter_reassignments& what, std::optional<move_cause> cause);
   error change_placement(const alter_placement& what);
 

@@ -101,4 +101,18 @@ private:
 #ifndef TROUPE_NO_TRANSITIVE_INCLUDES
 #include "runtime/metadata/controller/balancer.hpp"
 #include "runtime/metadata/controller/partition_change.hpp"
+
+#include <set>
+
+namespace troupe::metadata {
+
+/// Released, and no longer used by the controller.
+struct change_round {
+  decision& into;
+  broker_standing standing;
+  std::vector<record> changes = {};
+  std::set<topic_partition> changed = {};
+};
+
+} // namespace troupe::metadata
 #endif

@@ -27,13 +27,13 @@ void draft::count_hint(const error& what) {
     --hints_left_;
 }
 
-void change_round::make_room(const topic_partition& tp) {
+void partition_round::make_room(const topic_partition& tp) {
   if (changed_.contains(tp))
     finish();
   changed_.insert(tp);
 }
 
-void change_round::finish() {
+void partition_round::finish() {
   into_.add(std::exchange(changes_, {}));
   changed_.clear();
 }

@@ -58,9 +58,9 @@ private:
 };
 
 /// New states of partitions that are added to a draft together, because each addition copies a topic.
-class change_round {
+class partition_round {
 public:
-  explicit change_round(draft& into) : into_(into), standing_(*into.image()) {}
+  explicit partition_round(draft& into) : into_(into), standing_(*into.image()) {}
 
   const broker_standing& standing() const { return standing_; }
   std::vector<record>& changes() { return changes_; }

@@ -10,7 +10,7 @@
 
 namespace troupe::metadata {
 
-void partition_control::report_one(node_id node, const report_replicas::item& replica, change_round& round) {
+void partition_control::report_one(node_id node, const report_replicas::item& replica, partition_round& round) {
   round.make_room({replica.topic, replica.partition});
   const auto* t = image().find_topic(replica.topic);
   const auto* known = t ? t->find_partition(replica.partition) : nullptr;
@@ -39,7 +39,7 @@ fencing_reply partition_control::decide(const report_replicas& what) {
   auto wrong = check_broker(what.node, what.epoch);
   if (wrong.code == errc::none && image().level() < metadata_level::release_0_3)
     wrong = {errc::unsupported_version, "offline replicas require metadata.version 9"};
-  change_round round{into()};
+  partition_round round{into()};
   if (wrong.code == errc::none)
     for (const auto& replica : what.replicas)
       if (replica.state <= replica_state::online)

@@ -64,7 +64,7 @@ error partition_control::check_alteration(const alter_partition::item& wanted, c
 }
 
 alter_partition_reply::item partition_control::alter_one(const alter_partition::item& wanted, node_id leader,
-                                                         change_round& round) {
+                                                         partition_round& round) {
   alter_partition_reply::item answer;
   answer.topic = wanted.topic;
   answer.partition = wanted.partition;
@@ -100,7 +100,7 @@ alter_partition_reply::item partition_control::alter_one(const alter_partition::
 alter_partition_reply partition_control::decide(const alter_partition& what) {
   alter_partition_reply answer;
   answer.what = check_broker(what.leader, what.epoch);
-  change_round round{into()};
+  partition_round round{into()};
   if (answer.what.code == errc::none)
     for (auto& wanted : what.partitions)
       answer.partitions.push_back(alter_one(wanted, what.leader, round));
@@ -108,7 +108,7 @@ alter_partition_reply partition_control::decide(const alter_partition& what) {
   return answer;
 }
 
-error partition_control::elect_one(const topic& t, std::size_t number, election_kind kind, change_round& round) {
+error partition_control::elect_one(const topic& t, std::size_t number, election_kind kind, partition_round& round) {
   auto& before = t.partitions[number];
   auto is_preferred = kind == election_kind::preferred;
   if (is_preferred ? before.leader == before.replicas.front() : before.leader != no_leader)
@@ -128,7 +128,7 @@ error partition_control::elect_one(const topic& t, std::size_t number, election_
 }
 
 /// Those that have what was asked for already are not named (KIP-460).
-elect_leaders_reply partition_control::elect_all(election_kind kind, change_round& round) {
+elect_leaders_reply partition_control::elect_all(election_kind kind, partition_round& round) {
   elect_leaders_reply answer;
   image().for_each_topic([&](const topic& t) {
     for (std::size_t i = 0; i < t.partitions.size(); ++i) {
@@ -142,7 +142,7 @@ elect_leaders_reply partition_control::elect_all(election_kind kind, change_roun
 
 elect_leaders_reply partition_control::decide(const elect_leaders& what) {
   elect_leaders_reply answer;
-  change_round round{into()};
+  partition_round round{into()};
   if (what.kind != election_kind::preferred && what.kind != election_kind::unclean) {
     answer.what = {errc::invalid_request, "unknown election type " + std::to_string(static_cast<int>(what.kind))
                                               + ": 0 is preferred, 1 is unclean"};

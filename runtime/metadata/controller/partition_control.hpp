@@ -18,10 +18,10 @@ public:
 private:
   error check_in_sync_set(const alter_partition::item& wanted, const partition& known) const;
   error check_alteration(const alter_partition::item& wanted, const partition& known, node_id leader) const;
-  alter_partition_reply::item alter_one(const alter_partition::item& wanted, node_id leader, change_round& round);
-  error elect_one(const topic& t, std::size_t number, election_kind kind, change_round& round);
-  elect_leaders_reply elect_all(election_kind kind, change_round& round);
-  void report_one(node_id node, const report_replicas::item& replica, change_round& round);
+  alter_partition_reply::item alter_one(const alter_partition::item& wanted, node_id leader, partition_round& round);
+  error elect_one(const topic& t, std::size_t number, election_kind kind, partition_round& round);
+  elect_leaders_reply elect_all(election_kind kind, partition_round& round);
+  void report_one(node_id node, const report_replicas::item& replica, partition_round& round);
 
   const network_watch& network_;
 };

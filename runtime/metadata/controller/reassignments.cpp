@@ -33,7 +33,7 @@ error balance_control::check_target(const std::vector<node_id>& target, const pa
 }
 
 error balance_control::reassign_one(const alter_reassignments::item& wanted, bool may_change_factor,
-                                    std::optional<move_cause> cause, change_round& round) {
+                                    std::optional<move_cause> cause, partition_round& round) {
   if (auto* t = image().find_topic(wanted.partition.topic))
     round.make_room({t->id, wanted.partition.partition});
   auto* t = image().find_topic(wanted.partition.topic);
@@ -67,7 +67,7 @@ error balance_control::reassign_one(const alter_reassignments::item& wanted, boo
 
 alter_reassignments_reply balance_control::reassign(const alter_reassignments& what, std::optional<move_cause> cause) {
   alter_reassignments_reply answer;
-  change_round round{into()};
+  partition_round round{into()};
   for (auto& wanted : what.partitions)
     answer.partitions.push_back({wanted.partition, reassign_one(wanted, what.may_change_factor, cause, round)});
   round.finish();
