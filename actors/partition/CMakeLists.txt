@@ -2,8 +2,6 @@ file(GLOB_RECURSE features RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPEND
 troupe_library(actors/partition EXCEPT ${features}
   DEPENDS runtime/directories actors/interface actors/storage actors/tier actors/supervision actors/scheduler runtime/base runtime/record runtime/registry runtime/replication runtime/storage runtime/metadata runtime/metrics runtime/tier
   LINK spdlog::spdlog)
-# Leaves out the features' headers that partition.hpp and partition_context.hpp include for released programs.
-target_compile_definitions(troupe_actors_partition PRIVATE TROUPE_PARTITION_CORE)
 
 # The features are grouped apart, so that a change to one of them does not rebuild the core.
 add_library(partition-features OBJECT ${features})

@@ -148,7 +148,7 @@ partition_internal spawn_partition(caf::actor_system& system, partition_environm
 } // namespace troupe
 
 // --- only for programs written against 0.3.0: what this header included then ---
-#ifndef TROUPE_PARTITION_CORE
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
 #include "actors/partition/features/caching/write_cache.hpp"
 #include "actors/partition/features/mirror/mirror_appends.hpp"
 #include "actors/partition/features/schemas/schema_verifier.hpp"

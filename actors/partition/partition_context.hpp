@@ -138,7 +138,7 @@ inline errc check_leader_epoch(leader_epoch asked, leader_epoch own) {
 } // namespace troupe
 
 // --- only for programs written against 0.3.0: what this header included then ---
-#ifndef TROUPE_PARTITION_CORE
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
 #include "actors/tier/tier_service.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #endif
