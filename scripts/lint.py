@@ -60,13 +60,22 @@ def new_files() -> list[str]:
 
 def included_by(text: str) -> set[str]:
     """The project's files that the text includes, directly or not."""
+    found: set[str] = set()
+    waiting = direct_includes(text)
+    while waiting:
+        found |= waiting
+        waiting = {other for path in waiting for other in includes_of(path)} - found
+    return found
+
+
+def direct_includes(text: str) -> set[str]:
     paths = [prefix + name for name in INCLUDE.findall(text) for prefix in ("", "include/")]
-    return {found for path in paths if Path(path).is_file() for found in with_includes(path)}
+    return {path for path in paths if Path(path).is_file()}
 
 
 @functools.cache
-def with_includes(path: str) -> set[str]:
-    return {path} | included_by(Path(path).read_text())
+def includes_of(path: str) -> set[str]:
+    return direct_includes(Path(path).read_text())
 
 
 def translation_units(new: list[str]) -> list[str]:
@@ -82,7 +91,7 @@ def translation_units(new: list[str]) -> list[str]:
     for path in sorted(new, key=lambda path: path.endswith(".hpp")):
         if path not in covered:
             units.append(f'#include "{path}"\n')
-            covered |= with_includes(path)
+            covered |= {path} | included_by(Path(path).read_text())
     return units
 
 
