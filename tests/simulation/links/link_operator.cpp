@@ -152,8 +152,9 @@ void link_operator::tend() {
   for (const auto& topic : metadata::topics_of_link(image(), link_.name)) {
     if (link_.follows_disaster && topic->is_mirror() && !link_.source.known.find(topic->name)
         && !link_.source.image().find_topic(topic->name))
-      delete_mirror(topic->name); // the disaster took its source
-    const auto* original = link_.source.image().find_topic(topic->name);
+      delete_mirror(topic->name);                     // the disaster took its source
+    const auto source = link_.source.faults.newest(); // the commands below let time pass, which replaces it
+    const auto* original = source->find_topic(topic->name);
     if (original && topic->is_mirror() && original->partitions.size() < topic->partitions.size()
         && original->id == topic->mirror->source_topic && summary().find("fewer partitions") != std::string::npos)
       driver_.with_admin(link_.source, [&](admin_client& admin) {

@@ -49,6 +49,7 @@ void store_checker::learn(const metadata::image_ptr& image) {
         known.of_committed = std::move(found->keys);
       else
         wrong("commit " + std::to_string(known.committed.sequence) + " is unreadable: " + found.error().message());
+      follow_inherited_heads(folder); // a partition that a disaster took may have been created again
     }
   });
   for (const auto& [folder, known] : partitions_)
@@ -127,12 +128,19 @@ result<void> store_checker::follow_head(partition_objects& partition, const std:
 void store_checker::inherit() {
   for (const auto& [key, content] : objects_)
     inherited_.insert(key);
-  for (const auto& [key, content] : objects_)
-    if (auto found = partitions_.find(partition_folder_of(key)); found != partitions_.end())
-      if (auto name = tier::head_name_of(found->first, key);
-          name && tier::is_own(found->second.committed, *name)
-          && tier::has_same_content(tier::decode_head(content.view()).value(), found->second.committed))
-        before_put(key, content);
+  for (const auto& [folder, known] : partitions_)
+    follow_inherited_heads(folder);
+}
+
+void store_checker::follow_inherited_heads(const std::string& folder) {
+  const auto& committed = partitions_.at(folder).committed;
+  for (auto next = objects_.lower_bound(folder); next != objects_.end() && next->first.starts_with(folder); ++next) {
+    const auto& [key, content] = *next;
+    if (auto name = inherited_.contains(key) ? tier::head_name_of(folder, key) : std::nullopt;
+        name && tier::is_own(committed, *name)
+        && tier::has_same_content(tier::decode_head(content.view()).value(), committed))
+      before_put(key, content);
+  }
 }
 
 void store_checker::before_put(const std::string& key, const bytes& content) {

@@ -52,6 +52,8 @@ private:
     std::vector<stored_range> ranges;
   };
 
+  /// Those from before inherit() that equal the last commit, so that no leader needs to write another.
+  void follow_inherited_heads(const std::string& folder);
   result<void> follow_head(partition_objects& partition, const std::string& key, std::string_view content);
   bool is_own(const std::string& key) const { return key.starts_with(cluster_id_ + '/'); }
   void wrong(const std::string& why) { report_.fail(outcome::correctness, "store: " + why); }
