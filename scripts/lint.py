@@ -113,7 +113,16 @@ def tidy(unit: str, new: list[str]) -> bool:
     source = WORK / f"{key[:16]}.cpp"
     source.write_text(unit)
     done = subprocess.run(
-        [CLANG_TIDY, "--quiet", checked, str(source), "--", *FLAGS, f"-isystem{GENERATED}"],
+        [
+            CLANG_TIDY,
+            "--quiet",
+            checked,
+            str(source),
+            "--",
+            *FLAGS,
+            f"-isystem{GENERATED}",
+            "-isystembuild/release/forwarding",
+        ],
         capture_output=True,
         text=True,
     )
