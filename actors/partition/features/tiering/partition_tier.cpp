@@ -26,13 +26,19 @@ void partition_tier::start_uploads() {
     uploads_ = std::make_unique<leader_uploads>(context_, replica_, whole_, std::exchange(has_paused_, false));
 }
 
-/// A log that continues at the end of the store needs the manifest for the transactions that are open there.
+/// A log that continues at the end of the store needs the manifest for the transactions that are open there. So does a
+/// mirror that still has them open, or a failover would abort the committed ones.
 bool partition_tier::must_wait() {
   if (!uploads_)
     return false;
   uploads_->advance();
   const auto& archiver = uploads_->archiver();
-  return !archiver.may_lead() || (context_.tier().is_tiered() && has_diverged() && !archiver.has_tried_manifest());
+  const auto& tier = context_.tier();
+  auto began_in_store = [&](const auto& open) { return open.second.first < tier.end; };
+  auto lacks_markers = !context_.options.mirror_link.empty() && tier.has_records()
+                       && std::ranges::any_of(replica_.log().transactions().open(), began_in_store);
+  return !archiver.may_lead()
+         || ((lacks_markers || (tier.is_tiered() && has_diverged())) && !archiver.has_tried_manifest());
 }
 
 bool partition_tier::delays_leadership() {
