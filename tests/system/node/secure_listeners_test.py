@@ -217,7 +217,7 @@ def a_renewal_waits_until_it_is_valid_and_shows_in_the_metrics():
         one.authority.postdate(one.certificate, time.time() + 10, days=90)
         check_logged_once(one, "listener SSL is not yet valid")
         check(is_served(one.connect_to, "SSL"), "the previous certificate")
-        process.wait_until(lambda: days_left() == [90, 90], 30, "the renewal", 0.2)
+        process.wait_until(lambda: days_left() == [90, 90], 25, "the renewal", 0.2)
         check(is_served(one.connect_to, "SSL"), "the renewed certificate")
 
 
