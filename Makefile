@@ -156,11 +156,11 @@ sanitized = $(call configure,$(1)); \
   ctest --preset $(1) -j $(JOBS) $(if $(CASES),-L "^test-($$(tr ' ' '|' <<< '$(CASES)'))$$")
 
 sanitize: ## run the tests, except long simulations, with the address and undefined-behaviour sanitizers; CASES='raft wire' for some
-	@$(install) test
+	@$(install) sanitize
 	@$(call sanitized,asan)
 
 tsan: ## run the tests of runtime/ with the thread sanitizer; CASES=net for some
-	@$(install) test
+	@$(install) sanitize
 	@$(call sanitized,tsan)
 
 format: ## run clang-format on every C++ file

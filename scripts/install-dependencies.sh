@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb image deploy ecosystem migration clients tiering dashboard faults fuzz compat compare profile format lint upgrade
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -36,6 +36,7 @@ packages_of() {
     dashboard) echo "${tests[@]}" chromium ;;
     faults) echo "${tests[@]}" gcc kcat iproute2 openssl ;;
     fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;
+    sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-19 ;;
     compat) echo "${tests[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
     compare) echo "${tests[@]}" default-jdk-headless maven gnuplot-nox kcat wrk ;;
     profile) echo "${tests[@]}" linux-perf ;;

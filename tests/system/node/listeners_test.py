@@ -156,7 +156,7 @@ def a_limit_without_room_for_clients_is_refused():
 def accepting_pauses_while_no_descriptor_is_free():
     one, port = single()
     with one:
-        if "libubsan" in pathlib.Path(f"/proc/{one.pid}/maps").read_text():
+        if b"__ubsan_handle" in pathlib.Path(f"/proc/{one.pid}/exe").read_bytes():
             raise Skip("the undefined-behaviour sanitizer aborts when it cannot open a pipe")
         before = resource.prlimit(one.pid, resource.RLIMIT_NOFILE)
         resource.prlimit(one.pid, resource.RLIMIT_NOFILE, (3, before[1]))
