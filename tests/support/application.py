@@ -8,6 +8,8 @@ import process
 
 
 class Application(cluster.Cluster):
+    deadline_s = 60
+
     def __init__(self, folder, program, nodes=3, **options):
         super().__init__(
             folder,

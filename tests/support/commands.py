@@ -36,7 +36,7 @@ class Result(subprocess.CompletedProcess):
         return [json.loads(line.decode()) for line in self.stdout.splitlines() if line]
 
 
-def run(*argv, code=0, input=None, lines=None, deadline_s=120, env=None, cwd=None):
+def run(*argv, code=0, input=None, lines=None, deadline_s=30, env=None, cwd=None):
     """The program must exit with `code`, unless that is None. It reads `input`, which is bytes or text, or `lines`."""
     if lines is not None:
         input = "".join(f"{line}\n" for line in lines)
@@ -58,14 +58,16 @@ class Target:
     """A broker or a cluster, which commands reach at its `address`. The options of all methods are those of run()."""
 
     binary = BINARY
+    deadline_s = 30
 
     def run(self, *args, **options):
         end = args.index("--") if "--" in args else len(args)
+        options.setdefault("deadline_s", self.deadline_s)
         return run(self.binary, *args[:end], "--server", self.address, *args[end:], **options)
 
-    def command(self, *args, **options):
+    def command(self, *args, deadline_s=120, **options):
         """The rows that it prints with --json."""
-        return self.run(*args, "--json", **options).rows
+        return self.run(*args, "--json", deadline_s=deadline_s, **options).rows
 
     def refused(self, *args, code=1, **options):
         """The error output of a command that must fail."""
@@ -82,6 +84,7 @@ class Target:
         return [row["value"] for row in self.consume(topic, "--json", *args).rows]
 
     def kcat(self, *args, **options):
+        options.setdefault("deadline_s", self.deadline_s)
         return run("kcat", "-b", self.address, *args, **options)
 
 

@@ -11,7 +11,7 @@ def single_node(name, **settings):
 
 
 def records(broker, topic):
-    rows = broker.consume(topic, "--json", "--isolation", "read_committed").rows
+    rows = broker.consume(topic, "--json", "--isolation", "read_committed", deadline_s=120).rows
     return sorted(rows, key=lambda record: (record["partition"], record["offset"]))
 
 
@@ -26,7 +26,7 @@ class Link:
         self.target, self.name = target, name
 
     def __call__(self, action, *args, code=0):
-        return self.target.run("link", action, self.name, *args, code=code).text
+        return self.target.run("link", action, self.name, *args, code=code, deadline_s=120).text
 
     def json(self, action, *args, code=0):
         return self.target.command("link", action, self.name, *args, code=code)[0]
@@ -40,7 +40,7 @@ class Link:
         return self
 
     def status(self):
-        done = self.target.run("link", "status", self.name, "--json", code=None)
+        done = self.target.run("link", "status", self.name, "--json", code=None, deadline_s=60)
         return done.json if done.stdout else None
 
     def states(self):

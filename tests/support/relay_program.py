@@ -28,4 +28,4 @@ def topology(formats, **actor):
 def apply(folder, servers, text):
     path = folder / "relay.toml"
     path.write_text(text, encoding="utf-8")
-    run(PROGRAM, "apply", path, "--server", servers)
+    run(PROGRAM, "apply", path, "--server", servers, deadline_s=60)

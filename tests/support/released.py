@@ -147,7 +147,7 @@ def force_snapshot(broker, topic):
 def verify_files(one):
     """Checks every checksum in the data directories of a stopped node."""
     for directory in data_directories(one):
-        run(one.binary, "log", "verify", directory)
+        run(one.binary, "log", "verify", directory, deadline_s=120)
 
 
 @contextlib.contextmanager

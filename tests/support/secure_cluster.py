@@ -55,7 +55,7 @@ class SecureCluster:
         self.process.wait(60)
 
     def admin(self, *args, **options):
-        return commands.run(self.program, *args, "--command-config", self.properties, **options)
+        return commands.run(self.program, *args, "--command-config", self.properties, deadline_s=120, **options)
 
     def properties_of(self, user, password):
         path = self.folder / f"{user}.properties"

@@ -85,6 +85,8 @@ class StoreDirectory:
 class TieredCluster(cluster.Cluster):
     """`objects` lists and changes the store's content. `link`, the directory or `proxy`, can fail() and heal()."""
 
+    deadline_s = 60
+
     def __init__(self, folder, nodes=3, settings=None, data=None, server=None, proxy=None, mount_name="mount"):
         folder = pathlib.Path(folder)
         if server:

@@ -15,7 +15,7 @@ cases = Cases("ok-to-stop")
 
 
 def reasons(nodes, number, *options):
-    done = nodes.run("cluster", "ok-to-stop", number, "--json", *options, code=None)
+    done = nodes.run("cluster", "ok-to-stop", number, "--json", *options, code=None, deadline_s=120)
     verdict = done.json
     check_equal(done.returncode, int(not verdict["ok"]), f"exit code with {verdict}")
     return [reason["kind"] for reason in verdict["reasons"]]

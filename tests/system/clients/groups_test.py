@@ -57,7 +57,7 @@ def send(broker, topic, values):
 
 def read(broker, group, topic, count):
     """The values that a new member gets, of which there must be as many; it commits and leaves."""
-    values = broker.kcat("-G", group, "-q", "-u", "-c", count, *SETTINGS, topic).out.split()
+    values = broker.kcat("-G", group, "-q", "-u", "-c", count, *SETTINGS, topic, deadline_s=60).out.split()
     check_equal(len(values), count, f"records read by {group}")
     return values
 
@@ -158,7 +158,7 @@ def commits_do_not_pile_up(broker):
 
 def coordinator_of(broker, group):
     """The node that coordinates it."""
-    return broker.member(broker.alive()[0].command("group", "describe", group)[0]["coordinator"])
+    return broker.member(broker.alive()[0].command("group", "describe", group, deadline_s=20)[0]["coordinator"])
 
 
 def all_committed(broker, group, topic, sent):

@@ -82,6 +82,8 @@ def leader_epoch(brokers, topic):
 class Destination(cluster.Cluster):
     """A Troupe cluster that may read client.properties files from its folder."""
 
+    deadline_s = 120
+
     def __init__(self, nodes=1, **settings):
         folder = pathlib.Path(process.workdir("destination"))
         super().__init__(folder, nodes, {**SMALL, "link_config_directory": f'"{folder}"', **settings}, peers=nodes > 1)

@@ -117,4 +117,5 @@ if __name__ == "__main__":
         "log_retention_check_interval_ms": 500,
     }
     with Cluster(process.workdir("large-batches"), settings=settings) as started:
+        started.deadline_s = 120
         main(cases, started)

@@ -242,7 +242,7 @@ def json_keys(value, path):
 
 def outcome(label, line, folder, env=None):
     records = "".join(f"key {i}:value\n" for i in range(30)).encode() + b"\xff:\xff\n"
-    done = troupe(*line.split(), code=None, input=records, env=env, cwd=folder)
+    done = troupe(*line.split(), code=None, input=records, env=env, cwd=folder, deadline_s=60)
     yield f"troupe {label}: exit {done.returncode}"
     if "--json" in line:
         for row in done.stdout.splitlines():

@@ -39,6 +39,8 @@ def date_snapshots(folder, age_s):
 
 
 class StoreCluster(cluster.Cluster):
+    deadline_s = 90
+
     def __init__(self, store, nodes=1, program=None, **settings):
         self.store, self.url = store, f"file://{store}"
         super().__init__(

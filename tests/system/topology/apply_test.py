@@ -56,7 +56,7 @@ class Deployment:
         return self.running[-1]
 
     def run(self, *args, **options):
-        return run(*self.argv(*args), env=self.env, **options)
+        return run(*self.argv(*args), env=self.env, deadline_s=120, **options)
 
     def json(self, *args):
         return self.run(*args, "--json").rows
