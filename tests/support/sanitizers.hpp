@@ -6,7 +6,11 @@ namespace troupe::test {
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 constexpr bool memory_tells = false;
 #elif defined(__has_feature)
-constexpr bool memory_tells = !__has_feature(address_sanitizer) && !__has_feature(thread_sanitizer);
+#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
+constexpr bool memory_tells = false;
+#else
+constexpr bool memory_tells = true;
+#endif
 #else
 constexpr bool memory_tells = true;
 #endif

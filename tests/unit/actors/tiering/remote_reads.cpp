@@ -136,7 +136,10 @@ CAF_TEST(the end of an epoch below the local log is unknown until the manifest i
     wire::fetch_request request;
     auto& topic = request.topics.emplace_back();
     topic.topic = "t";
-    topic.partitions.push_back({.fetch_offset = 7, .last_fetched_epoch = epoch, .partition_max_bytes = 1});
+    auto& asked = topic.partitions.emplace_back();
+    asked.fetch_offset = 7;
+    asked.last_fetched_epoch = epoch;
+    asked.partition_max_bytes = 1;
     auto part = admin().call_broker<wire::fetch_response>(1, request, 12).value().responses.at(0).partitions.at(0);
     return part.error_code == 0 ? std::to_string(part.diverging_epoch.end_offset)
                                 : wire::name(wire::error_code{part.error_code});
