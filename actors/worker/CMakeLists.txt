@@ -8,6 +8,9 @@ troupe_library(actors/worker
           runtime/security runtime/wire runtime/worker
   LINK spdlog::spdlog ${CMAKE_DL_LIBS})
 if(TROUPE_SANITIZE MATCHES undefined)
-  target_compile_options(troupe_actors_worker PRIVATE -fno-sanitize=vptr) # it would link to RocksDB's type information
+  # The check would link to RocksDB's type information. Only the options of a linked target follow those of troupe_flags.
+  add_library(troupe_no_vptr_check INTERFACE)
+  target_compile_options(troupe_no_vptr_check INTERFACE -fno-sanitize=vptr)
+  target_link_libraries(troupe_actors_worker PRIVATE $<BUILD_INTERFACE:troupe_no_vptr_check>)
 endif()
 target_include_directories(troupe_actors_worker SYSTEM PRIVATE ${TROUPE_ROCKSDB_INCLUDE_DIR})
