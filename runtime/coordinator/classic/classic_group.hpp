@@ -109,6 +109,7 @@ private:
   void replace_static(ticket who, join_group& what, std::string id, moment now, group_output& out);
   void join_again(ticket who, member& known, join_group& what, moment now, group_output& out);
   void take_wishes(member& known, join_group& what);
+  bool was_revoking(const member& replaced) const;
   bool goes_on_with(const member& replaced, const std::optional<std::set<std::string>>& topics) const;
   join_group_reply reply_to(const member& who) const;
 

@@ -1,6 +1,8 @@
 // JoinGroup: who may join, and what that changes.
 #include "runtime/coordinator/classic/classic_group.hpp"
 
+#include "runtime/coordinator/consumer/classic_payloads.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -129,8 +131,9 @@ void classic_group::replace_static(ticket who, join_group& what, std::string id,
   if (led)
     leader_ = id;
   auto topics = subscription_of(one);
+  const auto must_rebalance = state_ != group_state::stable || was_revoking(one);
   take_wishes(one, what);
-  if (state_ != group_state::stable || !goes_on_with(one, topics)) {
+  if (must_rebalance || !goes_on_with(one, topics)) {
     wait_to_join(who, one, now, out);
     return;
   }
@@ -144,6 +147,14 @@ void classic_group::replace_static(ticket who, join_group& what, std::string id,
     reply.members.clear();
   }
   out.store.push_back({to_store(since_), given_answer{who, errc::none, std::move(reply)}});
+}
+
+/// The restarted process owns nothing, so it would never start the rebalance that its predecessor owed the group.
+bool classic_group::was_revoking(const member& replaced) const {
+  std::vector assignments{replaced.assignment.view()}; // first, since it nearly always settles the matter
+  for (const auto& [id, one] : members_)
+    assignments.push_back(one.assignment.view());
+  return protocol_type_ == "consumer" && has_unassigned_partition(metadata_of(replaced).view(), assignments);
 }
 
 /// What is assigned still fits: the members agree on the same protocol, and it reads the same topics.

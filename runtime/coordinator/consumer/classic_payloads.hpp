@@ -26,6 +26,9 @@ struct classic_assignment {
 
 /// Nothing if it is malformed.
 std::optional<classic_subscription> parse_subscription(std::string_view data, const cluster_catalog& cluster);
+/// Whether the subscription owns a partition that none of the assignments has. In a cooperative rebalance (KIP-429),
+/// its member must revoke that partition and join again before another member gets it.
+bool has_unassigned_partition(std::string_view subscription, const std::vector<std::string_view>& assignments);
 /// Empty data is an empty assignment.
 std::optional<classic_assignment> parse_assignment(std::string_view data, const cluster_catalog& cluster);
 bytes encode_assignment(const partition_set& partitions, const cluster_catalog& cluster);

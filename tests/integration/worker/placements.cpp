@@ -153,3 +153,20 @@ CAF_TEST(killing each kind of actor below the worker causes exactly the declared
   }
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"x=1", "x=2", "x=3", "x=4", "x=5"}));
 }
+
+CAF_TEST(every instance runs after its node is killed and restarted during a move) {
+  for (const auto* victim : {"n1", "n2"}) {
+    shop cluster{{.nodes = "{count = 3}", .partitions = 6}};
+    cluster.place();
+    CAF_REQUIRE(cluster.reaches(instance_state::running, 6));
+    cluster.kill("n3");
+    cluster.advance(5s);
+    CAF_REQUIRE(cluster.reaches(instance_state::running, 6));
+    cluster.start("n3");
+    CAF_REQUIRE(cluster.run_until([&] { return std::ranges::count(cluster.places(), victim) < 3; }));
+    cluster.kill(victim);
+    cluster.start(victim);
+    cluster.advance(15s);
+    CAF_CHECK(cluster.reaches(instance_state::running, 6));
+  }
+}

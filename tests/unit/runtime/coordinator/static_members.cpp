@@ -1,6 +1,7 @@
 #define CAF_SUITE coordinator_static_members
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/coordinator/record_codec.hpp"
 #include "tests/unit/runtime/coordinator/group_story.hpp"
 
 using namespace troupe;
@@ -113,4 +114,37 @@ CAF_TEST(an administrator removes a static member by its instance) {
   auto left = s.ask(leave_group{{{"", "i"}, {"", "j"}}});
   CAF_CHECK(s.reply<leave_group_reply>(left).members == (std::vector{errc::none, errc::unknown_member}));
   CAF_CHECK_EQUAL(s.state(), "Empty");
+}
+
+CAF_TEST(a restart in a cooperative rebalance completes it) {
+  auto with_partitions = [](record_writer& to, std::int32_t first, std::int32_t end) {
+    to.number(std::int32_t{1}).text("t").number(end - first);
+    for (auto partition = first; partition < end; ++partition)
+      to.number(partition);
+    return std::string{to.out.begin(), to.out.end()};
+  };
+  for (const auto has_failover : {false, true})
+    for (const auto is_moving : {false, true}) {
+      group_story s;
+      record_writer subscription{1};
+      subscription.number(std::int32_t{1}).text("t").blob("");
+      auto owner = group_story::to_join({.instance = "i"});
+      owner.protocols[0].metadata = bytes::copy_of(with_partitions(subscription, 0, 2));
+      const auto first = s.ask(owner);
+      const auto second = s.join({.instance = "j"});
+      s.pass(6'000);
+      const auto leader = s.reply<join_group_reply>(first).member;
+      record_writer kept{0};
+      record_writer other{0};
+      s.sync(leader, 1,
+             {{leader, with_partitions(kept, 0, 1)},
+              {s.reply<join_group_reply>(second).member, with_partitions(other, is_moving ? 2 : 1, 3)}},
+             "i");
+      if (has_failover)
+        s.fail_over();
+      s.join({.instance = "j"});
+      CAF_CHECK_EQUAL(s.state(), "Stable");
+      s.join({.instance = "i"});
+      CAF_CHECK_EQUAL(s.state(), is_moving ? "PreparingRebalance" : "Stable");
+    }
 }
