@@ -55,18 +55,46 @@ const state_backend::row* backed_rows::seek(key_order order, std::optional<std::
       return nullptr;
     position.append(rank).append(*from).append(is_inclusive ? 0 : 1, '\0');
   }
-  for (const auto end = end_of(kind); position < end; position = ahead_end_) {
+  const auto start = position;
+  const auto end = end_of(kind);
+  const state_backend::row* visible = nullptr;
+  bool has_skipped = false;
+  for (position = after_hidden(start); position < end && !visible;) {
     if (position < ahead_from_ || position >= ahead_end_)
       read_ahead(kind, position,
                  position == ahead_end_ ? std::clamp(2 * ahead_.size(), rows_ahead_min, rows_ahead_max)
                                         : rows_ahead_min);
-    for (auto at = std::ranges::lower_bound(ahead_, position, {}, &state_backend::row::first); at != ahead_.end(); ++at)
-      if (auto key = std::string_view{at->first}.substr(key_start); !is_hidden(key)) {
-        found_ = {std::string{key}, kind == 'k' ? at->second : get(key).value_or("")};
-        return &found_;
-      }
+    const auto at = std::ranges::lower_bound(ahead_, position, {}, &state_backend::row::first);
+    if (at == ahead_.end()) {
+      position = after_hidden(ahead_end_);
+    } else if (is_hidden(std::string_view{at->first}.substr(key_start))) {
+      position = after_hidden(at->first + '\0');
+      has_skipped = true;
+    } else {
+      visible = &*at;
+    }
   }
-  return nullptr;
+  if (has_skipped)
+    note_hidden(start, visible ? visible->first : end);
+  if (!visible)
+    return nullptr;
+  const auto key = std::string_view{visible->first}.substr(key_start);
+  found_ = {std::string{key}, kind == 'k' ? visible->second : get(key).value_or("")};
+  return &found_;
+}
+
+std::string_view backed_rows::after_hidden(std::string_view position) const {
+  auto next = hidden_.upper_bound(position);
+  return next == hidden_.begin() ? position : std::max<std::string_view>(position, std::prev(next)->second);
+}
+
+void backed_rows::note_hidden(std::string from, std::string end) {
+  auto next = hidden_.upper_bound(from);
+  if (next != hidden_.begin() && std::prev(next)->second >= from)
+    from = (--next)->first;
+  for (; next != hidden_.end() && next->first <= end; next = hidden_.erase(next))
+    end = std::max(end, next->second);
+  hidden_.emplace(std::move(from), std::move(end));
 }
 
 std::vector<backed_rows::timed_key> backed_rows::earliest_from(const timed_key& from, std::size_t count) const {

@@ -13,6 +13,7 @@
 #include "runtime/worker/state_order.hpp"
 
 #include <functional>
+#include <map>
 
 namespace troupe::worker {
 
@@ -33,9 +34,11 @@ public:
   static std::vector<std::pair<std::string, table_totals>> list_tables(state_backend& backend);
 
   std::optional<std::string> get(std::string_view key) const { return backend_.get(prefix('k').append(key)); }
-  /// The first row from `from` on, or after it, that `is_hidden` does not exclude. Valid until the next call.
+  /// The first row from `from` on, or after it, that `is_hidden` does not exclude. Valid until the next call. A row
+  /// that is hidden, or that is changed, must stay hidden until forget_hidden().
   const state_backend::row* seek(key_order order, std::optional<std::string_view> from, bool is_inclusive,
                                  const std::function<bool(std::string_view key)>& is_hidden);
+  void forget_hidden() { hidden_.clear(); }
   std::vector<timed_key> earliest_from(const timed_key& from, std::size_t count) const;
 
   /// `existed`: whether the backend has the key now.
@@ -46,6 +49,9 @@ private:
   std::string prefix(char kind) const { return kind + table_ + '/'; }
   std::string end_of(char kind) const { return kind + table_ + static_cast<char>('/' + 1); }
   void read_ahead(char kind, std::string from, std::size_t count);
+  /// The end of the hidden range that contains `position`, or else `position`.
+  std::string_view after_hidden(std::string_view position) const;
+  void note_hidden(std::string from, std::string end);
 
   state_backend& backend_;
   std::string table_;
@@ -55,6 +61,8 @@ private:
   std::string ahead_from_;
   std::string ahead_end_;
   state_backend::row found_;
+  /// Disjoint ranges [first, second) that have only hidden rows, so that no seek passes over a row twice.
+  std::map<std::string, std::string, std::less<>> hidden_;
 };
 
 } // namespace troupe::worker

@@ -16,6 +16,7 @@ public:
     std::optional<error> fault; ///< set it to make the backend fail
     std::size_t rows_written = 0;
     bool is_open = false;
+    std::size_t rows_read = 0;
   };
 
   result<std::shared_ptr<state_backend>> open(const instance_name& name) override {
@@ -70,6 +71,8 @@ private:
         for (auto at = data_->rows.lower_bound(from); at != data_->rows.end() && at->first < end && rows.size() < count;
              ++at)
           rows.emplace_back(*at);
+      if (data_)
+        data_->rows_read += rows.size();
       return rows;
     }
     void write(const std::vector<change>& changes) override {

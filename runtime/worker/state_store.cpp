@@ -178,6 +178,8 @@ void state_table::drop_cache() {
   if (times_)
     times_->clear();
   cells_.clear();
+  if (backed_)
+    backed_->forget_hidden();
 }
 
 std::vector<std::string> state_table::sorted_keys() const {

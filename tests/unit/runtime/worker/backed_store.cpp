@@ -179,3 +179,23 @@ CAF_TEST(a list of standbys follows a version and ignores other words) {
   const standby_list list{.warm = {0, 12}, .cold = {3}};
   CAF_CHECK(parse_standby_list("2" + to_words(list) + " x4 w-1 w") == list);
 }
+
+CAF_TEST(scans pass over each changed or deleted row once) {
+  constexpr std::size_t count = 1'000;
+  auto key = [](std::size_t number) { return std::to_string(count + number); };
+  for (const auto order : {key_order::bytes, key_order::integer}) {
+    auto disk = std::make_shared<simulated_backends>();
+    disk_instance tested{disk};
+    auto& table = tested.store.table("t");
+    for (std::size_t i = 0; i < count; ++i)
+      CAF_REQUIRE(table.set(key(i), "1"));
+    tested.commit();
+    for (std::size_t i = count; i-- > 0;)
+      CAF_REQUIRE_EQUAL(table.first_from(order, key(i)).value().key, key(i));
+    for (std::size_t i = 0; i < count; ++i) { // as a queue
+      CAF_REQUIRE_EQUAL(table.first_from(order, std::nullopt).value().key, key(i));
+      table.erase(key(i));
+    }
+    CAF_CHECK_LESS(disk->all.begin()->second->rows_read, 10 * count);
+  }
+}
