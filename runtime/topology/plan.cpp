@@ -191,6 +191,17 @@ private:
     return sizes.contains(0) ? std::nullopt : std::optional{*sizes.rbegin()};
   }
 
+  /// Of an actor that the file no longer declares, and that does the same work.
+  const std::string* former_name(const metadata::actor_definition& actor) const {
+    auto overlap = [](const auto& a, const auto& b) { return std::ranges::find_first_of(a, b) != a.end(); };
+    for (const auto& [name, other] : actual_.actors)
+      if (!desired_.actors.contains(name) && other.type == actor.type && other.options == actor.options
+          && overlap(other.inputs, actor.inputs)
+          && (other.outputs.empty() || actor.outputs.empty() || overlap(other.outputs, actor.outputs)))
+        return &name;
+    return nullptr;
+  }
+
   void define(metadata::actor_definition wanted, const metadata::actor_definition* existing) {
     if (existing && existing->mode != wanted.mode)
       return plan_.problems.push_back({"actor", wanted.name, "mode",
@@ -227,6 +238,12 @@ private:
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");
     if (!existing && actual_.groups.contains(wanted.name)) {
       what.details.push_back("takes over the existing group " + wanted.name + ", whose consumers would miss records");
+      what.discards_data = true;
+    }
+    if (const auto* former = existing ? nullptr : former_name(wanted)) {
+      what.details.push_back(
+          "looks like actor " + *former
+          + " under another name, but starts without its state and offsets, and repeats its outputs");
       what.discards_data = true;
     }
     if (!changes.empty())

@@ -91,6 +91,18 @@ CAF_TEST(an actor needs its topics and a node with its type) {
   CAF_CHECK_EQUAL(summary(), "?actor a nodes+u");
 }
 
+CAF_TEST(a renamed actor does not replay its input unasked) {
+  actual.actors["old"] = {"old", "copy", {"t"}};
+  auto& renamed = desired.actors["new"] = {"new", "copy", {"t"}};
+  CAF_CHECK(summary().starts_with("+new![inputs: t][type: copy][looks like actor old under another name"));
+  CAF_CHECK(summary(plan_scope::missing).starts_with("+new!"));
+  renamed.options = {{"match", "other records"}};
+  CAF_CHECK(summary().starts_with("+new["));
+  renamed.options = {};
+  desired.actors["old"] = actual.actors["old"];
+  CAF_CHECK_EQUAL(summary(), "+new[inputs: t][type: copy]");
+}
+
 CAF_TEST(an actor that no node can host is a difference) {
   desired.actors["a"] = actual.actors["a"] = {"a", "count", {"t"}};
   CAF_CHECK_EQUAL(summary(), "Sa[no running node can host it; start one with the type count]");
