@@ -81,14 +81,15 @@ route_list actor_call_api() {
   auto name = parameter::text("name").required();
   const std::vector message{name, parameter::text("key", limits::mib).required(),
                             parameter::text("value", limits::mib)};
-  return {{"actors/ask", route_kind::write, post_actor_ask, message, metadata::quota_type::producer_byte_rate},
-          {"actors/tell", route_kind::write, post_actor_tell, message, metadata::quota_type::producer_byte_rate},
+  return {{"actors/ask", route_kind::write, post_actor_ask, message, metadata::quota_type::producer_byte_rate, true},
+          {"actors/tell", route_kind::write, post_actor_tell, message, metadata::quota_type::producer_byte_rate, true},
           {"entries",
            route_kind::read,
            get_actor_entries,
            {name, parameter::text("store"), parameter::text("key"), parameter::text("from"), parameter::text("to"),
             parameter::integer("instance"), parameter::integer("limit", 1, 500)},
-           metadata::quota_type::consumer_byte_rate}};
+           metadata::quota_type::consumer_byte_rate,
+           true}};
 }
 
 } // namespace troupe::admin

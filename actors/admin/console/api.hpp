@@ -44,6 +44,7 @@ struct api_route {
   result<json> (*handle)(api_call&);
   std::vector<parameter> parameters{};
   std::optional<metadata::quota_type> quota{}; ///< a user who has exceeded it is refused
+  bool waits_for_actor = false;                ///< it runs on other threads, so that it cannot block the console
 };
 
 using route_list = std::vector<api_route>;

@@ -53,6 +53,7 @@ void console_service::submit(console_request request) {
   if (!request.environment.console || request.environment.phase->load() != node_phase::ready)
     return request.respond(refusal(503, "this node is starting or stopping"));
   auto respond = request.respond;
+  auto& pool = request.route->waits_for_actor ? actor_callers_ : workers_;
   auto job = [this, request = std::move(request)] {
     try {
       request.respond(serve(request));
@@ -60,7 +61,7 @@ void console_service::submit(console_request request) {
       request.respond(refusal(500, problem.what()));
     }
   };
-  if (!run(std::move(job)))
+  if (!pool.post(std::move(job)))
     respond(console_overloaded());
 }
 

@@ -44,7 +44,9 @@ private:
   std::mutex stats_mutex_;
   std::shared_ptr<const cluster_stats> stats_;
   std::chrono::steady_clock::time_point stats_expiry_;
-  worker_pool workers_{"console", {.threads_max = 4, .waiting_max = 64}}; ///< last, since its jobs use the others
+  // Last, since their jobs use the other members.
+  worker_pool workers_{"console", {.threads_max = 4, .waiting_max = 64}};
+  worker_pool actor_callers_{"actor-calls", {.threads_max = 32, .waiting_max = 64}};
 };
 
 } // namespace troupe::admin
