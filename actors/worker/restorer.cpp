@@ -31,6 +31,16 @@ result<client::consumer_actor> spawn_reader(caf::event_based_actor* self, const 
   return client::spawn_consumer(self->system(), cluster, std::move(options), me);
 }
 
+void link_to_reader(caf::event_based_actor* self, const client::consumer_actor& reader) {
+  self->link_to(reader);
+  self->set_exit_handler([self, address = reader.address()](const caf::exit_msg& exit) {
+    if (!exit.reason)
+      return;
+    self->send_exit(address, exit.reason);
+    self->quit(exit.reason);
+  });
+}
+
 result<client::assignment> restorer::open(restorer* standby) {
   const std::lock_guard lock{mutex_};
   const auto& definition = actor_->definition;

@@ -13,6 +13,8 @@ namespace troupe::worker {
 /// A read_committed consumer that hands its batches to `self`. `is_merged`: each partition may hold a few fetches.
 result<client::consumer_actor> spawn_reader(caf::event_based_actor* self, const cluster_access& cluster,
                                             std::vector<client::assignment> assignments, bool is_merged = false);
+/// Each ends with the other. The reader is stopped first, or it would log the end of its handler as a failure.
+void link_to_reader(caf::event_based_actor* self, const client::consumer_actor& reader);
 
 /// Thread-safe, so that an instance can take over from a standby that is still running.
 class restorer {

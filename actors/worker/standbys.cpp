@@ -27,7 +27,7 @@ public:
     auto reader = settings_.copy->open().and_then(
         [this](const client::assignment& from) { return spawn_reader(self_, *settings_.actor->cluster, {from}); });
     if (check(reader.map([](const auto&) {})))
-      self_->link_to(*reader);
+      link_to_reader(self_, *reader);
     return {
         [this](const client::handed_batch& batch) {
           if (check(settings_.copy->on_batch(batch.records)))

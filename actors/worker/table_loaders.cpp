@@ -32,7 +32,7 @@ public:
       unread_.insert(partition);
     }
     if (auto reader = spawn_reader(self_, *settings_.cluster, std::move(assignments)))
-      self_->link_to(*reader);
+      link_to_reader(self_, *reader);
     else
       give_up(reader.error());
     return {

@@ -105,6 +105,7 @@ def damaged_files_are_restored_and_http_reaches_the_actor():
         console.refuses(400, "cannot decode 'ten' as an integer", "actors/ask", name="a", key="k", value="ten")
         console.refuses(404, "does not exist", "entries", name="nobody")
         only.stop()
+        check_equal([line for line in only.log_text().splitlines() if " error " in line and "'ten'" not in line], [], "errors")
         for manifest in (only.data / "actors/a.0").glob("MANIFEST-*"):
             manifest.write_bytes(b"x" * 100)
         only.start()
@@ -117,6 +118,16 @@ def damaged_files_are_restored_and_http_reaches_the_actor():
         check(
             "instead of the local state, because it is damaged" in only.log_text(), "the log does not name the damage"
         )
+
+        app.run("actor", "pause", "a")
+        app.await_actor("a", "the pause", lambda status: not status["nodes"])
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
+            body = json.dumps({"name": "a", "key": "k", "value": "add2"})
+            asks = [pool.submit(console.send, "POST", "actors/ask", body) for _ in range(8)]
+            process.wait_until(lambda: len(app.records("in")) == 10, 30, "eight waiting asks", 0.1)
+            check_equal(console.send("GET", "cluster")[0], 200, "the console's status")
+            check(not any(ask.done() for ask in asks), "the console waited for an ask to time out")
+            app.run("actor", "resume", "a")
 
 
 @cases.case
