@@ -45,6 +45,8 @@ void call_state::end_call() {
   record = nullptr;
   record_time_ms.reset();
   reply.clear();
+  has_replied = false;
+  is_migrating = false;
   progress.timer.store(0, std::memory_order_relaxed);
   progress.is_ask.store(false, std::memory_order_relaxed);
 }

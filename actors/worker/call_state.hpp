@@ -116,10 +116,12 @@ public:
   client::offset_map manual_commits;
   std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
   bool wants_stop = false;
+  bool is_migrating = false;
   // Set while a record is handled.
   const message* record = nullptr;
   std::optional<std::int64_t> record_time_ms;
   std::string reply;
+  bool has_replied = false;
   bool has_new_replies = false;   ///< since the last step
   std::uint64_t late_records = 0; ///< of accepted calls
   std::uint64_t tentative_late_records = 0;

@@ -3,6 +3,7 @@
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/replies.hpp"
+#include "runtime/worker/state_read.hpp"
 
 #include <troupe/application.hpp>
 
@@ -126,6 +127,18 @@ void detail::byte_store::note_unreadable(std::string_view key) const {
                                                  + std::string{key.substr(0, quoted_data_max_bytes)} + "': "});
 }
 
+void detail::byte_store::refuse_unreadable(std::string_view key, const std::exception& why) const {
+  throw std::invalid_argument{"store '" + table_->name() + "': the new value for key '"
+                              + printable(key.substr(0, quoted_data_max_bytes))
+                              + "' could not be read back: " + why.what()};
+}
+
+bool detail::byte_store::is_migrating() const { return call_ != nullptr && call_->is_migrating; }
+
+detail::byte_store detail::entity_rows::of(context& in) {
+  return byte_store{in.store_table(worker::default_store), in.state_.get()};
+}
+
 bool context::has_stores() const { return state_->settings.has_stores; }
 
 std::shared_ptr<void>& context::store_slot(std::string_view name, const std::type_info& type) {
@@ -206,7 +219,16 @@ std::string context::input_of(std::string_view actor) const {
   return *topic;
 }
 
+bool detail::awaits_reply(const context& in) {
+  const auto& state = *in.state_;
+  if (state.record == nullptr || state.has_replied)
+    return false;
+  const auto topic = state.record->header(reply_to_header);
+  return state.progress.is_ask || (topic && std::ranges::count(in.outputs(), *topic) > 0);
+}
+
 void context::reply_encoded(std::string_view value) {
+  state_->has_replied = true;
   if (value.size() > worker::reply_max_bytes)
     throw std::length_error{"a reply of " + std::to_string(value.size()) + " bytes exceeds the limit of "
                             + std::to_string(worker::reply_max_bytes)};

@@ -177,6 +177,7 @@ private:
     migration_ = "from version " + std::to_string(from) + " to " + std::to_string(version);
     if (auto stored = set_state_version(state_.stores, version); !stored)
       throw std::length_error{stored.error().detail};
+    state_.is_migrating = true;
     if (has_state)
       handler_->migrate(from, context_);
     accept_call();

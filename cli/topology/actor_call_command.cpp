@@ -18,7 +18,7 @@ struct actor_call_arguments {
   std::string name;
   std::optional<std::string> key;
   std::string value;
-  read_options read;
+  read_options read{.limit = 1'000};
   std::optional<std::string> from;
   std::optional<std::string> to;
   bool has_integer_keys = false;

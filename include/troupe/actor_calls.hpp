@@ -29,7 +29,7 @@ struct read_options {
   std::string store{}; ///< empty: the only one, or else that of an entity
   /// -1: in get(), the one that the key hashes to as a record's key would; in scan(), all.
   std::int32_t instance = -1;
-  std::size_t limit = 1'000; ///< of scan()
+  std::size_t limit = SIZE_MAX; ///< scan() returns at most this many entries
   std::chrono::milliseconds timeout{10'000};
 };
 
@@ -103,7 +103,7 @@ public:
     });
   }
 
-  /// The first entries from `from` up to, but without, `to`, ordered as by key_value_store::scan(). It is not a
+  /// The entries from `from` up to, but without, `to`, ordered as by key_value_store::scan(). It is not a
   /// snapshot: each instance is read at another moment.
   template <class Key = std::string, class Value = std::string>
   result<std::vector<std::pair<Key, Value>>>

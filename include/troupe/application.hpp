@@ -18,11 +18,23 @@ public:
   application& add(std::string name, Arguments... arguments) {
     return add(std::move(name), handler_type::from([arguments...] { return T{arguments...}; }));
   }
+  template <class T, class... Arguments>
+  application& add(std::string /*name*/, Arguments... /*arguments*/) requires(!detail::handler_code<T>) {
+    static_assert(detail::handler_code<T>, "a handler needs a public `void operator()(const troupe::message&, "
+                                           "troupe::context&)`; see <troupe/handler.hpp>");
+    return *this;
+  }
   application& add(std::string name, handler_type type);
   /// One T for each key: see <troupe/entity.hpp>.
-  template <detail::entity_code T>
+  template <class T>
   application& add_entity(std::string name) {
-    return add<detail::entity_handler<T>>(std::move(name));
+    static_assert(detail::entity_code<T>, "an entity needs a default constructor and a public `void operator()(const "
+                                          "troupe::message&, troupe::context&)`; see <troupe/entity.hpp>");
+    if constexpr (detail::entity_code<T>) {
+      detail::warn_of_near_misses<T>();
+      add<detail::entity_handler<T>>(std::move(name));
+    }
+    return *this;
   }
 
   const std::map<std::string, handler_type, std::less<>>& types() const noexcept { return types_; }

@@ -67,13 +67,34 @@ struct codec<T> {
   }
 };
 
+namespace detail {
+
+template <class T>
+concept has_codec = requires {
+  sizeof(codec<T>);
+};
+
+/// Only a declaration: the assertion stops the build before a program could call it.
+template <class T>
+struct missing_codec {
+  static_assert(has_codec<T>, "this type has no codec: include <troupe/json_codec.hpp> and add `template <> struct "
+                              "troupe::codec<T> : troupe::json_codec<T> {};`, or see <troupe/codec.hpp> for others");
+  static std::string encode(const T& value);
+  static T decode(std::string_view data);
+};
+
+template <class T>
+using codec_of = std::conditional_t<has_codec<T>, codec<T>, missing_codec<T>>;
+
+} // namespace detail
+
 /// The bytes of `value`: a view of it if it is text, else a string from its codec.
 template <class T>
 auto encoded(const T& value) {
   if constexpr (std::is_convertible_v<const T&, std::string_view>)
     return std::string_view{value};
   else
-    return codec<T>::encode(value);
+    return detail::codec_of<T>::encode(value);
 }
 
 namespace detail {
@@ -113,7 +134,7 @@ T decoded_from(std::string_view data, [[maybe_unused]] const Site& site) {
   if constexpr (uses_registry<T>)
     return codec<T>::decode(data, site());
   else
-    return codec<T>::decode(data);
+    return codec_of<T>::decode(data);
 }
 
 } // namespace detail

@@ -28,7 +28,11 @@ namespace detail {
 /// Throws std::logic_error, for a mistake that is not the fault of the current record.
 [[noreturn]] void reject_use(const context& in, const std::string& why);
 
+/// Whether the sender of the current record waits for a reply that the handler has not given.
+bool awaits_reply(const context& in);
+
 class byte_windows;
+class entity_rows;
 
 } // namespace detail
 
@@ -141,7 +145,10 @@ public:
 private:
   friend void detail::reject_use(const context& in, const std::string& why);
 
+  friend bool detail::awaits_reply(const context& in);
+
   friend class detail::byte_windows;
+  friend class detail::entity_rows;
 
   detail::record_site site(std::string_view topic, bool is_key) const;
   std::string input_of(std::string_view actor) const;

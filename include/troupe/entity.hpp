@@ -8,35 +8,90 @@
 //       }
 //     };
 //
-// Each call loads the object of the record's key, or of the timer's in expired(), and saves it afterwards. A key starts
-// as T{}, and an object that equals T{} is not stored, so `*this = {}` deletes it. The objects are in the
-// store "state"; a migrate() is called once for each instance, on a T{}, to rewrite that.
+// operator(), expired() and closed() load the object of their key, and save it afterwards. A key starts as T{}, and an
+// object that equals T{} is not stored, so `*this = {}` deletes it. The objects are in the store "state". time_of() is
+// called on the key's object, and does not save it. The other members of <troupe/handler.hpp> belong to no key, and
+// are called on a T{} that is never saved: migrate(), for example, once for each instance, to rewrite that store.
 #pragma once
 
 #include <troupe/handler.hpp>
 
 namespace troupe::detail {
 
+template <class T, class... Prepared>
+concept takes_records =
+    std::invocable<T&, const message&, Prepared..., context&> || std::invocable<T&, const message&, Prepared...>;
+
 template <class T>
-concept entity_code = std::default_initializable<T> &&(
-    std::invocable<T&, const message&, context&> || std::invocable<T&, const message&>);
+using prepare_result = decltype(std::declval<T&>().prepare(std::declval<const message&>()));
+
+template <class T>
+concept entity_prepares = prepares<T> &&(std::is_void_v<prepare_result<T>> || takes_records<T, prepare_result<T>>);
+
+template <class T>
+concept entity_code = std::default_initializable<T> &&(takes_records<T> || entity_prepares<T>);
+
+class entity_rows {
+public:
+  static byte_store of(context& in);
+};
+
+template <class T>
+struct entity_concurrency {};
+
+template <entity_prepares T>
+struct entity_concurrency<T> {
+  static constexpr int concurrency = T::concurrency;
+};
 
 template <entity_code T>
-class entity_handler {
+class entity_handler : public entity_concurrency<T> {
 public:
   static constexpr int version = traits_of<T>().version;
+  static constexpr bool own_thread = traits_of<T>().needs_own_thread;
 
-  void migrate(int from, context& in) const requires migrates<T> { T{}.migrate(from, in); }
+  void migrate([[maybe_unused]] int from, [[maybe_unused]] context& in) const {
+    if constexpr (migrates<T>)
+      T{}.migrate(from, in);
+  }
 
-  void operator()(const message& input, context& in) const {
-    if (!input.has_key())
-      throw decode_error{"a message to an entity", input.value(), "it has no key"};
-    change(input.key(), in, [&](T& entity) {
-      if constexpr (std::invocable<T&, const message&, context&>)
-        entity(input, in);
-      else
-        entity(input);
-    });
+  void start(context& in) {
+    context_ = in;
+    if constexpr (requires { keyless_.start(in); })
+      keyless_.start(in);
+    else if constexpr (has_start<T>)
+      keyless_.start();
+  }
+  void flush([[maybe_unused]] context& in) requires flushes<T> {
+    if constexpr (requires { keyless_.flush(in); })
+      keyless_.flush(in);
+    else
+      keyless_.flush();
+  }
+  auto assigned([[maybe_unused]] std::string_view topic, [[maybe_unused]] std::int32_t partition) {
+    if constexpr (requires { keyless_.assigned(topic, partition); })
+      return keyless_.assigned(topic, partition);
+  }
+  void revoked([[maybe_unused]] std::string_view topic, [[maybe_unused]] std::int32_t partition) {
+    if constexpr (requires { keyless_.revoked(topic, partition); })
+      keyless_.revoked(topic, partition);
+  }
+
+  new_key key_of(const message& input) requires has_key_of<T> { return {key_bytes(keyless_.key_of(input))}; }
+
+  event_time time_of(const message& input) requires has_time_of<T> {
+    if constexpr (requires { T::time_of(input); })
+      return {to_ms(T::time_of(input))};
+    else
+      return {to_ms(load(input.key(), context_).time_of(input))};
+  }
+
+  auto prepare(const message& input) const requires entity_prepares<T> { return T{}.prepare(input); }
+
+  void operator()(const message& input, context& in) const requires takes_records<T> { handle(input, in); }
+  template <class Prepared>
+  void operator()(const message& input, Prepared&& result, context& in) const {
+    handle(input, in, std::forward<Prepared>(result));
   }
 
   void expired(const timer& due, context& in) const requires takes_timers<T> {
@@ -48,19 +103,44 @@ public:
     });
   }
 
+  void closed(const window& done, context& in) const requires takes_windows<T> {
+    change(done.key(), in, [&](T& entity) {
+      if constexpr (requires { entity.closed(done, in); })
+        entity.closed(done, in);
+      else
+        entity.closed(done);
+    });
+  }
+
 private:
+  static T load(std::string_view key, context& in) {
+    const auto rows = entity_rows::of(in);
+    const auto* stored = rows.find(key);
+    return stored ? rows.decode<T>(key, *stored) : T{};
+  }
+
+  template <class... Prepared>
+  void handle(const message& input, context& in, Prepared&&... result) const {
+    if (!input.has_key())
+      throw decode_error{"a message to an entity", input.value(), "it has no key"};
+    change(input.key(), in, [&](T& entity) { call_and_reply(entity, in, input, std::forward<Prepared>(result)...); });
+  }
+
   template <class Call>
   void change(std::string_view key, context& in, const Call& call) const {
-    auto entity = in.store<std::string, T>("state").get(key).value_or(T{});
+    auto entity = load(key, in);
     call(entity);
-    auto& stored = in.store<std::string, std::string>("state");
-    if (const std::string data{encoded(entity)}; data == initial_)
-      stored.erase(key);
-    else if (stored.get(key) != data)
-      stored.put(key, data);
+    auto rows = entity_rows::of(in);
+    const auto* stored = rows.find(key);
+    if (const auto data = rows.encode(entity, stored); data == initial_)
+      rows.set(key, std::nullopt);
+    else if (!stored || *stored != data)
+      rows.set(key, rows.readable<T>(key, data));
   }
 
   std::string initial_{encoded(T{})};
+  T keyless_{}; ///< it lives as long as the handler, because a timer that start() sets may refer to it
+  context context_;
 };
 
 } // namespace troupe::detail

@@ -17,11 +17,12 @@
 //     T prepare(const troupe::message&) const;                        // ahead of the record's turn, on other threads
 //     void operator()(const troupe::message&, T, troupe::context&);   // in order; without the T if it is void
 //
-//     static constexpr int version = 2;                               // of the stores' layout, from 1; declare both
+//     static constexpr int version = 2;                               // of the stores' layout, from 1
 //     void migrate(int from, troupe::context&);                       // before start(), once for state that is older
 // clang-format on
 //
-// Each context parameter but that of migrate() may be left out.
+// Each context parameter but that of migrate() may be left out. What operator() returns is the reply to an ask.
+// A type with `version` and without migrate() keeps older state as it is.
 //
 // Each instance has its own handler object, which gets one call at a time and may block. One that throws is destroyed
 // and replaced. Its successor continues at the failed record or, if the type has flush(), at the last commit.
@@ -66,12 +67,12 @@ private:
 
 constexpr int handler_concurrency_max = 1'024;
 
-/// What a handler's type declares about itself.
 /// What key_of() returns: encoded as the key of a record.
 struct new_key {
   std::string bytes;
 };
 
+/// What a handler's type declares about itself.
 struct handler_traits {
   bool is_stateless = false;
   bool needs_own_thread = false;
@@ -127,11 +128,81 @@ concept takes_windows = requires(T& code, const window& done, context& in) { cod
                         || requires(T& code, const window& done) { code.closed(done); };
 
 template <class T>
-concept has_time_of = requires(T& code, const message& input) { { code.time_of(input) } -> std::same_as<event_time>; };
+using time_of_result = std::remove_cvref_t<decltype(std::declval<T&>().time_of(std::declval<const message&>()))>;
 
 template <class T>
-concept has_key_of = requires(T& code, const message& input) { { code.key_of(input) } -> std::same_as<new_key>; };
+using key_of_result = std::remove_cvref_t<decltype(std::declval<T&>().key_of(std::declval<const message&>()))>;
+
+template <class T>
+concept has_time_of = std::same_as<time_of_result<T>, event_time>
+                      || (std::integral<time_of_result<T>> && sizeof(time_of_result<T>) == sizeof(std::int64_t));
+
+template <class T>
+concept has_key_of = std::same_as<key_of_result<T>, new_key>
+                     || (std::convertible_to<key_of_result<T>, std::string_view> && !prepares<T>);
+
+template <class T>
+concept has_version = std::integral<decltype(T::version)> && std::bool_constant<(T::version >= 1)>::value;
 // clang-format on
+
+inline std::int64_t to_ms(event_time time) { return time.ms; }
+inline std::int64_t to_ms(std::integral auto ms) { return static_cast<std::int64_t>(ms); }
+inline std::string key_bytes(new_key key) { return std::move(key.bytes); }
+inline std::string key_bytes(std::string_view key) { return std::string{key}; }
+
+/// Calls code(arguments..., in), or without `in`, and replies with the result unless the call has replied itself.
+template <class T, class... Arguments>
+void call_and_reply(T& code, context& in, Arguments&&... arguments) {
+  auto call = [&]() -> decltype(auto) {
+    if constexpr (std::invocable<T&, Arguments..., context&>)
+      return code(std::forward<Arguments>(arguments)..., in);
+    else
+      return code(std::forward<Arguments>(arguments)...);
+  };
+  using returned = std::remove_cvref_t<decltype(call())>;
+  if constexpr (std::is_void_v<returned>) {
+    call();
+  } else if constexpr (std::convertible_to<returned, std::string_view> || has_codec<returned>) {
+    if (const auto& reply = call(); awaits_reply(in))
+      in.reply(reply);
+  } else {
+    static_cast<void>(call());
+  }
+}
+
+// A member that is almost right only gets a warning, since programs of earlier releases must still compile.
+template <class T>
+struct near_miss {
+  [[deprecated("key_of() repartitions this actor: make it return troupe::new_key, or rename it")]] static void
+  key_as_text() {}
+  [[deprecated("key_of() is never called: declare `troupe::new_key key_of(const troupe::message&)`")]] static void
+  unused_key_of() {}
+  [[deprecated("time_of() is taken as milliseconds: make it return troupe::event_time, or rename it")]] static void
+  time_as_number() {}
+  [[deprecated("time_of() is never called: declare `troupe::event_time time_of(const troupe::message&)`")]] static void
+  unused_time_of() {}
+  [[deprecated("migrate() is never called: declare `static constexpr int version` and `void migrate(int from, "
+               "troupe::context&)`")]] static void
+  unused_migrate() {}
+};
+
+template <class T>
+void warn_of_near_misses() {
+  if constexpr (has_key_of<T>) {
+    if constexpr (!std::same_as<key_of_result<T>, new_key>)
+      near_miss<T>::key_as_text();
+  } else if constexpr (requires { &T::key_of; }) {
+    near_miss<T>::unused_key_of();
+  }
+  if constexpr (has_time_of<T>) {
+    if constexpr (!std::same_as<time_of_result<T>, event_time>)
+      near_miss<T>::time_as_number();
+  } else if constexpr (requires { &T::time_of; }) {
+    near_miss<T>::unused_time_of();
+  }
+  if constexpr (!migrates<T> && requires { &T::migrate; })
+    near_miss<T>::unused_migrate();
+}
 
 template <class T>
 concept handler_code =
@@ -150,10 +221,8 @@ public:
       code_.start();
   }
   void handle([[maybe_unused]] const message& input, [[maybe_unused]] context& in) override {
-    if constexpr (std::invocable<T&, const message&, context&>)
-      code_(input, in);
-    else if constexpr (std::invocable<T&, const message&>)
-      code_(input);
+    if constexpr (std::invocable<T&, const message&, context&> || std::invocable<T&, const message&>)
+      call_and_reply(code_, in, input);
     else
       reject_use(in, "the actor has inputs, but its type has no operator()(const troupe::message&)");
   }
@@ -219,27 +288,24 @@ public:
   bool has_closed() const override { return takes_windows<T>; }
   std::string key_of(const message& input) override {
     if constexpr (has_key_of<T>)
-      return code_.key_of(input).bytes;
+      return key_bytes(code_.key_of(input));
     else
       return any_handler::key_of(input);
   }
   std::int64_t time_of(const message& input) override {
     if constexpr (has_time_of<T>)
-      return code_.time_of(input).ms;
+      return to_ms(code_.time_of(input));
     else
       return input.timestamp();
   }
 
 private:
   template <class Prepared>
-  void apply(const message& input, Prepared&& result, [[maybe_unused]] context& in) {
-    if constexpr (std::invocable<T&, const message&, Prepared, context&>) {
-      code_(input, std::forward<Prepared>(result), in);
-    } else {
-      static_assert(std::invocable<T&, const message&, Prepared>,
-                    "add operator()(const troupe::message&, T, troupe::context&) for the T that prepare() returns");
-      code_(input, std::forward<Prepared>(result));
-    }
+  void apply(const message& input, Prepared&& result, context& in) {
+    static_assert(
+        std::invocable<T&, const message&, Prepared, context&> || std::invocable<T&, const message&, Prepared>,
+        "add operator()(const troupe::message&, T, troupe::context&) for the T that prepare() returns");
+    call_and_reply(code_, in, input, std::forward<Prepared>(result));
   }
 
   T code_;
@@ -261,6 +327,9 @@ constexpr handler_traits traits_of() {
     static_assert(T::version >= 1, "versions start at 1");
     static_assert(
         !requires { requires T::stateless; }, "a stateless type has nothing to migrate");
+    traits.version = static_cast<int>(T::version);
+  } else if constexpr (
+      has_version<T> && !requires { requires T::stateless; } && !requires { &T::migrate; }) {
     traits.version = static_cast<int>(T::version);
   }
   return traits;
@@ -285,6 +354,7 @@ public:
     using code = std::invoke_result_t<Factory>;
     handler_type type{[make = std::move(make)] { return std::make_unique<detail::handler_of<code>>(make); }, false};
     type.traits_ = detail::traits_of<code>();
+    detail::warn_of_near_misses<code>();
     return type;
   }
 

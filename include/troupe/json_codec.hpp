@@ -3,9 +3,35 @@
 
 #include <troupe/codec.hpp>
 
+#include <map>
+
 #include <nlohmann/json.hpp>
 
 namespace troupe {
+
+namespace detail {
+
+/// Adds the members of `stored` that `known` lacks to the same objects in `next`. An element of an array has no name,
+/// so it is recognized only if it is unchanged.
+template <class Json>
+void copy_unknown_fields(Json& next, const Json& stored, const Json& known) {
+  if (next.is_object() && stored.is_object() && known.is_object()) {
+    for (const auto& field : stored.items())
+      if (!known.contains(field.key()))
+        next.emplace(field.key(), field.value());
+      else if (next.contains(field.key()))
+        copy_unknown_fields(next[field.key()], field.value(), known[field.key()]);
+  } else if (next.is_array() && stored.is_array() && known.is_array() && stored.size() == known.size()) {
+    std::multimap<std::string, const Json*> originals;
+    for (std::size_t i = 0; i < known.size(); ++i)
+      originals.emplace(known[i].dump(), &stored[i]);
+    for (auto& element : next)
+      if (auto [first, end] = originals.equal_range(element.dump()); first != end)
+        element = *originals.extract(first).mapped();
+  }
+}
+
+} // namespace detail
 
 template <class T>
 struct json_codec {
@@ -26,6 +52,15 @@ struct json_codec {
     } catch (const nlohmann::json::exception& thrown) {
       throw decode_error{"JSON", data, thrown.what()};
     }
+  }
+
+  /// For stores: `data` with the fields that `stored` has and `known`, which is `stored` decoded and encoded, has not.
+  static std::string with_unknown_fields(const std::string& data, const std::string& stored, const std::string& known) {
+    auto parse = [](const std::string& text) { return nlohmann::json::parse(text, nullptr, false); };
+    auto next = parse(data);
+    const auto before = next;
+    detail::copy_unknown_fields(next, parse(stored), parse(known));
+    return !next.is_structured() || next == before ? data : next.dump();
   }
 };
 

@@ -30,6 +30,11 @@ constexpr auto key_kind_of = std::is_floating_point_v<Key>                      
                              : std::is_integral_v<Key> && !std::is_same_v<Key, bool> ? key_kind::integer
                                                                                      : key_kind::bytes;
 
+template <class T>
+concept keeps_unknown_fields = requires(const std::string& data) {
+  codec<T>::with_unknown_fields(data, data, data);
+};
+
 class byte_store {
 public:
   using visitor = std::function<bool(std::string_view key, std::string_view value)>;
@@ -51,15 +56,52 @@ public:
   template <class T>
   T decode(std::string_view key, std::string_view data) const {
     try {
-      return codec<T>::decode(data);
+      return codec_of<T>::decode(data);
     } catch (...) {
       note_unreadable(key);
       throw;
     }
   }
 
+  /// The bytes to store for `value` in place of `stored`, which may be null. They keep the fields of `stored` that T
+  /// does not have, if its codec can tell.
+  template <class T>
+  std::string encode(const T& value, [[maybe_unused]] const std::string* stored) const {
+    std::string data{encoded(value)};
+    if constexpr (keeps_unknown_fields<T>)
+      if (stored && data != *stored && !is_migrating())
+        if (auto known = known_part<T>(*stored); known != *stored)
+          return codec<T>::with_unknown_fields(data, *stored, known);
+    return data;
+  }
+
+  /// Returns `data`. Throws std::invalid_argument if it is no T, because every later call that reads it would fail.
+  template <class T>
+  std::string_view readable([[maybe_unused]] std::string_view key, std::string_view data) const {
+    if constexpr (!std::is_arithmetic_v<T> && !std::is_same_v<T, std::string> && requires { codec<T>::decode(data); }) {
+      try {
+        (void)codec<T>::decode(data);
+      } catch (const std::exception& thrown) {
+        refuse_unreadable(key, thrown);
+      }
+    }
+    return data;
+  }
+
 private:
+  /// What is left of `stored` after T has read and written it. A value of another type is replaced whole.
+  template <class T>
+  static std::string known_part(const std::string& stored) {
+    try {
+      return codec<T>::encode(codec<T>::decode(stored));
+    } catch (const std::exception&) {
+      return stored;
+    }
+  }
+
+  bool is_migrating() const;
   void note_unreadable(std::string_view key) const;
+  [[noreturn]] void refuse_unreadable(std::string_view key, const std::exception& why) const;
 
   worker::state_table* table_;
   const worker::call_state* call_;
@@ -79,10 +121,11 @@ public:
       : bytes_(table, call) {}
 
   std::optional<Value> get(detail::argument<Key> key) const { return find(encoded(key)); }
-  /// Throws std::length_error for an entry above 1,000,000 bytes, or if the stores would exceed store_max_bytes.
-  void put(detail::argument<Key> key, detail::argument<Value> value) { bytes_.set(encoded(key), encoded(value)); }
+  /// Throws std::length_error for an entry above 1,000,000 bytes, or if the stores would exceed store_max_bytes, and
+  /// std::invalid_argument for a value that its codec cannot decode again.
+  void put(detail::argument<Key> key, detail::argument<Value> value) { write(encoded(key), value, put_options{}); }
   void put(detail::argument<Key> key, detail::argument<Value> value, const put_options& options) {
-    bytes_.set(encoded(key), encoded(value), options);
+    write(encoded(key), value, options);
   }
   /// Calls change(Value&) on the key's value, or on Value{}, then stores and returns the result. Without options, the
   /// entry keeps its expiry time.
@@ -139,8 +182,17 @@ private:
   Value change_entry(std::string_view key, Change& change, const std::optional<put_options>& options) {
     auto value = find(key).value_or(Value{});
     change(value);
-    bytes_.set(key, encoded(value), options);
+    write(key, value, options);
     return value;
+  }
+
+  void write(std::string_view key, detail::argument<Value> value, const std::optional<put_options>& options) {
+    if constexpr (std::is_same_v<Value, std::string>) {
+      bytes_.set(key, value, options);
+    } else {
+      const auto data = bytes_.encode(value, detail::keeps_unknown_fields<Value> ? bytes_.find(key) : nullptr);
+      bytes_.set(key, bytes_.readable<Value>(key, data), options);
+    }
   }
 
   template <class Visitor>

@@ -80,7 +80,9 @@ protected:
       for (std::size_t i = 1; i < values.size(); ++i)
         merge(value, from.decode<Value>(key, values[i]));
       change(value);
-      return std::string{encoded(value)};
+      auto data = from.encode(value, values.empty() ? nullptr : &values.front());
+      from.readable<Value>(key, data);
+      return data;
     });
   }
 
