@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/base/error.hpp"
+#include "tests/support/check_contains.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -46,11 +47,5 @@ public:
 
 } // namespace troupe::test
 
-/// Checks that the text contains the part, and shows the text if not.
-#define CHECK_CONTAINS(text, part)                                                                                     \
-  do {                                                                                                                 \
-    std::string whole = (text);                                                                                        \
-    CAF_CHECK_EQUAL(whole.find(part) == std::string::npos ? whole : std::string{part}, std::string{part});             \
-  } while (false)
 #define CHECK_OK(outcome) CAF_CHECK_EQUAL(::troupe::test::outcome_of(outcome), "ok")
 #define CHECK_FAILS(outcome, part) CHECK_CONTAINS(::troupe::test::outcome_of(outcome), part)

@@ -93,9 +93,9 @@ CAF_TEST(as many may wait as stand by) {
 }
 
 CAF_TEST(whoever does not say that it waits is not relieved) {
+  std::promise<void> done, seen; // `other` sets one while the system ends
   threads config{1};
   caf::actor_system system{config};
-  std::promise<void> done, seen;
   auto done_future = done.get_future();
   auto seen_future = seen.get_future();
   bool came = true;

@@ -2,7 +2,6 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/schema/framing.hpp"
-#include "tests/support/check_value.hpp"
 #include "tests/system/typed_records/orders.hpp"
 #include "tests/unit/actors/typed_records/versions.hpp"
 
@@ -108,9 +107,9 @@ CAF_TEST(asks_tables_and_stores_take_the_same_types) {
   CAF_CHECK_EQUAL(at.write("prices", json_order{.id = 100}, "extra"s), "ok");
   at.cluster.advance(2s);
   CAF_CHECK_EQUAL(at.cluster.client().ask<protobuf_order>("clerk", "ada", avro_order{.id = 5}).value().id(), 105);
-  CHECK_VALUE(at.cluster.records("orders").at(0).value<avro_order>().id, 5);
-  CHECK_VALUE(at.cluster.client().get("clerk", "ada", {.store = "orders"}).value().value(),
-              R"({"id":5,"items":{},"note":null,"placed_at":0})");
+  CAF_CHECK_EQUAL(at.cluster.records("orders").at(0).value<avro_order>().id, 5);
+  CAF_CHECK_EQUAL(at.cluster.client().get("clerk", "ada", {.store = "orders"}).value().value(),
+                  R"({"id":5,"items":{},"note":null,"placed_at":0})");
   CAF_CHECK(at.cluster.client().tell("missing", "ada", avro_order{}).error() == errc::not_found);
 }
 
@@ -208,8 +207,8 @@ CAF_TEST(options_choose_the_subject_and_the_schema) {
   CAF_REQUIRE_EQUAL(records.size(), 7U);
   CAF_CHECK_EQUAL(std::string{records[4].value()}, schema::frame(1, "\x08"));
   CAF_CHECK_EQUAL(std::string{records[5].value()}, schema::frame(2, "\x08\0\0\0"s));
-  CHECK_VALUE(records[5].value<latest_order>().id, 4);
-  CHECK_VALUE(records[6].value<wrapped_order>().order.id, 4);
+  CAF_CHECK_EQUAL(records[5].value<latest_order>().id, 4);
+  CAF_CHECK_EQUAL(records[6].value<wrapped_order>().order.id, 4);
   CAF_CHECK(mentions(at.write("prices", json_order{.id = -1}),
                      "the value does not match schema id 4 of subject 'prices-value'"));
 }

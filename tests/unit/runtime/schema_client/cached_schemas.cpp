@@ -2,7 +2,6 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/schema/framing.hpp"
-#include "tests/support/check_value.hpp"
 #include "tests/unit/runtime/schema_client/scripted_registry.hpp"
 
 using namespace client_tests;
@@ -38,7 +37,7 @@ CAF_TEST(each_reference_is_fetched_once) {
   auto record = schemas.by_id(3).value()->encode(json).value();
   CAF_CHECK(record.starts_with("\0\0\0\0\3\0"s));
   clock->advance_ms(1'000'000);
-  CHECK_VALUE(schemas.decode(record).value().json, json);
+  CAF_CHECK_EQUAL(schemas.decode(record).value().json, json);
   CAF_CHECK_EQUAL(requests.size(), 3U);
 }
 
@@ -47,8 +46,8 @@ CAF_TEST(a_header_can_name_the_schema) {
   serve("/schemas/guids/" + schema::guid_text(std::string(16, 'g')), two);
   serve("/schemas/ids/1", two);
   const schema_cache schemas{client()};
-  CHECK_VALUE(schemas.decode("\x08\x07", "\1" + std::string(16, 'g') + "\2\2").value().json, R"({"n":7})");
-  CHECK_VALUE(schemas.decode("\x08\x07", schema::frame(1, "\2\2")).value().json, R"({"n":7})");
+  CAF_CHECK_EQUAL(schemas.decode("\x08\x07", "\1" + std::string(16, 'g') + "\2\2").value().json, R"({"n":7})");
+  CAF_CHECK_EQUAL(schemas.decode("\x08\x07", schema::frame(1, "\2\2")).value().json, R"({"n":7})");
   CAF_CHECK(error_of(schemas.decode("plain")).starts_with("invalid_record: it does not start with byte 0"));
   CAF_CHECK(error_of(schemas.decode(schema::frame(1, "\2\2\x08"))).starts_with("invalid_record: schema id 1: A.n: "));
 }
@@ -71,15 +70,15 @@ CAF_TEST(failures_are_remembered_briefly) {
 CAF_TEST(the_latest_version_expires_unless_the_registry_is_down) {
   const schema_cache schemas{client()};
   serve("/subjects/s/versions/latest", stored(1, counter));
-  CHECK_VALUE(schemas.version("s").value()->id, 1);
+  CAF_CHECK_EQUAL(schemas.version("s").value()->id, 1);
   serve("/subjects/s/versions/latest", stored(2, counter));
-  CHECK_VALUE(schemas.version("s").value()->id, 1);
+  CAF_CHECK_EQUAL(schemas.version("s").value()->id, 1);
   clock->advance_ms(60'000);
   states["a"] = health::refusing;
-  CHECK_VALUE(schemas.version("s").value()->id, 1);
+  CAF_CHECK_EQUAL(schemas.version("s").value()->id, 1);
   clock->advance_ms(60'000);
   states["a"] = health::up;
-  CHECK_VALUE(schemas.version("s").value()->id, 2);
+  CAF_CHECK_EQUAL(schemas.version("s").value()->id, 2);
 }
 
 CAF_TEST(the_least_recently_used_entry_is_dropped) {
@@ -87,7 +86,7 @@ CAF_TEST(the_least_recently_used_entry_is_dropped) {
     serve("/schemas/ids/" + std::to_string(id), stored(id, counter));
   const schema_cache schemas{client(), {.max_bytes = 700}};
   for (auto id : {1, 2, 1, 3, 1, 2})
-    CHECK_VALUE(schemas.by_id(id).value()->id, id);
+    CAF_CHECK_EQUAL(schemas.by_id(id).value()->id, id);
   CAF_CHECK_EQUAL(requests.size(), 4U);
 }
 

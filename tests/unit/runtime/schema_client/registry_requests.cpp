@@ -1,7 +1,6 @@
 #define CAF_SUITE registry_requests
 #include "caf/test/unit_test.hpp"
 
-#include "tests/support/check_value.hpp"
 #include "tests/unit/runtime/schema_client/scripted_registry.hpp"
 
 using namespace client_tests;
@@ -12,7 +11,7 @@ CAF_TEST(a_failed_server_is_left_for_the_next) {
   serve("/subjects", {"b", "a"});
   states = {{"a", health::refusing}, {"b", health::silent}};
   auto registry = client({"a", "b", "c"});
-  CHECK_VALUE(registry.subjects().value(), (std::vector<std::string>{"a", "b"}));
+  CAF_CHECK_EQUAL(registry.subjects().value(), (std::vector<std::string>{"a", "b"}));
   CAF_CHECK_EQUAL(now_ms(), 3'000);
   CAF_CHECK(registry.subjects().has_value());
   CAF_CHECK_EQUAL(servers_asked, "abcc");
@@ -46,13 +45,13 @@ CAF_TEST(a_refusal_is_final_and_keeps_its_code) {
     CAF_CHECK_EQUAL(error_of(client({"a", "b"}).register_schema("s", {})), expected);
   }
   CAF_CHECK_EQUAL(servers_asked, "aaaaaaaa");
-  CHECK_VALUE(client().by_id(1).error().error_code, 40403);
+  CAF_CHECK_EQUAL(client().by_id(1).error().error_code, 40403);
 }
 
 CAF_TEST(subjects_are_one_segment_of_the_path) {
   responses["POST /subjects/a%2Fb%20%C3%A9.proto/versions?normalize=true"] = {200, R"({"id":7})"};
   const schema_source source{schema::format::protobuf, "text", {{"n", "s", 2}}};
-  CHECK_VALUE(client().register_schema("a/b é.proto", source, normalized::yes).value(), 7);
+  CAF_CHECK_EQUAL(client().register_schema("a/b é.proto", source, normalized::yes).value(), 7);
   CAF_CHECK_EQUAL(last_body,
                   R"({"references":[{"name":"n","subject":"s","version":2}],"schema":"text","schemaType":"PROTOBUF"})");
   CAF_CHECK(!client().versions(".."));
@@ -64,7 +63,7 @@ CAF_TEST(subjects_are_one_segment_of_the_path) {
 CAF_TEST(the_latest_version_is_deleted_by_its_number) {
   serve("/subjects/s/versions/latest", {{"version", 4}, {"schema", "x"}});
   responses["DELETE /subjects/s/versions/4"] = {200, "4"};
-  CHECK_VALUE(client().delete_version("s", latest_version).value(), 4);
+  CAF_CHECK_EQUAL(client().delete_version("s", latest_version).value(), 4);
   states["a"] = health::silent;
   CAF_CHECK_EQUAL(error_of(client({"a", "b"}).delete_subject("s", deletion::permanent)),
                   "not_found: Not found; an earlier attempt failed without a result and may have deleted it");

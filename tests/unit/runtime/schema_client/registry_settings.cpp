@@ -1,7 +1,6 @@
 #define CAF_SUITE registry_settings
 #include "caf/test/unit_test.hpp"
 
-#include "tests/support/check_value.hpp"
 #include "tests/support/object_store_helpers.hpp"
 #include "tests/unit/runtime/schema_client/scripted_registry.hpp"
 
@@ -35,7 +34,7 @@ CAF_TEST(urls_lose_their_logins) {
 }
 
 CAF_TEST(confluents_properties) {
-  CHECK_VALUE(settings_from("\xEF\xBB\xBFschema.registry.url=a,b\r\n").value().urls, "a,b");
+  CAF_CHECK_EQUAL(settings_from("\xEF\xBB\xBFschema.registry.url=a,b\r\n").value().urls, "a,b");
   CAF_CHECK_EQUAL(login_in(kafka_login + "basic.auth.user.info=ada:a:b"), "ada a:b");
   CAF_CHECK_EQUAL(login_in("schema.registry.bearer.auth.token=t"), "token t");
   CAF_CHECK(error_of(settings_from("\nbasic.auth.user.info=ada"))

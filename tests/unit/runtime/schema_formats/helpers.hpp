@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/schema/schema.hpp"
+#include "tests/support/check_contains.hpp"
 
 #include <stdexcept>
 
@@ -70,9 +71,3 @@ inline schema_ptr json_schema_of(std::string_view text, const resolved_reference
 }
 
 } // namespace schema_tests
-
-#define CHECK_CONTAINS(text, part)                                                                                     \
-  do {                                                                                                                 \
-    std::string whole = (text);                                                                                        \
-    CAF_CHECK_EQUAL(whole.find(part) == std::string::npos ? whole.substr(0, 500) : std::string{part}, part);           \
-  } while (false)
