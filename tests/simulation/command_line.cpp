@@ -1,5 +1,7 @@
 #include "tests/simulation/command_line.hpp"
 
+#include "tests/support/sanitizers.hpp"
+
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -30,7 +32,7 @@ void say(const std::string& line) { std::fputs((line + "\n").c_str(), stdout); }
 
 command_line::command_line(std::string name, std::string about, unsigned seconds_max)
     : name_(std::move(name)), app_(std::move(about)), processes_(std::max(1u, std::thread::hardware_concurrency())),
-      seconds_max_(seconds_max) {
+      seconds_max_(test::is_sanitized ? 10 * seconds_max : seconds_max) {
   app_.add_option("--seed,--seeds", seeds_, "one seed, or a range: 17 or 1-1000")->capture_default_str();
   app_.add_option("-j", processes_, "seeds that are run at the same time")->capture_default_str();
   app_.add_option("--timeout", seconds_max_, "the most seconds that a seed may take")->capture_default_str();

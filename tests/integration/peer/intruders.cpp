@@ -6,6 +6,7 @@
 #include "runtime/base/random.hpp"
 #include "tests/integration/peer/peer_node.hpp"
 #include "tests/integration/peer/raw_client.hpp"
+#include "tests/support/sanitizers.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -56,7 +57,7 @@ CAF_TEST(bytes that are no greeting are refused and cost nothing) {
   raw_client last{node.port()};
   last.send("GET / HTTP/1.1\r\n\r\n");
   CAF_CHECK(last.is_closed());
-  CAF_CHECK(resident_bytes() < before + 16 * limits::mib);
+  CAF_CHECK(!test::memory_tells || resident_bytes() < before + 16 * limits::mib);
   CAF_CHECK(node.metrics().refused.value() > 1000u);
   CAF_CHECK(still_serves(node));
 }
@@ -161,6 +162,6 @@ CAF_TEST(a frame of four gigabytes behind a good greeting is not believed) {
     out.number(std::uint64_t{field});
   client.send(header);
   CAF_CHECK(client.is_closed());
-  CAF_CHECK(resident_bytes() < before + 16 * limits::mib);
+  CAF_CHECK(!test::memory_tells || resident_bytes() < before + 16 * limits::mib);
   CAF_CHECK(still_serves(node));
 }

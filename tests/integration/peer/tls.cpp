@@ -6,6 +6,7 @@
 #include "tests/integration/peer/peer_node.hpp"
 #include "tests/integration/peer/raw_client.hpp"
 #include "tests/integration/peer/test_certificates.hpp"
+#include "tests/support/sanitizers.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -231,7 +232,7 @@ CAF_TEST(bytes that are no TLS are refused and cost nothing) {
     client.send(garbage);
   }
   CAF_CHECK(goes_on(one));
-  CAF_CHECK(resident_bytes() < before + 16 * limits::mib);
+  CAF_CHECK(!test::memory_tells || resident_bytes() < before + 16 * limits::mib);
 }
 
 CAF_TEST(a configuration that cannot be safe does not start) {
