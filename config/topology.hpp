@@ -38,6 +38,7 @@ struct entry_places {
 struct actor_entry {
   metadata::actor_definition definition;
   entry_places places;
+  std::string renamed_from{};
 };
 
 struct topology {

@@ -120,27 +120,52 @@ def transfers(folder):
     rng = random.Random(1)
     expected = {f"account-{i}": 1_000_000 for i in range(10)}
     with Application(folder, PROGRAMS / "transfers") as app:
-        app.apply(topology())
-        app.produce("credits", [(account, json.dumps({"amount": amount})) for account, amount in expected.items()])
-        app.produce("transfers", [("nobody", "not JSON"), ("nobody", '{"amount": 1, "to": "account-0"}')])
-        app.await_actor("bank", "the opening balances")
-        for victim in app.members:
-            app.await_spread("bank")
-            payments = [(*rng.sample(sorted(expected), 2), rng.randint(1, 100)) for _ in range(2_000)]
-            for source, target, amount in payments:
+
+        def ask(actor, key, kind, value, once):
+            return app.command("actor", "ask", "--timeout", "50s", actor, key, json.dumps(value), "--type", kind, "--idempotency-key", once)[0]
+
+        def start_twice(payments):
+            """Each goes to any partition, as from clients with other partitioners."""
+            lines = [
+                json.dumps({"key": name, "value": json.dumps(order), "partition": rng.randrange(3),
+                            "headers": [{"key": "troupe.type", "value": "start"}, {"key": "troupe.idempotency-key", "value": name}]})
+                for name, order in payments * 2
+            ]
+            app.command("produce", "transfers", "--input-format", "json", "--keep-partitions", lines=lines)
+
+        def balances():
+            return {row["key"]: json.loads(row["value"])["balance"] for row in app.run("actor", "get", "accounts", "--json", "--timeout", "50s").rows}
+
+        text = topology().replace("timeout_s = 30", "timeout_s = 300")
+        app.apply(text)
+        for account, amount in [*expected.items()] * 2:
+            must(ask("accounts", account, "deposit", {"amount": amount}, "opening") == str(amount), "a repeated deposit counts once")
+        must(ask("transfers", "a", "start", {"from": "nobody", "to": "account-0", "amount": 1}, "a") == "insufficient funds", "an overdraft is refused")
+        must(ask("transfers", "b", "start", {"from": "account-0", "to": "nobody", "amount": 1}, "b") == "no such account", "a credit is refused")
+        changes = [
+            lambda: app.command("actor", "rescale", "accounts", "--partitions", 5),
+            lambda: app.apply(text.replace("partitions = 3", "partitions = 5")),
+            lambda: app.command("actor", "rename", "transfers", "payments"),
+        ]
+        for number, (victim, change) in enumerate(zip(app.members, changes, strict=True)):
+            payments = []
+            for i in range(500):
+                source, target = rng.sample(sorted(expected), 2)
+                amount = rng.randint(1, 100)
                 expected[source] -= amount
                 expected[target] += amount
-            app.produce("transfers", [(source, json.dumps({"amount": amount, "to": to})) for source, to, amount in payments])
+                payments.append((f"t-{number}-{i}", {"from": source, "to": target, "amount": amount}))
+            start_twice(payments)
             victim.kill()  # while their transactions are open
             victim.start()
-        updates = len(expected) + 2 * 2_000 * len(app.members)
-        process.wait_until(lambda: len(app.records("balances")) >= updates, 60, "all balances", 0.5)
-        app.await_actor("bank", "all transfers")
-        balances = app.records("balances")
-        must(len(balances) == updates, "each debit and each credit happens once")
-        must({account: int(n) for account, n in balances} == expected, "every balance is exact, so the sum holds")
-        must(app.records("invalid-payments") == [("nobody", "not JSON")], "an invalid payment is a dead letter")
-        must(len(app.records("declined")) == 1, "an overdraft is declined")
+            change()
+            start_twice(payments)
+        name, order = payments[0]
+        must(ask("payments", name, "start", order, name) == "done", "a retry gets the first reply")
+        app.await_actor("payments", "all transfers")
+        process.wait_until(lambda: app.command("actor", "get", "payments") == [], 60, "the end of every transfer", 0.3)
+        must(balances() == expected, "every balance is exact, so the sum holds")
+        must(app.records("invalid-payments") == [], "no message has failed")
 
 
 def typed_records(folder):

@@ -7,9 +7,13 @@
 
 #include <troupe/blocking.hpp>
 
+#include <set>
+
 namespace troupe::command {
 
 namespace {
+
+constexpr std::chrono::seconds report_delay_max{1};
 
 constexpr auto actor_resource = static_cast<std::int8_t>(metadata::resource_kind::actor);
 
@@ -42,6 +46,30 @@ result<void> delete_group_once_empty(admin_client& admin, const std::string& nam
   if (!deleted && deleted.error() != errc::not_found && deleted.error() != errc::group_not_found)
     return deleted;
   return {};
+}
+
+/// Nothing if a node reports on the actor as a whole, because it then says why instances are missing.
+std::optional<std::int32_t> first_unreported(const metadata::actor_definition& actor,
+                                             std::map<std::string, std::int32_t>& partitions,
+                                             const std::vector<worker::node_report>& workers) {
+  std::int64_t count = actor.is_queue() ? actor.instances : 1;
+  if (!actor.is_queue() && actor.placement != metadata::actor_placement::singleton)
+    for (const auto& input : actor.inputs)
+      count = std::max<std::int64_t>(count, partitions[input]);
+  std::set<std::int32_t> reported;
+  for (const auto& host : workers)
+    for (const auto& status : host.instances)
+      if (status.actor == actor.name)
+        reported.insert(status.instance);
+  for (std::int32_t number = 0; number < count && !actor.paused && !reported.contains(worker::no_instance); ++number)
+    if (!reported.contains(number))
+      return number;
+  return std::nullopt;
+}
+
+bool is_stable(admin_client& admin, const metadata::actor_definition& actor) {
+  const auto group = admin.describe_group(actor.is_queue() ? worker::instances_group(actor.name) : actor.name);
+  return group && group->state == "Stable";
 }
 
 } // namespace
@@ -109,6 +137,41 @@ result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, cons
       lags[worker::no_instance] += at.lag;
     }
   return lags;
+}
+
+result<std::vector<std::string>> stateful_readers(admin_client& admin, const std::string& topic) {
+  return list_actors(admin).map([&](const actors_by_name& actors) {
+    std::vector<std::string> names;
+    for (const auto& [name, actor] : actors)
+      if (!actor.is_queue() && actor.placement != metadata::actor_placement::singleton
+          && std::ranges::count(actor.inputs, topic) > 0 && admin.describe_topic(metadata::changelog_topic(name)))
+        names.push_back(name);
+    return names;
+  });
+}
+
+std::vector<std::string> unassigned_instances(admin_client& admin, const actors_by_name& actors,
+                                              const std::vector<worker::node_report>& workers) {
+  std::map<std::string, std::int32_t> partitions;
+  for (const auto& topic : admin.list_topics().value_or(std::vector<admin_client::topic_info>{}))
+    partitions[topic.name] = static_cast<std::int32_t>(topic.partitions.size());
+  auto find = [&](const std::vector<worker::node_report>& reports) {
+    std::set<std::pair<std::string, std::int32_t>> missing;
+    for (const auto& [name, actor] : actors)
+      if (const auto number = first_unreported(actor, partitions, reports); number && is_stable(admin, actor))
+        missing.emplace(name, *number);
+    return missing;
+  };
+  const auto before = find(workers);
+  if (before.empty())
+    return {};
+  client::sleep_for(admin.access(), report_delay_max);
+  std::vector<std::string> problems;
+  for (const auto& one : find(list_workers(admin).value_or(workers)))
+    if (before.contains(one))
+      problems.push_back("actor " + one.first + ": instance " + std::to_string(one.second)
+                         + " runs on no node; `troupe actor restart " + one.first + "` places it again");
+  return problems;
 }
 
 result<void> control_actor(admin_client& admin, const std::string& name, actor_control control) {

@@ -19,6 +19,14 @@ result<metadata::actor_definition> find_actor(admin_client& admin, const std::st
 /// A queue actor's unfinished records, under worker::no_instance.
 result<std::map<std::int32_t, std::int64_t>> queue_lag(admin_client& admin, const std::string& name);
 
+/// The actors that keep state by the partitions of this input.
+result<std::vector<std::string>> stateful_readers(admin_client& admin, const std::string& topic);
+
+/// For each actor whose group is stable while an instance runs on no node, a sentence that says so. It takes a second
+/// if there is one, because reports lag behind a rebalance.
+std::vector<std::string> unassigned_instances(admin_client& admin, const actors_by_name& actors,
+                                              const std::vector<worker::node_report>& workers);
+
 enum class actor_control : std::uint8_t { pause, resume, restart };
 
 result<void> control_actor(admin_client& admin, const std::string& name, actor_control control);

@@ -7,13 +7,6 @@
 
 namespace troupe::command {
 
-namespace {
-
-struct recovery_target {
-  metadata::actor_definition actor; ///< of a job: its name, and the inputs that have commits
-  bool is_placed = true;
-};
-
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name) {
   auto placed = find_actor(admin, name);
   if (!placed && placed.error() == errc::permission_denied)
@@ -32,6 +25,8 @@ result<recovery_target> find_recovery_target(admin_client& admin, const std::str
   return job;
 }
 
+namespace {
+
 result<void> await_no_members(admin_client& admin, const recovery_target& target) {
   const auto& name = target.actor.name;
   auto deadline_ms = client::monotonic_ms(admin.access().system()) + admin.options().timeout_ms;
@@ -46,23 +41,6 @@ result<void> await_no_members(admin_client& admin, const recovery_target& target
                   "group '" + name + "' still has members: stop the processes that run it; `troupe group describe "
                       + name + "` lists them");
   }
-}
-
-/// Resumes the actor whatever the outcome, unless it was paused already.
-result<void> while_stopped(admin_client& admin, const std::string& name, const std::function<result<void>()>& change) {
-  auto target = find_recovery_target(admin, name);
-  if (!target)
-    return fail(std::move(target));
-  auto must_pause = target->is_placed && !target->actor.paused;
-  if (auto paused = must_pause ? control_actor(admin, name, actor_control::pause) : result<void>{}; !paused)
-    return fail(paused.error().code,
-                "nothing was changed: cannot pause actor '" + name + "': " + paused.error().detail);
-  auto changed = await_no_members(admin, *target).and_then(change);
-  if (auto resumed = must_pause ? control_actor(admin, name, actor_control::resume) : result<void>{}; !resumed)
-    return fail(resumed.error().code, (changed ? "" : changed.error().detail + "; ")
-                                          + "the actor stays paused until `troupe actor resume " + name
-                                          + "`: " + resumed.error().detail);
-  return changed;
 }
 
 /// Those that the instances report or, if none does, those that have crashed a process.
@@ -109,18 +87,6 @@ result<worker::record_id> named_record(admin_client& admin, const metadata::acto
   return record;
 }
 
-result<admin_client::new_topic> copy_of_changelog(admin_client& admin, const admin_client::topic_info& changelog) {
-  return admin.describe_configs({.name = changelog.name})
-      .map([&](const std::vector<admin_client::config_entry>& configs) {
-        admin_client::new_topic copy{changelog.name, static_cast<std::int32_t>(changelog.partitions.size()),
-                                     static_cast<std::int16_t>(changelog.partitions.at(0).replicas.size())};
-        for (const auto& one : configs)
-          if (one.source == admin_client::config_source::topic && one.value)
-            copy.configs[one.name] = *one.value;
-        return copy;
-      });
-}
-
 /// A source has its commit on the changelog. Without one, a node that saw the old changelog would report a loss.
 result<void> create_changelog_again(admin_client& admin, const actor_reset& plan, bool is_source) {
   auto created = admin.create_topic(*plan.changelog);
@@ -131,18 +97,51 @@ result<void> create_changelog_again(admin_client& admin, const actor_reset& plan
                    : result<void>{};
 }
 
-/// Inputs that are read again are repartitioned again. The actor creates the topic when it resumes.
+/// Inputs that are read again are repartitioned again. An entity forwards records only if it finds the topic.
 result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, client::offset_map& commits) {
   const auto topic = metadata::repartition_topic(plan.name);
   if (!plan.offsets || plan.offsets->contains(topic)
       || std::erase_if(commits, [&](const auto& one) { return one.first.topic == topic; }) == 0)
     return {};
-  auto deleted = admin.delete_topic(topic);
-  return deleted ? deleted
-                 : fail(deleted.error().code, "cannot delete topic '" + topic + "': " + deleted.error().detail);
+  auto settings =
+      admin.describe_topic(topic).and_then([&](const auto& found) { return settings_of_topic(admin, found); });
+  if (auto deleted = admin.delete_topic(topic); !deleted)
+    return fail(deleted.error().code, "cannot delete topic '" + topic + "': " + deleted.error().detail);
+  if (settings && plan.changelog)
+    settings->partitions = plan.changelog->partitions;
+  (void)settings.and_then(
+      [&](const auto& same) { return admin.create_topic(same); }); // else the actor says what it lacks
+  return {};
 }
 
 } // namespace
+
+result<void> while_stopped(admin_client& admin, const std::string& name, const std::function<result<void>()>& change) {
+  auto target = find_recovery_target(admin, name);
+  if (!target)
+    return fail(std::move(target));
+  auto must_pause = target->is_placed && !target->actor.paused;
+  if (auto paused = must_pause ? control_actor(admin, name, actor_control::pause) : result<void>{}; !paused)
+    return fail(paused.error().code,
+                "nothing was changed: cannot pause actor '" + name + "': " + paused.error().detail);
+  auto changed = await_no_members(admin, *target).and_then(change);
+  if (auto resumed = must_pause ? control_actor(admin, name, actor_control::resume) : result<void>{}; !resumed)
+    return fail(resumed.error().code, (changed ? "" : changed.error().detail + "; ")
+                                          + "the actor stays paused until `troupe actor resume " + name
+                                          + "`: " + resumed.error().detail);
+  return changed;
+}
+
+result<admin_client::new_topic> settings_of_topic(admin_client& admin, const admin_client::topic_info& topic) {
+  return admin.describe_configs({.name = topic.name}).map([&](const std::vector<admin_client::config_entry>& configs) {
+    admin_client::new_topic copy{topic.name, static_cast<std::int32_t>(topic.partitions.size()),
+                                 static_cast<std::int16_t>(topic.partitions.at(0).replicas.size())};
+    for (const auto& one : configs)
+      if (one.source == admin_client::config_source::topic && one.value)
+        copy.configs[one.name] = *one.value;
+    return copy;
+  });
+}
 
 result<std::vector<worker::record_id>> records_to_skip(admin_client& admin, const std::string& name,
                                                        const skip_filter& filter) {
@@ -221,7 +220,7 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
     return fail(std::move(changelog));
   if (!changelog || actor.is_queue())
     return plan;
-  return copy_of_changelog(admin, *changelog).map([&](admin_client::new_topic copy) {
+  return settings_of_topic(admin, *changelog).map([&](admin_client::new_topic copy) {
     if (target->is_placed)
       copy.partitions = instances;
     plan.changelog = std::move(copy);

@@ -7,6 +7,17 @@
 
 namespace troupe::command {
 
+struct recovery_target {
+  metadata::actor_definition actor; ///< of a job: its name, and the inputs that have commits
+  bool is_placed = true;
+};
+
+result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name);
+/// Resumes the actor whatever the outcome, unless it was paused already.
+result<void> while_stopped(admin_client& admin, const std::string& name, const std::function<result<void>()>& change);
+/// What it takes to create the topic again.
+result<admin_client::new_topic> settings_of_topic(admin_client& admin, const admin_client::topic_info& topic);
+
 /// Narrows the records to skip. With an offset it names one, which need not have failed yet.
 struct skip_filter {
   std::optional<std::string> topic{};

@@ -7,7 +7,9 @@
 #include "actors/worker/state_actor.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/wire/error_code.hpp"
+#include "runtime/worker/homes.hpp"
 #include "runtime/worker/replies.hpp"
+#include "runtime/worker/requests.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -51,6 +53,19 @@ bool is_retriable_actor_error(const error& what) {
   return what == errc::not_leader || what == errc::io_error || what == errc::timed_out || what == errc::busy;
 }
 
+/// Empty if the message can be sent.
+std::string refusal_of(const actor_message& message, bool is_queue) {
+  const auto key = std::ranges::find(message.headers, idempotency_header, &header_list::value_type::first);
+  const auto has_key = key != message.headers.end();
+  if (is_queue && message.wants_reply)
+    return "a queue keeps no replies: tell it, or use a reply-to header";
+  if (is_queue && has_key)
+    return "a queue keeps no idempotency keys";
+  if (has_key && key->second.size() > worker::idempotency_key_max_bytes)
+    return "an idempotency key has at most " + std::to_string(worker::idempotency_key_max_bytes) + " bytes";
+  return {};
+}
+
 class actor_caller {
 public:
   static constexpr const char* name = "actor_caller";
@@ -85,8 +100,8 @@ private:
     std::optional<actor_message> message{};
     std::optional<actor_query> query{};
     call_stage stage = call_stage::unsent;
-    std::int32_t instance = 0;
-    std::string obstacle{}; ///< the last one
+    std::vector<std::int32_t> instances{}; ///< that may get the reply
+    std::string obstacle{};                ///< the last one
   };
 
   struct target {
@@ -126,8 +141,9 @@ private:
       return std::nullopt;
     auto& call = found.mapped();
     deadlines_.erase({call.deadline_ms, id});
-    if (auto waiting = awaited_.find({call.actor, call.instance}); waiting != awaited_.end())
-      waiting->second.erase(id);
+    for (const auto instance : call.instances)
+      if (auto waiting = awaited_.find({call.actor, instance}); waiting != awaited_.end())
+        waiting->second.erase(id);
     return std::move(call);
   }
 
@@ -244,11 +260,13 @@ private:
     std::vector<client::new_record> records;
     for (auto id : std::exchange(to.unsent, {})) {
       auto& call = calls_.at(id);
-      if (to.instances == 0 && call.message->wants_reply) {
-        fail_call(id, {errc::invalid_request, "a queue keeps no replies: tell it, or use a reply-to header"});
+      if (auto why = refusal_of(*call.message, to.instances == 0); !why.empty()) {
+        fail_call(id, {errc::invalid_request, std::move(why)});
         continue;
       }
       outgoing_message record{.key = call.message->key, .value = call.message->value};
+      for (const auto& [key, value] : call.message->headers)
+        record.headers.push_back({key, value});
       const auto header = worker::ask_header_value(ask_id(id), actor);
       if (call.message->wants_reply)
         record.headers.push_back({worker::ask_header, header});
@@ -259,10 +277,10 @@ private:
     if (auto ready = start_producer(); !ready)
       return on_error(*ids, ready.error(), false);
     writer_.write(producer_, to.topic, std::move(records),
-                  [this, ids, is_single = to.instances == 1](const auto& delivery, const result<void>& outcome) {
+                  [this, ids, instances = to.instances](const auto& delivery, const result<void>& outcome) {
                     for (auto i = delivery.first_id; i < delivery.first_id + delivery.count; ++i)
                       if (outcome)
-                        on_written((*ids)[i], is_single ? 0 : delivery.partition.value());
+                        on_written((*ids)[i], instances == 1 ? 0 : delivery.partition.value(), instances);
                       else
                         fail_call((*ids)[i], outcome.error(), !delivery.may_be_written);
                   });
@@ -278,13 +296,26 @@ private:
         });
   }
 
-  void on_written(std::uint64_t id, std::int32_t instance) {
+  void on_written(std::uint64_t id, std::int32_t instance, std::int32_t instances) {
     auto found = calls_.find(id);
     if (found == calls_.end() || !found->second.message->wants_reply)
       return succeed(id, {});
     found->second.stage = call_stage::written;
-    found->second.instance = instance;
-    auto [waiting, is_new] = awaited_.try_emplace({found->second.actor, instance});
+    await_at(id, instance);
+    await_at_home(id, instances);
+  }
+
+  void await_at_home(std::uint64_t id, std::int32_t instances) {
+    if (const auto found = calls_.find(id); found != calls_.end() && instances > 0)
+      await_at(id, worker::home_of(found->second.message->key, instances));
+  }
+
+  void await_at(std::uint64_t id, std::int32_t instance) {
+    auto& call = calls_.at(id);
+    if (std::ranges::count(call.instances, instance) > 0)
+      return;
+    call.instances.push_back(instance);
+    auto [waiting, is_new] = awaited_.try_emplace({call.actor, instance});
     waiting->second.insert(id);
     if (is_new) // after the rest of this delivery report
       supervision::run_after(self_, {}, [this, key = waiting->first] { await_replies(key); });
@@ -310,6 +341,8 @@ private:
         return supervision::run_after(self_, actor_read_retry_time, [this, key] { await_replies(key); });
       }
       take_replies(ids, response->rows);
+      for (const auto id : ids) // the actor may have been rescaled
+        await_at_home(id, response->instances);
       if (response->error_message)
         on_error(ids, {errc::busy, printable(*response->error_message)}, true);
       await_replies(key);

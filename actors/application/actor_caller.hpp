@@ -1,11 +1,13 @@
 // The actor behind cluster::ask(), tell(), get() and scan().
 //
 // An ask is written to the actor's input by an idempotent producer, so it is there once, in order. Its reply is then
-// read from the instance, with one request for all asks that wait for the same one.
+// read from the instance, with one request for all asks that wait for the same one. That is the instance of its
+// partition or, if the actor forwards the record, the home of its key, so both are asked.
 #pragma once
 
 #include "runtime/wire/read_actor.hpp"
 
+#include <troupe/actor_calls.hpp>
 #include <troupe/cluster_access.hpp>
 
 namespace troupe::detail {
@@ -18,6 +20,7 @@ struct actor_message {
   bool wants_reply = true;
   std::int64_t timeout_ms = 0;
   std::function<void(result<std::string>)> done;
+  header_list headers{};
 };
 
 /// Retried while the instance starts or moves. A response with an error code becomes an error.

@@ -5,13 +5,16 @@
 #include "actors/application/guarded.hpp"
 #include "actors/application/registry_discovery.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/state_order.hpp"
+#include "runtime/worker/state_read.hpp"
 
 #include <troupe/blocking.hpp>
 #include <troupe/handler.hpp>
 
 #include <mutex>
+#include <set>
 
 namespace troupe {
 
@@ -20,6 +23,7 @@ namespace {
 /// The caller answers by the timeout, unless it is killed.
 constexpr std::chrono::seconds actor_caller_margin{5};
 constexpr std::int64_t input_lifetime_ms = 60'000;
+constexpr std::chrono::milliseconds store_check_timeout{1'000};
 
 static_assert(static_cast<int>(detail::key_kind::integer) == static_cast<int>(worker::key_order::integer)
               && static_cast<int>(detail::key_kind::real) == static_cast<int>(worker::key_order::real));
@@ -100,16 +104,25 @@ result<std::string> actor_calls::input_of(std::string_view actor, const ask_opti
   return located->input_topic;
 }
 
-void actor_calls::send(std::string_view actor, std::string_view key, std::string_view value, bool wants_reply,
-                       const ask_options& options, std::function<void(result<std::string>)> done) const {
-  caf::anon_send(caller_->get(), detail::actor_message{std::string{actor}, std::string{key}, std::string{value},
-                                                       wants_reply, call_timeout_ms(options.timeout), std::move(done)});
+detail::header_list detail::headers_for(const ask_options& options, std::string_view type) {
+  header_list headers{{idempotency_header, options.idempotency_key},
+                      {type_header, options.type.empty() ? std::string{type} : options.type},
+                      {traceparent_header, options.traceparent}};
+  std::erase_if(headers, [](const auto& one) { return one.second.empty(); });
+  return headers;
 }
 
-result<std::string> actor_calls::send_and_wait(std::string_view actor, std::string_view key, std::string_view value,
+void actor_calls::send(std::string_view actor, const encoded_row& row, std::string_view type, bool wants_reply,
+                       const ask_options& options, std::function<void(result<std::string>)> done) const {
+  caf::anon_send(caller_->get(), detail::actor_message{std::string{actor}, row.first, row.second, wants_reply,
+                                                       call_timeout_ms(options.timeout), std::move(done),
+                                                       detail::headers_for(options, type)});
+}
+
+result<std::string> actor_calls::send_and_wait(std::string_view actor, const encoded_row& row, std::string_view type,
                                                bool wants_reply, const ask_options& options) const {
   const client::awaited<result<std::string>> outcome;
-  send(actor, key, value, wants_reply, options, [outcome](auto reply) { outcome.set(std::move(reply)); });
+  send(actor, row, type, wants_reply, options, [outcome](auto reply) { outcome.set(std::move(reply)); });
   return wait_for_caller(*caller_->access, outcome, call_timeout_ms(options.timeout));
 }
 
@@ -117,9 +130,40 @@ result<std::optional<std::string>> actor_calls::get_encoded(std::string_view act
                                                             const read_options& options) const {
   wire::read_actor_request request{
       std::string{actor}, wire::actor_read::get, options.instance, options.store, {bytes::copy_of(key)}};
-  return caller_->query(std::move(request), options.timeout).map([](const auto& found) {
-    return found.rows.empty() ? std::nullopt : std::optional{std::string{found.rows.front().value.view()}};
-  });
+  auto found = caller_->query(std::move(request), options.timeout);
+  if (!found)
+    return fail(std::move(found));
+  if (!found->rows.empty())
+    return std::string{found->rows.front().value.view()};
+  const auto is_known = std::ranges::count(found->stores, options.store) > 0;
+  return (is_known ? result<void>{} : check_store(actor, options)).map([] { return std::optional<std::string>{}; });
+}
+
+result<std::vector<std::string>> actor_calls::stores(std::string_view actor, const read_options& options) const {
+  auto located = caller_->query({.actor = std::string{actor}}, options.timeout);
+  if (!located)
+    return fail(std::move(located));
+  const auto store = options.store.empty() ? std::string{worker::default_store} : options.store;
+  std::set<std::string> names;
+  for (std::int32_t instance = 0; instance < located->instances; ++instance) {
+    auto found =
+        caller_->query({std::string{actor}, wire::actor_read::get, instance, store, {bytes{}}}, options.timeout);
+    if (!found)
+      return fail(std::move(found));
+    names.insert(found->stores.begin(), found->stores.end());
+  }
+  return std::vector(names.begin(), names.end());
+}
+
+/// An instance that does not answer may have the store, so that is no error.
+result<void> actor_calls::check_store(std::string_view actor, const read_options& options) const {
+  if (options.store.empty() || options.store == worker::default_store)
+    return {};
+  const auto names = stores(actor, {.store = options.store, .timeout = std::min(options.timeout, store_check_timeout)});
+  if (!names || names->empty() || std::ranges::count(*names, options.store) > 0)
+    return {};
+  return fail(errc::not_found, "actor '" + printable(actor) + "' has no store '" + printable(options.store)
+                                   + "'; it has " + printable(strings::join(*names, ", ")));
 }
 
 result<actor_calls::encoded_rows> actor_calls::scan_encoded(std::string_view actor, detail::key_kind kind,
@@ -151,12 +195,13 @@ result<actor_calls::encoded_rows> actor_calls::scan_encoded(std::string_view act
                        [order](const auto& a, const auto& b) { return is_before(order, a.first, b.first); });
     rows.resize(std::min(rows.size(), options.limit));
   }
-  return rows;
+  return (rows.empty() ? check_store(actor, options) : result<void>{}).map([&] { return std::move(rows); });
 }
 
 caf::actor actor_calls::entity(std::string_view actor, std::string_view key, const ask_options& options) const {
-  return detail::spawn_entity_handle(caller_->access->system(), {caller_->get(), std::string{actor}, std::string{key},
-                                                                 call_timeout_ms(options.timeout)});
+  return detail::spawn_entity_handle(caller_->access->system(),
+                                     {caller_->get(), std::string{actor}, std::string{key},
+                                      call_timeout_ms(options.timeout), detail::headers_for(options, {})});
 }
 
 } // namespace troupe

@@ -30,7 +30,7 @@ public:
     return {
         [this](std::string& value) {
           self_->send(settings_.caller, actor_message{settings_.actor, settings_.key, std::move(value), true,
-                                                      settings_.timeout_ms, promise()});
+                                                      settings_.timeout_ms, promise(), settings_.headers});
         },
         [this](caf::get_atom) {
           auto done = [answer = promise()](const result<wire::read_actor_response>& response) {

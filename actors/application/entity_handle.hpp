@@ -10,6 +10,7 @@ struct entity_settings {
   std::string actor;
   std::string key;
   std::int64_t timeout_ms = 0;
+  header_list headers{};
 };
 
 caf::actor spawn_entity_handle(caf::actor_system& system, entity_settings settings);

@@ -36,7 +36,7 @@ config::topology read_topology(const test_cluster_options& options) {
     throw std::runtime_error{read.error().front().message()};
   auto types = options.actors;
   add_builtin_actors(types, read->nodes.front());
-  for (const auto& [actor, places] : read->actors)
+  for (const auto& [actor, places, former_name] : read->actors)
     if (!types.types().contains(actor.type))
       throw std::runtime_error{config::mistake{places.of("type"), "unknown actor type '" + actor.type + "'",
                                                "add it to test_cluster_options::actors"}

@@ -6,6 +6,9 @@
 
 namespace troupe::worker {
 
+/// Until this version, an OffsetFetch names one group and its response has one error code.
+constexpr wire::api_version one_group_fetch_version = 7;
+
 /// Calls `done(result<Response>)` in `self`, unless that has terminated.
 template <class Response, class Request, class Done>
 void request_in(caf::scheduled_actor* self, const cluster_access& cluster, client::destination to, Request request,

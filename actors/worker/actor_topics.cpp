@@ -24,8 +24,8 @@ std::string refusal_in(const Results& results, wire::error_code raced) {
 
 std::optional<changelog_shape> missing_repartition(const placed_settings& actor, const metadata::metadata_image& image,
                                                    changelog_shape shape) {
-  const auto* topic = actor.repartitions() ? image.find_topic(actor.definition.inputs.back()) : nullptr;
-  if (!actor.repartitions() || (topic && std::ssize(topic->partitions) >= shape.partitions))
+  const auto* topic = actor.has_repartition_topic() ? image.find_topic(actor.definition.inputs.back()) : nullptr;
+  if (!actor.has_repartition_topic() || (topic && std::ssize(topic->partitions) >= shape.partitions))
     return std::nullopt;
   shape.exists = topic != nullptr;
   shape.is_repartition = true;
@@ -33,6 +33,23 @@ std::optional<changelog_shape> missing_repartition(const placed_settings& actor,
 }
 
 } // namespace
+
+std::map<std::string, std::string> repartition_configs() {
+  return {{"cleanup.policy", "delete"},
+          {"segment.bytes", std::to_string(changelog_segment_bytes)},
+          {"retention.ms", "-1"},
+          {"retention.bytes", "-1"},
+          {"message.timestamp.type", "CreateTime"}};
+}
+
+std::int32_t partition_count(const metadata::metadata_image& image, const std::string& topic) {
+  const auto* found = image.find_topic(topic);
+  return found != nullptr ? static_cast<std::int32_t>(found->partitions.size()) : 0;
+}
+
+bool should_start_forwarding(const placed_settings& actor, const changelog_shape& changelog) {
+  return actor.is_keyed() && !actor.has_repartition_topic() && !changelog.exists && changelog.partitions > 1;
+}
 
 result<std::optional<changelog_shape>> missing_changelog(const placed_settings& actor,
                                                          const metadata::metadata_image& image) {
@@ -43,7 +60,7 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
   std::vector<std::string> dead_letters(!definition.dead_letter_topic.empty(), definition.dead_letter_topic);
   for (const auto* names : {&definition.inputs, &definition.tables, &definition.outputs, &std::as_const(dead_letters)})
     for (const auto& name : *names) {
-      if (actor.repartitions() && &name == &definition.inputs.back())
+      if (actor.has_repartition_topic() && &name == &definition.inputs.back())
         continue;
       const auto* topic = image.find_topic(name);
       if (!topic || topic->partitions.empty())
@@ -57,6 +74,12 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
     }
   const auto* changelog = image.find_topic(metadata::changelog_topic(definition.name));
   auto partitions = changelog ? static_cast<std::int32_t>(changelog->partitions.size()) : 0;
+  // A rescale gives the repartition topic its partitions last, so an interrupted one shows here too.
+  const auto homes = partition_count(image, metadata::repartition_topic(definition.name));
+  if (actor.is_keyed() && partitions > 0 && (partitions < shape.partitions || (homes > 0 && homes < partitions)))
+    return fail(errc::invalid_partitions, "its keys are not yet divided among "
+                                              + std::to_string(std::max(partitions, shape.partitions))
+                                              + " instances: run `troupe actor rescale " + definition.name + "`");
   if (!actor.has_changelog() || partitions == shape.partitions)
     return missing_repartition(actor, image, shape);
   if (partitions > shape.partitions)
@@ -71,7 +94,8 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
 
 void create_changelog(caf::event_based_actor* self, const placed_settings& actor, const changelog_shape& shape,
                       std::function<void(const std::string&)> done) {
-  auto topic = shape.is_repartition ? actor.definition.inputs.back() : metadata::changelog_topic(actor.definition.name);
+  const auto& name = actor.definition.name;
+  auto topic = shape.is_repartition ? metadata::repartition_topic(name) : metadata::changelog_topic(name);
   auto report = [topic, done = std::move(done)](const std::string& why) {
     done(why.empty() ? why : "cannot create the partitions of topic '" + topic + "': " + why);
   };
@@ -88,11 +112,10 @@ void create_changelog(caf::event_based_actor* self, const placed_settings& actor
                                       changelog_request_timeout_ms};
   request.topics.front().configs = {{"cleanup.policy", "compact"},
                                     {"segment.bytes", std::to_string(changelog_segment_bytes)}};
-  if (shape.is_repartition) { // its records keep their timestamps, and the instances delete what they have handled
-    request.topics.front().configs.front().value = "delete";
-    request.topics.front().configs.push_back({"retention.ms", "-1"});
-    request.topics.front().configs.push_back({"retention.bytes", "-1"});
-    request.topics.front().configs.push_back({"message.timestamp.type", "CreateTime"});
+  if (shape.is_repartition) {
+    request.topics.front().configs.clear();
+    for (const auto& [key, value] : repartition_configs())
+      request.topics.front().configs.push_back({key, value});
   }
   request_in<wire::create_topics_response>(self, *actor.cluster, to, request, {}, [report](auto response) {
     report(response ? refusal_in(response->topics, wire::error_code::topic_already_exists)

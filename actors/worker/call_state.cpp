@@ -41,9 +41,27 @@ const clock_port& call_state::clock() const {
   return settings.clock ? *settings.clock : real_time;
 }
 
+std::string call_state::record_name() const {
+  return (has_come_back ? settings.definition.inputs.back() : std::string{record->topic()}) + "-"
+         + std::to_string(record->partition()) + " offset " + std::to_string(record->offset());
+}
+
+void call_state::warn_once(std::string text) {
+  if (!std::exchange(has_warned, true))
+    warning = std::move(text);
+}
+
+bool call_state::trails_shared_watermark() {
+  return shares_watermark && times.watermark().value_or(INT64_MAX) < progress.shared_watermark_ms.load();
+}
+
 void call_state::end_call() {
   record = nullptr;
   record_time_ms.reset();
+  key.reset();
+  idempotent_key.clear();
+  deferred.clear();
+  awaited_until_ms = 0;
   reply.clear();
   has_replied = false;
   is_migrating = false;

@@ -75,15 +75,22 @@ struct call_settings {
   shared_tables tables{};
   bool repartitions = false; ///< through the last of definition.inputs
   troupe::detail::schema_access schemas{};
+  bool forwards = false; ///< the records of foreign keys, through the same topic
+  bool is_entity = false;
+  std::int32_t homes = 0; ///< the instances among which the keys are divided; 0: keys have no home
+  std::int64_t idempotency_ms = 0;
+
+  bool has_repartition_topic() const noexcept { return repartitions || forwards; }
 };
 
 struct call_progress {
   std::atomic<std::uint64_t> calls{0};
   std::atomic<std::int64_t> record_offset{0};
-  std::atomic<std::uint64_t> timer{0};   ///< the due_row::id() of the current call, or 0
-  std::atomic<bool> is_ask{false};       ///< the caller waits for a reply to the current record
-  std::atomic<bool> should_yield{false}; ///< ends the step after the current call
-  std::atomic<int> thread{0};            ///< the kernel's id of the handler's own thread
+  std::atomic<std::uint64_t> timer{0};              ///< the due_row::id() of the current call, or 0
+  std::atomic<bool> is_ask{false};                  ///< the caller waits for a reply to the current record
+  std::atomic<bool> should_yield{false};            ///< ends the step after the current call
+  std::atomic<int> thread{0};                       ///< the kernel's id of the handler's own thread
+  std::atomic<std::int64_t> shared_watermark_ms{0}; ///< set by the instance
 };
 
 class call_state {
@@ -98,6 +105,13 @@ public:
   /// One of these ends each call.
   void accept();
   void roll_back();
+
+  /// "orders-3 offset 17"
+  std::string record_name() const;
+  /// For the log and the status. Only the first one of an instance's run counts.
+  void warn_once(std::string text);
+  /// Whether the watermark is behind progress.shared_watermark_ms, and has to follow it.
+  bool trails_shared_watermark();
 
   struct typed_store {
     std::string name;
@@ -119,12 +133,22 @@ public:
   bool is_migrating = false;
   // Set while a record is handled.
   const message* record = nullptr;
+  bool has_come_back = false; ///< it is of the repartition topic
   std::optional<std::int64_t> record_time_ms;
+  std::optional<std::string_view> key; ///< also of a timer or window
+  std::string idempotent_key;          ///< in the table of requests; empty: none
+  std::string deferred;                ///< likewise, after reply_later()
+  std::int64_t awaited_until_ms = 0;
   std::string reply;
   bool has_replied = false;
   bool has_new_replies = false;   ///< since the last step
   std::uint64_t late_records = 0; ///< of accepted calls
   std::uint64_t tentative_late_records = 0;
+  bool shares_watermark = false;  ///< then records do not move it
+  std::int64_t input_time_ms = 0; ///< the latest that was read from an input other than the repartition topic
+  std::string warning;            ///< since the last step
+  bool has_warned = false;
+  bool has_told = false;
   // Which members the handler has.
   bool takes_timers = false;
   bool takes_windows = false;

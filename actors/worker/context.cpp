@@ -1,11 +1,14 @@
 // The out-of-line parts of the headers that handlers use.
 #include "actors/worker/call_state.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/replies.hpp"
 #include "runtime/worker/state_read.hpp"
 
 #include <troupe/application.hpp>
+
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
 
@@ -14,7 +17,9 @@ namespace troupe {
 namespace {
 
 constexpr std::size_t quoted_data_max_bytes = 40;
-constexpr std::string_view reply_to_header = "reply-to";
+/// The teller's first input, a space and its key.
+constexpr std::string_view sender_header = "troupe.sender";
+constexpr std::string_view tracestate_header = "tracestate";
 
 /// Only in a catch block.
 std::string caught_text() {
@@ -50,6 +55,23 @@ void require_output(worker::call_state& state, std::string_view topic) {
     worker::throw_instance_fault<std::invalid_argument>(state.stores, "topic '" + std::string{topic}
                                                                           + "' is not among the actor's outputs");
   }
+}
+
+/// A record that has a trace of its own keeps it.
+void pass_trace(const message& cause, client::new_record& effect) {
+  auto is_set = [&](std::string_view name) {
+    return std::ranges::count(effect.headers, name, &client::new_header::key) > 0;
+  };
+  if (!cause.header(traceparent_header) || is_set(traceparent_header))
+    return;
+  for (const auto name : {traceparent_header, tracestate_header})
+    if (const auto value = cause.header(name); value && !is_set(name))
+      effect.headers.push_back({std::string{name}, bytes::copy_of(*value)});
+}
+
+void write_log(const worker::call_state& state, spdlog::level::level_enum level, std::string_view text) {
+  spdlog::log(level, "actor {}: instance {}{}: {}", state.settings.definition.name, state.settings.instance,
+              state.record != nullptr ? " at " + state.record_name() : "", printable(text));
 }
 
 void set_verdict(worker::call_state& state, client::acknowledge_type type) {
@@ -201,6 +223,8 @@ detail::record_site context::site(std::string_view topic, bool is_key) const {
 void context::send(std::string_view topic, const outgoing_message& what) {
   require_output(*state_, topic);
   auto record = worker::to_record(what);
+  if (state_->record != nullptr)
+    pass_trace(*state_->record, record);
   if (what.timestamp < 0 && state_->record_time_ms >= 0
       && state_->settings.definition.timestamps == metadata::actor_timestamps::input)
     record.timestamp = timestamp_ms{*state_->record_time_ms};
@@ -219,34 +243,48 @@ std::string context::input_of(std::string_view actor) const {
   return *topic;
 }
 
-bool detail::awaits_reply(const context& in) {
-  const auto& state = *in.state_;
-  if (state.record == nullptr || state.has_replied)
-    return false;
-  const auto topic = state.record->header(reply_to_header);
-  return state.progress.is_ask || (topic && std::ranges::count(in.outputs(), *topic) > 0);
+std::pair<std::string_view, std::string_view> context::sender() const {
+  const auto address = input().header(sender_header).value_or("");
+  const auto space = address.find(' ');
+  if (space == std::string_view::npos)
+    throw std::invalid_argument{"tell_sender(): no actor has told this record"};
+  const auto topic = address.substr(0, space);
+  if (std::ranges::count(outputs(), topic) == 0) // any client can write the header
+    throw std::invalid_argument{"tell_sender(): topic '" + printable(topic) + "' is not among the actor's outputs"};
+  return {topic, address.substr(space + 1)};
 }
 
-void context::reply_encoded(std::string_view value) {
-  state_->has_replied = true;
-  if (value.size() > worker::reply_max_bytes)
-    throw std::length_error{"a reply of " + std::to_string(value.size()) + " bytes exceeds the limit of "
-                            + std::to_string(worker::reply_max_bytes)};
-  if (state_->progress.is_ask && state_->record) {
-    state_->reply = value;
-    return;
-  }
-  auto topic = state_->record ? state_->record->header(reply_to_header) : std::nullopt;
-  if (!topic)
-    return;
-  // The sender chooses the topic, so it must not reach one for which only the actor has the permission.
-  if (std::ranges::find(outputs(), *topic) == outputs().end())
-    throw std::invalid_argument{"the reply-to topic '" + printable(*topic) + "' is not among the actor's outputs"};
-  auto answer = state_->record->forwarded();
-  answer.value = value;
-  answer.timestamp = no_timestamp.value();
-  std::erase_if(answer.headers, [](const auto& header) { return header.key == reply_to_header; });
-  send(*topic, answer);
+void context::tell_encoded(std::string_view topic, std::string_view key, std::string_view value,
+                           std::string_view type) {
+  const auto& inputs = state_->settings.definition.inputs;
+  const auto address = state_->key && !inputs.empty() ? (inputs.front() + ' ').append(*state_->key) : "";
+  const auto awaited = state_->awaited_until_ms > 0 ? std::to_string(state_->awaited_until_ms) : "";
+  outgoing_message told{key, value, {{type_header, type}, {sender_header, address}, {worker::awaited_header, awaited}}};
+  std::erase_if(told.headers, [](const auto& header) { return header.value->empty(); });
+  send(topic, told);
+  if (!is_exactly_once() && !std::exchange(state_->has_told, true))
+    warn("its tells can repeat after a failure: set guarantee = \"exactly-once\"");
+}
+
+std::string_view context::key() const {
+  if (!state_->key)
+    throw std::logic_error{"the current call has no key"};
+  return *state_->key;
+}
+
+const message& context::input() const {
+  if (state_->record == nullptr)
+    throw std::logic_error{"the current call has no record"};
+  return *state_->record;
+}
+
+void context::log(std::string_view text) const { write_log(*state_, spdlog::level::info, text); }
+void context::warn(std::string_view text) const { write_log(*state_, spdlog::level::warn, text); }
+
+void detail::reject_message_type(const message& input, std::initializer_list<std::string_view> known) {
+  const auto type = input.header(type_header);
+  const auto hint = "the actor takes " + strings::join(known, ", ");
+  throw decode_error{"a type of message", type.value_or(""), type ? hint : "the record names none, and " + hint};
 }
 
 void context::commit(const message& handled) {

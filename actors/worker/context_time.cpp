@@ -1,8 +1,9 @@
-// The out-of-line parts of stored timers and windows.
+// The out-of-line parts of stored timers, windows and joins.
 #include "actors/worker/call_state.hpp"
+#include "runtime/worker/join_table.hpp"
 #include "runtime/worker/window_table.hpp"
 
-#include <troupe/windows.hpp>
+#include <troupe/join.hpp>
 
 namespace troupe {
 
@@ -25,11 +26,17 @@ void check_record_time(std::int64_t time_ms, std::int64_t wall_ms) {
                             + "): times are milliseconds since 1970"};
 }
 
+void note_late(worker::call_state& state, context& in, const message& input, const window_options& options) {
+  ++state.tentative_late_records;
+  if (!options.late.empty())
+    in.send(options.late, input.forwarded());
+}
+
 } // namespace
 
 // --- stored timers ---
 
-void context::schedule_encoded(std::string_view key, const timer_time& when) {
+void context::schedule_encoded(std::string_view key, const timer_time& when, std::string_view name) {
   require_stores();
   if (!state_->takes_timers)
     detail::reject_use(*this, "schedule() needs a handler with expired(const troupe::timer&, troupe::context&)");
@@ -44,7 +51,14 @@ void context::schedule_encoded(std::string_view key, const timer_time& when) {
     domain = worker::time_domain::event;
     due_ms = std::get<event_time>(when).ms;
   }
-  worker::require_stored(state_->stores, state_->times.schedule(key, domain, due_ms));
+  worker::require_stored(state_->stores, state_->times.schedule(key, domain, due_ms, name));
+}
+
+void context::schedule_named(std::string_view name, const timer_time& when) { schedule_encoded(key(), when, name); }
+
+void context::unschedule_named(std::string_view name) {
+  require_stores();
+  state_->times.unschedule(key(), name);
 }
 
 void context::unschedule_encoded(std::string_view key) {
@@ -61,7 +75,8 @@ std::int64_t context::watermark() {
   if (auto known = state_->times.watermark())
     return *known;
   require_stores();
-  worker::require_stored(state_->stores, state_->times.start_watermark(state_->record_time_ms, now()));
+  const auto first_ms = state_->shares_watermark ? std::nullopt : state_->record_time_ms;
+  worker::require_stored(state_->stores, state_->times.start_watermark(first_ms, now()));
   return *state_->times.watermark();
 }
 
@@ -93,12 +108,9 @@ bool detail::byte_windows::add(std::string_view key, const message& input, conte
   auto added = worker::window_table{table, {size_ms_, advance_ms_, options_.grace.count()}}.add(
       key, time_ms, watermark_ms, [&](const auto& values) { return aggregate(from, values); });
   worker::require_stored(state.stores, added);
-  if (*added)
-    return true;
-  ++state.tentative_late_records;
-  if (!options_.late.empty())
-    in.send(options_.late, input.forwarded());
-  return false;
+  if (!*added)
+    note_late(state, in, input, options_);
+  return *added;
 }
 
 void detail::byte_windows::visit_open(std::string_view key, context& in,
@@ -110,6 +122,35 @@ void detail::byte_windows::visit_open(std::string_view key, context& in,
     values.emplace_back(one.value);
   for (std::size_t i = 0; i < open.size(); ++i)
     visit({byte_store{table}, {name_, key, open[i].start_ms, open[i].end_ms, values[i]}});
+}
+
+// --- joins ---
+
+detail::byte_join::byte_join(std::string name, std::chrono::milliseconds window, window_options options)
+    : name_(std::move(name)), window_ms_(checked_span_ms(name_, "window", window, 0)), options_(std::move(options)) {
+  checked_span_ms(name_, "grace period", options_.grace, 0);
+  checked_span_ms(name_, "idle time", options_.idle, 0);
+}
+
+bool detail::byte_join::add(bool is_left, std::string_view value, const message& input, context& in,
+                            const visitor& visit) const {
+  auto& state = *in.state_;
+  auto& table = in.store_table(std::string{worker::join_table_prefix} + name_);
+  if (!input.has_key())
+    throw decode_error{"a record of a join", input.value(), "it has no key"};
+  const auto time_ms = state.record_time_ms.value_or(input.timestamp());
+  check_record_time(time_ms, state.wall_ms());
+  if (time_ms + options_.grace.count() < in.watermark()) {
+    note_late(state, in, input, options_);
+    return false;
+  }
+  worker::require_stored(state.stores, state.times.set_idle(name_, options_.idle.count()));
+  const auto partners =
+      worker::add_to_join(table, {input.key(), value, time_ms, is_left}, window_ms_, options_.grace.count());
+  worker::require_stored(state.stores, partners);
+  for (const auto& partner : *partners)
+    visit(byte_store{table}, partner);
+  return true;
 }
 
 } // namespace troupe

@@ -6,6 +6,7 @@
 #include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/stored_calls.hpp"
+#include "runtime/worker/replayed_letter.hpp"
 #include "runtime/worker/state_version.hpp"
 
 #include <troupe/actor_handler.hpp>
@@ -97,11 +98,13 @@ private:
   }
 
   prepare_pool::callee as_callee() const {
-    return {handler_, [processor = settings_.processor, state = settings_.state](const message& input,
-                                                                                 const crash_report& report) {
-              const client::named_partition from{std::string{input.topic()}, partition_id{input.partition()}};
-              announce_crash(processor, {state.get(), from, input.offset(), report, true});
-            }};
+    return {
+        handler_,
+        [processor = settings_.processor, state = settings_.state](const message& input, const crash_report& report) {
+          const client::named_partition from{std::string{input.topic()}, partition_id{input.partition()}};
+          announce_crash(processor, {state.get(), from, input.offset(), report, true});
+        },
+        [state = settings_.state](const message& input) { return as_handled(state->settings, input); }};
   }
 
   void run_step() {
@@ -267,7 +270,9 @@ private:
       state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
       if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
         return send_dead_letter(input, dead->second);
-      if (!(state_.settings.repartitions ? take_repartitioned(input) : take(input)))
+      if (is_replayed_for_another(input, context_.name()))
+        record_handled();
+      else if (!route(input))
         return;
     }
   }
@@ -279,22 +284,48 @@ private:
       accept_call();
       return !should_yield();
     }
-    stored_.begin_record(input, time_ms);
     state_.outputs.set_origin(offset{input.offset()});
-    if (actor_) {
+    const auto kind = stored_.begin_record(input, time_ms);
+    if (kind == request_kind::conflicting) {
+      send_dead_letter(step_.cursor->current(), {1, conflict_error(input)});
+      return false;
+    }
+    if (kind == request_kind::fresh && actor_) {
       ask_actor(input);
       return false;
     }
-    handle(input);
+    if (kind == request_kind::fresh)
+      handle(input);
     record_handled();
     return true;
   }
 
-  bool take_repartitioned(const message& input) {
-    if (!must_repartition(state_.settings, input))
-      return take(as_input(state_.settings, input));
+  /// As take(), unless the record belongs to another instance.
+  bool route(const message& input) {
+    const auto& settings = state_.settings;
+    const auto is_astray = input.has_key() && is_foreign(settings, input.key());
+    if (!settings.has_repartition_topic()) {
+      if (is_astray)
+        state_.warn_once("a producer has put a key into another partition than Kafka's Java client would, so asks and "
+                         "reads miss its state: run `troupe actor rescale "
+                         + context_.name() + "`");
+      return take(input);
+    }
+    state_.has_come_back = is_repartitioned(settings, input);
+    const auto needs_key = must_repartition(settings, input);
+    const auto due_ms = state_.has_come_back ? forwarded_timer(settings, input) : std::nullopt;
+    if (needs_key || is_astray || (state_.has_come_back && !due_ms))
+      share_watermark(state_);
+    if (!needs_key && !is_astray && !due_ms)
+      return state_.has_come_back ? take(as_input(settings, input)) : take(input);
     state_.outputs.set_origin(offset{input.offset()});
-    repartition(state_, input, handler_->key_of(input));
+    if (due_ms) {
+      stored_.expire();
+      stored_.call_expired({input.key()}, *due_ms);
+    } else {
+      stored_.observe_forwarded(input);
+      repartition(state_, input, needs_key ? handler_->key_of(input) : std::string{input.key()});
+    }
     record_handled();
     ++step_.repartitioned;
     return true;
@@ -303,7 +334,7 @@ private:
   void handle(const message& input) {
     if (settings_.type.traits().concurrency == 0)
       return handler_->handle(input, context_);
-    auto prepared = settings_.prepared ? settings_.prepared->take(input) : handler_->prepare(input);
+    auto prepared = settings_.prepared ? settings_.prepared->take(step_.cursor->current()) : handler_->prepare(input);
     handler_->handle_prepared(input, prepared.get(), context_);
   }
 
@@ -331,7 +362,7 @@ private:
         {"troupe.group", definition.name},
         {"troupe.attempts", std::to_string(failure.attempts)},
         {"troupe.error", failure.error}};
-    auto letter = input.forwarded();
+    auto letter = whole_copy(input);
     letter.timestamp = no_timestamp.value();
     for (const auto& [key, value] : origin)
       letter.headers.push_back({key, value});

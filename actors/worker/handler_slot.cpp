@@ -81,7 +81,9 @@ handler_slot::due_timers handler_slot::check_timers() {
       wake_ms = std::min(*at_ms, wake_ms.value_or(INT64_MAX));
     return at_ms && *at_ms <= now_ms;
   };
-  const due_timers due{is_due(memory_ms) || is_due(wall_ms) || times.has_due_event(), is_due(idle_ms)};
+  const due_timers due{is_due(memory_ms) || is_due(wall_ms) || times.has_due_event()
+                           || state_->trails_shared_watermark(),
+                       is_due(idle_ms)};
   if (wake_ms)
     timer_.set(wake_ms);
   return due;
@@ -121,20 +123,34 @@ bool handler_slot::step_returned(handler_step& step) {
   step.stored_timers = state_->times.pending_count();
   step.late_records = std::exchange(state_->late_records, 0);
   step.watermark_ms = state_->times.watermark();
+  step.warning = std::exchange(state_->warning, {});
+  show_slow_call(0);
   step.last_timer_ms = state_->timers.last_due_ms();
   return true;
 }
 
 void handler_slot::watch(std::uint64_t progress, int checks) {
   auto interval_ms = (settings_.calls.definition.handler_timeout_ms - 1) / checks_per_handler_timeout + 1;
-  supervision::run_after(self_, std::chrono::milliseconds{interval_ms}, [this, progress, checks] {
+  supervision::run_after(self_, std::chrono::milliseconds{interval_ms}, [this, progress, checks, interval_ms] {
     auto now = steps_ + state_->progress.calls;
     auto stalled = now == progress ? checks + 1 : 0;
     is_watched_ = is_busy_ && stalled < checks_per_handler_timeout;
+    show_slow_call(is_watched_ ? stalled * interval_ms : 0);
     if (is_watched_)
       watch(now, stalled);
     else if (is_busy_)
       time_out();
+  });
+}
+
+void handler_slot::show_slow_call(std::int64_t running_ms) {
+  if (!std::exchange(shows_slow_call_, running_ms > 0) && running_ms == 0)
+    return;
+  const auto subject = input_ && state_->progress.timer == 0
+                           ? input_->to_string() + " offset " + std::to_string(state_->progress.record_offset)
+                           : "a call outside a record";
+  settings_.history->status->update([&](instance_status& status) {
+    status.slow_call = running_ms == 0 ? "" : subject + ", for at least " + std::to_string(running_ms) + " ms";
   });
 }
 
@@ -156,6 +172,7 @@ void handler_slot::time_out() {
 
 void handler_slot::drop(const effect::drop_handler& how) {
   is_busy_ = false;
+  show_slow_call(0);
   auto host = std::exchange(host_, {});
   if (!how.is_replaced)
     children_.remove(id_);

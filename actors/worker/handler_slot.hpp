@@ -60,6 +60,8 @@ private:
   void create_state();
   void release_state();
   void watch(std::uint64_t progress, int checks);
+  /// 0: there is none.
+  void show_slow_call(std::int64_t running_ms);
   void time_out();
   void on_timer();
 
@@ -76,6 +78,7 @@ private:
   std::uint64_t steps_ = 0;
   bool is_busy_ = false;
   bool is_watched_ = false;
+  bool shows_slow_call_ = false;
 };
 
 } // namespace troupe::worker

@@ -6,7 +6,9 @@
 #include "actors/worker/registry_link.hpp"
 #include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "actors/worker/watermark_poll.hpp"
 #include "runtime/worker/changelog_mark.hpp"
+#include "runtime/worker/homes.hpp"
 #include "runtime/worker/state_version.hpp"
 
 #include <troupe/transactional_producer.hpp>
@@ -25,6 +27,7 @@ constexpr std::chrono::milliseconds commit_retry_time{20};
 /// An idle instance notes this often that its local state is complete.
 constexpr std::chrono::minutes local_state_interval{1};
 constexpr std::chrono::seconds purge_interval{30};
+constexpr std::size_t waiting_watermarks_max = 1'000;
 
 processor_settings instance_processor_settings(const instance_settings& instance) {
   processor_settings settings{.handler = handler_settings_of(instance), .stream = {.is_job = !instance.actor->node}};
@@ -32,9 +35,11 @@ processor_settings instance_processor_settings(const instance_settings& instance
     for (const auto& input : instance.partitions)
       if (input.topic == topic)
         settings.stream.merged_inputs.push_back(input);
-  // A singleton's partitions of one topic are merged only for the watermark's sake.
+  // A singleton's partitions of one topic are merged only for the watermark's sake. One input does not wait for
+  // forwarded records.
   if (auto& all = settings.stream.merged_inputs;
-      all.size() < 2 || (all.front().topic == all.back().topic && !instance.actor->type.traits().keeps_time))
+      all.size() < (instance.actor->forwards ? 3U : 2U)
+      || (all.front().topic == all.back().topic && !instance.actor->type.traits().keeps_time))
     all.clear();
   return settings;
 }
@@ -70,6 +75,7 @@ public:
         [this](const handler_crashed& crash) { processor_.on_crash(crash); },
         [this](const identity_changed& change) { settings_.identity = change.identity; },
         [this](state_read& asked) { on_read(std::move(asked.read)); },
+        [this](const watermark_found& found) { on_watermark(found); },
         [this](finish_work) { processor_.finish(); },
     };
   }
@@ -96,7 +102,7 @@ private:
       return fetch_commit();
     const auto& definition = actor_.definition;
     auto timeout_ms = transaction_margin_ms;
-    if (actor_.is_exactly_once()) // the transaction is open while the handler runs
+    if (actor_.is_exactly_once() || actor_.forwards) // the transaction is open while the handler runs
       timeout_ms += definition.handler_timeout_ms + definition.commit_interval_ms;
     auto producer = client::spawn_transactional_producer(
         self_->system(), *actor_.cluster, processor_producer_options(),
@@ -128,6 +134,7 @@ private:
       auto [position, is_new] = offsets_.try_emplace(one, client::group_offset{offset{0}});
       if (is_new || parse_crash_mark(position->second.metadata).unread)
         unread_.insert(one);
+      input_time_ms_ = std::max(input_time_ms_, parse_crash_mark(position->second.metadata).time);
       if (is_first)
         processor_.crashes().load(one, position->second);
     }
@@ -171,7 +178,8 @@ private:
   }
 
   supervision::child_id read(std::vector<client::assignment> assignments) {
-    const auto is_merged = actor_.definition.inputs.size() > 1 || actor_.type.traits().keeps_time;
+    const auto is_merged =
+        actor_.definition.inputs.size() > (actor_.forwards ? 2U : 1U) || actor_.type.traits().keeps_time;
     auto consumer = spawn_reader(self_, *actor_.cluster, std::move(assignments), is_merged);
     if (!consumer) {
       quit(consumer.error().message());
@@ -205,6 +213,10 @@ private:
       settings_.history->note_failure(version.error().detail, std::nullopt);
       return quit(version.error().detail);
     }
+    if (auto homes = stored_homes(processor_.stores());
+        homes && settings_.homes > 0 && (*homes != settings_.homes || (*homes > 1 && !actor_.has_repartition_topic())))
+      return quit("its keys are divided among " + std::to_string(*homes) + " instances, which its topics do not show; "
+                  + "if that lasts, run `troupe actor rescale " + actor_.definition.name + "`");
     if (!actor_.definition.inputs.empty()
         && (is_state_ahead_ || (!has_commit_ && processor_.stores().size_bytes() > 0))) {
       auto text = std::string{has_commit_ ? "its state is newer than its committed offsets"
@@ -265,6 +277,8 @@ private:
   bool is_changelog(const std::string& topic) const { return actor_.has_changelog() && topic == changelog_.topic; }
 
   void start_processing() {
+    if (actor_.forwards) // once, whatever the guarantee
+      processor_.divert(actor_.definition.inputs.back(), transactions_);
     if (actor_.is_exactly_once())
       processor_.start(transactions_);
     else if (auto outputs = client::spawn_producer(self_->system(), *actor_.cluster, processor_producer_options()))
@@ -287,6 +301,7 @@ private:
       offsets_[input] = position;
       unread_.erase(input);
     }
+    input_time_ms_ = std::max(input_time_ms_, processor_.input_time_ms());
     std::vector<client::new_record> changes;
     processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
       changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
@@ -314,6 +329,7 @@ private:
         position.next = changelog_end_;
       auto mark = processor_.crashes().mark(input, position.next);
       mark.unread = unread_.contains(input) && !is_changelog(input.topic);
+      mark.time = settings_.homes > 1 ? input_time_ms_ : 0;
       // A singleton's other partitions may get instances of their own, which start with an empty changelog partition.
       auto end = input.partition == changelog_.partition ? changelog_end_ : offset{0};
       position.metadata = (actor_.has_changelog() ? changelog_mark(settings_.changelog, end) : "") + to_words(mark);
@@ -347,11 +363,18 @@ private:
   }
 
   void on_committed() {
-    if (actor_.repartitions())
+    if (actor_.has_repartition_topic() && has_read_repartitioned())
       purge_later();
+    pass_watermarks();
     must_persist_ = true;
     serve_reads();
     processor_.committed();
+  }
+
+  bool has_read_repartitioned() const {
+    return std::ranges::any_of(offsets_, [this](const auto& one) {
+      return one.first.topic == actor_.definition.inputs.back() && one.second.next > offset{0};
+    });
   }
 
   void purge_later() {
@@ -361,6 +384,32 @@ private:
         is_purge_scheduled_ = false;
         purge_repartitioned(self_, *actor_.cluster, actor_.definition.inputs.back(), purgeable_);
       });
+  }
+
+  // --- the shared watermark ---
+
+  client::named_partition repartition_partition() const {
+    return {actor_.definition.inputs.back(), partition_id{settings_.number}};
+  }
+
+  void on_watermark(const watermark_found& found) {
+    const auto end = found.repartition_ends.find(repartition_partition());
+    if (end == found.repartition_ends.end() || found.time_ms <= latest_watermark_ms_)
+      return;
+    latest_watermark_ms_ = found.time_ms;
+    if (watermarks_.size() == waiting_watermarks_max)
+      watermarks_.pop_back();
+    watermarks_.emplace_back(end->second, found.time_ms);
+    pass_watermarks();
+    processor_.advance();
+  }
+
+  /// The offsets are those of the latest commit, so all records before them are handled.
+  void pass_watermarks() {
+    const auto handled = watermarks_.empty() ? offsets_.end() : offsets_.find(repartition_partition());
+    for (; handled != offsets_.end() && !watermarks_.empty() && watermarks_.front().first <= handled->second.next;
+         watermarks_.pop_front())
+      processor_.share_watermark(watermarks_.front().second);
   }
 
   // --- reads ---
@@ -410,6 +459,9 @@ private:
   client::offset_map purgeable_; ///< as last committed
   client::partition_set unread_; ///< their offsets are placeholders
   offset changelog_end_{0};
+  std::int64_t input_time_ms_ = 0;
+  std::deque<std::pair<offset, std::int64_t>> watermarks_; ///< each holds from that offset of the repartition topic on
+  std::int64_t latest_watermark_ms_ = 0;
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
   bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets
@@ -427,6 +479,10 @@ handler_settings handler_settings_of(const instance_settings& instance) {
   calls.schemas = schemas_for_handler(actor.schemas, actor.definition.handler_timeout_ms);
   calls.tables = instance.tables;
   calls.repartitions = actor.repartitions();
+  calls.forwards = actor.forwards;
+  calls.is_entity = actor.type.traits().is_entity;
+  calls.homes = instance.homes;
+  calls.idempotency_ms = bounded_delay(actor.type.traits().idempotency_retention).count();
   return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
 }
 

@@ -26,6 +26,7 @@ struct instance_settings {
   topic_id deleted_changelog{};        ///< one that this node saw before the current one; zero: none
   std::shared_ptr<restorer> standby{}; ///< what this node has restored as a standby
   shared_tables tables{};
+  std::int32_t homes = 0; ///< as in call_settings
 };
 
 handler_settings handler_settings_of(const instance_settings& instance);

@@ -10,8 +10,6 @@ namespace {
 
 constexpr std::size_t waiting_reads_max = 10'000;
 constexpr std::int64_t confirmation_timeout_ms = 1'000;
-/// Until this version, a request names one group and its response has one error code.
-constexpr wire::api_version one_group_fetch_version = 7;
 
 } // namespace
 

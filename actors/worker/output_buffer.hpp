@@ -15,6 +15,13 @@ struct topic_outputs {
 
 using records_by_topic = std::map<std::string, topic_outputs, std::less<>>;
 
+/// As message::forwarded(), with the idempotency key.
+inline outgoing_message whole_copy(const message& input) {
+  auto copy = input.forwarded();
+  copy.headers = input.headers();
+  return copy;
+}
+
 /// Copies the bytes.
 client::new_record to_record(const outgoing_message& what);
 

@@ -10,8 +10,10 @@
 #include "actors/worker/standbys.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/table_loaders.hpp"
+#include "actors/worker/watermark_poll.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/wire/error_code.hpp"
 #include "runtime/worker/state_version.hpp"
 
 #include <spdlog/spdlog.h>
@@ -22,6 +24,8 @@ namespace {
 
 constexpr std::chrono::milliseconds changelog_retry_time{500};
 constexpr std::chrono::milliseconds configs_retry_time{50};
+/// A repartition topic that was created this often and is still not in the metadata is hidden by the ACLs.
+constexpr int forwarding_attempts_max = 20;
 /// An obstacle that lasts this long is logged; it ends a client's job that has not started yet.
 constexpr std::chrono::seconds obstacle_patience{10};
 constexpr std::int64_t instance_backoff_max_ms = 2'000;
@@ -88,35 +92,69 @@ private:
     restart_backoff backoff{};
     bool is_leaving = false;
     shared_tables tables{};
+    std::int32_t homes = 0;
   };
 
   // --- topics ---
 
   void check_topics() {
+    adopt_repartition_topic();
     auto missing = missing_changelog(*actor_, *image_);
+    must_rescale_ = actor_->is_keyed() && !missing && missing.error() == errc::invalid_partitions;
     if (has_topics_ && !missing && missing.error() == errc::unknown_topic_or_partition)
       spdlog::warn("actor {}: a topic that it uses is gone: {}", actor_->definition.name, missing.error().detail);
     if (configured_for_ && !configured_for_->is_zero() && *configured_for_ != changelog_id())
       deleted_changelog_ = *configured_for_;
     has_topics_ = missing && !*missing && configured_for_ == changelog_id();
+    if (has_topics_ && !std::exchange(has_shared_settings_, true) && actor_->is_keyed()
+        && actor_->has_repartition_topic())
+      watermarks_.start();
     if (has_topics_ && !is_finishing_)
       tables_.follow(*image_);
     if (!missing || has_topics_)
       show_obstacle(missing ? tables_.obstacle() : missing.error());
     else if (!*missing)
       check_configs();
-    else if (!std::exchange(is_creating_, true))
-      create_changelog(self_, *actor_, **missing, [this](const std::string& why) {
-        if (!has_topics_ && !is_configuring_)
-          show_obstacle({errc::invalid_config, why});
-        supervision::run_after(self_, changelog_retry_time, [this] {
-          is_creating_ = false;
-          check_topics();
-        });
-      });
+    else
+      create_topic(**missing);
     if (can_start() && !has_joined() && !is_finishing_)
       join();
     reconcile();
+  }
+
+  void adopt_repartition_topic() {
+    const auto topic = metadata::repartition_topic(actor_->definition.name);
+    if (!actor_->is_keyed() || actor_->is_singleton() || actor_->has_repartition_topic()
+        || partition_count(*image_, topic) == 0)
+      return;
+    if (has_shared_settings_)
+      return finish({errc::busy, "it restarts to read topic '" + topic + "'"});
+    actor_->forwards = true;
+    actor_->definition.inputs.push_back(topic);
+    is_creating_ = false;
+  }
+
+  /// An entity whose principal may not have a repartition topic runs without one.
+  void create_topic(changelog_shape shape) {
+    if (std::exchange(is_creating_, true))
+      return;
+    const auto is_optional = forwarding_attempts_ < forwarding_attempts_max && should_start_forwarding(*actor_, shape);
+    shape.is_repartition |= is_optional;
+    create_changelog(self_, *actor_, shape, [this, is_optional](const std::string& why) {
+      if (is_optional && why.find(wire::name(wire::error_code::topic_authorization_failed)) != std::string::npos)
+        forwarding_attempts_ = forwarding_attempts_max;
+      else if (!has_topics_ && !is_configuring_)
+        show_obstacle({errc::invalid_config, why});
+      forwarding_attempts_ += is_optional && why.empty() ? 1 : 0;
+      supervision::run_after(self_, changelog_retry_time, [this] {
+        is_creating_ = false;
+        check_topics();
+      });
+    });
+  }
+
+  std::int32_t homes() const {
+    return actor_->is_keyed() ? partition_count(*image_, metadata::changelog_topic(actor_->definition.name)) : 0;
   }
 
   bool can_start() const { return has_topics_ && tables_.obstacle() == errc::none; }
@@ -227,7 +265,8 @@ private:
       if (has_topics_ && one.changelog != changelog_id())
         remove_instance(number); // the changelog was deleted, so the stores no longer match it
       else if (auto found = wanted.find(number); found == wanted.end() || found->second != one.partitions
-                                                 || one.tables != tables_.tables() || tables_.obstacle() != errc::none)
+                                                 || one.tables != tables_.tables() || tables_.obstacle() != errc::none
+                                                 || must_rescale_ || (has_topics_ && one.homes != homes()))
         release(number);
     }
     for (auto& [number, partitions] : wanted)
@@ -270,12 +309,13 @@ private:
         actor_->statuses->add({.actor = definition.name, .instance = number, .version = actor_->version()}));
     auto& one = instances_[number] = {std::move(partitions), changelog_id(), history};
     one.tables = tables_.tables();
+    one.homes = homes();
     auto spawn = [this, number, &one, standby = standbys_.take(number)]() -> result<caf::actor> {
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;
       one.running =
-          spawn_one(self_->system(),
-                    {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
-                     deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby, one.tables});
+          spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
+                                      deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby,
+                                      one.tables, one.homes});
       return one.running;
     };
     one.id = children_.add(supervision::tree::actor_instance,
@@ -339,6 +379,17 @@ private:
     }
   }
 
+  metadata::image_ptr image_for_watermarks() const {
+    const auto uses_time = [](const auto& one) { return one.second.history->status->get().watermark_ms >= 0; };
+    return homes() > 1 && std::ranges::any_of(instances_, uses_time) ? image_ : nullptr;
+  }
+
+  void pass_watermark(const watermark_found& found) {
+    for (const auto& [number, one] : instances_)
+      if (one.running)
+        self_->send(one.running, found);
+  }
+
   void report_error(const error& why) {
     exit_reason_ = caf::make_error(caf::sec::runtime_error, why.detail);
     on_error_(why);
@@ -357,7 +408,7 @@ private:
   }
 
   caf::event_based_actor* self_;
-  std::shared_ptr<const placed_settings> actor_;
+  std::shared_ptr<placed_settings> actor_; ///< constant once has_shared_settings_
   std::function<void(const error&)> on_error_;
   supervision::supervisor children_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
@@ -370,10 +421,17 @@ private:
   table_loaders tables_{self_, children_, actor_};
   std::set<std::int32_t> standby_for_;
   standbys standbys_{self_, children_, actor_, [this] { announce_standbys(); }};
+  watermark_poll watermarks_{
+      self_,
+      actor_,
+      {[this] { return image_for_watermarks(); }, [this](const watermark_found& found) { pass_watermark(found); }}};
   caf::error exit_reason_;
   std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
   topic_id deleted_changelog_;
+  int forwarding_attempts_ = 0;
   bool has_topics_ = false;
+  bool has_shared_settings_ = false;
+  bool must_rescale_ = false;
   bool is_configuring_ = false;
   bool is_creating_ = false;
   bool is_announcing_ = false;

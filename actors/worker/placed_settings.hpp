@@ -30,15 +30,20 @@ struct placed_settings {
   std::shared_ptr<status_table> standby_statuses{};                    ///< likewise
   std::shared_ptr<state_backends> backends{};                          ///< likewise
   std::shared_ptr<troupe::detail::registry_link> schemas{};
+  /// An entity that has a repartition topic sends the records of foreign keys through it. Set before instances start.
+  bool forwards = false;
 
   /// An actor without inputs needs one in any case: its group owns that partition.
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }
   int version() const { return has_changelog() ? type.traits().version : 1; }
   bool is_exactly_once() const { return definition.guarantee == metadata::actor_guarantee::exactly_once; }
-  /// The repartition topic is then the last of definition.inputs.
   bool repartitions() const {
     return type.traits().repartitions && !definition.is_queue() && !definition.inputs.empty();
   }
+  /// It is then the last of definition.inputs.
+  bool has_repartition_topic() const { return repartitions() || forwards; }
+  /// Whether each key has one instance as its home, so that their number changes only by a rescale.
+  bool is_keyed() const { return type.traits().is_keyed() && !definition.is_queue() && !definition.inputs.empty(); }
   bool blocks_on_disk() const { return has_own_threads && definition.store == metadata::actor_store::disk; }
   std::int64_t wall_ms() const { return (cluster->clock ? cluster->clock->wall() : system_clock{}.wall()).value(); }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }

@@ -112,7 +112,8 @@ void prepare_pool::run(const std::shared_ptr<call>& one, std::shared_ptr<const c
   std::exception_ptr error;
   try {
     const crash_guard guard{[&](const crash_report& report) { target->on_crash(one->input, report); }};
-    prepared = target->handler->prepare(one->input);
+    if (const auto input = target->select ? target->select(one->input) : one->input)
+      prepared = target->handler->prepare(*input);
   } catch (...) {
     error = std::current_exception();
   }

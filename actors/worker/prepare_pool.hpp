@@ -22,6 +22,8 @@ public:
   struct callee {
     std::shared_ptr<const troupe::detail::any_handler> handler;
     std::function<void(const message&, const crash_report&)> on_crash;
+    /// The record as the handler gets it; nothing if it does not. Unset: every record as it is.
+    std::function<std::optional<message>(const message&)> select{};
   };
 
   prepare_pool(caf::actor_system& system, std::size_t concurrency, troupe::detail::schema_access schemas)

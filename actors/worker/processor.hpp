@@ -42,6 +42,10 @@ public:
 
   /// Only before start(), during a commit and in serve_reads().
   state_store& stores() { return driver_.state().stores; }
+  /// Likewise.
+  std::int64_t input_time_ms() { return driver_.state().input_time_ms; }
+  void share_watermark(std::int64_t time_ms) { driver_.state().progress.shared_watermark_ms = time_ms; }
+  void divert(std::string topic, client::producer_actor to) { driver_.divert(std::move(topic), std::move(to)); }
 
   /// The owner loads it, and commits its marks with the offsets.
   crash_tracker& crashes() { return history_->crashes; }

@@ -1,9 +1,12 @@
 #include "actors/worker/repartition.hpp"
 
 #include "actors/worker/actor_request.hpp"
+#include "actors/worker/request_calls.hpp"
 #include "runtime/wire/delete_records.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/metadata.hpp"
+#include "runtime/worker/homes.hpp"
+#include "runtime/worker/replayed_letter.hpp"
 #include "runtime/worker/replies.hpp"
 
 #include <spdlog/spdlog.h>
@@ -13,28 +16,69 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::string_view repartitioned_from_header = "troupe.input";
+constexpr std::string_view forwarded_timer_header = "troupe.timer";
 constexpr std::int32_t purge_timeout_ms = 5'000;
+
+void send_home(call_state& state, outgoing_message record) {
+  if (state.settings.homes > 0)
+    record.partition = home_of(record.key.value_or(""), state.settings.homes);
+  state.outputs.add(state.settings.definition.inputs.back(), to_record(record));
+}
 
 } // namespace
 
+bool is_repartitioned(const call_settings& settings, const message& input) {
+  return settings.has_repartition_topic() && input.topic() == settings.definition.inputs.back();
+}
+
 bool must_repartition(const call_settings& settings, const message& input) {
-  if (!settings.repartitions || input.topic() == settings.definition.inputs.back())
+  if (!settings.repartitions || is_repartitioned(settings, input))
     return false;
   auto ask = input.header(ask_header);
   return !ask || !ask_id_of(*ask, settings.definition.name);
 }
 
+bool is_foreign(const call_settings& settings, std::string_view key) {
+  return settings.homes > 1 && home_of(key, settings.homes) != settings.instance;
+}
+
 void repartition(call_state& state, const message& input, std::string_view key) {
-  auto moved = input.forwarded();
+  auto moved = whole_copy(input);
   moved.key = key;
-  moved.headers.push_back({repartitioned_from_header, input.topic()});
-  state.outputs.add(state.settings.definition.inputs.back(), to_record(moved));
+  if (!is_repartitioned(state.settings, input))
+    moved.headers.push_back({repartitioned_from_header, input.topic()});
+  send_home(state, std::move(moved));
+  state.has_new_replies |= is_awaited(state, input);
 }
 
 message as_input(const call_settings& settings, const message& input) {
-  const auto topic =
-      input.topic() == settings.definition.inputs.back() ? input.header(repartitioned_from_header) : std::nullopt;
+  const auto topic = is_repartitioned(settings, input) ? input.header(repartitioned_from_header) : std::nullopt;
   return batch_cursor::with_topic(input, topic.value_or(input.topic()));
+}
+
+std::optional<message> as_handled(const call_settings& settings, const message& input) {
+  if (is_replayed_for_another(input, settings.definition.name) || forwarded_timer(settings, input)
+      || (settings.has_repartition_topic() && input.has_key() && is_foreign(settings, input.key())))
+    return std::nullopt;
+  return as_input(settings, input);
+}
+
+void forward_timer(call_state& state, std::string_view key, std::int64_t due_ms) {
+  send_home(state, {.key = key, .headers = {{forwarded_timer_header, std::to_string(due_ms)}}});
+}
+
+std::optional<std::int64_t> forwarded_timer(const call_settings& settings, const message& input) {
+  if (!settings.is_entity || !is_repartitioned(settings, input) || input.header(repartitioned_from_header))
+    return std::nullopt;
+  return strings::to_number<std::int64_t>(input.header(forwarded_timer_header).value_or(""));
+}
+
+void share_watermark(call_state& state) {
+  if (state.settings.homes < 2 || state.shares_watermark)
+    return;
+  require_stored(state.stores, note_forwarding(state.stores, state.settings.homes));
+  state.stores.accept();
+  state.shares_watermark = true;
 }
 
 void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,

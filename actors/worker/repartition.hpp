@@ -1,5 +1,5 @@
-// For a handler with key_of(): each record of an input is written to the repartition topic under its new key, and
-// handled when it comes back from there, on that key's instance.
+// Takes a record to the instance of its key, through the repartition topic: each record of a handler with key_of(), and
+// those of an entity that a producer has put into another partition than their key's home.
 #pragma once
 
 #include "actors/worker/call_state.hpp"
@@ -8,11 +8,27 @@
 
 namespace troupe::worker {
 
-/// Whether the record is yet to be repartitioned. An ask names its key, so it is on its instance already.
+/// Whether the record is of the repartition topic.
+bool is_repartitioned(const call_settings& settings, const message& input);
+/// Whether the record is yet to get its new key. An ask names its key.
 bool must_repartition(const call_settings& settings, const message& input);
+/// Whether the key's home is another instance.
+bool is_foreign(const call_settings& settings, std::string_view key);
+
 void repartition(call_state& state, const message& input, std::string_view key);
 /// A record of the repartition topic, with the name of the input that it came from.
 message as_input(const call_settings& settings, const message& input);
+
+/// Likewise for any record; nothing if this instance's handler does not get it.
+std::optional<message> as_handled(const call_settings& settings, const message& input);
+
+/// For a timer that an entity has set for a foreign key: it fires at that key's home.
+void forward_timer(call_state& state, std::string_view key, std::int64_t due_ms);
+/// When it was due, if the record is such a timer.
+std::optional<std::int64_t> forwarded_timer(const call_settings& settings, const message& input);
+
+/// Notes in the state that this instance exchanges records with others. Only between calls.
+void share_watermark(call_state& state);
 
 /// Deletes the records of the repartition topic that are handled. A failure is only logged.
 void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,

@@ -80,7 +80,8 @@ void step_driver::write_outputs(const output_source& source) {
         machine_.output_failed({source, origins.at(delivery.first_id), outcome.error().detail,
                                 is_fault_of_record(delivery), delivery.is_collateral});
     };
-    writer_.write(outputs_, topic, std::move(sent.records), std::move(report));
+    writer_.write(topic == diverted_.first ? diverted_.second : outputs_, topic, std::move(sent.records),
+                  std::move(report));
   }
 }
 

@@ -17,6 +17,8 @@ public:
               const handler_settings& settings, step_machine& machine, std::function<void(step_effect&)> carry_out);
 
   void start(client::producer_actor outputs);
+  /// The records for this topic go through another producer.
+  void divert(std::string topic, client::producer_actor to) { diverted_ = {std::move(topic), std::move(to)}; }
   /// Call it after each event that is given to the machine, and after each delivery report. An effect may call it too.
   void advance();
   void on_step(handler_step& step);
@@ -40,6 +42,7 @@ private:
   handler_slot handler_;
   deadline_timer timer_;
   client::producer_actor outputs_;
+  std::pair<std::string, client::producer_actor> diverted_;
   std::optional<handler_crashed> crash_;
   bool is_advancing_ = false;
 };

@@ -1,6 +1,7 @@
 #include "actors/worker/stored_calls.hpp"
 
-#include "runtime/worker/replies.hpp"
+#include "actors/worker/repartition.hpp"
+#include "runtime/worker/homes.hpp"
 #include "runtime/worker/window_table.hpp"
 
 namespace troupe::worker {
@@ -19,6 +20,7 @@ void stored_calls::adopt(troupe::detail::any_handler& handler) {
   handler_ = &handler;
   state_.takes_timers = handler.has_expired();
   state_.takes_windows = handler.has_closed();
+  state_.shares_watermark = state_.settings.homes > 1 && has_forwarded(state_.stores);
   state_.times.note_activity(state_.monotonic_ms());
 }
 
@@ -33,13 +35,26 @@ void stored_calls::expire() {
 
 std::int64_t stored_calls::observe(const message& input) {
   expire();
-  state_.progress.is_ask.store(ask_id(input).has_value(), std::memory_order_relaxed); // time_of() may fail
+  state_.progress.is_ask.store(ask_id(state_, input).has_value(), std::memory_order_relaxed); // time_of() may fail
   const auto time_ms = handler_->time_of(input);
-  if (state_.times.is_used() && state_.times.watermark().value_or(INT64_MAX) < time_ms) {
+  note_input_time(time_ms);
+  if (state_.times.is_used() && !state_.shares_watermark && state_.times.watermark().value_or(INT64_MAX) < time_ms) {
     state_.times.observe(time_ms, state_.wall_ms());
     state_.stores.accept();
   }
   return time_ms;
+}
+
+void stored_calls::observe_forwarded(const message& input) {
+  state_.progress.is_ask.store(ask_id(state_, input).has_value(), std::memory_order_relaxed);
+  if (state_.settings.homes > 1 && !state_.has_come_back)
+    note_input_time(handler_->time_of(input));
+}
+
+void stored_calls::note_input_time(std::int64_t time_ms) {
+  if (state_.settings.has_repartition_topic() && !state_.has_come_back && time_ms > state_.input_time_ms
+      && time_ms <= state_.wall_ms() + event_time_ahead_max_ms)
+    state_.input_time_ms = time_ms;
 }
 
 bool stored_calls::fire_next(handler_step& step) {
@@ -48,6 +63,10 @@ bool stored_calls::fire_next(handler_step& step) {
   const bool is_timer_step = step.what == handler_step::kind::timers;
   if (is_timer_step)
     expire();
+  if (state_.trails_shared_watermark()) {
+    state_.times.set_watermark(state_.progress.shared_watermark_ms);
+    state_.stores.accept();
+  }
   if (step.is_input_idle) {
     state_.times.advance_idle(state_.monotonic_ms());
     state_.stores.accept();
@@ -55,6 +74,8 @@ bool stored_calls::fire_next(handler_step& step) {
   auto due = state_.times.take_due(is_timer_step ? std::optional{state_.wall_ms()} : std::nullopt);
   if (!due)
     return false;
+  if (due->is_join())
+    return true;
   ++step.timers_fired;
   const auto id = due->id();
   state_.progress.timer.store(id, std::memory_order_relaxed);
@@ -68,24 +89,35 @@ bool stored_calls::fire_next(handler_step& step) {
 }
 
 void stored_calls::call_handler(const due_row& due) {
-  const troupe::detail::byte_store from{*due.table};
-  if (due.is_window())
-    state_.record_time_ms = std::max(window_parts_of(due).start_ms, window_parts_of(due).end_ms - 1);
-  else if (due.domain == time_domain::event)
-    state_.record_time_ms = due.due_ms();
-  if (due.is_window() && state_.takes_windows)
-    handler_->closed({from, window_parts_of(due)}, context_);
-  else if (!due.is_window() && state_.takes_timers)
-    handler_->expired({from, due.key, due.due_ms()}, context_);
-  else
-    troupe::detail::reject_use(context_, due.is_window() ? "the state has windows, but the type has no closed()"
-                                                         : "the state has timers, but the type has no expired()");
+  if (!due.is_window()) {
+    if (due.domain == time_domain::event)
+      state_.record_time_ms = due.due_ms();
+    return call_expired(due.timer(), due.due_ms());
+  }
+  if (!state_.takes_windows)
+    troupe::detail::reject_use(context_, "the state has windows, but the type has no closed()");
+  const auto parts = window_parts_of(due);
+  state_.record_time_ms = std::max(parts.start_ms, parts.end_ms - 1);
+  state_.key = parts.key;
+  handler_->closed({troupe::detail::byte_store{*due.table}, parts}, context_);
+}
+
+void stored_calls::call_expired(timer_key of, std::int64_t due_ms) {
+  if (!state_.takes_timers)
+    troupe::detail::reject_use(context_, "the state has timers, but the type has no expired()");
+  const auto& settings = state_.settings;
+  if (settings.is_entity && settings.has_repartition_topic() && is_foreign(settings, of.key))
+    return forward_timer(state_, of.key, due_ms);
+  state_.key = of.key;
+  handler_->expired({troupe::detail::byte_store{state_.stores.table(timer_table)}, of.key, due_ms, of.name}, context_);
 }
 
 void stored_calls::send_dead_letter(const due_row& due, const failed_record& failure) {
   const auto& definition = state_.settings.definition;
-  outgoing_message letter{.key = due.key};
+  outgoing_message letter{.key = due.timer().key};
   std::vector<std::pair<std::string_view, std::string>> origin{{"troupe.origin.timer", std::to_string(due.due_ms())}};
+  if (const auto name = due.timer().name; !name.empty())
+    origin.emplace_back("troupe.origin.timer.name", name);
   if (due.is_window()) {
     const auto parts = window_parts_of(due);
     letter = {.key = parts.key, .value = parts.value};
@@ -101,31 +133,16 @@ void stored_calls::send_dead_letter(const due_row& due, const failed_record& fai
   state_.outputs.add(definition.dead_letter_topic, to_record(letter));
 }
 
-// --- asks ---
+// --- records ---
 
-std::optional<std::string_view> stored_calls::ask_id(const message& input) const {
-  auto header = state_.settings.has_stores ? input.header(ask_header) : std::nullopt;
-  return header ? ask_id_of(*header, state_.settings.definition.name) : std::nullopt;
-}
-
-void stored_calls::begin_record(const message& input, std::int64_t time_ms) {
+request_kind stored_calls::begin_record(const message& input, std::int64_t time_ms) {
   state_.record = &input;
   state_.record_time_ms = time_ms;
-}
-
-void stored_calls::end_record() {
-  if (state_.record && state_.progress.is_ask.load(std::memory_order_relaxed))
-    answer(*ask_id(*state_.record), state_.reply, false);
-}
-
-void stored_calls::fail_record(const message& input, std::string_view error) {
-  if (auto id = ask_id(input))
-    answer(*id, error, true);
-}
-
-void stored_calls::answer(std::string_view id, std::string_view text, bool is_error) {
-  require_stored(state_.stores, store_reply(state_.stores, id, {text, is_error}, state_.wall_ms()));
-  state_.has_new_replies = true;
+  state_.key = input.has_key() ? std::optional{input.key()} : std::nullopt;
+  const auto kind = admit_request(state_, context_);
+  if (kind == request_kind::conflicting)
+    state_.record = nullptr;
+  return kind;
 }
 
 } // namespace troupe::worker

@@ -1,7 +1,7 @@
-// The part of a handler's step that concerns stored time and asks. It runs on the handler's thread.
+// The part of a handler's step that concerns stored time. It runs on the handler's thread.
 #pragma once
 
-#include "actors/worker/call_state.hpp"
+#include "actors/worker/request_calls.hpp"
 #include "runtime/worker/handler_step.hpp"
 
 #include <troupe/handler.hpp>
@@ -22,17 +22,21 @@ public:
   /// The caller accepts the call or rolls it back.
   bool fire_next(handler_step& step);
 
-  void begin_record(const message& input, std::int64_t time_ms);
+  /// Notes the time of a record that goes to another instance.
+  void observe_forwarded(const message& input);
+  void call_expired(timer_key of, std::int64_t due_ms);
+
+  /// The handler gets only a fresh one. After a conflicting one, no record is current.
+  request_kind begin_record(const message& input, std::int64_t time_ms);
   /// Stores the reply, if the record is an ask.
-  void end_record();
+  void end_record() { finish_request(state_); }
   /// Tells the caller, if the record is an ask, that it is given up.
-  void fail_record(const message& input, std::string_view error);
+  void fail_record(const message& input, std::string_view error) { fail_request(state_, input, error); }
 
 private:
   void call_handler(const due_row& due);
   void send_dead_letter(const due_row& due, const failed_record& failure);
-  std::optional<std::string_view> ask_id(const message& input) const;
-  void answer(std::string_view id, std::string_view text, bool is_error);
+  void note_input_time(std::int64_t time_ms);
 
   call_state& state_;
   context& context_;

@@ -28,8 +28,11 @@ public:
   node_worker(caf::event_based_actor* self, worker_settings settings)
       : self_(self), settings_(std::move(settings)),
         children_(self, name), report_{settings_.node.value(), settings_.name} {
-    for (const auto& [type, code] : settings_.types.types())
+    for (const auto& [type, code] : settings_.types.types()) {
       report_.types.push_back(type);
+      if (code.traits().is_keyed())
+        report_.keyed_types.push_back(type);
+    }
   }
 
   caf::behavior start() {
@@ -231,6 +234,7 @@ private:
   void report() {
     node_report now{report_.node, report_.name, report_.types, statuses_->list()};
     now.trial = trials_->update({report_.node, claims_, nodes_down()}, client::monotonic_ms(self_->system()));
+    now.keyed_types = report_.keyed_types;
     now.crashed = trials_->crashed();
     now.standbys = standby_statuses_->list();
     if (now != report_) {

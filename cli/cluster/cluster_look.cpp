@@ -150,8 +150,11 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
       status.missing.push_back(describe_node(connected.admin(), broker));
   // The list is empty on Apache Kafka, and fails for a user who may not see the actors.
   if (auto actors = list_actors(connected.admin()); actors && !actors->empty())
-    if (auto workers = list_workers(connected.admin()))
+    if (auto workers = list_workers(connected.admin())) {
       status.actor_problems = topology::actor_problems(*workers, *actors);
+      if (status.actor_problems.empty() && status.missing.empty())
+        status.actor_problems = unassigned_instances(connected.admin(), *actors, *workers);
+    }
   admin_client impatient{connected.admin().access(), {.timeout_ms = tiers_timeout_ms}};
   if (auto tiers = describe_tiers(impatient, std::nullopt)) { // fails without an object store
     status.tier_problems = tier_problems_of(*tiers);

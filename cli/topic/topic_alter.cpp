@@ -1,4 +1,5 @@
 // troupe topic alter: options and the number of partitions.
+#include "actors/admin_client/actor_admin.hpp"
 #include "cli/topic/topic_actions.hpp"
 #include "cli/topic/topic_settings.hpp"
 
@@ -21,6 +22,14 @@ result<admin_client::outcomes> alter_topic(const topic_arguments& arguments, adm
   return client.create_partitions({{name, arguments.partitions}}, arguments.only_validates);
 }
 
+/// It says nothing to a user who may not see the actors.
+void warn_of_actors(const streams& to, admin_client& client, const std::string& topic) {
+  for (const auto& actor : stateful_readers(client, topic).value_or(std::vector<std::string>{}))
+    to.err << "warning: actor " << actor << " has state by the partitions of " << topic
+           << ". An entity or a type with key_of() waits for `troupe actor rescale " << actor
+           << "`; the state of other types does not follow its keys\n";
+}
+
 } // namespace
 
 int alter_topics(const topic_arguments& arguments, const streams& to, admin_client& client) {
@@ -36,6 +45,8 @@ int alter_topics(const topic_arguments& arguments, const streams& to, admin_clie
         code, report_changes(arguments, to, altered, arguments.only_validates ? "would alter topic" : "altered topic"));
     if (!altered)
       break;
+    if (arguments.partitions > 0 && std::ranges::all_of(*altered, &admin_client::outcome::ok))
+      warn_of_actors(to, client, name);
   }
   return code;
 }

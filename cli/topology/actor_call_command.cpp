@@ -18,12 +18,16 @@ struct actor_call_arguments {
   std::string name;
   std::optional<std::string> key;
   std::string value;
+  ask_options message;
   read_options read{.limit = 1'000};
   std::optional<std::string> from;
   std::optional<std::string> to;
   bool has_integer_keys = false;
 
   std::chrono::milliseconds timeout() const { return std::chrono::milliseconds{connection.timeout_ms}; }
+  ask_options message_options() const {
+    return {timeout(), message.idempotency_key, message.type, message.traceparent};
+  }
 };
 
 void print_actor_value(const actor_call_arguments& arguments, const streams& to, std::string_view key,
@@ -39,7 +43,8 @@ void print_actor_value(const actor_call_arguments& arguments, const streams& to,
 }
 
 int ask_actor(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
-  auto reply = actor_calls{admin.access()}.ask(arguments.name, *arguments.key, arguments.value, {arguments.timeout()});
+  auto reply =
+      actor_calls{admin.access()}.ask(arguments.name, *arguments.key, arguments.value, arguments.message_options());
   if (!reply)
     return report(to, reply.error().detail);
   print_actor_value(arguments, to, *arguments.key, "reply", *reply);
@@ -47,7 +52,8 @@ int ask_actor(const actor_call_arguments& arguments, const streams& to, admin_cl
 }
 
 int tell_actor(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
-  auto sent = actor_calls{admin.access()}.tell(arguments.name, *arguments.key, arguments.value, {arguments.timeout()});
+  auto sent =
+      actor_calls{admin.access()}.tell(arguments.name, *arguments.key, arguments.value, arguments.message_options());
   if (!sent)
     return report(to, sent.error().detail);
   if (arguments.is_json)
@@ -132,6 +138,14 @@ void add_actor_call_commands(CLI::App& actor, invocation& chosen) {
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
     added->add_option("KEY", added.arguments->key, "The key")->required();
     added->add_option("VALUE", added.arguments->value, "The message; empty if left out");
+    auto& message = added.arguments->message;
+    added
+        ->add_option("--idempotency-key", message.idempotency_key,
+                     "A repeat with this key has no effect, and gets the first reply")
+        ->check([](const std::string& key) { return std::string{key.empty() ? "it is empty" : ""}; })
+        ->type_name("TEXT");
+    added->add_option("--type", message.type, "The type of the message, if the actor takes several")->type_name("NAME");
+    added->add_option("--traceparent", message.traceparent, "The W3C trace context to pass along")->type_name("TEXT");
   }
   add_actor_get_command(actor, chosen);
 }

@@ -5,6 +5,7 @@
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/topology/actor_call_command.hpp"
+#include "cli/topology/actor_move_command.hpp"
 #include "cli/topology/actor_recovery_command.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/topology/actor_status.hpp"
@@ -30,7 +31,10 @@ result<std::map<std::int32_t, std::int64_t>> instance_lags(admin_client& admin,
   if (!committed)
     return fail(std::move(committed));
   std::map<std::int32_t, std::int64_t> lags{{0, 0}};
-  for (auto& topic : actor.inputs) {
+  auto topics = actor.inputs;
+  if (const auto hidden = metadata::repartition_topic(actor.name); committed->contains(hidden))
+    topics.push_back(hidden);
+  for (auto& topic : topics) {
     auto first = admin.list_offsets(topic, admin_client::earliest);
     auto last = first ? admin.list_offsets(topic, admin_client::latest) : first;
     if (!last)
@@ -93,6 +97,14 @@ std::string time_table(const json& instances) {
   return table.empty() ? "" : '\n' + table.str();
 }
 
+std::string slow_calls(const json& instances) {
+  std::string text;
+  for (const auto& one : instances)
+    if (!one["slow_call"].is_null())
+      text += "\ninstance " + status_cell(one["instance"]) + " is still handling " + status_cell(one["slow_call"]);
+  return text.empty() ? text : text + '\n';
+}
+
 int show_actors(const actor_arguments& arguments, const streams& to, admin_client& admin) {
   auto actors = list_actors(admin);
   auto workers = actors.and_then([&](auto&) { return list_workers(admin); });
@@ -122,7 +134,7 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   else
     to.out << status_table(json::array({status})) << '\n'
            << configs.str() << '\n'
-           << status_table(status["instances"]) << time_table(status["instances"])
+           << status_table(status["instances"]) << time_table(status["instances"]) << slow_calls(status["instances"])
            << (status["standbys"].empty() ? "" : "\n") << status_table(status["standbys"]);
   return exit_done;
 }
@@ -159,6 +171,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
       request_control<actor_control::restart>);
   add_actor_call_commands(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
+  add_actor_move_commands(*actor, chosen);
 }
 
 } // namespace troupe::command

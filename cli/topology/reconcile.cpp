@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/application/actor_moves.hpp"
 #include "cli/link/link_plan.hpp"
 #include "cli/schema/schema_plan.hpp"
 #include "cli/security/security_plan.hpp"
@@ -64,6 +65,13 @@ struct operation_runner {
   }
   result<void> operator()(const topology::configure_actor& how) const { return alter_actor(admin, name, how.configs); }
   result<void> operator()(topology::delete_actor) const { return delete_actor(admin, name); }
+
+  result<void> operator()(const topology::rename_actor& how) const {
+    return rename_actor(admin, how.from, name).map([](bool) {});
+  }
+  result<void> operator()(topology::rescale_actor how) const {
+    return rescale_actor(admin, name, {how.instances}).map([](const rescale_report&) {});
+  }
 
   result<void> operator()(const topology::move_partitions& how) const {
     placement awaited;

@@ -169,7 +169,8 @@ struct cluster_state_reader {
   result<void> read_workers() {
     return list_workers(admin).map([&](const std::vector<worker::node_report>& reports) {
       for (auto& one : reports)
-        state.workers[one.node] = {one.name, {one.types.begin(), one.types.end()}};
+        state.workers[one.node] = {
+            one.name, {one.types.begin(), one.types.end()}, {one.keyed_types.begin(), one.keyed_types.end()}};
     });
   }
 };
@@ -181,8 +182,11 @@ topology::desired_state desired_state_of(const config::topology& file) {
   for (auto& topic : file.topics)
     desired.topics[topic.name] = {
         topic.partitions, topic.replication_factor, {topic.options.begin(), topic.options.end()}};
-  for (auto& actor : file.actors)
+  for (auto& actor : file.actors) {
     desired.actors[actor.definition.name] = actor.definition;
+    if (!actor.renamed_from.empty())
+      desired.former_names[actor.definition.name] = actor.renamed_from;
+  }
   if (file.declares_nodes)
     for (auto& node : file.nodes)
       desired.nodes[node.node_id] = {node.name, node.is_broker(), node.is_controller(), startup_settings(node),

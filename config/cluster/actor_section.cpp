@@ -10,7 +10,7 @@ namespace troupe::config {
 namespace {
 
 std::vector<std::string> actor_keys() {
-  std::vector<std::string> keys{"name", "options"};
+  std::vector<std::string> keys{"name", "options", "renamed_from"};
   for (auto& option : metadata::actor_options())
     if (!metadata::is_actor_state(option.name))
       keys.push_back(with_underscores(option.name));
@@ -53,6 +53,18 @@ void take_actor_key(section_context& context, const toml::key& key, const toml::
   }
 }
 
+std::string former_actor_name(section_context& context, const toml::table& table, const std::string& name) {
+  std::string former;
+  for (auto& [key, node] : flatten(table, {}))
+    if (with_underscores(key.str()) == "renamed_from") {
+      former = node->value_or(std::string{});
+      if (former.empty() || former == name)
+        context.found.push_back({place_of(node->source(), context.source), "'renamed_from' is not another name",
+                                 "write the actor's former name as a string"});
+    }
+  return former;
+}
+
 } // namespace
 
 void take_actor(section_context& context, const toml::table& table) {
@@ -61,7 +73,7 @@ void take_actor(section_context& context, const toml::table& table) {
   auto places = places_of(table, context.source);
   metadata::actor_configs configs;
   for (auto& [key, node] : flatten(table, {}))
-    if (key.str() != "name")
+    if (key.str() != "name" && with_underscores(key.str()) != "renamed_from")
       take_actor_key(context, key, *node, configs);
   auto name = table["name"].value_or(std::string{});
   if (name.empty())
@@ -70,11 +82,12 @@ void take_actor(section_context& context, const toml::table& table) {
     if (other.definition.name == name)
       found.push_back({places.entry, "actor '" + name + "' is defined twice",
                        "line " + std::to_string(other.places.entry.line) + " already defines it; remove one of them"});
+  auto renamed_from = former_actor_name(context, table, name);
   if (found.size() > errors_before)
     return;
   auto actor = metadata::parse_actor(name, configs);
   if (actor)
-    return context.into.actors.push_back({std::move(*actor), std::move(places)});
+    return context.into.actors.push_back({std::move(*actor), std::move(places), std::move(renamed_from)});
   auto& detail = actor.error().detail;
   auto key = with_underscores(detail.substr(0, detail.find(' ')));
   found.push_back({places.of(key), "actor '" + name + "' is invalid", key + detail.substr(key.size())});

@@ -9,6 +9,7 @@
 
 #include "runtime/base/error.hpp"
 
+#include <troupe/messages.hpp>
 #include <troupe/store.hpp>
 
 #include <memory>
@@ -23,10 +24,15 @@ struct cluster_access;
 
 struct ask_options {
   std::chrono::milliseconds timeout{10'000};
+  /// At most 255 bytes. A repeat with the same key and value has no effect and gets the first reply, for a day unless
+  /// the actor's type says otherwise. With another value it is an error.
+  std::string idempotency_key{};
+  std::string type{};        ///< of the message, for <troupe/messages.hpp>; empty: the name of the value's struct
+  std::string traceparent{}; ///< W3C Trace Context; it passes to all that the message causes
 };
 
 struct read_options {
-  std::string store{}; ///< empty: the only one, or else that of an entity
+  std::string store{}; ///< empty: the only one, or else that of an entity. An unknown one is errc::not_found
   /// -1: in get(), the one that the key hashes to as a record's key would; in scan(), all.
   std::int32_t instance = -1;
   std::size_t limit = SIZE_MAX; ///< scan() returns at most this many entries
@@ -34,6 +40,11 @@ struct read_options {
 };
 
 namespace detail {
+
+using header_list = std::vector<std::pair<std::string_view, std::string>>;
+
+/// `type` counts unless the options have one.
+header_list headers_for(const ask_options& options, std::string_view type);
 
 /// Only in a catch block.
 error caught_codec_error();
@@ -69,7 +80,9 @@ public:
   template <class Reply = std::string, class Key, class Value>
   result<Reply> ask(std::string_view actor, const Key& key, const Value& value, const ask_options& options = {}) const {
     return encode(actor, key, value, options)
-        .and_then([&](const encoded_row& row) { return send_and_wait(actor, row.first, row.second, true, options); })
+        .and_then([&](const encoded_row& row) {
+          return send_and_wait(actor, row, detail::message_name<Value>(), true, options);
+        })
         .and_then(decoded<Reply>);
   }
   /// Returns at once. `done(result<Reply>)` is called once, on another thread, and must not block. 100,000 asks may be
@@ -81,7 +94,7 @@ public:
     auto row = encode(actor, key, value, options);
     if (!row)
       return void(done(result<Reply>{fail(std::move(row))}));
-    send(actor, row->first, row->second, true, options,
+    send(actor, *row, detail::message_name<Value>(), true, options,
          [done = std::move(done)](const result<std::string>& reply) mutable { done(reply.and_then(decoded<Reply>)); });
   }
 
@@ -89,7 +102,9 @@ public:
   template <class Key, class Value>
   result<void> tell(std::string_view actor, const Key& key, const Value& value, const ask_options& options = {}) const {
     return encode(actor, key, value, options)
-        .and_then([&](const encoded_row& row) { return send_and_wait(actor, row.first, row.second, false, options); })
+        .and_then([&](const encoded_row& row) {
+          return send_and_wait(actor, row, detail::message_name<Value>(), false, options);
+        })
         .map([](const auto&) {});
   }
 
@@ -124,6 +139,9 @@ public:
     return entries;
   }
 
+  /// The stores that have entries in any instance, sorted.
+  result<std::vector<std::string>> stores(std::string_view actor, const read_options& options = {}) const;
+
   /// A CAF handle for one key, wherever its instance runs. It answers a std::string with the reply of an ask, and a
   /// caf::get_atom with the entity's encoded state, which is empty if there is none. Failures are caf::error.
   caf::actor entity(std::string_view actor, std::string_view key, const ask_options& options = {}) const;
@@ -154,15 +172,17 @@ private:
   template <class T>
   static result<T> decoded(const std::string& data) {
     try {
-      return codec<T>::decode(data);
+      return detail::codec_of<T>::decode(data);
     } catch (const std::exception& thrown) {
       return fail(errc::malformed, thrown.what());
     }
   }
 
-  void send(std::string_view actor, std::string_view key, std::string_view value, bool wants_reply,
+  /// Error: not_found, if the actor has stores, and none of its instances knows the one that `options` name.
+  result<void> check_store(std::string_view actor, const read_options& options) const;
+  void send(std::string_view actor, const encoded_row& row, std::string_view type, bool wants_reply,
             const ask_options& options, std::function<void(result<std::string>)> done) const;
-  result<std::string> send_and_wait(std::string_view actor, std::string_view key, std::string_view value,
+  result<std::string> send_and_wait(std::string_view actor, const encoded_row& row, std::string_view type,
                                     bool wants_reply, const ask_options& options) const;
   result<std::optional<std::string>> get_encoded(std::string_view actor, std::string_view key,
                                                  const read_options& options) const;

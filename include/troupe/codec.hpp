@@ -84,7 +84,14 @@ struct missing_codec {
 };
 
 template <class T>
-using codec_of = std::conditional_t<has_codec<T>, codec<T>, missing_codec<T>>;
+struct empty_codec {
+  static std::string encode(const T& /*value*/) { return {}; }
+  static T decode(std::string_view /*data*/) { return {}; }
+};
+
+template <class T>
+using codec_of = std::conditional_t<has_codec<T>, codec<T>,
+                                    std::conditional_t<std::is_empty_v<T>, empty_codec<T>, missing_codec<T>>>;
 
 } // namespace detail
 

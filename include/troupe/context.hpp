@@ -31,6 +31,7 @@ namespace detail {
 /// Whether the sender of the current record waits for a reply that the handler has not given.
 bool awaits_reply(const context& in);
 
+class byte_join;
 class byte_windows;
 class entity_rows;
 
@@ -57,7 +58,17 @@ public:
   /// Sends to the first input of another [[actor]], or of this one. As with send(), that topic must be an output.
   template <class Key, class Value>
   void tell(std::string_view actor, const Key& key, const Value& value) {
-    send(input_of(actor), key, value);
+    const auto topic = input_of(actor);
+    tell_encoded(topic, detail::encoded_for(key, [&] { return site(topic, true); }),
+                 detail::encoded_for(value, [&] { return site(topic, false); }), detail::message_name<Value>());
+  }
+  /// Tells the key that has told the current record. That actor's first input must be listed in `outputs`. Throws
+  /// std::invalid_argument if it is not, or if no actor has told the record.
+  template <class Value>
+  void tell_sender(const Value& value) {
+    const auto to = sender();
+    tell_encoded(to.first, to.second, detail::encoded_for(value, [&] { return site(to.first, false); }),
+                 detail::message_name<Value>());
   }
   /// Answers the current record if it is an ask, once its effects are committed; a later call replaces the answer. If
   /// the record has a `reply-to` header instead, sends to that topic, which must be listed in `outputs`. Otherwise it
@@ -66,6 +77,24 @@ public:
   void reply(const Value& value) {
     reply_encoded(encoded(value));
   }
+
+  /// Leaves the current record unanswered, until a later call for the same key passes the result to reply(). What this
+  /// call tells from now on is committed at once, along the whole chain. It needs stores.
+  pending_reply reply_later();
+  /// False if nobody waits: the record was no ask, or it was answered, or its idempotency_retention has passed.
+  template <class Value>
+  bool reply(const pending_reply& to, const Value& value) {
+    return reply_encoded(to, encoded(value));
+  }
+
+  /// The key of the current record, timer or window. Throws std::logic_error if there is none.
+  std::string_view key() const;
+  /// The current record. Throws std::logic_error in other calls.
+  const message& input() const;
+
+  /// Writes a line to the process's log, with the actor, the instance and the current offset.
+  void log(std::string_view text) const;
+  void warn(std::string_view text) const;
 
   bool has_stores() const;
   /// The store with this name, which must not contain '/'. Not available in cluster::consume() or a queue.
@@ -94,6 +123,9 @@ public:
   void unschedule(const Key& key) {
     unschedule_encoded(encoded(key));
   }
+  /// Likewise for the current key(), which has one timer for each name. timer::name() tells them apart.
+  void schedule_named(std::string_view name, const timer_time& when);
+  void unschedule_named(std::string_view name);
   /// When the key's stored timer is due, in milliseconds since 1970.
   template <class Key>
   std::optional<std::int64_t> scheduled(const Key& key) {
@@ -147,13 +179,18 @@ private:
 
   friend bool detail::awaits_reply(const context& in);
 
+  friend class detail::byte_join;
   friend class detail::byte_windows;
   friend class detail::entity_rows;
 
   detail::record_site site(std::string_view topic, bool is_key) const;
   std::string input_of(std::string_view actor) const;
+  /// A topic and a key.
+  std::pair<std::string_view, std::string_view> sender() const;
+  void tell_encoded(std::string_view topic, std::string_view key, std::string_view value, std::string_view type);
   void reply_encoded(std::string_view value);
-  void schedule_encoded(std::string_view key, const timer_time& when);
+  bool reply_encoded(const pending_reply& to, std::string_view value);
+  void schedule_encoded(std::string_view key, const timer_time& when, std::string_view name = {});
   void unschedule_encoded(std::string_view key);
   std::optional<std::int64_t> scheduled_encoded(std::string_view key);
   void require_stores() const;

@@ -18,10 +18,6 @@
 
 namespace troupe::detail {
 
-template <class T, class... Prepared>
-concept takes_records =
-    std::invocable<T&, const message&, Prepared..., context&> || std::invocable<T&, const message&, Prepared...>;
-
 template <class T>
 using prepare_result = decltype(std::declval<T&>().prepare(std::declval<const message&>()));
 
@@ -29,7 +25,7 @@ template <class T>
 concept entity_prepares = prepares<T> &&(std::is_void_v<prepare_result<T>> || takes_records<T, prepare_result<T>>);
 
 template <class T>
-concept entity_code = std::default_initializable<T> &&(takes_records<T> || entity_prepares<T>);
+concept entity_code = std::default_initializable<T> &&(takes_records<T> || has_messages<T> || entity_prepares<T>);
 
 class entity_rows {
 public:
@@ -49,6 +45,7 @@ class entity_handler : public entity_concurrency<T> {
 public:
   static constexpr int version = traits_of<T>().version;
   static constexpr bool own_thread = traits_of<T>().needs_own_thread;
+  static constexpr auto idempotency_retention = traits_of<T>().idempotency_retention;
 
   void migrate([[maybe_unused]] int from, [[maybe_unused]] context& in) const {
     if constexpr (migrates<T>)
@@ -88,10 +85,13 @@ public:
 
   auto prepare(const message& input) const requires entity_prepares<T> { return T{}.prepare(input); }
 
-  void operator()(const message& input, context& in) const requires takes_records<T> { handle(input, in); }
+  void operator()(const message& input, context& in) const requires takes_records<T> || has_messages<T> {
+    change(key_of_entity(input), in, [&](T& entity) { call_for_record(entity, input, in); });
+  }
   template <class Prepared>
   void operator()(const message& input, Prepared&& result, context& in) const {
-    handle(input, in, std::forward<Prepared>(result));
+    change(key_of_entity(input), in,
+           [&](T& entity) { call_and_reply(entity, in, input, std::forward<Prepared>(result)); });
   }
 
   void expired(const timer& due, context& in) const requires takes_timers<T> {
@@ -119,11 +119,10 @@ private:
     return stored ? rows.decode<T>(key, *stored) : T{};
   }
 
-  template <class... Prepared>
-  void handle(const message& input, context& in, Prepared&&... result) const {
+  static std::string_view key_of_entity(const message& input) {
     if (!input.has_key())
       throw decode_error{"a message to an entity", input.value(), "it has no key"};
-    change(input.key(), in, [&](T& entity) { call_and_reply(entity, in, input, std::forward<Prepared>(result)...); });
+    return input.key();
   }
 
   template <class Call>
@@ -142,5 +141,8 @@ private:
   T keyless_{}; ///< it lives as long as the handler, because a timer that start() sets may refer to it
   context context_;
 };
+
+template <class T>
+inline constexpr bool is_entity_handler<entity_handler<T>> = true;
 
 } // namespace troupe::detail

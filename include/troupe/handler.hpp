@@ -10,6 +10,8 @@
 //     troupe::new_key key_of(const troupe::message&);                 // repartitions the inputs by this key first
 //     void assigned(std::string_view topic, std::int32_t partition);  // in a consumer, may return the first offset
 //     void revoked(std::string_view topic, std::int32_t partition);
+//     using messages = troupe::messages<debit, credit>;               // an operator() for each: <troupe/messages.hpp>
+//     static constexpr std::chrono::hours idempotency_retention{24};  // how long keys and deferred replies are kept
 //     static constexpr bool stateless = true;                         // uses no store, so needs no changelog topic
 //     static constexpr bool own_thread = true;                        // always runs on the same thread, and alone there
 //
@@ -80,6 +82,11 @@ struct handler_traits {
   bool keeps_time = false;   ///< it has stored timers or windows
   bool repartitions = false; ///< it has key_of()
   int version = 1;
+  bool is_entity = false;
+  std::chrono::milliseconds idempotency_retention = std::chrono::hours{24};
+
+  /// Each key has one instance as its home.
+  constexpr bool is_keyed() const noexcept { return is_entity || (repartitions && !is_stateless); }
 };
 
 namespace detail {
@@ -170,6 +177,45 @@ void call_and_reply(T& code, context& in, Arguments&&... arguments) {
   }
 }
 
+template <class T, class... Prepared>
+concept takes_records =
+    std::invocable<T&, const message&, Prepared..., context&> || std::invocable<T&, const message&, Prepared...>;
+
+[[noreturn]] void reject_message_type(const message& input, std::initializer_list<std::string_view> known);
+
+/// A record of no listed type goes to operator()(const message&), if there is one.
+template <class T, class... Types>
+void call_by_type(T& code, const message& input, context& in, messages<Types...> /*types*/) {
+  static_assert(has_distinct_names(messages<Types...>{}),
+                "each type in `messages` needs a name of its own: use structs, or set their `message_name`");
+  const auto type = input.header(type_header);
+  auto take = [&]<class Message>(std::type_identity<Message>) {
+    static_assert(std::invocable<T&, Message, context&> || std::invocable<T&, Message>,
+                  "add `void operator()(const T&, troupe::context&)` for each T in `messages`");
+    if (type ? *type != message_name<Message>() : sizeof...(Types) > 1 || takes_records<T>)
+      return false;
+    call_and_reply(code, in, input.value<Message>());
+    return true;
+  };
+  if ((take(std::type_identity<Types>{}) || ...))
+    return;
+  if constexpr (takes_records<T>)
+    call_and_reply(code, in, input);
+  else
+    reject_message_type(input, {message_name<Types>()...});
+}
+
+template <class T>
+void call_for_record(T& code, const message& input, context& in) {
+  if constexpr (has_messages<T>)
+    call_by_type(code, input, in, typename T::messages{});
+  else
+    call_and_reply(code, in, input);
+}
+
+template <class T>
+constexpr bool is_entity_handler = false;
+
 // A member that is almost right only gets a warning, since programs of earlier releases must still compile.
 template <class T>
 struct near_miss {
@@ -205,8 +251,7 @@ void warn_of_near_misses() {
 }
 
 template <class T>
-concept handler_code =
-    std::invocable<T&, const message&, context&> || std::invocable<T&, const message&> || has_start<T> || prepares<T>;
+concept handler_code = takes_records<T> || has_messages<T> || has_start<T> || prepares<T>;
 
 template <class T>
 class handler_of final : public any_handler {
@@ -221,8 +266,8 @@ public:
       code_.start();
   }
   void handle([[maybe_unused]] const message& input, [[maybe_unused]] context& in) override {
-    if constexpr (std::invocable<T&, const message&, context&> || std::invocable<T&, const message&>)
-      call_and_reply(code_, in, input);
+    if constexpr (takes_records<T> || has_messages<T>)
+      call_for_record(code_, input, in);
     else
       reject_use(in, "the actor has inputs, but its type has no operator()(const troupe::message&)");
   }
@@ -264,7 +309,7 @@ public:
       using prepared = std::remove_cvref_t<decltype(code_.prepare(input))>;
       if constexpr (!std::is_void_v<prepared>)
         apply(input, std::move(*static_cast<prepared*>(result)), in);
-      else if constexpr (std::invocable<T&, const message&, context&> || std::invocable<T&, const message&>)
+      else if constexpr (takes_records<T> || has_messages<T>)
         handle(input, in);
     }
   }
@@ -302,9 +347,8 @@ public:
 private:
   template <class Prepared>
   void apply(const message& input, Prepared&& result, context& in) {
-    static_assert(
-        std::invocable<T&, const message&, Prepared, context&> || std::invocable<T&, const message&, Prepared>,
-        "add operator()(const troupe::message&, T, troupe::context&) for the T that prepare() returns");
+    static_assert(takes_records<T, Prepared>,
+                  "add operator()(const troupe::message&, T, troupe::context&) for the T that prepare() returns");
     call_and_reply(code_, in, input, std::forward<Prepared>(result));
   }
 
@@ -318,6 +362,9 @@ constexpr handler_traits traits_of() {
   traits.needs_own_thread = requires { requires T::own_thread; };
   static_assert(!has_key_of<T> || !prepares<T>, "a handler cannot have both key_of() and prepare(): use two actors");
   traits.repartitions = has_key_of<T>;
+  traits.is_entity = is_entity_handler<T>;
+  if constexpr (requires { T::idempotency_retention; })
+    traits.idempotency_retention = T::idempotency_retention;
   traits.keeps_time = takes_timers<T> || takes_windows<T>;
   if constexpr (prepares<T>) {
     static_assert(T::concurrency >= 1 && T::concurrency <= handler_concurrency_max, "concurrency must be 1 to 1,024");

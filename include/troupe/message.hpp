@@ -2,6 +2,7 @@
 #pragma once
 
 #include <troupe/codec.hpp>
+#include <troupe/messages.hpp>
 
 #include "runtime/record/record_view.hpp"
 
@@ -60,8 +61,13 @@ public:
   /// The value of the last header with this name.
   std::optional<std::string_view> header(std::string_view name) const;
 
-  /// The same key, value, headers and timestamp, to send to another topic.
-  outgoing_message forwarded() const { return {record_.key, record_.value, headers(), timestamp_}; }
+  /// The same key, value, headers and timestamp, to send to another topic. It leaves out the idempotency key, or a
+  /// second copy would be taken for a retry.
+  outgoing_message forwarded() const {
+    outgoing_message copy{record_.key, record_.value, headers(), timestamp_};
+    std::erase_if(copy.headers, [](const message_header& one) { return one.key == idempotency_header; });
+    return copy;
+  }
 
 private:
   friend class worker::batch_cursor;

@@ -22,8 +22,11 @@ using timer_time = std::variant<std::chrono::milliseconds, wall_time, event_time
 /// Valid during the call of expired().
 class timer {
 public:
-  timer(detail::byte_store from, std::string_view key, std::int64_t due_ms) : from_(from), key_(key), due_ms_(due_ms) {}
+  timer(detail::byte_store from, std::string_view key, std::int64_t due_ms, std::string_view name = {})
+      : from_(from), key_(key), due_ms_(due_ms), name_(name) {}
 
+  /// Empty unless it was set by context::schedule_named().
+  std::string_view name() const noexcept { return name_; }
   std::string_view key() const noexcept { return key_; }
   template <class T>
   T key() const {
@@ -35,6 +38,7 @@ private:
   detail::byte_store from_;
   std::string_view key_;
   std::int64_t due_ms_;
+  std::string_view name_;
 };
 
 /// The final aggregate of one key in one window. Valid during the call of closed().

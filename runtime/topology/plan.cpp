@@ -27,6 +27,10 @@ config_changes difference(const config_map& from, const config_map& to) {
   return changes;
 }
 
+bool is_former_name(const desired_state& desired, const std::string& actor) {
+  return std::ranges::any_of(desired.former_names, [&](const auto& one) { return one.second == actor; });
+}
+
 class resource_planner {
 public:
   resource_planner(const desired_state& desired, const cluster_state& actual, plan_scope scope, plan& into)
@@ -54,11 +58,16 @@ public:
 
   void plan_actors() {
     for (auto& [name, wanted] : desired_.actors) {
+      const auto* former = renamed(name);
       auto found = actual_.actors.find(name);
-      auto* existing = found == actual_.actors.end() ? nullptr : &found->second;
+      auto* existing = former ? former : found == actual_.actors.end() ? nullptr : &found->second;
       if ((existing && scope_ == plan_scope::missing) || refused_.contains({"actor", name}))
         continue;
+      if (former && scope_ != plan_scope::everything) // a node that starts leaves the rename to `apply`
+        continue;
       auto problems_before = plan_.problems.size();
+      if (former)
+        rename(*former, name);
       check_topics(wanted);
       // While a cluster starts, the node with the type may not be up yet.
       if (scope_ == plan_scope::everything)
@@ -100,7 +109,8 @@ private:
                 name,
                 {transition("partitions", std::to_string(existing), std::to_string(wanted))}};
     for (auto& [reader, actor] : actual_.actors)
-      if (std::count(actor.inputs.begin(), actor.inputs.end(), name) > 0 && has_state(actor) && !is_singleton(actor)) {
+      if (std::count(actor.inputs.begin(), actor.inputs.end(), name) > 0 && has_state(actor) && !is_singleton(actor)
+          && !(rescales(actor) && is_declared(reader))) {
         what.details.push_back("keys move to other instances of actor " + reader + ", but their state does not");
         what.discards_data = true;
       }
@@ -125,6 +135,56 @@ private:
   /// Sizes are not known while a cluster starts, so a changelog counts even if it is empty.
   bool has_state(const metadata::actor_definition& actor) const {
     return !actor.is_queue() && actual_.topics.contains(metadata::changelog_topic(actor.name));
+  }
+
+  /// Whether the plan takes its state along to new instances.
+  bool rescales(const metadata::actor_definition& actor) const {
+    return scope_ == plan_scope::everything && !actor.inputs.empty()
+           && std::ranges::any_of(actual_.workers,
+                                  [&](const auto& host) { return host.second.keyed_types.contains(actor.type); });
+  }
+
+  bool is_declared(const std::string& actor) const {
+    return desired_.actors.contains(actor) || is_former_name(desired_, actor);
+  }
+
+  /// The actor that is to get this name.
+  const metadata::actor_definition* renamed(const std::string& name) const {
+    const auto former = desired_.former_names.find(name);
+    const auto found =
+        former == desired_.former_names.end() ? actual_.actors.end() : actual_.actors.find(former->second);
+    return found == actual_.actors.end() ? nullptr : &found->second;
+  }
+
+  void rename(const metadata::actor_definition& former, const std::string& name) {
+    auto claims = [&](const auto& one) { return one.second == former.name; };
+    if (desired_.actors.contains(former.name) || std::ranges::count_if(desired_.former_names, claims) > 1)
+      return plan_.problems.push_back({"actor", name, "renamed_from",
+                                       "actor '" + former.name + "' cannot become '" + name + "'",
+                                       "another [[actor]] has that name, or is renamed from it too"});
+    if (former.is_queue())
+      return plan_.problems.push_back(
+          {"actor", name, "renamed_from", "a queue cannot be renamed", "keep the name '" + former.name + "'"});
+    plan_.changes.push_back(
+        {{change_action::update, "actor", name, {"renamed from " + former.name + ", with its state and offsets"}},
+         rename_actor{former.name}});
+  }
+
+  std::int64_t partitions_of(const std::string& topic) const {
+    return actual_.topics.contains(topic) ? std::ssize(actual_.topics.at(topic).partitions) : 0;
+  }
+
+  /// `owner` has the state now.
+  void rescale(const metadata::actor_definition& actor, const std::string& owner) {
+    const auto stored = partitions_of(metadata::changelog_topic(owner));
+    const auto homes = partitions_of(metadata::repartition_topic(owner));
+    const auto instances = instances_of(actor).value_or(0);
+    if (stored > 0 && (instances > stored || (homes > 0 && homes < stored)))
+      plan_.changes.push_back({{change_action::update,
+                                "actor",
+                                actor.name,
+                                {"moves the state of each key to its instance, of " + std::to_string(instances)}},
+                               rescale_actor{static_cast<std::int32_t>(instances)}});
   }
 
   bool is_linked(const std::string& topic) const {
@@ -195,9 +255,16 @@ private:
   const std::string* former_name(const metadata::actor_definition& actor) const {
     auto overlap = [](const auto& a, const auto& b) { return std::ranges::find_first_of(a, b) != a.end(); };
     for (const auto& [name, other] : actual_.actors)
-      if (!desired_.actors.contains(name) && other.type == actor.type && other.options == actor.options
+      if (!is_declared(name) && other.type == actor.type && other.options == actor.options
           && overlap(other.inputs, actor.inputs)
           && (other.outputs.empty() || actor.outputs.empty() || overlap(other.outputs, actor.outputs)))
+        return &name;
+    return nullptr;
+  }
+
+  const std::string* told_entity(const metadata::actor_definition& actor) const {
+    for (const auto& [name, other] : desired_.actors)
+      if (rescales(other) && std::ranges::count(actor.outputs, other.inputs.front()) > 0)
         return &name;
     return nullptr;
   }
@@ -220,8 +287,9 @@ private:
       auto after = value.value_or(by_default);
       what.details.push_back(existing ? transition(key, value_in(before, key, by_default), after) : key + ": " + after);
     }
-    if (!changes.empty() && has_state(wanted)) {
-      auto changelog = metadata::changelog_topic(wanted.name);
+    const auto& owner = existing ? *existing : wanted;
+    if (!changes.empty() && !wanted.is_queue() && has_state(owner)) {
+      auto changelog = metadata::changelog_topic(owner.name);
       auto stored = std::ssize(actual_.topics.at(changelog).partitions);
       auto instances = instances_of(wanted);
       if (instances && *instances < stored)
@@ -229,7 +297,7 @@ private:
             {"actor", wanted.name, is_singleton(wanted) ? "placement" : "inputs",
              "actor '" + wanted.name + "' cannot have fewer instances",
              changelog + " holds the state of " + std::to_string(stored) + "; give the actor a new name"});
-      what.discards_data = instances != stored;
+      what.discards_data = instances != stored && !(instances && rescales(wanted));
     }
     if (what.discards_data)
       what.details.emplace_back("keys move to other instances, but their state does not");
@@ -241,13 +309,18 @@ private:
       what.discards_data = true;
     }
     if (const auto* former = existing ? nullptr : former_name(wanted)) {
-      what.details.push_back(
-          "looks like actor " + *former
-          + " under another name, but starts without its state and offsets, and repeats its outputs");
+      what.details.push_back("looks like actor " + *former
+                             + " under another name, but starts without its state and offsets, and repeats its "
+                               "outputs; renamed_from keeps them");
       what.discards_data = true;
     }
+    if (const auto* told = told_entity(wanted); told && wanted.guarantee == metadata::actor_guarantee::at_least_once)
+      what.details.push_back("warning: what it tells " + *told
+                             + " can repeat after a failure, unless its guarantee is exactly-once");
     if (!changes.empty())
       plan_.changes.push_back({std::move(what), configure_actor{std::move(changes)}});
+    if (rescales(wanted) && !wanted.is_queue())
+      rescale(wanted, owner.name);
   }
 
   const desired_state& desired_;
@@ -309,7 +382,7 @@ plan make_plan(const desired_state& desired, const cluster_state& actual, plan_s
   }
   if (scope == plan_scope::everything) {
     for (auto& [name, actor] : actual.actors)
-      if (!desired.actors.contains(name))
+      if (!desired.actors.contains(name) && !is_former_name(desired, name))
         made.changes.push_back(
             {{change_action::remove, "actor", name, {"with its committed offsets"}, true}, delete_actor{}});
     for (auto& name : undeclared)

@@ -28,6 +28,12 @@ struct configure_actor {
   config_changes configs;
 };
 struct delete_actor {};
+struct rename_actor {
+  std::string from;
+};
+struct rescale_actor {
+  std::int32_t instances = 0;
+};
 struct partition_move {
   std::string topic;
   std::int32_t partition = 0;
@@ -49,9 +55,9 @@ struct drain_broker {
 };
 struct manual_step {};
 
-using operation =
-    std::variant<manual_step, create_topic, add_partitions, configure_topic, delete_topic, configure_actor,
-                 delete_actor, move_partitions, set_voter, unregister_broker, drain_broker>;
+using operation = std::variant<manual_step, create_topic, add_partitions, configure_topic, delete_topic,
+                               configure_actor, delete_actor, move_partitions, set_voter, unregister_broker,
+                               drain_broker, rename_actor, rescale_actor>;
 
 struct planned_change {
   change what;

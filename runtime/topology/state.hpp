@@ -35,6 +35,7 @@ struct desired_state {
   /// Other brokers are to be drained, and other controllers removed from the quorum.
   bool has_all_nodes = false;
   std::vector<metadata::name_filter> linked_topics = {}; ///< what each declared link selects
+  std::map<std::string, std::string> former_names = {};  ///< of actors, by the declared name
 };
 
 struct partition_state {
@@ -63,6 +64,7 @@ struct broker_state {
 struct worker_state {
   std::string name = {};
   std::set<std::string> types = {};
+  std::set<std::string> keyed_types = {}; ///< those that can be rescaled
 };
 
 struct cluster_state {

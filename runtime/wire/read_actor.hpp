@@ -72,7 +72,7 @@ struct read_actor_response {
   std::int32_t instances = 0; ///< 0: a queue
   std::vector<row> rows{};
   std::optional<bytes> next_key{};   ///< of a scan that has met a limit: where it continues
-  std::vector<std::string> stores{}; ///< of a get or a scan: those that have entries
+  std::vector<std::string> stores{}; ///< of a get or a scan: those that have entries, and the named one if it exists
 
   bool operator==(const read_actor_response&) const = default;
 };

@@ -16,14 +16,16 @@ struct mark_word {
 
 constexpr std::string_view skip_word = "skip";
 constexpr std::int64_t mark_count_max = 1'000'000;
-constexpr std::array<mark_word, 8> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
-                                               {"faults", &crash_mark::faults, mark_count_max},
-                                               {"epoch", &crash_mark::epoch, INT64_MAX},
-                                               {"suspect", &crash_mark::suspect, INT64_MAX},
-                                               {"crashes", &crash_mark::crashes, mark_count_max},
-                                               {"signal", &crash_mark::signal, mark_count_max},
-                                               {"trying", &crash_mark::trying, INT64_MAX},
-                                               {"unread", &crash_mark::unread, 1}}};
+constexpr std::array<mark_word, 10> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
+                                                {"faults", &crash_mark::faults, mark_count_max},
+                                                {"epoch", &crash_mark::epoch, INT64_MAX},
+                                                {"suspect", &crash_mark::suspect, INT64_MAX},
+                                                {"crashes", &crash_mark::crashes, mark_count_max},
+                                                {"signal", &crash_mark::signal, mark_count_max},
+                                                {"trying", &crash_mark::trying, INT64_MAX},
+                                                {"unread", &crash_mark::unread, 1},
+                                                {"time", &crash_mark::time, INT64_MAX},
+                                                {"renamed", &crash_mark::renamed, INT64_MAX}}};
 
 void read_mark_word(std::string_view word, crash_mark& into) {
   auto equals = word.find('=');

@@ -30,6 +30,10 @@ struct crash_mark {
   std::int64_t unread = 0;         ///< 1: the offset is a placeholder, because the input has not been read yet
   std::set<std::int64_t> skip{};   ///< set by `troupe actor skip`; one word each
 
+  // Not about crashes.
+  std::int64_t time = 0;    ///< the latest event time that the instance has read; see shared_watermark.hpp
+  std::int64_t renamed = 0; ///< a hash of the actor's former name, until an instance commits under the new one
+
   friend bool operator==(const crash_mark&, const crash_mark&) = default;
 };
 

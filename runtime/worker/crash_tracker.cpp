@@ -65,7 +65,7 @@ crash_mark crash_tracker::mark(const client::named_partition& input, offset next
   forget_below(mark, next);
   mark.starts = is_trying() ? 0 : starts_; // if the process ends now, that record explains it
   mark.faults = faults_;
-  mark.unread = 0;
+  mark.unread = mark.renamed = 0;
   auto has_counts = mark.starts > 0 || mark.faults > 0 || mark.suspect != no_record || mark.trying != no_record;
   mark.epoch = has_counts ? policy_.epoch : 0;
   return mark;

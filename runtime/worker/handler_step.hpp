@@ -48,6 +48,7 @@ struct handler_step {
   std::uint64_t late_records = 0;
   std::optional<std::int64_t> watermark_ms{};
   std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
+  std::string warning{};                       ///< for the log and the status
 };
 
 } // namespace troupe::worker

@@ -9,6 +9,8 @@
 namespace troupe::worker {
 
 constexpr std::string_view ask_header = "troupe.ask";
+/// Of a tell that follows a deferred reply: until this wall-clock time, its instance commits at once.
+constexpr std::string_view awaited_header = "troupe.awaited";
 constexpr std::size_t ask_id_bytes = 24;
 constexpr std::size_t reply_max_bytes = 900'000;
 /// A caller that waits gets a reply at once, so this only has to cover a failover.

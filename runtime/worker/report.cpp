@@ -49,6 +49,8 @@ void to_json(nlohmann::json& out, const instance_status& status) {
          {"watermark_ms", status.watermark_ms}};
   if (status.version != 1)
     out["version"] = status.version;
+  if (!status.slow_call.empty())
+    out["slow_call"] = status.slow_call;
   if (status.blocked_at)
     out["blocked_at"] = *status.blocked_at;
 }
@@ -69,6 +71,7 @@ void from_json(const nlohmann::json& in, instance_status& status) {
   status.late_records = in.value("late_records", std::uint64_t{0});
   status.watermark_ms = in.value("watermark_ms", std::int64_t{-1});
   status.version = in.value("version", 1);
+  status.slow_call = in.value("slow_call", "");
   if (in.contains("blocked_at"))
     status.blocked_at = in.at("blocked_at").get<record_id>();
 }
@@ -78,6 +81,8 @@ void to_json(nlohmann::json& out, const node_report& report) {
          {"instances", report.instances}, {"trial", report.trial}, {"crashed", report.crashed}};
   if (!report.standbys.empty())
     out["standbys"] = report.standbys;
+  if (!report.keyed_types.empty())
+    out["keyed_types"] = report.keyed_types;
 }
 
 void from_json(const nlohmann::json& in, node_report& report) {
@@ -87,6 +92,7 @@ void from_json(const nlohmann::json& in, node_report& report) {
   in.at("instances").get_to(report.instances);
   report.trial = in.value("trial", trial_claim::none);
   report.standbys = in.value("standbys", std::vector<instance_status>{});
+  report.keyed_types = in.value("keyed_types", std::vector<std::string>{});
   report.crashed = in.value("crashed", std::vector<crashed_record>{});
 }
 

@@ -54,6 +54,7 @@ struct instance_status {
   std::uint64_t late_records = 0;        ///< since the instance was placed on this node
   std::int64_t watermark_ms = -1;        ///< -1: it does not use event time
   std::int32_t version = 1;              ///< of the type, to which the instance migrates its state before it runs
+  std::string slow_call{};               ///< what the handler has been working on for a while, and for how long
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
 };
@@ -78,6 +79,7 @@ struct node_report {
   trial_claim trial = trial_claim::none;
   std::vector<crashed_record> crashed{};
   std::vector<instance_status> standbys{}; ///< restoring until they have caught up, then running
+  std::vector<std::string> keyed_types{}; ///< those of `types` whose keys have homes: entities, and those with key_of()
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };

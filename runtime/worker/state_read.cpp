@@ -77,6 +77,8 @@ wire::read_actor_response read_stores(state_store& stores, const wire::read_acto
   auto name = !request.store.empty() ? request.store : names.size() == 1 ? names.front() : std::string{default_store};
   const bool exists = std::ranges::count(names, name) > 0;
   names.resize(std::min(names.size(), listed_stores_max));
+  if (!request.store.empty() && stores.has_table(name) && std::ranges::count(names, name) == 0)
+    names.push_back(name);
   if (!exists && request.store.empty() && !names.empty())
     response = refuse_read(wire::error_code::invalid_request, "the actor has several stores: name one");
   response.stores = std::move(names);

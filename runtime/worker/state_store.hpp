@@ -141,6 +141,8 @@ public:
   std::size_t size_bytes() const noexcept { return size_bytes_; }
   /// Of the tables that have entries and are not reserved.
   std::vector<std::string> table_names() const;
+  /// Whether it was used or restored, even if it is empty now.
+  bool has_table(std::string_view name) const { return tables_.contains(name); }
   /// In the order in which they were first used or restored.
   const std::vector<state_table*>& reserved_tables() const noexcept { return reserved_; }
 

@@ -6,9 +6,6 @@ namespace troupe::worker {
 
 namespace {
 
-constexpr std::string_view version_table = "__troupe.version";
-constexpr std::string_view version_key = "state";
-
 std::optional<int> parse_state_version(std::string_view text) {
   int version = 0;
   auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), version);

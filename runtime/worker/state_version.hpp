@@ -6,6 +6,9 @@
 
 namespace troupe::worker {
 
+constexpr std::string_view version_table = "__troupe.version";
+constexpr std::string_view version_key = "state";
+
 /// Errors: malformed; unsupported_version if it is above `supported`. Each detail is a complete message.
 result<int> state_version(state_store& stores, int supported);
 /// Error: no_space.

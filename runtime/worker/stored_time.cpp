@@ -1,17 +1,15 @@
 #include "runtime/worker/stored_time.hpp"
 
 #include "runtime/base/crc32c.hpp"
+#include "runtime/worker/sized_text.hpp"
 
 #include <algorithm>
+#include <span>
 
 namespace troupe::worker {
 
 namespace {
 
-constexpr std::string_view timer_table = "__troupe.timer";
-constexpr std::string_view event_timer_table = "__troupe.event-timer";
-constexpr std::string_view watermark_table = "__troupe.watermark";
-constexpr std::string_view idle_table = "__troupe.idle";
 /// Keeps sums of stored times from overflowing.
 constexpr std::int64_t stored_time_max_ms = INT64_MAX / 4;
 
@@ -28,6 +26,21 @@ std::int64_t bounded_time(std::string_view value) {
 std::optional<std::int64_t> earliest_time(state_table* table) {
   auto row = table ? table->earliest() : std::nullopt;
   return row ? std::optional{bounded_time(row->value)} : std::nullopt;
+}
+
+state_table* earliest_table(std::span<state_table* const> tables) {
+  state_table* found = nullptr;
+  auto found_ms = INT64_MAX;
+  for (auto* table : tables)
+    if (auto one = earliest_time(table); one && *one < found_ms) {
+      found = table;
+      found_ms = *one;
+    }
+  return found;
+}
+
+std::string timer_row_key(std::string_view key, std::string_view name) {
+  return name.empty() ? std::string{key} : sized(key, name);
 }
 
 std::optional<std::int64_t> time_of_key(const state_table* table, std::string_view key) {
@@ -53,53 +66,68 @@ std::uint64_t due_row::id() const {
   return (std::uint64_t{crc32c(table->name() + value.substr(0, time_bytes))} | 1u) << 32 | crc32c(key);
 }
 
+timer_key due_row::timer() const {
+  if (table->name() != named_timer_table && table->name() != named_event_timer_table)
+    return {key};
+  const auto [owner, name] = split_sized(key);
+  return {owner, name};
+}
+
 void stored_time::refresh() {
   for (; known_tables_ < stores_.reserved_tables().size(); ++known_tables_) {
     auto* table = stores_.reserved_tables()[known_tables_];
     const std::string_view name = table->name();
-    if (name == timer_table)
-      timers_ = table;
-    else if (name == event_timer_table)
-      event_timers_ = table;
+    const auto has_event_timers = name == event_timer_table || name == named_event_timer_table;
+    if (name == timer_table || name == named_timer_table)
+      timers_[name == timer_table ? 0 : 1] = table;
+    else if (has_event_timers)
+      event_timers_[name == event_timer_table ? 0 : 1] = table;
     else if (name == watermark_table)
       watermark_ = table;
     else if (name == idle_table)
       idle_ = table;
-    else if (name == reply_table)
+    else if (name == reply_table || name == request_table)
       expiring_.push_back({table, table});
     else if (name.starts_with(expiry_table_prefix))
       expiring_.push_back({table, &stores_.table(name.substr(expiry_table_prefix.size()))});
-    if (name == event_timer_table || name.starts_with(window_table_prefix))
+    if (has_event_timers || name.starts_with(window_table_prefix) || name.starts_with(join_table_prefix))
       event_tables_.insert(std::ranges::upper_bound(event_tables_, table->name(), {}, &state_table::name), table);
   }
 }
 
 // --- timers ---
 
-result<void> stored_time::schedule(std::string_view key, time_domain domain, std::int64_t due_ms) {
+result<void> stored_time::schedule(std::string_view key, time_domain domain, std::int64_t due_ms,
+                                   std::string_view name) {
   refresh();
   const bool is_wall = domain == time_domain::wall;
+  const std::size_t kind = name.empty() ? 0 : 1;
+  const auto tables =
+      is_wall ? std::array{timer_table, named_timer_table} : std::array{event_timer_table, named_event_timer_table};
+  const auto row_key = timer_row_key(key, name);
   return stores_.atomically([&] {
-    erase_key(is_wall ? event_timers_ : timers_, key);
-    return stores_.table(is_wall ? timer_table : event_timer_table).set(key, encoded_time(due_ms));
+    erase_key((is_wall ? event_timers_ : timers_)[kind], row_key);
+    return stores_.table(tables[kind]).set(row_key, encoded_time(due_ms));
   });
 }
 
-void stored_time::unschedule(std::string_view key) {
+void stored_time::unschedule(std::string_view key, std::string_view name) {
   refresh();
-  erase_key(timers_, key);
-  erase_key(event_timers_, key);
+  for (const auto& tables : {timers_, event_timers_})
+    erase_key(tables[name.empty() ? 0 : 1], timer_row_key(key, name));
 }
 
 std::optional<std::int64_t> stored_time::scheduled(std::string_view key) {
   refresh();
-  auto due_ms = time_of_key(timers_, key);
-  return due_ms ? due_ms : time_of_key(event_timers_, key);
+  auto due_ms = time_of_key(timers_[0], key);
+  return due_ms ? due_ms : time_of_key(event_timers_[0], key);
 }
 
 std::size_t stored_time::pending_count() {
   refresh();
-  auto count = timers_ ? timers_->size() : 0;
+  std::size_t count = 0;
+  for (const auto* table : timers_)
+    count += table ? table->size() : 0;
   for (const auto* table : event_tables_)
     count += table->size();
   return count;
@@ -170,8 +198,7 @@ void stored_time::expire(std::int64_t wall_ms) {
 }
 
 std::optional<std::int64_t> stored_time::wall_due_ms() {
-  refresh();
-  auto due_ms = earliest_time(timers_);
+  auto due_ms = earliest_time(earliest_timer_table());
   for (auto [times, entries] : expiring_)
     if (auto one = earliest_time(times); one && (!due_ms || one < due_ms))
       due_ms = one;
@@ -180,14 +207,12 @@ std::optional<std::int64_t> stored_time::wall_due_ms() {
 
 state_table* stored_time::earliest_event_table() {
   refresh();
-  state_table* found = nullptr;
-  auto found_ms = INT64_MAX;
-  for (auto* table : event_tables_)
-    if (auto one = earliest_time(table); one && *one < found_ms) {
-      found = table;
-      found_ms = *one;
-    }
-  return found;
+  return earliest_table(event_tables_);
+}
+
+state_table* stored_time::earliest_timer_table() {
+  refresh();
+  return earliest_table(timers_);
 }
 
 bool stored_time::has_due_event() {
@@ -198,8 +223,8 @@ bool stored_time::has_due_event() {
 std::optional<due_row> stored_time::take_due(std::optional<std::int64_t> wall_ms) {
   if (has_due_event())
     return take_earliest(*earliest_event_table(), time_domain::event);
-  if (auto due_ms = earliest_time(timers_); due_ms && due_ms <= wall_ms)
-    return take_earliest(*timers_, time_domain::wall);
+  if (auto* timers = wall_ms ? earliest_timer_table() : nullptr; timers && earliest_time(timers) <= wall_ms)
+    return take_earliest(*timers, time_domain::wall);
   return std::nullopt;
 }
 

@@ -5,7 +5,10 @@
 //     table                   key                 value
 //     __troupe.timer          the timer's key     when it is due, by the wall clock
 //     __troupe.event-timer    the timer's key     when it is due, by the watermark
+//     __troupe.named-timer    sized(key) | name   as __troupe.timer; likewise __troupe.named-event-timer
 //     __troupe.window.NAME    see window_table.hpp
+//     __troupe.join.NAME      see join_table.hpp
+//     __troupe.request        see requests.hpp
 //     __troupe.expiry.NAME    a key of NAME       when it expires, by the wall clock
 //     __troupe.reply          see replies.hpp
 //     __troupe.watermark      empty               the watermark
@@ -15,16 +18,32 @@
 
 #include "runtime/worker/state_store.hpp"
 
+#include <array>
+
 namespace troupe::worker {
 
 constexpr std::string_view window_table_prefix = "__troupe.window.";
+constexpr std::string_view join_table_prefix = "__troupe.join.";
 constexpr std::string_view reply_table = "__troupe.reply";
+constexpr std::string_view request_table = "__troupe.request";
+constexpr std::string_view timer_table = "__troupe.timer";
+constexpr std::string_view event_timer_table = "__troupe.event-timer";
+constexpr std::string_view named_timer_table = "__troupe.named-timer";
+constexpr std::string_view named_event_timer_table = "__troupe.named-event-timer";
+constexpr std::string_view watermark_table = "__troupe.watermark";
+constexpr std::string_view idle_table = "__troupe.idle";
 /// A record from further in the future does not move the watermark. As Kafka's log.message.timestamp.after.max.ms.
 constexpr std::int64_t event_time_ahead_max_ms = 3'600'000;
 
 enum class time_domain : std::uint8_t { wall, event };
 
-/// A timer that is due or a window that closes.
+/// A key has one timer without a name, and one for each name.
+struct timer_key {
+  std::string_view key;
+  std::string_view name{};
+};
+
+/// A timer that is due, a window that closes, or a record that leaves a join.
 struct due_row {
   state_table* table = nullptr;
   std::string key{};
@@ -33,6 +52,9 @@ struct due_row {
 
   std::int64_t due_ms() const { return read_time(value); }
   bool is_window() const { return table->name().starts_with(window_table_prefix); }
+  bool is_join() const { return table->name().starts_with(join_table_prefix); }
+  /// Of a timer. It refers to this row.
+  timer_key timer() const;
   /// The same in each attempt, and never 0.
   std::uint64_t id() const;
 };
@@ -45,12 +67,12 @@ public:
   bool is_used() {
     if (known_tables_ != stores_.reserved_tables().size())
       refresh();
-    return timers_ || watermark_ || !expiring_.empty();
+    return timers_[0] || timers_[1] || watermark_ || !expiring_.empty();
   }
 
   /// Replaces the key's timer. Errors as state_table::set().
-  result<void> schedule(std::string_view key, time_domain domain, std::int64_t due_ms);
-  void unschedule(std::string_view key);
+  result<void> schedule(std::string_view key, time_domain domain, std::int64_t due_ms, std::string_view name = {});
+  void unschedule(std::string_view key, std::string_view name = {});
   /// When the key's timer is due.
   std::optional<std::int64_t> scheduled(std::string_view key);
   /// Timers and open windows.
@@ -61,6 +83,8 @@ public:
   /// From now on, records move the watermark. `record_ms` is the time of the current one. Errors as state_table::set().
   result<void> start_watermark(std::optional<std::int64_t> record_ms, std::int64_t wall_ms);
   void observe(std::int64_t record_ms, std::int64_t wall_ms);
+  /// Only after start_watermark().
+  void set_watermark(std::int64_t time_ms);
 
   /// 0: these windows close only by records. The shortest time of all names applies. Errors as state_table::set().
   result<void> set_idle(std::string_view name, std::int64_t idle_ms);
@@ -89,12 +113,12 @@ private:
   /// Finds the reserved tables that were added since the last call.
   void refresh();
   state_table* earliest_event_table();
-  void set_watermark(std::int64_t time_ms);
+  state_table* earliest_timer_table();
 
   state_store& stores_;
   std::size_t known_tables_ = 0;
-  state_table* timers_ = nullptr;
-  state_table* event_timers_ = nullptr;
+  std::array<state_table*, 2> timers_{}; ///< without and with names
+  std::array<state_table*, 2> event_timers_{};
   state_table* watermark_ = nullptr;
   state_table* idle_ = nullptr;
   std::vector<state_table*> event_tables_; ///< by name

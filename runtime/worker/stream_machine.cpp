@@ -267,7 +267,12 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
   has_uncommitted_ |= step.has_outputs || step.has_store_changes || !step.manual_commits.empty();
   for (auto& [input, position] : step.manual_commits)
     manual_commits_[input] = std::move(position);
+  if (!step.warning.empty())
+    emit(effect::warn{"actor " + settings().actor + ": instance " + std::to_string(settings().instance) + ": "
+                      + step.warning});
   history().status->update([&](instance_status& status) {
+    if (!step.warning.empty())
+      status.last_error = step.warning;
     status.handled += step.handled - step.dead_lettered - step.repartitioned;
     status.dead_letters += step.dead_lettered + step.timers_dead_lettered;
     status.timers = step.stored_timers;

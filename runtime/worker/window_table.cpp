@@ -1,24 +1,15 @@
 #include "runtime/worker/window_table.hpp"
 
+#include "runtime/worker/sized_text.hpp"
+
 #include <algorithm>
 
 namespace troupe::worker {
 
 namespace {
 
-constexpr std::size_t window_key_size_bytes = 4;
-
-std::string window_key_prefix(std::string_view key) {
-  std::string text;
-  text.reserve(window_key_size_bytes + key.size() + time_bytes);
-  for (int shift = 24; shift >= 0; shift -= 8)
-    text += static_cast<char>(key.size() >> shift);
-  text += key;
-  return text;
-}
-
 std::string window_key(std::string_view key, std::int64_t start_ms) {
-  auto text = window_key_prefix(key);
+  auto text = sized(key);
   append_time(text, start_ms);
   return text;
 }
@@ -30,7 +21,7 @@ std::string_view without_prefix(std::string_view text, std::size_t size) {
 } // namespace
 
 window_row parse_window(state_row row) {
-  auto rest = without_prefix(row.key, window_key_size_bytes);
+  auto rest = without_prefix(row.key, text_size_bytes);
   auto key = rest.substr(0, rest.size() - std::min(time_bytes, rest.size()));
   return {key, read_time(rest, key.size()), read_time(row.value, time_bytes), read_time(row.value),
           without_prefix(row.value, 2 * time_bytes)};
@@ -100,7 +91,7 @@ result<bool> window_table::add_to_session(std::string_view key, std::int64_t tim
 }
 
 std::vector<window_row> window_table::open(std::string_view key) {
-  const auto prefix = window_key_prefix(key);
+  const auto prefix = sized(key);
   std::vector<window_row> found;
   for (auto row = table_.first_from(key_order::bytes, prefix); row && row->key.starts_with(prefix);
        row = table_.first_after(key_order::bytes, row->key)) {

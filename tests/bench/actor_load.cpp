@@ -1,5 +1,5 @@
-// The actor types of actors.py and keyed_count.py, and a client:  compare-actor-load calls SERVERS SECONDS
-#include <troupe/troupe.hpp>
+// The actor types of actors.py and keyed_count.py, and a client:  compare-actor-load calls|sagas SERVERS SECONDS
+#include "examples/transfers.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -58,6 +58,31 @@ struct hoarder {
   }
 };
 
+/// Does what the option `kind` names with each record.
+struct store_load {
+  troupe::windows<int> minutes{"minutes", troupe::tumbling{std::chrono::minutes{1}}};
+  troupe::sessions<int> visits{"visits", std::chrono::seconds{5}, [](int& earlier, int later) { earlier += later; }};
+
+  static troupe::event_time time_of(const troupe::message& input) { return {input.value<std::int64_t>()}; }
+  void operator()(const troupe::message& input, troupe::context& context) const {
+    const auto& kind = context.options().at("kind");
+    auto count = [](int& so_far) { ++so_far; };
+    auto& counts = context.store<std::string, int>("counts");
+    if (kind == "windows")
+      minutes.update(input, context, count);
+    else if (kind == "sessions")
+      visits.update(input, context, count);
+    else if (kind == "timers")
+      context.schedule(input.key(), troupe::event_time{time_of(input).ms + 5'000});
+    else
+      counts.update(input.key(), count);
+    if (auto left = 10; kind == "scans")
+      counts.scan_from(input.key(), [&](const std::string&, int) { return --left > 0; });
+  }
+  void closed(const troupe::window& /*done*/) const {}
+  void expired(const troupe::timer& /*due*/) const {}
+};
+
 using bench_clock = std::chrono::steady_clock;
 
 template <class Call>
@@ -73,34 +98,58 @@ double median_ms(std::chrono::seconds time, const Call& call) {
   return times[times.size() / 2];
 }
 
-/// Prints the median times of an ask and a get in milliseconds, and the asks per second with 2,000 in flight.
-int measure_calls(const troupe::cluster& cluster, std::chrono::seconds time) {
+/// With 2,000 in flight. With a prefix, each ask has an idempotency key.
+double asks_per_second(const troupe::cluster& cluster, std::chrono::seconds time, const std::string& key_prefix) {
   constexpr int in_flight = 2'000;
-  std::cout << median_ms(time, [&](const auto& key) { return cluster.ask("a", key, ""); }) << ' '
-            << median_ms(time, [&](const auto& key) { return cluster.get("a", key); }) << ' ';
   std::counting_semaphore<in_flight> room{in_flight};
   std::atomic<int> failures{0};
   std::int64_t asks = 0;
   const auto began = bench_clock::now();
   for (; bench_clock::now() < began + time; ++asks) {
     room.acquire();
-    cluster.ask("a", asks % 10'000, "", [&](const troupe::result<std::string>& reply) {
-      failures += !reply;
-      room.release();
-    });
+    cluster.ask("a", asks % 10'000, "",
+                [&](const troupe::result<std::string>& reply) {
+                  failures += !reply;
+                  room.release();
+                },
+                {.idempotency_key = key_prefix.empty() ? "" : key_prefix + std::to_string(asks)});
   }
   for (int i = 0; i < in_flight; ++i)
     room.acquire();
-  std::cout << static_cast<double>(asks) / std::chrono::duration<double>(bench_clock::now() - began).count() << '\n';
-  return failures > 0;
+  if (failures > 0)
+    throw std::runtime_error{"asks have failed"};
+  return static_cast<double>(asks) / std::chrono::duration<double>(bench_clock::now() - began).count();
+}
+
+/// Prints the median times of an ask and a get in milliseconds, and the asks per second without and with keys.
+void measure_calls(const troupe::cluster& cluster, std::chrono::seconds time) {
+  std::cout << median_ms(time, [&](const auto& key) { return cluster.ask("a", key, ""); }) << ' '
+            << median_ms(time, [&](const auto& key) { return cluster.get("a", key); }) << ' '
+            << asks_per_second(cluster, time, "") << ' ' << asks_per_second(cluster, time, "request-") << '\n';
+}
+
+/// Prints the median time of a transfer in milliseconds.
+void measure_sagas(const troupe::cluster& cluster, std::chrono::seconds time) {
+  for (const auto* account : {"ada", "bob"})
+    cluster.ask("accounts", account, bank::deposit{1'000'000}).value();
+  std::cout << median_ms(time, [&](const auto& key) {
+    auto reply = cluster.ask("transfers", key, bank::start{"ada", "bob", 1});
+    return reply && *reply != "done" ? troupe::fail(troupe::errc::invalid_record, *reply) : reply;
+  }) << '\n';
 }
 
 } // namespace
 
 int main(int argc, char** argv) {
-  if (argc == 4 && std::string_view{argv[1]} == "calls")
-    return measure_calls(troupe::cluster{argv[2]}, std::chrono::seconds{troupe::codec<int>::decode(argv[3])});
+  if (const std::string_view command = argc == 4 ? argv[1] : ""; command == "calls" || command == "sagas") {
+    (command == "calls" ? measure_calls : measure_sagas)(troupe::cluster{argv[2]},
+                                                         std::chrono::seconds{troupe::codec<int>::decode(argv[3])});
+    return 0;
+  }
   return troupe::application{}
+      .add_entity<bank::account>("account")
+      .add_entity<bank::transfer>("transfer")
+      .add<store_load>("store_load")
       .add("counter", count_key)
       .add<slow_counter>("slow_counter")
       .add("answer_count", answer_count)

@@ -1,5 +1,5 @@
-"""Placed actors on three local nodes: the start of 1,000 instances, a 20 ms call on one partition, asks and gets,
-and a failover of large state on disk, with a memory budget of 512 MiB for each node.
+"""Placed actors on three local nodes: the start of 1,000 instances, a 20 ms call on one partition, asks and gets, sagas,
+a rescale, both kinds of store, and a failover of large state on disk, with a memory budget of 512 MiB for each node.
 
 The start is timed from `apply` until every instance runs; the input and the changelog exist before. Every count is
 checked.
@@ -16,6 +16,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "support
 import node  # noqa: E402
 import process  # noqa: E402
 from application import Application  # noqa: E402
+from commands import ROOT  # noqa: E402
 from report import check_equal  # noqa: E402
 
 PROGRAM = pathlib.Path(node.BINARY).parent / "tests/bench/compare-actor-load"
@@ -69,17 +70,63 @@ def slow_calls(app, options):
     return [("A 20 ms call on one partition", f"{rate:,.0f} records/s")]
 
 
+def client(app, command, options):
+    done = process.run([PROGRAM, command, app.address, options.seconds], 60 + 4 * options.seconds)
+    check_equal(done.returncode, 0, f"the exit status of the client: {done.stderr.decode()}")
+    return [float(figure) for figure in done.stdout.split()]
+
+
 def calls(app, options):
     app.apply(topics(3) + actor("answer_count"))
     app.await_spread("a")
-    done = process.run([PROGRAM, "calls", app.address, options.seconds], 60 + 3 * options.seconds)
-    check_equal(done.returncode, 0, f"the exit status of the client: {done.stderr.decode()}")
-    ask_ms, get_ms, rate = map(float, done.stdout.split())
+    ask_ms, get_ms, rate, keyed_rate = client(app, "calls", options)
     return [
         ("ask, p50", f"{ask_ms:.1f} ms"),
         ("get, p50", f"{get_ms:.2f} ms"),
         ("Asks, 2,000 in flight", f"{rate:,.0f} a second"),
+        ("The same with idempotency keys", f"{keyed_rate / rate:.0%}"),
     ]
+
+
+def sagas(app, options):
+    app.apply((ROOT / "examples/transfers.toml").read_text())
+    app.await_spread("accounts")
+    app.await_actor("transfers", "the start")
+    return [("A saga of five hops, p50", f"{client(app, 'sagas', options)[0]:.0f} ms")]
+
+
+def rescale(app, options):
+    """From 3 to 8 instances. It is timed until all of them run again."""
+    app.apply(topics(3) + actor("account"))
+    app.command("produce", "in", "-k", ":", "--header", "troupe.type=deposit", lines=[f'{key}:{{"amount": 1}}' for key in range(options.entities)])
+    app.await_actor("a", "all deposits")
+    began = time.monotonic()
+    app.command("actor", "rescale", "a", "--partitions", 8)
+    app.await_actor("a", "all instances", lambda now: [one["state"] for one in now["instances"]] == ["running"] * 8)
+    seconds = time.monotonic() - began
+    check_equal(len(app.command("actor", "get", "a", "--limit", 2 * options.entities)), options.entities, "the entities")
+    return [(f"A rescale of {options.entities:,} entities", f"{seconds:.1f} s")]
+
+
+def stores(app, options):
+    """The CPU time of all nodes, including the actor's start, for 2,500 keys and a record each millisecond."""
+
+    def cpu_seconds(name, source, kind, store):
+        before = sum(process.cpu_seconds(member.pid) for member in app.members)
+        app.apply(f'[[topic]]\nname = "{source}"\n[[actor]]\nname = "{name}"\ntype = "store_load"\ninputs = ["{source}"]\n'
+                  f'store = "{store}"\noptions = {{ kind = "{kind}" }}\n')
+        app.await_actor(name, "all input")
+        app.command("actor", "pause", name)
+        return sum(process.cpu_seconds(member.pid) for member in app.members) - before
+
+    rows = []
+    for size in (options.records, 10 * options.records):
+        app.command("topic", "create", f"in-{size}")
+        app.produce(f"in-{size}", [(i * i % 5_003, i) for i in range(size)])
+        for kind in ("counts", "scans", "windows", "sessions", "timers"):
+            memory, disk = (cpu_seconds(f"{kind}-{size}-{store}", f"in-{size}", kind, store) for store in ("memory", "disk"))
+            rows.append((f"CPU for {size:,} records of {kind}, on disk and in memory", f"{disk:.2f} s, {memory:.2f} s"))
+    return rows
 
 
 def large_state(app, options):
@@ -107,7 +154,7 @@ def large_state(app, options):
     ]
 
 
-LOADS = {load.__name__: load for load in (many_instances, slow_calls, calls, large_state)}
+LOADS = {load.__name__: load for load in (many_instances, slow_calls, calls, sagas, rescale, stores, large_state)}
 
 
 def main():
@@ -117,6 +164,7 @@ def main():
     parser.add_argument("--state-mb", type=int, default=5_000)
     parser.add_argument("--instances", type=int, default=1_000)
     parser.add_argument("--records", type=int, default=20_000)
+    parser.add_argument("--entities", type=int, default=1_000_000)
     options = parser.parse_args()
     print("| Placed actors | Result |\n|---|---|")
     for load in options.loads.split(","):

@@ -5,6 +5,8 @@
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/placement.hpp"
 #include "runtime/worker/report.hpp"
+#include "runtime/worker/requests.hpp"
+#include "runtime/worker/rescale_plan.hpp"
 #include "runtime/worker/state_read.hpp"
 #include "runtime/worker/stored_time.hpp"
 #include "runtime/worker/window_table.hpp"
@@ -22,12 +24,16 @@ void restore_and_drain(std::string_view text) {
     (void)store.restore(std::string{reserved_table_prefix}.append(key),
                         line.substr(std::min(line.size(), key.size() + 1)));
   }
+  for (const auto& key : store.table(request_table).sorted_keys())
+    if (const auto request = find_request(store, key))
+      CHECK(request->is_pending ? request->reply.empty() : request->callers.empty());
   stored_time times{store};
   times.expire(0);
   times.note_activity(0);
   times.advance_idle(INT64_MAX);
   for (auto left = times.pending_count(); auto due = times.take_due(0);) {
     CHECK(left-- > 0);
+    CHECK(due->timer().key.size() + due->timer().name.size() <= due->key.size());
     CHECK(parse_window({due->key, due->value}).closes_at_ms == due->due_ms());
   }
 }
@@ -54,5 +60,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto standbys = worker::parse_standby_list(text);
   CHECK(worker::parse_standby_list(to_words(standbys)) == standbys);
   restore_and_drain(text);
+  CHECK(worker::split_sized(worker::sized(text, "rest")).text == text);
+  if (const auto plan = worker::plan_rescale({{{"__troupe." + text, text}}}, {.instances = 3}))
+    CHECK(plan->moved_rows <= 1 && plan->discarded_rows == 0);
   return 0;
 }

@@ -26,6 +26,12 @@ std::chrono::milliseconds actor_call_timeout(const api_call& call) {
   return std::chrono::milliseconds{call.admin.options().timeout_ms};
 }
 
+ask_options message_options(const api_call& call) {
+  const auto& http = call.request.http;
+  return {actor_call_timeout(call), std::string{http.header("idempotency-key")}, call.arguments.text("type"),
+          std::string{http.header("traceparent")}};
+}
+
 /// A producer needs metadata, which the request's own connection does not have.
 remote::cluster_connection producing_connection(const api_call& call) {
   auto user = call.request.user;
@@ -37,7 +43,7 @@ result<json> post_actor_ask(api_call& call) {
   const auto& arguments = call.arguments;
   const auto connection = producing_connection(call);
   return actor_calls{connection.access()}
-      .ask(arguments.text("name"), arguments.text("key"), arguments.text("value"), {actor_call_timeout(call)})
+      .ask(arguments.text("name"), arguments.text("key"), arguments.text("value"), message_options(call))
       .map([](const std::string& reply) {
         return json{{"reply", actor_entry_json({}, reply, whole_entry_max_bytes)["value"]}};
       });
@@ -47,7 +53,7 @@ result<json> post_actor_tell(api_call& call) {
   const auto& arguments = call.arguments;
   const auto connection = producing_connection(call);
   return actor_calls{connection.access()}
-      .tell(arguments.text("name"), arguments.text("key"), arguments.text("value"), {actor_call_timeout(call)})
+      .tell(arguments.text("name"), arguments.text("key"), arguments.text("value"), message_options(call))
       .map(acknowledged);
 }
 
@@ -58,6 +64,10 @@ result<json> get_actor_entries(api_call& call) {
   const read_options options{arguments.text("store"), arguments.integer("instance", -1), limit + 1,
                              actor_call_timeout(call)};
   json out{{"entries", json::array()}, {"has_more", false}};
+  if (arguments.flag("only_stores"))
+    return actors.stores(arguments.text("name"), options).map([](const auto& names) {
+      return json{{"stores", names}};
+    });
   if (arguments.has("key"))
     return actors.get(arguments.text("name"), arguments.text("key"), options).map([&](const auto& found) {
       if (found)
@@ -71,6 +81,8 @@ result<json> get_actor_entries(api_call& call) {
     for (std::size_t i = 0; i < std::min(limit, entries.size()); ++i)
       out["entries"].push_back(actor_entry_json(entries[i].first, entries[i].second, listed_entry_max_bytes));
     out["has_more"] = entries.size() > limit;
+    out["next_key"] =
+        entries.size() > limit ? actor_entry_json(entries[limit].first, {}, whole_entry_max_bytes)["key"] : json();
     return out;
   });
 }
@@ -79,15 +91,15 @@ result<json> get_actor_entries(api_call& call) {
 
 route_list actor_call_api() {
   auto name = parameter::text("name").required();
-  const std::vector message{name, parameter::text("key", limits::mib).required(),
-                            parameter::text("value", limits::mib)};
+  const std::vector message{name, parameter::text("key", limits::mib).required(), parameter::text("value", limits::mib),
+                            parameter::text("type")};
   return {{"actors/ask", route_kind::write, post_actor_ask, message, metadata::quota_type::producer_byte_rate, true},
           {"actors/tell", route_kind::write, post_actor_tell, message, metadata::quota_type::producer_byte_rate, true},
           {"entries",
            route_kind::read,
            get_actor_entries,
            {name, parameter::text("store"), parameter::text("key"), parameter::text("from"), parameter::text("to"),
-            parameter::integer("instance"), parameter::integer("limit", 1, 500)},
+            parameter::integer("instance"), parameter::integer("limit", 1, 500), parameter::flag("only_stores")},
            metadata::quota_type::consumer_byte_rate,
            true}};
 }

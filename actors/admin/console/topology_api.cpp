@@ -18,7 +18,10 @@ result<topology::lag_by_instance> actor_lags(api_call& call, const metadata::act
   if (!committed)
     return fail(std::move(committed));
   topology::lag_by_instance lags{{0, 0}};
-  for (const auto& name : actor.inputs) {
+  auto topics = actor.inputs;
+  if (const auto hidden = metadata::repartition_topic(actor.name); committed->contains(hidden))
+    topics.push_back(hidden);
+  for (const auto& name : topics) {
     const auto* topic = call.image().find_topic(name);
     if (!topic || !call.may_describe(name))
       return fail(errc::not_found, "topic '" + name + "' does not exist, or needs the Describe permission");

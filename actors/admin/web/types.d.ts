@@ -122,7 +122,7 @@ interface SchemaById { format: string; schema: string; references: SchemaReferen
 /** What each GET route returns. */
 interface Routes {
   session: Session;
-  entries: { entries: { key: Bytes; value: Bytes }[]; has_more: boolean };
+  entries: { entries: { key: Bytes; value: Bytes }[]; has_more: boolean; next_key: Bytes; stores: string[] };
   cluster: Cluster;
   node: NodeDetails;
   configs: { configs: Config[] };

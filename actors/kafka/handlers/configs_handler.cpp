@@ -115,7 +115,7 @@ void describe_workers(const worker::worker_board& board, Result& into) {
       config.value = encode_report(part);
       config.read_only = true;
     };
-    add({report.node, report.name, report.types});
+    add({.node = report.node, .name = report.name, .types = report.types, .keyed_types = report.keyed_types});
     for (const auto& instance : report.instances)
       add({.node = report.node, .instances = {instance}});
     for (const auto& standby : report.standbys)

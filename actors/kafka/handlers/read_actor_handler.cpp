@@ -18,9 +18,9 @@ constexpr std::chrono::milliseconds actor_read_margin{1'500};
 class actor_read_operation final : public operation {
 public:
   actor_read_operation(const operation_context& context, const wire::read_actor_request& request,
-                       const worker::worker_board::reader& reader)
-      : deadline_ns_(context.environment.clock->monotonic_ns()
-                     + (request.max_wait_ms + actor_read_margin.count()) * ns_per_ms) {
+                       const worker::worker_board::reader& reader, std::int32_t instances)
+      : instances_(instances), deadline_ns_(context.environment.clock->monotonic_ns()
+                                            + (request.max_wait_ms + actor_read_margin.count()) * ns_per_ms) {
     reader(request, [slot = slot_, session = context.environment.self, tag = context.tag](auto response) {
       const std::lock_guard lock{slot->mutex};
       slot->response = std::move(response);
@@ -39,6 +39,7 @@ public:
   }
   bool done() const override { return response_.has_value(); }
   void write(const wire::request_header& request, std::vector<char>& out) override {
+    response_->instances = instances_;
     write_response(request, *response_, out);
   }
 
@@ -48,6 +49,7 @@ private:
     std::optional<wire::read_actor_response> response;
   };
 
+  std::int32_t instances_;
   std::int64_t deadline_ns_;
   std::shared_ptr<shared_response> slot_ = std::make_shared<shared_response>();
   std::optional<wire::read_actor_response> response_;
@@ -104,14 +106,15 @@ operation_ptr start_actor_read(const operation_context& context, wire::read_acto
   if (actor->is_queue())
     return refuse(error_code::invalid_request, "a queue has no stores and keeps no replies");
   if (request.instance < 0) {
-    const auto partitions = std::clamp(actor_partitions(image, input), 1, instances);
+    const auto homes = actor_partitions(image, metadata::repartition_topic(actor->name));
+    const auto partitions = std::clamp(homes > 0 ? homes : actor_partitions(image, input), 1, instances);
     request.instance = record::partition_of_key(request.keys.front().view(), partitions).value();
   }
   request.max_wait_ms = std::clamp(request.max_wait_ms, 0, wire::actor_read_wait_max_ms);
   auto reader = context.environment.workers ? context.environment.workers->current_reader() : nullptr;
   if (!reader)
     return refuse(error_code::not_leader_or_follower, "the broker's worker is not running");
-  return std::make_unique<actor_read_operation>(context, request, reader);
+  return std::make_unique<actor_read_operation>(context, request, reader, instances);
 }
 
 } // namespace

@@ -35,6 +35,18 @@ struct timed_entity {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(timed_entity, clock_ms, closed_windows)
 
+/// Its value names another entity, which it wakes.
+struct waker {
+  int wakes = 0;
+
+  int operator()(const message& input, context& in) const {
+    if (!input.value().empty())
+      in.schedule(input.value(), std::chrono::seconds{1});
+    return wakes;
+  }
+  void expired(const timer& /*due*/) { ++wakes; }
+};
+
 struct preparing_entity {
   static constexpr int concurrency = 4;
   int sum = 0;
@@ -99,3 +111,9 @@ inline void troupe::test::old_basket::operator()(const message& input, context& 
   else // what a newer program has stored
     in.store<std::string, std::string>("state").put(change.at("key").get<std::string>(), change.at("row").dump());
 }
+
+template <>
+struct troupe::codec<troupe::test::waker> {
+  static std::string encode(const test::waker& value) { return codec<int>::encode(value.wakes); }
+  static test::waker decode(std::string_view data) { return {codec<int>::decode(data)}; }
+};

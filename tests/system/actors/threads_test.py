@@ -36,6 +36,16 @@ def check_outcome(app, values, dead):
 
 
 @cases.case
+def a_slow_call_is_shown():
+    with Application(process.workdir("slow"), PATIENT, 1, peers=False) as app:
+        app.apply(CALLER + "handler_timeout_ms = 8000\n")
+        app.produce("in", [("x", ""), ("x", "hang")])
+        shown = "instance 0 is still handling in-0 offset 1, for at least"
+        process.wait_until(lambda: shown in app.run("actor", "describe", "a").out, 60, "the slow call", 0.2)
+        app.members[0].kill()
+
+
+@cases.case
 def overlapping_calls():
     """Results are applied in order, and a retry, an exception and a timeout each concern only their own record."""
     values = ["meet"] * 8 + ["", "busy", "", "throw"] + [""] * 30 + ["hang"] + [""] * 5

@@ -10,6 +10,7 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+import application  # noqa: E402
 import browser  # noqa: E402
 import console_api  # noqa: E402
 import group_wire  # noqa: E402
@@ -474,6 +475,30 @@ def schemas_are_listed_compared_and_decode_records(bench):
         page.screenshot("decoded-record")
         page.click("schema 3")
         check_equal(page.rows("Versions"), [["orders-value", "2"]], "the uses of the id")
+        page.tab.call("Page.navigate", url="about:blank")  # before its node stops
+
+
+@cases.case
+def an_entity_is_asked_and_its_state_is_paged(bench):
+    app = application.Application(process.workdir("entities"), pathlib.Path(node.BINARY).parent / "examples/transfers", 1, peers=False)
+    port = app.fresh_port()
+    app.members[0].admin = f"127.0.0.1:{port}"
+    app.write()
+    with app:
+        app.apply('[[topic]]\nname = "in"\npartitions = 2\n[[actor]]\nname = "a"\ntype = "account"\ninputs = ["in"]\n')
+        app.command("produce", "in", "-k", ":", "--header", "troupe.type=deposit", lines=[f'k{i:03}:{{"amount": 1}}' for i in range(150)])
+        app.await_actor("a", "all deposits")
+        page = bench.open(port).go("actor", name="a")
+        page.submit()
+        page.rows("Entries", lambda rows: len(rows) == 100)
+        page.click("Next entries")
+        page.rows("Entries", lambda rows: (rows[0][0], len(rows)) == ("k100", 50))
+        page.click("state")
+        page.until("document.querySelector('[name=store]').value === 'state'")
+        page.submit(**{"from": "k010", "to": "k012"})
+        page.rows("Entries", lambda rows: [row[0] for row in rows] == ["k010", "k011"])
+        page.act("Ask", key="k000", type="deposit", value='{"amount": 41}')
+        page.shows("42", "[aria-label=Reply]")
         page.tab.call("Page.navigate", url="about:blank")  # before its node stops
 
 

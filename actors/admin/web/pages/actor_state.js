@@ -1,5 +1,5 @@
 // Asking an actor, and looking into its stores.
-import { card, loaded, note, toolbar } from "../components/basics.js";
+import { button, card, loaded, note, toolbar } from "../components/basics.js";
 import { Action, input, submitted, textArea } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { change, usePoll } from "../core/api.js";
@@ -15,27 +15,42 @@ export function AskAction({ name }) {
     return null;
   }
   return h(Action, { label: "Ask", title: `Ask ${name}`, run, onOpen: () => setReply(null) },
-    input("Key", "key", { required: true }), textArea("Message", "value"),
+    input("Key", "key", { required: true }), input("Type", "type", { placeholder: "if it takes several" }), textArea("Message", "value"),
     reply && h("div", { role: "status" }, h("h3", null, "Reply"), h("pre", { "aria-label": "Reply" }, reply.text ?? `0x${reply.hex}`)));
 }
 
-/** @param {{name: string, fields: Fields}} props */
+/** Pages forward from the key at which the last page ended. @param {{name: string, fields: Fields}} props */
 function Entries({ name, fields }) {
-  return loaded(usePoll("entries", { ...fields, name }), found => [
+  const [starts, setStarts] = useState(/** @type {string[]} */ ([]));
+  const page = starts.length > 0 ? { from: starts[starts.length - 1] } : {};
+  return loaded(usePoll("entries", { ...fields, ...page, name }), found => [
     table("Entries", found.entries, [
       { title: "Key", width: 16, cell: entry => preview(entry.key) },
       { title: "Value", cell: entry => preview(entry.value) },
     ]),
-    found.has_more && note("Only the first entries are shown."),
+    found.has_more && !found.next_key?.text && note("Only the first entries are shown, because the next key is not text."),
+    (found.has_more || starts.length > 0) && toolbar(
+      button("Previous entries", () => setStarts(starts.slice(0, -1)), { disabled: starts.length === 0 }),
+      button("Next entries", () => setStarts([...starts, found.next_key?.text ?? ""]), { disabled: !found.next_key?.text })),
   ]);
+}
+
+/** @param {{name: string, onChoice: (store: string) => void}} props */
+function Stores({ name, onChoice }) {
+  return loaded(usePoll("entries", { name, only_stores: true }), found =>
+    toolbar("Stores:", ...found.stores.map((/** @type {string} */ store) => button(store, () => onChoice(store)))));
 }
 
 /** Reads only on request, because a read brings the actor's commit forward. @param {{name: string}} props */
 export function StateCard({ name }) {
   const [fields, setFields] = useState(/** @type {Fields | null} */ (null));
   const onSubmit = (/** @type {Event} */ event) => setFields(submitted(event));
+  const onChoice = (/** @type {string} */ store) => setFields({ ...fields, store });
   return card("State",
-    h("form", { onSubmit }, toolbar(input("Store", "store", { placeholder: "the only one" }), input("Key", "key", { placeholder: "all" }),
-      h("button", null, "Read"))),
+    h("form", { onSubmit }, toolbar(
+      input("Store", "store", { key: fields?.store, defaultValue: fields?.store, placeholder: "the only one" }),
+      input("Key", "key", { placeholder: "all" }), input("From", "from", { placeholder: "the first" }),
+      input("Up to", "to", { placeholder: "the end" }), h("button", null, "Read"))),
+    fields && h(Stores, { name, onChoice }),
     fields && h(Entries, { key: JSON.stringify(fields), name, fields }));
 }

@@ -103,6 +103,43 @@ CAF_TEST(a renamed actor does not replay its input unasked) {
   CAF_CHECK_EQUAL(summary(), "+new[inputs: t][type: copy]");
 }
 
+CAF_TEST(a declared rename keeps the actor) {
+  actual.actors["old"] = {"old", "copy", {"t"}};
+  desired.actors["new"] = {"new", "copy", {"t"}};
+  desired.former_names["new"] = "old";
+  CAF_CHECK_EQUAL(summary(), "~new[renamed from old, with its state and offsets]");
+  CAF_CHECK_EQUAL(summary(plan_scope::missing), "");
+  CAF_CHECK_EQUAL(summary(plan_scope::additive), "");
+  desired.actors["old"] = actual.actors["old"];
+  CAF_CHECK_EQUAL(summary(), "?actor new renamed_from");
+  desired.actors.erase("old");
+  actual.actors = desired.actors;
+  CAF_CHECK_EQUAL(summary(), "");
+}
+
+CAF_TEST(an entity is rescaled with its input) {
+  desired.actors["a"] = actual.actors["a"] = {"a", "copy", {"t"}};
+  actual.topics["a-changelog"] = actual.topics["t"];
+  desired.topics["t"].partitions = 4;
+  CAF_CHECK(summary().starts_with("~t!"));
+  actual.workers[1].keyed_types = {"copy"};
+  CAF_CHECK_EQUAL(summary(), "~t[partitions: 3 -> 4]~a[moves the state of each key to its instance, of 4]");
+  CAF_CHECK(summary(plan_scope::additive).starts_with("~t!"));
+  desired.topics["t"].partitions = 3;
+  CAF_CHECK_EQUAL(summary(), "");
+  actual.topics["a-repartition"].partitions = {{{1, 2}}};
+  CAF_CHECK(summary().starts_with("~a[moves the state of each key to its instance, of 3]"));
+}
+
+CAF_TEST(tells that can repeat are pointed out) {
+  actual.workers[1].keyed_types = {"copy"};
+  desired.actors["entity"] = actual.actors["entity"] = {"entity", "copy", {"t"}};
+  auto& teller = desired.actors["teller"] = {"teller", "copy", {}, {"t"}};
+  CAF_CHECK(summary().find("what it tells entity can repeat") != std::string::npos);
+  teller.guarantee = metadata::actor_guarantee::exactly_once;
+  CAF_CHECK(summary().find("warning") == std::string::npos);
+}
+
 CAF_TEST(an actor that no node can host is a difference) {
   desired.actors["a"] = actual.actors["a"] = {"a", "count", {"t"}};
   CAF_CHECK_EQUAL(summary(), "Sa[no running node can host it; start one with the type count]");

@@ -1,0 +1,82 @@
+#include "actors/application/actor_replay.hpp"
+
+#include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/group_commits.hpp"
+#include "actors/application/bulk_records.hpp"
+#include "actors/worker/output_buffer.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/worker/replayed_letter.hpp"
+#include "runtime/worker/replies.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+bool is_of_letter(const message_header& header) {
+  return header.key.starts_with("troupe.origin.") || header.key == "troupe.group" || header.key == "troupe.attempts"
+         || header.key == "troupe.error" || header.key == worker::ask_header || header.key == worker::replay_header;
+}
+
+void add_replayed(const metadata::actor_definition& actor, const client::received_record& letter, atomic_write& write,
+                  replay_report& report) {
+  std::map<std::string_view, std::string_view> last;
+  auto headers = letter.headers();
+  for (const auto& header : headers)
+    last[header.key] = header.value.value_or("");
+  if (last["troupe.group"] != actor.name)
+    return;
+  // Any producer of the dead-letter topic can write the header, so it must not lead to another topic.
+  const std::string topic{last["troupe.origin.topic"]};
+  if (std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name)) {
+    report.timers += topic.empty() ? 1 : 0;
+    return;
+  }
+  std::erase_if(headers, is_of_letter);
+  const auto target = worker::replay_header_value(actor.name, topic);
+  headers.push_back({worker::replay_header, target});
+  write.records[topic].push_back(
+      worker::to_record({letter.key, letter.value, headers,
+                         strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1),
+                         strings::to_number<std::int32_t>(last["troupe.origin.partition"]).value_or(-1)}));
+  ++report.records[topic];
+}
+
+result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor, bool only_checks) {
+  if (actor.is_queue() || actor.dead_letter_topic.empty())
+    return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue" : "it has no dead_letter_topic");
+  atomic_write write{actor.name + "-replay", {}, actor.name, {}};
+  auto commits = (only_checks ? result<void>{} : abort_earlier_write(admin, write.transactional_id)).and_then([&] {
+    return fetch_group_commits(admin, actor.name, false);
+  });
+  auto ends = commits.and_then(
+      [&](const auto&) { return admin.list_offsets(actor.dead_letter_topic, admin_client::latest, true); });
+  if (!ends)
+    return fail(std::move(ends));
+  replay_report report;
+  client::offset_map positions;
+  for (const auto& [partition, end] : *ends) {
+    const client::named_partition letters{actor.dead_letter_topic, partition};
+    auto add = [&](const client::received_record& letter) { add_replayed(actor, letter, write, report); };
+    if (auto read = read_committed_records(admin, letters, std::max((*commits)[letters].next, offset{0}), end, add);
+        !read)
+      return fail(std::move(read));
+    write.expected_offsets[letters] = (*commits)[letters];
+    positions[letters] = {end};
+  }
+  if (only_checks || write.records.empty())
+    return report;
+  write.offsets = [positions](const auto&) { return positions; };
+  return write_atomically(admin, std::move(write)).map([&] { return report; });
+}
+
+} // namespace
+
+result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks) {
+  return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
+    return replay_letters(admin, actor, only_checks).map_error([&](const error& why) {
+      return error{why.code, "cannot replay the dead letters of actor '" + name + "': " + why.detail};
+    });
+  });
+}
+
+} // namespace troupe::command

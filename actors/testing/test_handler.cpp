@@ -1,0 +1,176 @@
+#include <troupe/test_handler.hpp>
+
+#include "actors/worker/stored_calls.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/worker/replies.hpp"
+
+namespace troupe::testing {
+
+namespace {
+
+constexpr std::int64_t test_handler_start_ms = 1'800'000'000'000;
+
+struct stepped_clock final : clock_port {
+  timestamp_ms wall() const override { return timestamp_ms{test_handler_start_ms + elapsed_ms}; }
+  std::int64_t monotonic_ns() const override { return elapsed_ms * ns_per_ms; }
+
+  std::int64_t elapsed_ms = 0;
+};
+
+worker::call_settings test_call_settings(const handler_type& type, actor_definition definition,
+                                         const clock_port& clock) {
+  if (definition.name.empty())
+    definition.name = "tested";
+  if (definition.inputs.empty())
+    definition.inputs = {definition.name};
+  definition.guarantee = actor_guarantee::exactly_once; // nothing can repeat here
+  worker::actor_directory::inputs_by_actor inputs{{definition.name, definition.inputs.front()}};
+  for (const auto& output : definition.outputs)
+    inputs.emplace(output, output);
+  const auto directory = std::make_shared<worker::actor_directory>();
+  directory->set(std::move(inputs));
+  worker::call_settings settings{std::move(definition), 0, &clock, !type.is_stateless()};
+  settings.actors = directory;
+  settings.idempotency_ms = worker::bounded_delay(type.traits().idempotency_retention).count();
+  return settings;
+}
+
+} // namespace
+
+class test_handler::parts {
+public:
+  parts(const handler_type& type, actor_definition definition)
+      : state_(std::make_shared<worker::call_state>(test_call_settings(type, std::move(definition), clock_))),
+        traits_(type.traits()), handler_(type.create()) {
+    stored_.adopt(*handler_);
+    call([this] { handler_->start(context_); });
+  }
+
+  void handle(std::string_view topic, outgoing_message record) {
+    std::string new_key;
+    if (traits_.repartitions)
+      if (const auto input = to_message(topic, worker::to_record(record)); !worker::ask_id(*state_, input))
+        record.key = new_key = handler_->key_of(input);
+    const auto input = to_message(topic, worker::to_record(record));
+    ++next_offset_;
+    std::int64_t time_ms = 0;
+    call([&] { time_ms = stored_.observe(input); });
+    fire({worker::handler_step::kind::records});
+    call([&] {
+      stored_.observe(input); // the calls of timers have ended what it has begun
+      const auto kind = stored_.begin_record(input, time_ms);
+      if (kind == worker::request_kind::conflicting)
+        throw std::invalid_argument{worker::conflict_error(input)};
+      if (kind == worker::request_kind::fresh && traits_.concurrency > 0)
+        handler_->handle_prepared(input, handler_->prepare(input).get(), context_);
+      else if (kind == worker::request_kind::fresh)
+        handler_->handle(input, context_);
+      stored_.end_record();
+    });
+    call([this] { handler_->flush(context_); });
+  }
+
+  std::optional<std::string> send(outgoing_message record, bool wants_reply) {
+    const auto& definition = state_->settings.definition;
+    const auto id = strings::zero_padded(std::to_string(next_offset_), worker::ask_id_bytes);
+    const auto header = worker::ask_header_value(id, definition.name);
+    if (wants_reply)
+      record.headers.push_back({worker::ask_header, header});
+    handle(definition.inputs.front(), std::move(record));
+    const auto reply = worker::find_reply(state_->stores, id);
+    if (wants_reply && !reply)
+      open_asks_.push_back(id);
+    return reply ? std::optional{std::string{reply->text}} : std::nullopt;
+  }
+
+  void advance(std::chrono::milliseconds time) {
+    for (const auto end_ms = clock_.elapsed_ms + time.count(); clock_.elapsed_ms < end_ms;) {
+      const auto stored_ms = state_->times.wall_due_ms().value_or(INT64_MAX) - test_handler_start_ms;
+      const auto due_ms = std::min({end_ms, stored_ms, state_->timers.next_due_ms().value_or(INT64_MAX)});
+      clock_.elapsed_ms = std::max(clock_.elapsed_ms + 1, due_ms);
+      while (const auto action = state_->timers.pop(clock_.elapsed_ms))
+        call([&] { (*action)(context_); });
+      fire({.what = worker::handler_step::kind::timers, .is_input_idle = true});
+    }
+    call([this] { handler_->flush(context_); });
+  }
+
+  std::optional<std::string> find(std::string_view store, std::string_view key) const {
+    const auto* value = state_->stores.table(store).find(key);
+    return value != nullptr ? std::optional{*value} : std::nullopt;
+  }
+
+  std::vector<message> take_sent(const std::string& output) {
+    return std::exchange(sent_[state_->settings.actors->input_of(output).value_or(output)], {});
+  }
+  std::vector<std::string> take_replies() { return std::exchange(replies_, {}); }
+
+private:
+  message to_message(std::string_view topic, client::new_record record) const {
+    if (record.timestamp == no_timestamp)
+      record.timestamp = clock_.wall();
+    return worker::batch_cursor{
+        client::make_batch(std::string{topic}, partition_id{0}, offset{next_offset_}, {std::move(record)}).value()}
+        .current();
+  }
+
+  void fire(worker::handler_step step) {
+    for (auto has_fired = true; has_fired;)
+      call([&] { has_fired = stored_.fire_next(step); });
+  }
+
+  void call(const std::function<void()>& user_code) {
+    try {
+      user_code();
+    } catch (...) {
+      state_->roll_back();
+      throw;
+    }
+    state_->accept();
+    for (auto& [topic, outputs] : state_->outputs.take())
+      for (auto& record : outputs.records)
+        sent_[topic].push_back(to_message(topic, std::move(record)));
+    std::erase_if(open_asks_, [this](const std::string& id) {
+      const auto reply = worker::find_reply(state_->stores, id);
+      if (reply)
+        replies_.emplace_back(reply->text);
+      return reply.has_value();
+    });
+  }
+
+  stepped_clock clock_;
+  std::shared_ptr<worker::call_state> state_;
+  context context_{state_};
+  worker::stored_calls stored_{*state_, context_};
+  handler_traits traits_;
+  std::unique_ptr<detail::any_handler> handler_;
+  std::int64_t next_offset_ = 0;
+  std::map<std::string, std::vector<message>> sent_;
+  std::vector<std::string> open_asks_;
+  std::vector<std::string> replies_;
+};
+
+test_handler::test_handler(const handler_type& type, actor_definition definition)
+    : parts_(std::make_unique<parts>(type, std::move(definition))) {}
+test_handler::test_handler(test_handler&& other) noexcept = default;
+test_handler::~test_handler() = default;
+
+void test_handler::handle(std::string_view topic, const outgoing_message& record) { parts_->handle(topic, record); }
+std::vector<std::string> test_handler::replies() { return parts_->take_replies(); }
+std::vector<message> test_handler::sent(const std::string& output) { return parts_->take_sent(output); }
+void test_handler::advance(std::chrono::milliseconds time) { parts_->advance(time); }
+
+std::optional<std::string> test_handler::send(std::string_view key, std::string_view value, std::string_view type,
+                                              const ask_options& options, bool wants_reply) {
+  const auto headers = detail::headers_for(options, type);
+  outgoing_message record{key, value};
+  for (const auto& [name, text] : headers)
+    record.headers.push_back({name, text});
+  return parts_->send(std::move(record), wants_reply);
+}
+
+std::optional<std::string> test_handler::find(std::string_view store, std::string_view key) const {
+  return parts_->find(store, key);
+}
+
+} // namespace troupe::testing

@@ -1,0 +1,142 @@
+#include "cli/topology/actor_move_command.hpp"
+
+#include "actors/application/actor_moves.hpp"
+#include "actors/application/actor_replay.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/json.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+struct actor_move_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  bool only_shows = false;
+  std::string name;
+  std::string new_name;
+  std::int32_t partitions = 0;
+  std::vector<std::string> moved_stores;
+  std::vector<std::string> left_stores;
+  std::vector<std::string> kept;
+};
+
+result<worker::rescale_choices> rescale_choices_of(const actor_move_arguments& arguments) {
+  worker::rescale_choices choices{arguments.partitions,
+                                  {arguments.moved_stores.begin(), arguments.moved_stores.end()},
+                                  {arguments.left_stores.begin(), arguments.left_stores.end()}};
+  for (const auto& store : choices.left_stores)
+    if (choices.moved_stores.contains(store) || store == "state")
+      return fail(errc::invalid_argument, "--leave " + printable(store) + ": that store moves");
+  for (const auto& text : arguments.kept) {
+    const auto equals = text.rfind('=');
+    const auto instance = strings::to_number<std::int32_t>(text.substr(equals + 1));
+    if (equals == std::string::npos || !instance)
+      return fail(errc::invalid_argument, "--keep " + printable(text) + ": write KEY=INSTANCE");
+    choices.kept[text.substr(0, equals)] = *instance;
+  }
+  return choices;
+}
+
+void note_pause(const streams& to, const std::string& name, bool stays_paused) {
+  if (stays_paused)
+    to.err << "the actor is paused until `troupe actor resume " << name << "`\n";
+}
+
+int rescale_actor_state(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
+  auto choices = rescale_choices_of(arguments);
+  if (!choices)
+    return report_usage(to, choices.error());
+  const auto done = rescale_actor(admin, arguments.name, std::move(*choices), arguments.only_shows);
+  if (!done)
+    return report(to, done.error());
+  if (arguments.is_json)
+    to.out << to_line(json{{"name", arguments.name},
+                           {"instances_before", done->instances_before},
+                           {"instances", done->instances},
+                           {"moved_entries", done->moved_entries},
+                           {"discarded_entries", done->discarded_entries},
+                           {"changed", !arguments.only_shows}});
+  else
+    to.out << "actor " << arguments.name << (arguments.only_shows ? ": would go from " : ": went from ")
+           << done->instances_before << " to " << done->instances
+           << " instances; entries moved: " << done->moved_entries << ", discarded: " << done->discarded_entries
+           << '\n';
+  note_pause(to, arguments.name, done->stays_paused);
+  return exit_done;
+}
+
+int rename_actor_state(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto stays_paused = rename_actor(admin, arguments.name, arguments.new_name);
+  if (!stays_paused)
+    return report(to, stays_paused.error());
+  if (arguments.is_json)
+    to.out << to_line(json{{"name", arguments.new_name}, {"renamed_from", arguments.name}, {"paused", *stays_paused}});
+  else
+    to.out << "actor " << arguments.name << " is now " << arguments.new_name
+           << ", with its state and offsets; the topics of its old name can be deleted\n";
+  note_pause(to, arguments.new_name, *stays_paused);
+  return exit_done;
+}
+
+int replay_actor_letters(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto done = replay_dead_letters(admin, arguments.name, arguments.only_shows);
+  if (!done)
+    return report(to, done.error());
+  for (const auto& [topic, count] : done->records)
+    if (arguments.is_json)
+      to.out << to_line(
+          json{{"name", arguments.name}, {"topic", topic}, {"records", count}, {"changed", !arguments.only_shows}});
+    else
+      to.out << "actor " << arguments.name << (arguments.only_shows ? ": would send " : ": sent ") << count
+             << (count == 1 ? " dead letter" : " dead letters") << " back to " << topic << '\n';
+  if (done->records.empty())
+    to.err << "actor " << arguments.name << " has no new dead letters to send back\n";
+  if (done->timers > 0)
+    to.err << "letters of timers and windows are not sent back: " << done->timers << '\n';
+  return exit_done;
+}
+
+} // namespace
+
+void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
+  auto rescale = add_listing_command(
+      actor, chosen, "rescale",
+      "Add partitions to an entity's inputs, and move each key's state to its new instance. Without\n"
+      "--partitions, finish or repair: after `topic alter`, an interruption or an upgrade. The actor is\n"
+      "paused meanwhile.",
+      "  troupe actor rescale accounts --partitions 12\n  troupe actor rescale accounts --keep ada=2\n",
+      rescale_actor_state);
+  auto rename = add_listing_command(actor, chosen, "rename",
+                                    "Give an actor another name, with its state and offsets. It is paused meanwhile.",
+                                    "  troupe actor rename bank accounts\n", rename_actor_state);
+  auto replay = add_listing_command(
+      actor, chosen, "replay",
+      "Send an actor's dead letters back to its inputs, each of them once. Other actors skip them, but a\n"
+      "Kafka client that reads those topics gets them again.",
+      "  troupe actor replay accounts --dry-run\n", replay_actor_letters);
+  for (const auto& added : {rescale, rename, replay})
+    added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
+  for (const auto& added : {rescale, replay})
+    added->add_flag("--dry-run", added.arguments->only_shows, "Show what would change, and change nothing");
+  rename->add_option("NEW_NAME", rename.arguments->new_name, "Its new name")->required();
+  auto& arguments = *rescale.arguments;
+  rescale->add_option("-p,--partitions", arguments.partitions, "The number of partitions and instances")
+      ->check(CLI::Range(1, limits::partitions_per_topic_max))
+      ->type_name("N");
+  auto add_list = [&](const std::string& name, auto& into, const std::string& type, const std::string& description) {
+    rescale->add_option(name, into, description)->type_name(type)->allow_extra_args(false);
+  };
+  add_list("--move", arguments.moved_stores, "STORE", "A further store whose keys are those of the records");
+  add_list("--leave", arguments.left_stores, "STORE", "A further store that stays with its instance");
+  add_list("--keep", arguments.kept, "KEY=INSTANCE",
+           "Of a key with several states, keep this one and discard the others");
+}
+
+} // namespace troupe::command

@@ -1,0 +1,196 @@
+#define CAF_SUITE homes
+#include "caf/test/unit_test.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/application/actor_moves.hpp"
+#include "runtime/worker/homes.hpp"
+#include "tests/integration/worker/account.hpp"
+#include "tests/integration/worker/entity_types.hpp"
+#include "tests/integration/worker/shop.hpp"
+#include "tests/support/check_contains.hpp"
+
+using namespace troupe;
+using namespace troupe::test;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr int entity_count = 12;
+
+template <class T>
+handler_type entity_of() {
+  return application{}.add_entity<T>("t").types().at("t");
+}
+
+struct divided : shop {
+  explicit divided(const handler_type& type = entity_of<account>()) : shop({type, "{count = 3}", 3}) {}
+
+  void put(const std::string& key, const std::string& value, std::int32_t partition, std::int64_t time_ms = -1) {
+    writer.send("in", {.key = key, .value = value, .timestamp = time_ms, .partition = partition});
+  }
+
+  /// Adds 1 to every entity through every partition.
+  void scatter(int partitions) {
+    for (int key = 0; key < entity_count; ++key)
+      for (int partition = 0; partition < partitions; ++partition)
+        put(encoded(key), "1", partition);
+    CAF_REQUIRE(writer.flush());
+  }
+
+  std::string ask(const std::string& key, const std::string& value, const std::string& name = "a") {
+    const auto reply = client().ask(name, key, value, {20s});
+    return reply ? *reply : reply.error().detail;
+  }
+
+  bool all_have(int balance, const std::string& name = "a") {
+    return run_until([&] {
+      const auto all = client().scan<int, int>(name).value_or(std::vector<std::pair<int, int>>{});
+      return std::ssize(all) == entity_count && std::ranges::all_of(all, [&](const auto& one) {
+               return one.second == balance && client().get<int>(name, one.first).value() == balance;
+             });
+    });
+  }
+
+  std::string rescale(const worker::rescale_choices& choices) {
+    const auto done = command::rescale_actor(admin, "a", choices);
+    return done ? "" : done.error().detail;
+  }
+
+  /// As an entity that an earlier release has run.
+  void place_without_forwarding() {
+    CAF_REQUIRE(admin.create_topic({"a-changelog", 3, -1, {{"cleanup.policy", "compact"}}}));
+    place();
+  }
+
+  producer writer{client()};
+};
+
+struct per_second {
+  windows<int> seconds{"seconds", tumbling{1s}};
+
+  static new_key key_of(const message& input) { return {std::string{input.value()}}; }
+  void operator()(const message& input, context& in) const {
+    seconds.update(input, in, [](int& count) { ++count; });
+  }
+  static void closed(const window& done, context& in) { in.send("out", done.key(), done.value()); }
+};
+
+} // namespace
+
+CAF_TEST(an entity gets its records from every partition once) {
+  divided cluster;
+  cluster.place();
+  for (const auto& node : cluster.nodes()) {
+    cluster.scatter(3);
+    cluster.advance(30ms);
+    cluster.kill(node);
+    cluster.advance(5s);
+    cluster.start(node);
+  }
+  CAF_CHECK(cluster.all_have(9));
+  CAF_CHECK(cluster.run_until([&] { return cluster.contents("a-repartition").empty(); }));
+}
+
+CAF_TEST(records in the right place are not forwarded) {
+  divided cluster;
+  cluster.place();
+  for (int key = 0; key < entity_count; ++key)
+    CAF_CHECK_EQUAL(cluster.ask(encoded(key), "1"), "1");
+  const auto ends = cluster.admin.list_offsets("a-repartition", admin_client::latest).value();
+  CAF_CHECK(std::ranges::all_of(ends, [](const auto& one) { return one.second == offset{0}; }));
+}
+
+CAF_TEST(added partitions stop an entity until it is rescaled) {
+  divided cluster;
+  cluster.place();
+  cluster.scatter(3);
+  CAF_REQUIRE(cluster.all_have(3));
+  CAF_CHECK_EQUAL(cluster.ask("closing", "5"), "5");
+  CAF_CHECK_EQUAL(cluster.ask("closing", "close later"), "");
+  CAF_REQUIRE(cluster.admin.create_partitions({{"in", 7}}));
+  CAF_REQUIRE(cluster.reports("run `troupe actor rescale a`"));
+  cluster.scatter(7);
+  CHECK_CONTAINS(cluster.rescale({.instances = 5}), "has 7 partitions");
+  CAF_CHECK_EQUAL(cluster.rescale({}), "");
+  CAF_CHECK(cluster.all_have(10));
+  CAF_CHECK(cluster.reaches(instance_state::running, 7));
+  CAF_CHECK(std::ranges::all_of(cluster.instances("a"), [](const auto& one) { return one.last_error.empty(); }));
+}
+
+CAF_TEST(older state stays where it is until a rescale repairs it) {
+  divided cluster;
+  cluster.place_without_forwarding();
+  const auto home = worker::home_of("ada", 3);
+  const auto other = (home + 1) % 3;
+  cluster.put("ada", "5", home);
+  cluster.put("ada", "7", other);
+  cluster.put("bob", "2", (worker::home_of("bob", 3) + 1) % 3);
+  CAF_REQUIRE(cluster.commits(3) && cluster.reaches(instance_state::running, 3));
+  CAF_CHECK(cluster.run_until(
+      [&] { return cluster.instances("a").at(other).last_error.find("rescale") != std::string::npos; }));
+  CAF_CHECK(!cluster.admin.describe_topic("a-repartition"));
+  const auto refusal = cluster.rescale({});
+  CHECK_CONTAINS(refusal, "1 key has a state in several instances");
+  CHECK_CONTAINS(refusal, "instance " + encoded(other) + " has '7'");
+  CAF_CHECK_EQUAL(cluster.ask("ada", "0"), "5");
+  CAF_CHECK_EQUAL(cluster.rescale({.kept = {{"ada", other}}}), "");
+  cluster.put("bob", "1", (worker::home_of("bob", 3) + 2) % 3);
+  CAF_CHECK(cluster.run_until([&] { return cluster.ask("bob", "0") == "3"; }));
+  CAF_CHECK_EQUAL(cluster.ask("ada", "0"), "7");
+}
+
+CAF_TEST(only a keyed type is rescaled) {
+  divided cluster{counting{}};
+  cluster.place();
+  CAF_REQUIRE(cluster.reaches(instance_state::running, 3));
+  CHECK_CONTAINS(cluster.rescale({.instances = 4}), "only an entity or a type with key_of()");
+}
+
+CAF_TEST(an entity still forwards after a reset) {
+  divided cluster;
+  cluster.place();
+  cluster.scatter(3);
+  CAF_REQUIRE(cluster.all_have(3));
+  CAF_REQUIRE(command::reset_actor(
+      cluster.admin,
+      command::plan_actor_reset(cluster.admin, "a", command::start_point{command::start_point::kind::beginning})
+          .value()));
+  cluster.scatter(3);
+  CAF_CHECK(cluster.all_have(6));
+}
+
+CAF_TEST(a rename keeps state and offsets) {
+  divided cluster;
+  cluster.place();
+  cluster.define({.name = "taken", .type = "tested", .inputs = {"dead"}});
+  cluster.scatter(3);
+  CAF_REQUIRE(cluster.all_have(3));
+  CHECK_CONTAINS(command::rename_actor(cluster.admin, "a", "taken").error().detail, "already exists");
+  cluster.scatter(3);
+  CAF_CHECK(command::rename_actor(cluster.admin, "a", "b") == false);
+  CAF_CHECK(cluster.all_have(6, "b"));
+  CHECK_CONTAINS(cluster.ask("0", "1"), "does not exist");
+  CHECK_CONTAINS(command::rename_actor(cluster.admin, "b", "a").error().detail, "already has data");
+  CAF_CHECK(cluster.all_have(6, "b"));
+}
+
+CAF_TEST(a timer for another entity fires at its home) {
+  divided cluster{entity_of<waker>()};
+  cluster.place();
+  for (int key = 0; key < entity_count; ++key)
+    cluster.ask("ada", encoded(key));
+  CAF_CHECK(cluster.all_have(1));
+}
+
+CAF_TEST(no ordered record is late after a repartition) {
+  divided cluster{per_second{}};
+  constexpr int seconds = 200;
+  for (int partition = 0; partition < 2; ++partition) // the third one stays empty
+    for (int second = 0; second <= seconds; ++second)
+      for (const auto* key : {"x", "y", "z"})
+        cluster.put("", key, partition, 1'000'000 + second * 1'000);
+  CAF_REQUIRE(cluster.writer.flush());
+  cluster.place();
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.records("out").size() == 3 * seconds; }));
+  CAF_CHECK(std::ranges::all_of(cluster.records("out"), [](const auto& one) { return one.value() == "2"; }));
+}

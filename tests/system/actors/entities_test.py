@@ -1,0 +1,134 @@
+"""The example's accounts, over HTTP, with ACLs, and through a rescale that is killed or finds a full disk."""
+
+import json
+import pathlib
+import sys
+import time
+
+import node
+import process
+import report
+import small_disks
+from application import Application
+from console_api import Console
+from report import check, check_equal
+from secure_cluster import SecureCluster
+
+PROGRAM = pathlib.Path(node.BINARY).parent / "examples/transfers"
+TOPOLOGY = """[[topic]]
+name = "in"
+partitions = 2
+[[topic]]
+name = "dead"
+[[actor]]
+name = "a"
+type = "account"
+inputs = ["in"]
+dead_letter_topic = "dead"
+"""
+cases = report.Cases("entities")
+
+
+def deposits(keys, partitions):
+    """Lines for `produce`: 1 for each key through each partition."""
+    header = [{"key": "troupe.type", "value": "deposit"}]
+    return [
+        json.dumps({"key": key, "value": '{"amount": 1}', "partition": partition, "headers": header})
+        for key in keys
+        for partition in range(partitions)
+    ]
+
+
+def await_balances(app, actor, keys, balance):
+    def is_reached():
+        rows = app.run("actor", "get", actor, "--json", "--limit", 2 * len(keys), code=None).rows
+        return sorted((row["key"], json.loads(row["value"])["balance"]) for row in rows) == [(key, balance) for key in sorted(keys)]
+
+    process.wait_until(is_reached, 120, f"a balance of {balance} for each key", 0.5)
+
+
+@cases.case
+def http_retries_safely_and_pages():
+    app = Application(process.workdir("http"), PROGRAM, 1, peers=False)
+    port = app.fresh_port()
+    app.members[0].admin = f"127.0.0.1:{port}"
+    app.write()
+    with app:
+        app.apply(TOPOLOGY)
+        app.await_actor("a", "the instances")
+        console = Console(port, headers={"Idempotency-Key": "once", "traceparent": "00-a-b-01"})
+        for key in ("ada", "ada", "bob"):
+            reply = console("actors/ask", name="a", key=key, type="deposit", value='{"amount": 5}')["reply"]
+            check_equal(reply["text"], "5", "the balance")
+        console.refuses(400, "used with another value", "actors/ask", name="a", key="ada", type="deposit", value="{}")
+        check("00-a-b-01" in app.consume("dead", "--json").out, "the dead letter has lost its trace")
+        check_equal(console("entries", name="a", limit=1)["next_key"]["text"], "bob", "the next key")
+        check_equal(console("entries", name="a", only_stores="true")["stores"], ["state"], "the stores")
+        console.refuses(404, "has no store 'stat'", "entries", name="a", store="stat")
+        check_equal(app.command("actor", "replay", "a"), ["actor a: sent 1 dead letter back to in"], "the replay")
+
+
+@cases.case
+def a_killed_rescale_and_a_rename_lose_nothing():
+    keys = [f"key-{i}" for i in range(3_000)]
+    with Application(process.workdir("killed"), PROGRAM) as app:
+        app.apply(TOPOLOGY + 'store = "disk"\nstandbys = 1\n')
+        app.command("produce", "in", "--input-format", "json", "--keep-partitions", lines=deposits(keys, 2))
+        await_balances(app, "a", keys, 2)
+        check("troupe actor rescale a" in app.run("topic", "alter", "in", "--partitions", 3).err, "no warning")
+        process.wait_until(lambda: "troupe actor rescale a" in app.run("status", code=None).text, 30, "the status", 0.3)
+        for step in range(8):
+            command = process.launch([PROGRAM, "actor", "rescale", "a", "-p", 5, "--server", app.address], app.folder / "rescale.log")
+            time.sleep(0.1 + step / 10)
+            command.kill()
+            command.wait()
+            app.run("actor", "resume", "a")
+        app.run("actor", "rescale", "a", "--partitions", 5)
+        app.command("produce", "in", "--input-format", "json", "--keep-partitions", lines=deposits(keys, 5))
+        renamed = TOPOLOGY.replace('name = "a"', 'name = "b"\nrenamed_from = "a"').replace("= 2", "= 6")
+        app.apply(renamed + 'store = "disk"\nstandbys = 1\n')
+        await_balances(app, "b", keys, 7)
+        check_equal(len(app.await_actor("b", "all instances")["instances"]), 6, "the instances")
+
+
+@cases.case
+def a_rescale_on_a_full_disk_loses_nothing():
+    keys = [f"key-{i}" for i in range(100)]
+    folder = process.workdir("full")
+    with small_disks.small_disk(pathlib.Path(folder) / "disk") as disk:
+        app = Application(folder, PROGRAM, 1, peers=False)
+        app.members[0].data = disk / "data"
+        app.settings.update({"journal_file_bytes": '"32MiB"', "journal_files": 2})
+        app.write()
+        with app:
+            app.apply(TOPOLOGY)
+            app.command("produce", "in", "--input-format", "json", "--keep-partitions", lines=deposits(keys, 2))
+            await_balances(app, "a", keys, 2)
+            process.run(["dd", "if=/dev/zero", f"of={disk / 'filler'}", "bs=4096"])
+            app.run("produce", "dead", "--delivery-timeout", "5s", lines=["x" * 100_000] * 800, code=1)  # the journal
+            refusal = app.run("actor", "rescale", "a", "--partitions", 4, "--timeout", "5s", code=1).err
+            check("cannot rescale actor 'a'" in refusal, refusal)
+            (disk / "filler").unlink()
+            process.wait_until(lambda: app.run("actor", "rescale", "a", "-p", 4, code=None).returncode == 0, 90, "the rescale", 1)
+            app.run("actor", "resume", "a")
+            await_balances(app, "a", keys, 2)
+
+
+@cases.case
+def an_entity_runs_without_the_acls_for_forwarding():
+    with SecureCluster(PROGRAM) as site:
+        file = site.folder / "actor.toml"
+        file.write_text(TOPOLOGY)
+        for resource in (("--topic", "in", "--topic", "dead", "--topic", "a-changelog"), ("--group", "a"), ("--transactional-id", "*")):
+            site.admin("acl", "add", "--user", "native", "--operation", "all", *resource)
+        site.admin("apply", file)
+        ask = ("actor", "ask", "a", "ada", '{"amount": 1}', "--type", "deposit", "--json")
+        check_equal(site.admin(*ask).json["reply"], "1", "the balance")
+        site.admin("acl", "add", "--user", "native", "--operation", "all", "--topic", "a-repartition")
+        site.admin("actor", "rescale", "a", "--partitions", 3)
+        check_equal(site.admin(*ask).json["reply"], "2", "the balance after a rescale")
+
+
+if __name__ == "__main__":
+    small_disks.enter_mount_namespace()
+    sys.exit(cases.run())

@@ -1,0 +1,74 @@
+#define CAF_SUITE rescale_plan
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/worker/rescale_plan.hpp"
+
+#include "runtime/worker/homes.hpp"
+#include "runtime/worker/shared_watermark.hpp"
+#include "runtime/worker/sized_text.hpp"
+#include "tests/support/check_contains.hpp"
+
+using namespace troupe;
+using namespace troupe::worker;
+
+namespace {
+
+std::vector<changelog_rows> rescaled(std::vector<changelog_rows> state, const rescale_choices& choices) {
+  const auto plan = plan_rescale(state, choices).value();
+  state.resize(static_cast<std::size_t>(choices.instances));
+  for (const auto& [instance, key, value] : plan.writes)
+    if (auto& rows = state.at(static_cast<std::size_t>(instance)); value)
+      rows[key] = *value;
+    else
+      rows.erase(key);
+  return state;
+}
+
+} // namespace
+
+CAF_TEST(every row of a key moves with it) {
+  const std::string key = "ada";
+  const auto home = static_cast<std::size_t>(home_of(key, 5));
+  CAF_REQUIRE(home != 0);
+  changelog_rows owned;
+  for (const std::string table : {"state", "carts", "__troupe.expiry.carts", "__troupe.timer", "__troupe.event-timer"})
+    owned[(table + "/").append(key)] = table;
+  for (const std::string table : {"named-timer", "named-event-timer", "request", "window.w", "join.j"})
+    owned[("__troupe." + table + "/").append(sized(key, "more"))] = table;
+  const changelog_rows common{
+      {"__troupe.version/state", "2"}, {"__troupe.watermark/", "w"}, {"__troupe.homes/count", "5"}};
+  const changelog_rows staying{{"totals/ada", "1"}, {"__troupe.expiry.totals/ada", "t"}, {"__troupe.reply/ada", "r"}};
+  std::vector<changelog_rows> before{owned};
+  before[0].insert(common.begin(), common.end());
+  before[0].insert(staying.begin(), staying.end());
+  std::vector<changelog_rows> expected(5, common);
+  expected[0].insert(staying.begin(), staying.end());
+  expected[home].insert(owned.begin(), owned.end());
+  const rescale_choices choices{5, {"carts"}, {"totals"}};
+  CAF_CHECK(rescaled(before, choices) == expected);
+  CAF_CHECK(plan_rescale(expected, choices).value().writes.empty());
+  CHECK_CONTAINS(plan_rescale(before, {5}).error().detail, "keys of the records: carts, totals");
+}
+
+CAF_TEST(equal states of a key are still two) {
+  const std::vector<changelog_rows> split{{{"state/ada", "5"}}, {{"state/ada", "5"}}};
+  CHECK_CONTAINS(plan_rescale(split, {3}).error().detail, "'ada': instance 0 has '5', instance 1 has '5'");
+  CAF_CHECK(!plan_rescale(split, {.instances = 3, .kept = {{"ada", 2}}}));
+  CAF_CHECK(plan_rescale(split, {.instances = 3, .kept = {{"ada", 1}}}).value().discarded_rows == 1);
+}
+
+CAF_TEST(state of two versions is not mixed) {
+  CHECK_CONTAINS(plan_rescale({{{"__troupe.version/state", "2"}}, {{"state/ada", "1"}}}, {3}).error().detail,
+                 "versions 1 and 2");
+}
+
+CAF_TEST(only an instance that is behind holds the shared watermark) {
+  const client::named_partition first{"in", partition_id{0}};
+  const client::named_partition second{"in", partition_id{1}};
+  const client::offset_map commits{{first, {offset{5}, no_leader_epoch, " time=50"}},
+                                   {second, {offset{9}, no_leader_epoch, " time=90"}}};
+  CAF_CHECK_EQUAL(shared_watermark_ms(commits, {{first, offset{6}}, {second, offset{10}}}), 50);
+  CAF_CHECK_EQUAL(shared_watermark_ms(commits, {{first, offset{5}}, {second, offset{9}}}), 90);
+  CAF_CHECK_EQUAL(shared_watermark_ms(commits, {{second, offset{9}}, {{"in", partition_id{2}}, offset{0}}}), 90);
+  CAF_CHECK_EQUAL(shared_watermark_ms(commits, {{second, offset{9}}, {{"in", partition_id{2}}, offset{1}}}), 0);
+}
