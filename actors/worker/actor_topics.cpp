@@ -48,7 +48,8 @@ std::int32_t partition_count(const metadata::metadata_image& image, const std::s
 }
 
 bool should_start_forwarding(const placed_settings& actor, const changelog_shape& changelog) {
-  return actor.is_keyed() && !actor.has_repartition_topic() && !changelog.exists && changelog.partitions > 1;
+  return actor.is_keyed() && actor.may_start_forwarding && !actor.has_repartition_topic() && !changelog.exists
+         && changelog.partitions > 1;
 }
 
 result<std::optional<changelog_shape>> missing_changelog(const placed_settings& actor,

@@ -30,6 +30,7 @@ struct placed_settings {
   std::shared_ptr<status_table> standby_statuses{};                    ///< likewise
   std::shared_ptr<state_backends> backends{};                          ///< likewise
   std::shared_ptr<troupe::detail::registry_link> schemas{};
+  bool may_start_forwarding = true; ///< false while a node of an earlier release may run the actor
   /// An entity that has a repartition topic sends the records of foreign keys through it. Set before instances start.
   bool forwards = false;
 

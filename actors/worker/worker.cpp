@@ -173,7 +173,8 @@ private:
                                         directory_,
                                         standby_statuses_,
                                         settings_.backends,
-                                        registry_links_[definition.principal]});
+                                        registry_links_[definition.principal],
+                                        image_->level() >= metadata::metadata_level::release_0_4});
       return one.running;
     };
     auto on_end = [this, &one](const std::string& why) {

@@ -98,13 +98,23 @@ def sagas(app, options):
 def rescale(app, options):
     """From 3 to 8 instances. It is timed until all of them run again."""
     app.apply(topics(3) + actor("account"))
-    app.command("produce", "in", "-k", ":", "--header", "troupe.type=deposit", lines=[f'{key}:{{"amount": 1}}' for key in range(options.entities)])
+    app.command(
+        "produce",
+        "in",
+        "-k",
+        ":",
+        "--header",
+        "troupe.type=deposit",
+        lines=[f'{key}:{{"amount": 1}}' for key in range(options.entities)],
+    )
     app.await_actor("a", "all deposits")
     began = time.monotonic()
     app.command("actor", "rescale", "a", "--partitions", 8)
     app.await_actor("a", "all instances", lambda now: [one["state"] for one in now["instances"]] == ["running"] * 8)
     seconds = time.monotonic() - began
-    check_equal(len(app.command("actor", "get", "a", "--limit", 2 * options.entities)), options.entities, "the entities")
+    check_equal(
+        len(app.command("actor", "get", "a", "--limit", 2 * options.entities)), options.entities, "the entities"
+    )
     return [(f"A rescale of {options.entities:,} entities", f"{seconds:.1f} s")]
 
 
@@ -113,8 +123,10 @@ def stores(app, options):
 
     def cpu_seconds(name, source, kind, store):
         before = sum(process.cpu_seconds(member.pid) for member in app.members)
-        app.apply(f'[[topic]]\nname = "{source}"\n[[actor]]\nname = "{name}"\ntype = "store_load"\ninputs = ["{source}"]\n'
-                  f'store = "{store}"\noptions = {{ kind = "{kind}" }}\n')
+        app.apply(
+            f'[[topic]]\nname = "{source}"\n[[actor]]\nname = "{name}"\ntype = "store_load"\ninputs = ["{source}"]\n'
+            f'store = "{store}"\noptions = {{ kind = "{kind}" }}\n'
+        )
         app.await_actor(name, "all input")
         app.command("actor", "pause", name)
         return sum(process.cpu_seconds(member.pid) for member in app.members) - before
@@ -124,7 +136,9 @@ def stores(app, options):
         app.command("topic", "create", f"in-{size}")
         app.produce(f"in-{size}", [(i * i % 5_003, i) for i in range(size)])
         for kind in ("counts", "scans", "windows", "sessions", "timers"):
-            memory, disk = (cpu_seconds(f"{kind}-{size}-{store}", f"in-{size}", kind, store) for store in ("memory", "disk"))
+            memory, disk = (
+                cpu_seconds(f"{kind}-{size}-{store}", f"in-{size}", kind, store) for store in ("memory", "disk")
+            )
             rows.append((f"CPU for {size:,} records of {kind}, on disk and in memory", f"{disk:.2f} s, {memory:.2f} s"))
     return rows
 

@@ -42,7 +42,9 @@ def deposits(keys, partitions):
 def await_balances(app, actor, keys, balance):
     def is_reached():
         rows = app.run("actor", "get", actor, "--json", "--limit", 2 * len(keys), code=None).rows
-        return sorted((row["key"], json.loads(row["value"])["balance"]) for row in rows) == [(key, balance) for key in sorted(keys)]
+        return sorted((row["key"], json.loads(row["value"])["balance"]) for row in rows) == [
+            (key, balance) for key in sorted(keys)
+        ]
 
     process.wait_until(is_reached, 120, f"a balance of {balance} for each key", 0.5)
 
@@ -78,7 +80,9 @@ def a_killed_rescale_and_a_rename_lose_nothing():
         check("troupe actor rescale a" in app.run("topic", "alter", "in", "--partitions", 3).err, "no warning")
         process.wait_until(lambda: "troupe actor rescale a" in app.run("status", code=None).text, 30, "the status", 0.3)
         for step in range(8):
-            command = process.launch([PROGRAM, "actor", "rescale", "a", "-p", 5, "--server", app.address], app.folder / "rescale.log")
+            command = process.launch(
+                [PROGRAM, "actor", "rescale", "a", "-p", 5, "--server", app.address], app.folder / "rescale.log"
+            )
             time.sleep(0.1 + step / 10)
             command.kill()
             command.wait()
@@ -109,7 +113,9 @@ def a_rescale_on_a_full_disk_loses_nothing():
             refusal = app.run("actor", "rescale", "a", "--partitions", 4, "--timeout", "5s", code=1).err
             check("cannot rescale actor 'a'" in refusal, refusal)
             (disk / "filler").unlink()
-            process.wait_until(lambda: app.run("actor", "rescale", "a", "-p", 4, code=None).returncode == 0, 90, "the rescale", 1)
+            process.wait_until(
+                lambda: app.run("actor", "rescale", "a", "-p", 4, code=None).returncode == 0, 90, "the rescale", 1
+            )
             app.run("actor", "resume", "a")
             await_balances(app, "a", keys, 2)
 
@@ -119,7 +125,11 @@ def an_entity_runs_without_the_acls_for_forwarding():
     with SecureCluster(PROGRAM) as site:
         file = site.folder / "actor.toml"
         file.write_text(TOPOLOGY)
-        for resource in (("--topic", "in", "--topic", "dead", "--topic", "a-changelog"), ("--group", "a"), ("--transactional-id", "*")):
+        for resource in (
+            ("--topic", "in", "--topic", "dead", "--topic", "a-changelog"),
+            ("--group", "a"),
+            ("--transactional-id", "*"),
+        ):
             site.admin("acl", "add", "--user", "native", "--operation", "all", *resource)
         site.admin("apply", file)
         ask = ("actor", "ask", "a", "ada", '{"amount": 1}', "--type", "deposit", "--json")

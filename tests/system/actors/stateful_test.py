@@ -105,7 +105,9 @@ def damaged_files_are_restored_and_http_reaches_the_actor():
         console.refuses(400, "cannot decode 'ten' as an integer", "actors/ask", name="a", key="k", value="ten")
         console.refuses(404, "does not exist", "entries", name="nobody")
         only.stop()
-        check_equal([line for line in only.log_text().splitlines() if " error " in line and "'ten'" not in line], [], "errors")
+        check_equal(
+            [line for line in only.log_text().splitlines() if " error " in line and "'ten'" not in line], [], "errors"
+        )
         for manifest in (only.data / "actors/a.0").glob("MANIFEST-*"):
             manifest.write_bytes(b"x" * 100)
         only.start()
