@@ -174,6 +174,23 @@ CAF_TEST(a rename keeps state and offsets) {
   CAF_CHECK(cluster.all_have(6, "b"));
 }
 
+CAF_TEST(an instance that no node runs is a problem) {
+  divided cluster{counting{}};
+  cluster.place();
+  auto problems = [&] {
+    return command::unassigned_instances(cluster.admin, {{"a", cluster.actor}},
+                                         command::list_workers(cluster.admin).value());
+  };
+  CAF_REQUIRE(cluster.reaches(instance_state::running, 3));
+  CAF_CHECK(problems().empty());
+  cluster.place([](auto& actor) { actor.nodes = {"n1"}; });
+  const auto outsider = cluster.client().run(cluster.actor, counting{}); // it takes an instance, and does not report
+  cluster.advance(30s);
+  const auto found = problems();
+  CAF_REQUIRE_EQUAL(found.size(), 1U);
+  CHECK_CONTAINS(found.front(), "runs on no node");
+}
+
 CAF_TEST(a timer for another entity fires at its home) {
   divided cluster{entity_of<waker>()};
   cluster.place();
